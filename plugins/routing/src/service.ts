@@ -1,6 +1,8 @@
 import { serviceKey, type GlobalInput, type ObjectRef, type ServiceKey } from '@haptic/core/contract';
 import type { CertificateClaim } from './certificates/claim.ts';
+import type { HostTls } from './certificates/host-tls.ts';
 import type { Listener, Route } from './route.ts';
+import type { Port, StreamRoute } from './streams/port.ts';
 
 /** A warning for the owner of an object. It becomes an Event. */
 export interface RouteWarning {
@@ -17,6 +19,9 @@ export interface RouteSet {
   readonly listeners: readonly Listener[];
   readonly warnings: readonly RouteWarning[];
   readonly certificates?: readonly CertificateClaim[];
+  readonly hostTls?: readonly HostTls[];
+  readonly ports?: readonly Port[];
+  readonly streams?: readonly StreamRoute[];
 }
 
 /** Translates objects of a kind into routes. Must be pure. */

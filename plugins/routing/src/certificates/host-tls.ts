@@ -1,0 +1,38 @@
+import type { ObjectRef } from '@haptic/core/contract';
+
+/** Which certificates clients must show. */
+export interface ClientCertificates {
+  /** The authorities as PEM text. If it is empty or invalid, all requests are refused. */
+  readonly ca: string;
+  /** Revocation lists of these authorities as PEM text. */
+  readonly crl?: string;
+  /** `optional` also admits clients without a certificate, `any` also those with an invalid one. */
+  readonly verify: 'required' | 'optional' | 'any';
+}
+
+export interface HostClientCertificates extends ClientCertificates {
+  /** Whether the application gets the whole certificate, besides the result of the check, subject and issuer. */
+  readonly forward?: boolean;
+  /** Refused clients are redirected to this URL. */
+  readonly errorPage?: string;
+}
+
+export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
+
+/**
+ * What an object asks of the handshakes for its hosts on `settings.ssl.listeners`. For each field, the oldest object that sets it
+ * decides. Frozen; sources should return the same object while it is unchanged.
+ */
+export interface HostTls {
+  readonly object: ObjectRef;
+  /** Creation time of the object, as in `Route`. */
+  readonly age?: number;
+  /** Hosts of its rules in lower case: `shop.test`, `*.shop.test` for one label below it, `*` for rules without a host. */
+  readonly hosts: readonly string[];
+  readonly clientCertificates?: HostClientCertificates;
+  /** As the settings with these names under `settings.ssl`. */
+  readonly ciphers?: string;
+  readonly cipherSuites?: string;
+  readonly minVersion?: TlsVersion;
+  readonly alpn?: string;
+}
