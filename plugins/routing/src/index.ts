@@ -13,12 +13,12 @@ export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './comp
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type {
   ClientCertificates,
-  HostClientCertificates,
+ 
   HostTls,
   TlsVersion,
 } from './certificates/host-tls.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
-export type { Port, StreamRoute, TlsListener } from './streams/port.ts';
+export { readAuthorities } from './certificates/authorities.ts';
 export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
 export type { Routing } from './global.ts';

@@ -2,7 +2,6 @@ import { serviceKey, type GlobalInput, type ObjectRef, type ServiceKey } from '@
 import type { CertificateClaim } from './certificates/claim.ts';
 import type { HostTls } from './certificates/host-tls.ts';
 import type { Listener, Route } from './route.ts';
-import type { Port, StreamRoute } from './streams/port.ts';
 
 /** A warning for the owner of an object. It becomes an Event. */
 export interface RouteWarning {
@@ -20,8 +19,6 @@ export interface RouteSet {
   readonly warnings: readonly RouteWarning[];
   readonly certificates?: readonly CertificateClaim[];
   readonly hostTls?: readonly HostTls[];
-  readonly ports?: readonly Port[];
-  readonly streams?: readonly StreamRoute[];
 }
 
 /** Translates objects of a kind into routes. Must be pure. */

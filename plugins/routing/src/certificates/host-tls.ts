@@ -1,4 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import type { BackendRef } from '../route.ts';
 
 /** Which certificates clients must show. */
 export interface ClientCertificates {
@@ -8,9 +9,6 @@ export interface ClientCertificates {
   readonly crl?: string;
   /** `optional` also admits clients without a certificate, `any` also those with an invalid one. */
   readonly verify: 'required' | 'optional' | 'any';
-}
-
-export interface HostClientCertificates extends ClientCertificates {
   /** Whether the application gets the whole certificate, besides the result of the check, subject and issuer. */
   readonly forward?: boolean;
   /** Refused clients are redirected to this URL. */
@@ -29,7 +27,9 @@ export interface HostTls {
   readonly age?: number;
   /** Hosts of its rules in lower case: `shop.test`, `*.shop.test` for one label below it, `*` for rules without a host. */
   readonly hosts: readonly string[];
-  readonly clientCertificates?: HostClientCertificates;
+  readonly clientCertificates?: ClientCertificates;
+  /** Connections go to this backend without being decrypted. Without a backend they are closed. */
+  readonly passthrough?: { readonly backend?: BackendRef };
   /** As the settings with these names under `settings.ssl`. */
   readonly ciphers?: string;
   readonly cipherSuites?: string;
