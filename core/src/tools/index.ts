@@ -6,3 +6,4 @@ export { type Hash, sha256 } from './sha256.ts';
 export { KeptDocument } from './kept-document.ts';
 export { sameContent } from './same-content.ts';
 export { compareVersions } from './versions.ts';
+export { escapeHtml, html, Html, type HtmlValue } from './html.ts';
