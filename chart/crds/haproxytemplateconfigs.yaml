@@ -175,7 +175,7 @@ spec:
                       - template
                 annotations:
                   type: object
-                  description: Annotations that the templates read from Kubernetes objects, by name.
+                  description: Annotations of Kubernetes objects, by name.
                   maxProperties: 1000
                   additionalProperties:
                     type: object
@@ -186,6 +186,7 @@ spec:
                         enum:
                           - bool
                           - cidr-list
+                          - config-map-ref
                           - cookie-name
                           - duration
                           - enum
@@ -198,8 +199,10 @@ spec:
                           - port
                           - regex
                           - secret-ref
+                          - service-ref
                           - size
                           - string
+                          - text
                           - url
                       enum:
                         type: array
@@ -231,6 +234,88 @@ spec:
                         type: string
                         description: What the annotation does, for its users.
                         minLength: 1
+                      list:
+                        type: string
+                        description: Makes the value a list of its type, with this separator.
+                        enum:
+                          - commas
+                          - blanks
+                          - lines
+                      pattern:
+                        type: string
+                        description: A regular expression that the whole value, or each item of a list, must match.
+                        minLength: 1
+                      accepts:
+                        type: string
+                        description: The accepted forms in words, for messages. By default those of the type.
+                        minLength: 1
+                      aliases:
+                        type: array
+                        description: Other names, without the prefix. The declared name wins.
+                        minItems: 1
+                        maxItems: 256
+                        items:
+                          type: string
+                      needs:
+                        type: array
+                        description: Annotations of the same prefix. Without one of them, this one has no effect.
+                        minItems: 1
+                        maxItems: 256
+                        items:
+                          type: string
+                      unless:
+                        type: array
+                        description: Annotations of the same prefix that win over this one.
+                        minItems: 1
+                        maxItems: 256
+                        items:
+                          type: string
+                      required:
+                        type: boolean
+                        description: True if the annotations in `needs` are invalid without this one.
+                      feature:
+                        type: string
+                        description: The field of the feature model that gets the value, such as `cors.maxAge`.
+                        minLength: 1
+                      means:
+                        type: object
+                        description: The annotations of HAPTIC that it stands for, without the prefix. `$value` is its value.
+                        maxProperties: 1000
+                        additionalProperties:
+                          type: string
+                      values:
+                        type: object
+                        description: As `means`, for single values.
+                        maxProperties: 1000
+                        additionalProperties:
+                          type: object
+                          maxProperties: 1000
+                          additionalProperties:
+                            type: string
+                      syntax:
+                        type: string
+                        description: A built-in translation, for values that `means` cannot express.
+                        minLength: 1
+                      differs:
+                        type: string
+                        description: How the effect differs from that in the controller which defined the annotation.
+                        minLength: 1
+                      unneeded:
+                        type: string
+                        description: Why there is nothing to do.
+                        minLength: 1
+                      unsupported:
+                        type: string
+                        description: Why it has no effect. With `security`, the routes answer 503.
+                        minLength: 1
+                      invalidThere:
+                        type: string
+                        description: What an invalid value does in the controller which defined the annotation.
+                        enum:
+                          - default
+                          - ingress-ignored
+                          - route-503
+                          - auth-off
                       requires:
                         type: array
                         description: Optional watches, or `watch.field.path`. Where one is missing, this entry is left out.
@@ -239,7 +324,6 @@ spec:
                           type: string
                     required:
                       - type
-                      - appliesTo
                       - doc
                     x-kubernetes-validations:
                       - rule: (self.type == 'enum') == has(self.enum)

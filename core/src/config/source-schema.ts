@@ -1,14 +1,8 @@
 import { z } from 'zod';
 import { GLOBAL_TEST } from '../contract/config.ts';
 import { PluginError } from '../contract/errors.ts';
-import {
-  annotationContent,
-  fileContent,
-  haproxyConfig,
-  jsonObject,
-  mapContent,
-  templateContent,
-} from './content-schema.ts';
+import { annotationContent } from './annotation-schema.ts';
+import { fileContent, haproxyConfig, jsonObject, mapContent, templateContent } from './content-schema.ts';
 import { controller } from './controller-schema.ts';
 import { annotationName, fileName, snippetName, testName, watchName } from './names.ts';
 import { globalTest, validationTest } from './validation-test-schema.ts';
@@ -62,7 +56,7 @@ const content = {
   annotations: z
     .record(annotationName, annotationContent)
     .default({})
-    .describe('Annotations that the templates read from Kubernetes objects, by name.'),
+    .describe('Annotations of Kubernetes objects, by name.'),
   validationTests: validationTests
     .default({})
     .describe(

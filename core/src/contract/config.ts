@@ -199,6 +199,9 @@ export interface ValidationTest {
 /** A test without assertions. Its fixtures and settings apply to every test. */
 export const GLOBAL_TEST = '_global';
 
+/** Reason of the event for an invalid or unsupported annotation. Admission denies an object that would get it. */
+export const ANNOTATION_INVALID = 'AnnotationInvalid';
+
 /** A declared annotation of Kubernetes objects. */
 export interface AnnotationContent {
   readonly type: string;
@@ -211,6 +214,22 @@ export interface AnnotationContent {
   /** If true, routes answer 503 as long as the value is invalid. */
   readonly security: boolean;
   readonly doc: string;
+  // docs/configuration.md describes the following fields.
+  readonly list?: 'commas' | 'blanks' | 'lines';
+  readonly pattern?: string;
+  readonly accepts?: string;
+  readonly aliases?: readonly string[];
+  readonly needs?: readonly string[];
+  readonly unless?: readonly string[];
+  readonly required?: boolean;
+  readonly feature?: string;
+  readonly means?: Readonly<Record<string, string>>;
+  readonly values?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly syntax?: string;
+  readonly differs?: string;
+  readonly unneeded?: string;
+  readonly unsupported?: string;
+  readonly invalidThere?: 'default' | 'ingress-ignored' | 'route-503' | 'auth-off';
   readonly requires: readonly string[];
   readonly origin: Origin;
 }

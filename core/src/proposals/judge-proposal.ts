@@ -1,5 +1,12 @@
 import {
+  ANNOTATION_INVALID,
   Cancelled,
+  describeRef,
+  refOf,
+  Refused,
+  type Finding,
+  type KubeObject,
+  type PlannedEvent,
   type HookContext,
   type Proposal,
   type ProposalAnswer,
@@ -27,13 +34,31 @@ export async function judgeProposal(
   if (proposed instanceof Error)
     return isDeletion ? { allowed: true, findings: [] } : { allowed: false, error: proposed };
   const { rendered, verdict } = proposed;
-  const allowed = { allowed: true, findings: verdict.findings } as const;
+  const events = isDeletion ? [] : annotationEvents(rendered.plan.events, proposal.object);
+  const invalid = events.filter(({ reason }) => reason === ANNOTATION_INVALID);
+  if (invalid.length > 0) {
+    const problems = invalid.map(({ message }) => ({ where: 'metadata.annotations', message }));
+    return { allowed: false, error: new Refused(problems) };
+  }
+  const allowed = { allowed: true, findings: [...verdict.findings, ...events.map(warningOf)] } as const;
   if (verdict.kind === 'passed' || isDeletion) return allowed;
   const denied = { allowed: false, error: verdictError(verdict) } as const;
   if (verdict.kind === 'interrupted') return denied;
   const live = await evaluate(pipeline, served, context);
   if (live instanceof Error || live.verdict.kind !== 'refused') return denied;
   return live.rendered.plan.id === rendered.plan.id ? allowed : denied;
+}
+
+/** A render goes on after a mistake in annotations and reports it as an event. The author of a proposal gets it at once. */
+function annotationEvents(events: readonly PlannedEvent[], proposed: KubeObject): readonly PlannedEvent[] {
+  const name = describeRef(refOf(proposed));
+  return events.filter(
+    ({ object, reason }) => reason.startsWith('Annotation') && describeRef(object) === name,
+  );
+}
+
+function warningOf({ message }: PlannedEvent): Finding {
+  return { judge: 'annotations', phase: 'custom', severity: 'warning', message };
 }
 
 /** Returns the error of a render that failed. */
