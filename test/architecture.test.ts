@@ -43,7 +43,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   store: ['config'],
   host: ['config'],
   tls: [],
-  pipeline: ['config', 'host'],
+  pipeline: ['config', 'host', 'store'],
   quarantine: ['config', 'store', 'pipeline'],
   'validation-tests': ['config', 'store', 'pipeline'],
   proposals: ['store', 'pipeline'],

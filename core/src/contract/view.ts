@@ -16,6 +16,11 @@ export interface WatchView {
    * them their routes with the answer 503, and reads nothing else of them.
    */
   unavailable(): readonly KubeObject[];
+  /**
+   * The objects that differ from another state of this watch, for invalidating caches; of an updated object both revisions. The cost
+   * follows their number. Undefined if the two states cannot be compared: then every object may have changed.
+   */
+  changedSince?(other: WatchView): readonly KubeObject[] | undefined;
 }
 
 /** A frozen snapshot of the store, which is the input of a render. It is cheap to take, and later changes do not affect it. */

@@ -286,7 +286,8 @@ export class Configurations {
     const serving = this.serving;
     let next: RequeueAfter = {};
     if (serving?.watching === watching) {
-      next = this.#context.state.objectsChanged(changes, serving.merged);
+      if (this.#needsRender(watching, changes))
+        next = this.#context.state.objectsChanged(changes, serving.merged);
       // The cluster now serves other kinds of objects, so the configuration must be prepared and validated again.
       if (this.#candidate === undefined && unservedOf(serving) !== serving.unserved)
         this.#setCandidate(serving);
@@ -296,6 +297,12 @@ export class Configurations {
     // Failed tests do not depend on objects.
     const isAffected = this.#tests?.passed !== undefined || this.#tests?.unserved !== unservedOf(candidate);
     return isAffected ? { ...next, ...this.#retryCandidate(candidate) } : next;
+  }
+
+  /** Objects that nothing refers to need no render. A running render may still come to look for them in its older snapshot. */
+  #needsRender(watching: Watching, changes: readonly StoreChange[]): boolean {
+    if (changes.length === 0 || this.#context.jobs.isRunning('render')) return true;
+    return !changes.every((change) => watching.isUnread(change));
   }
 
   #setCandidate(candidate: Candidate | undefined): void {

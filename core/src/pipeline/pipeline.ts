@@ -15,6 +15,7 @@ import {
   type Renderer,
   type Verdict,
 } from '../contract/index.ts';
+import { recordingView } from '../store/index.ts';
 import {
   OTHER_JUDGES,
   type Evaluation,
@@ -124,12 +125,13 @@ export class Pipeline {
     check(context);
     const { hooks, clock } = this.#parts;
     const start = clock.now();
-    const rendered = await hooks.render.promise(Object.freeze({ ...subject }), context);
+    const view = recordingView(subject.view);
+    const rendered = await hooks.render.promise(Object.freeze({ ...subject, view }), context);
     check(context);
     if (rendered === undefined) throw new Bug('no plugin rendered');
     const renderMs = clock.now() - start;
     hooks.rendered.call(rendered.plan, { durationMs: renderMs, caller: context.caller });
-    const { config, view, fleet } = subject;
+    const { config, fleet } = subject;
     return { candidate: Object.freeze({ rendered, config, view, fleet }), renderMs };
   }
 

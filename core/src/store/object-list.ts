@@ -76,6 +76,15 @@ export class ObjectList {
     return this.#flat;
   }
 
+  /** The objects that only one of the two lists has. Shared chunks are not read. */
+  difference(other: ObjectList): readonly KubeObject[] {
+    const found = new Set<KubeObject>();
+    for (const chunk of new Set(this.#chunks).symmetricDifference(new Set(other.#chunks))) {
+      for (const object of chunk) if (!found.delete(object)) found.add(object);
+    }
+    return [...found];
+  }
+
   /** Index of the chunk for the name; the number of chunks if the name comes after all of them. */
   #chunkOf(namespace: string, name: string): number {
     let low = 0;

@@ -41,6 +41,11 @@ export class Store implements StoreSink {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Whether the change concerns an object that no render or judge has looked for. */
+  isUnread(change: StoreChange): boolean {
+    return this.#table(change.watch).lookups.misses(change);
+  }
+
   replace(watch: string, objects: readonly KubeObject[]): void {
     const before = this.#table(watch);
     const steps = new Steps(before);

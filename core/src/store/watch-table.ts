@@ -11,6 +11,7 @@ import {
   withoutField,
 } from '../contract/index.ts';
 import { sameContent } from '../tools/same-content.ts';
+import { Lookups } from './lookups.ts';
 import { ObjectList } from './object-list.ts';
 import { deepFreeze } from '../tools/deep-freeze.ts';
 
@@ -56,6 +57,7 @@ interface Definition {
   readonly name: string;
   readonly ignore: readonly (readonly string[])[];
   readonly indexes: ReadonlyMap<string, readonly string[]>;
+  readonly lookups: Lookups;
 }
 
 type Indexes = ReadonlyMap<string, BucketMap<ObjectList>>;
@@ -119,10 +121,18 @@ export class WatchTable implements WatchView {
 
   static empty(name: string, shape: WatchShape): WatchTable {
     const indexes = new Map(shape.indexBy.map((path) => [path, parseFieldPath(path)]));
-    const definition = { name, ignore: shape.ignoreFields.map(parseFieldPath), indexes };
+    const lookups = new Lookups((index, object) =>
+      (indexes.has(index) ? [index] : index.split(',')).map((path) => keyOf(object, indexes.get(path)!)),
+    );
+    const definition = { name, ignore: shape.ignoreFields.map(parseFieldPath), indexes, lookups };
     const none = new Map(shape.indexBy.map((path) => [path, new BucketMap<ObjectList>()]));
     const contents = { objects: ObjectList.empty, indexes: none, unavailable: ObjectList.empty };
     return new WatchTable(definition, contents, { served: true, synced: false });
+  }
+
+  /** Shared by all states of the watch. */
+  get lookups(): Lookups {
+    return this.#definition.lookups;
   }
 
   list(): readonly KubeObject[] {
@@ -149,6 +159,11 @@ export class WatchTable implements WatchView {
 
   unavailable(): readonly KubeObject[] {
     return this.#unavailable.toArray();
+  }
+
+  changedSince(other: WatchView): readonly KubeObject[] | undefined {
+    const isRelated = other instanceof WatchTable && other.#definition === this.#definition;
+    return isRelated ? this.#objects.difference(other.#objects) : undefined;
   }
 
   /** Adds or replaces an object. There is no change if the table has the same content already. */

@@ -50,6 +50,10 @@ export class Watching {
     return !this.#store.notServedWatches.includes(watch);
   }
 
+  isUnread(change: StoreChange): boolean {
+    return this.#store.isUnread(change);
+  }
+
   onChange(listener: (changes: readonly StoreChange[]) => void): () => void {
     return this.#store.onChange(listener);
   }

@@ -1,0 +1,58 @@
+import type { KubeObject, StoreChange } from '../contract/index.ts';
+
+/** With more recorded keys than this, every change of the watch counts. */
+const MOST_KEYS = 200_000;
+
+/** The keys of an object in an index; undefined for a field that the object lacks. */
+type KeysOf = (index: string, object: KubeObject) => readonly (string | undefined)[];
+
+/**
+ * The names and index keys that renders and judges have looked up in one watch, found or not. A change of any other object cannot
+ * change their result. Keys are never forgotten, because a plugin may reuse the result of a lookup in any later render.
+ */
+export class Lookups {
+  readonly #keysOf: KeysOf;
+  readonly #namesByNamespace = new Map<string, Set<string>>();
+  readonly #keysByIndex = new Map<string, Set<string>>();
+  #size = 0;
+  #isListed = false;
+
+  constructor(keysOf: KeysOf) {
+    this.#keysOf = keysOf;
+  }
+
+  addList(): void {
+    this.#isListed = true;
+    this.#namesByNamespace.clear();
+    this.#keysByIndex.clear();
+  }
+
+  addName(namespace: string, name: string): void {
+    this.#add(this.#namesByNamespace, namespace, name);
+  }
+
+  addKeys(index: string, keys: readonly string[]): void {
+    this.#add(this.#keysByIndex, index, keys.join('\0'));
+  }
+
+  /** Whether no lookup can find the object. False for a watch without lookups: its purpose may be to trigger renders. */
+  misses({ object: { namespace, name }, before, after }: StoreChange): boolean {
+    if (this.#isListed || this.#size === 0) return false;
+    if (this.#namesByNamespace.get(namespace)?.has(name) === true) return false;
+    return ![before, after].some((object) => object !== undefined && this.#hasKeysOf(object));
+  }
+
+  #hasKeysOf(object: KubeObject): boolean {
+    return this.#keysByIndex
+      .entries()
+      .some(([index, keys]) => keys.has(this.#keysOf(index, object).join('\0')));
+  }
+
+  #add(groups: Map<string, Set<string>>, group: string, key: string): void {
+    if (this.#isListed) return;
+    const keys = groups.get(group) ?? new Set<string>();
+    if (keys.has(key)) return;
+    groups.set(group, keys.add(key));
+    if (++this.#size > MOST_KEYS) this.addList();
+  }
+}

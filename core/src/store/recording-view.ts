@@ -1,0 +1,58 @@
+import type { KubeObject, StoreView, WatchView } from '../contract/index.ts';
+import { Snapshot } from './snapshot.ts';
+import type { WatchTable } from './watch-table.ts';
+
+/** Plugins compare views and watches by identity, so each has one wrapper. */
+const views = new WeakMap<Snapshot, StoreView>();
+const watches = new WeakMap<WatchTable, WatchView>();
+
+/** The view for renders and judges. It records their lookups, so that a change of other objects needs no render. */
+export function recordingView(view: StoreView): StoreView {
+  if (!(view instanceof Snapshot)) return view;
+  if (!views.has(view)) {
+    const watch = (name: string): WatchView => recordingWatch(view.watch(name));
+    views.set(view, Object.freeze({ revision: view.revision, watches: view.watches, watch }));
+  }
+  return views.get(view)!;
+}
+
+function recordingWatch(table: WatchTable): WatchView {
+  if (!watches.has(table)) watches.set(table, new RecordingWatch(table));
+  return watches.get(table)!;
+}
+
+class RecordingWatch implements WatchView {
+  readonly served: boolean;
+  readonly #table: WatchTable;
+
+  constructor(table: WatchTable) {
+    this.served = table.served;
+    this.#table = table;
+  }
+
+  list(): readonly KubeObject[] {
+    this.#table.lookups.addList();
+    return this.#table.list();
+  }
+
+  get(namespace: string, name: string): KubeObject | undefined {
+    this.#table.lookups.addName(namespace, name);
+    return this.#table.get(namespace, name);
+  }
+
+  by(index: string, ...keys: readonly string[]): readonly KubeObject[] {
+    const found = this.#table.by(index, ...keys);
+    this.#table.lookups.addKeys(index, keys);
+    return found;
+  }
+
+  unavailable(): readonly KubeObject[] {
+    const objects = this.#table.unavailable();
+    for (const { metadata } of objects) this.#table.lookups.addName(metadata.namespace ?? '', metadata.name);
+    return objects;
+  }
+
+  changedSince(other: WatchView): readonly KubeObject[] | undefined {
+    return other instanceof RecordingWatch ? this.#table.changedSince(other.#table) : undefined;
+  }
+}
