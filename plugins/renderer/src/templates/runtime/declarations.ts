@@ -7,7 +7,7 @@ import {
   type PlannedEvent,
   type Provenance,
 } from '@haptic/core/contract';
-import type { RenderOutput } from '../output.ts';
+import type { EntryDeclaration, RenderOutput } from '../output.ts';
 import { backendDeclaration, type BackendDeclaration } from './backend.ts';
 import { crtLine } from './crt-line.ts';
 import { shown } from './escape.ts';
@@ -54,6 +54,16 @@ export interface Declared {
   readonly lists: readonly (readonly unknown[])[];
   readonly written: number;
 }
+
+interface CheckedEntry {
+  readonly content: MapContent;
+  readonly around: Provenance;
+  readonly objects: unknown;
+  readonly entry: EntryDeclaration;
+}
+
+/** By item of an `{% entries %}` list. Plugins return the same item for an unchanged entry, so it is checked once. */
+const checkedEntries = new WeakMap<object, CheckedEntry>();
 
 /** Collects what templates declare, in order. */
 export class Declarations {
@@ -214,8 +224,12 @@ export class Declarations {
       const entry = content.secret ? 'an entry' : `key ${shown(keyText)}, value ${shown(valueText)}`;
       throw new SiteError(site, `map "${map}", ${entry}: ${why}`);
     }
-    this.#declare(keyText.length + valueText.length, site);
-    this.output.entries.push({ map, key: keyText, value: valueText, provenance: from });
+    this.#addEntry({ map, key: keyText, value: valueText, provenance: from }, site);
+  }
+
+  #addEntry(entry: EntryDeclaration, site: number): void {
+    this.#declare(entry.key.length + entry.value.length, site);
+    this.output.entries.push(entry);
   }
 
   entries(map: unknown, list: unknown, provenance: Provenance, site: number): void {
@@ -229,8 +243,15 @@ export class Declarations {
         throw new SiteError(site, `an entry is ${kindOf(item)}, expected {key, value, objects?}`);
       }
       const { key, value, objects } = item as Record<string, unknown>;
+      const known = checkedEntries.get(item);
+      const isSameTag = known?.content === content && known.around === around && known.entry.map === map;
+      if (isSameTag && known.entry.key === key && known.entry.value === value && known.objects === objects) {
+        this.#addEntry(known.entry, site);
+        continue;
+      }
       const from = objects === undefined ? around : this.#from(provenance, objectRefs(objects, site));
       this.#entry(content, map as string, key, value, from, site);
+      checkedEntries.set(item, { content, around, objects, entry: this.output.entries.at(-1)! });
     }
   }
 
