@@ -16,6 +16,9 @@ export function onCleanup(cleanup: Cleanup): void {
   }
 }
 
-afterAll(async () => {
+/** Runs the functions that belong to no test. A program that uses the helpers without vitest calls it before it ends. */
+export async function cleanUp(): Promise<void> {
   for (const cleanup of ofFile.splice(0).reverse()) await cleanup();
-});
+}
+
+if (process.env['VITEST'] === 'true') afterAll(cleanUp);
