@@ -21,6 +21,8 @@ export { readKeyPair } from './certificates/key-pair.ts';
 export { readAuthorities } from './certificates/authorities.ts';
 export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
+export type * from './features/backend-model.ts';
+export type * from './features/model.ts';
 export type { Routing } from './global.ts';
 export { objectRef } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';

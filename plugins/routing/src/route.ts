@@ -1,4 +1,6 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import type { BackendFeatures } from './features/backend-model.ts';
+import type { Features } from './features/model.ts';
 import type { HostPattern } from './host.ts';
 
 /** The object, rule and position in the rule that define a route. They order routes that are otherwise equal. */
@@ -47,6 +49,7 @@ export interface BackendRef {
   readonly profile?: string;
   /** Further keywords of all server lines, such as `proto h2`. */
   readonly serverKeywords?: readonly string[];
+  readonly features?: BackendFeatures;
 }
 
 /** The target of a redirect. Absent parts are taken from the request. */
@@ -70,6 +73,8 @@ export interface Target {
   readonly to: Destination;
   /** Relative to the weights of the other targets. 0 gets no traffic. */
   readonly weight: number;
+  /** Header edits and mirrors follow those of the route; other fields replace the route's. */
+  readonly features?: Features;
 }
 
 /** A route from requests to targets. Frozen; sources return the same object for an unchanged route. */
@@ -81,6 +86,8 @@ export interface Route {
   readonly conditions: readonly Condition[];
   /** Several targets share the traffic by weight. Without a target, the route answers 500. */
   readonly targets: readonly Target[];
+  /** Invalid features close the route with 503. Those that protect it imply `security`. */
+  readonly features?: Features;
   /** Whether the route has an access rule. Its host then answers 400 to ambiguous paths, which could bypass the rule. */
   readonly security?: boolean;
   /** Creation time of the object in milliseconds since 1970. Absent for a proposed object, which counts as the youngest. */

@@ -1,0 +1,111 @@
+import type { Text } from './model.ts';
+
+/** How HAProxy uses the servers of a backend. These become directives of a profile and keywords of servers. Durations are milliseconds. */
+export interface BackendFeatures {
+  /** Replaces the `appProtocol` of the Service's port. */
+  readonly protocol?: 'http1' | 'http2' | 'fastcgi';
+  readonly tls?: BackendTls;
+  readonly fastcgi?: { readonly index?: string; readonly parameters?: Readonly<Record<string, Text>> };
+  readonly proxyProtocol?: 'v1' | 'v2' | 'v2-ssl' | 'v2-ssl-cn';
+  /** `hash` is consistent, and equal in all HAProxy pods. */
+  readonly balance?: 'roundrobin' | 'leastconn' | 'random' | 'first' | { readonly hash: Text };
+  readonly cookie?: AffinityCookie;
+  /** False switches checks off. */
+  readonly healthCheck?: HealthCheck | false;
+  readonly agentCheck?: {
+    readonly port: number;
+    readonly address?: string;
+    readonly interval?: number;
+    readonly send?: string;
+  };
+  readonly retry?: Retry;
+  readonly timeouts?: {
+    readonly connect?: number;
+    readonly queue?: number;
+    readonly check?: number;
+    readonly serverFin?: number;
+  };
+  /** For each server in each HAProxy pod. Further requests wait. */
+  readonly maxConnections?: number;
+  readonly maxQueue?: number;
+  /** The weight of each server, 0 to 256. */
+  readonly weight?: number;
+  /** Sends requests to the cluster IP of the Service instead of its endpoints. */
+  readonly clusterIp?: boolean;
+  /** Only pods with these labels are servers. Needs the watch `pods`. */
+  readonly podLabels?: Readonly<Record<string, string>>;
+  /** The address that connections to servers come from. */
+  readonly sourceAddress?: string;
+  /** False closes the connection to the server after each response. */
+  readonly keepAlive?: boolean;
+  /** Drops a waiting request whose client has gone. */
+  readonly abortOnClose?: boolean;
+  /** False adds no X-Forwarded-For. */
+  readonly forwardedFor?: boolean;
+  /** Content types of responses to compress with gzip. */
+  readonly compress?: readonly string[];
+  /** Lines of HAProxy's configuration. Without `settings.features.snippets`, routes to the backend answer 503. */
+  readonly snippet?: string;
+}
+
+export interface BackendTls {
+  /** Certificates as PEM, or `system`. Without it the server is not verified. */
+  readonly ca?: string;
+  /** A name, or the host of the request. None by default. HAProxy verifies the certificate against it. */
+  readonly sni?: string | { readonly from: 'host' };
+  /** The name to verify if there is no `sni`. */
+  readonly verifyHost?: string;
+  /** The certificate must have one of these, or the client gets 502. */
+  readonly subjectAltNames?: readonly { readonly kind: 'dns' | 'uri'; readonly value: string }[];
+  /** `secret` is `namespace/name`; `pem` has the chain and the key, and is secret. */
+  readonly clientCertificate?: { readonly secret: string; readonly pem: string };
+  readonly minVersion?: TlsVersion;
+  readonly maxVersion?: TlsVersion;
+  readonly ciphers?: string;
+  readonly cipherSuites?: string;
+}
+
+export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
+
+/** Keeps a client on its server. */
+export interface AffinityCookie {
+  readonly name: string;
+  /** The default is `insert`; the others change a cookie of the application. */
+  readonly mode?: 'insert' | 'prefix' | 'rewrite';
+  /** A hash of the server's address, the default, or the name of its pod. */
+  readonly value?: 'hash' | 'name';
+  readonly path?: string;
+  readonly domains?: readonly string[];
+  readonly maxAgeSeconds?: number;
+  readonly sameSite?: 'None' | 'Lax' | 'Strict';
+  readonly httpOnly?: boolean;
+  /** `tls`: in responses over TLS only. */
+  readonly secure?: boolean | 'tls';
+  /** Options of HAProxy's `cookie`. The default for `insert` is `indirect` and `nocache`. */
+  readonly options?: readonly ('indirect' | 'nocache' | 'postonly' | 'preserve')[];
+  /** HAProxy ignores a cookie that was unused for so long, or is so old. */
+  readonly maxIdle?: number;
+  readonly maxLife?: number;
+  /** False keeps a client on a server that refuses connections, until checks take it out. */
+  readonly changeOnFailure?: boolean;
+}
+
+export interface HealthCheck {
+  /** The default is 2 seconds. */
+  readonly interval?: number;
+  readonly rise?: number;
+  readonly fall?: number;
+  readonly port?: number;
+  readonly address?: string;
+  /** Without it, a check opens a connection. */
+  readonly http?: { readonly uri: string; readonly method?: string; readonly host?: string };
+}
+
+export interface Retry {
+  /** Attempts after the first one. The default is 3. */
+  readonly retries?: number;
+  /** The default is `connect`. Statuses: 401, 403, 404, 408, 425, 429 and 500 to 504. */
+  readonly on?: readonly ('connect' | 'reset' | 'timeout' | 'invalid' | number)[];
+  /** Also repeats POST, PATCH and LOCK requests that a server has got. */
+  readonly nonIdempotent?: boolean;
+}

@@ -1,0 +1,246 @@
+import type { BackendRef } from '../route.ts';
+
+/**
+ * What HAProxy does to the requests of a route besides routing them, in the order of the fields. All values travel in maps.
+ * Durations are milliseconds and sizes bytes. docs/features.md describes the behaviour.
+ */
+export interface Features {
+  /** Why the route answers 503: a feature that protects it is invalid or lacks its Secret. The source reports it. */
+  readonly closed?: string;
+  /** The header with the client's address. It counts in requests of `settings.trustedProxies` only. */
+  readonly sourceHeader?: string;
+  /** The location of a 302 for the path `/`. */
+  readonly appRoot?: Text;
+  /** Larger bodies get 413. A body of unknown length is measured up to one buffer, or not at all with `declaredOnly`. */
+  readonly maxBody?: { readonly bytes: number; readonly declaredOnly?: boolean };
+  readonly cors?: Cors;
+  /** Tried in order. The first one that answers ends the request. */
+  readonly rules?: readonly Rule[];
+  /** Answers every request. The status is 300 to 308. */
+  readonly redirect?: { readonly status: number; readonly location: Text };
+  /** Replaces `settings.ssl.redirect`. */
+  readonly httpsRedirect?: HttpsRedirect;
+  /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
+  readonly fallback?: BackendRef;
+  readonly limits?: Limits;
+  /** These clients get 403. */
+  readonly deny?: Networks;
+  /** All other clients get 403. */
+  readonly allow?: Networks;
+  readonly externalAuth?: ExternalAuth;
+  readonly basicAuth?: BasicAuth;
+  /** `any`: one of `allow`, `externalAuth` and `basicAuth` is enough. `deny` always holds. The default is `all`. */
+  readonly satisfy?: 'all' | 'any';
+  /**
+   * Sets X-Real-IP, X-Request-ID, X-Forwarded-Host, -Port and -Scheme, moves the client's X-Forwarded-For to
+   * X-Original-Forwarded-For, and removes Proxy and headers with `_` in their names.
+   */
+  readonly proxyHeaders?: boolean;
+  /** Applied in order. */
+  readonly rewrites?: readonly Rewrite[];
+  /** Applied in order. Setting `host` rewrites the host. */
+  readonly requestHeaders?: readonly HeaderEdit[];
+  readonly mirrors?: readonly Mirror[];
+  /** Waits for the body, up to one buffer, before a server gets the request. */
+  readonly bufferRequest?: boolean;
+  readonly timeouts?: Timeouts;
+  readonly errorService?: ErrorService;
+  /** Replace errors of HAProxy itself, by status. */
+  readonly errorPages?: Readonly<Record<string, ErrorPage>>;
+  /** Replaces the start of the header Location. */
+  readonly locationRewrite?: Replacement;
+  /** Replaces the Domain of Set-Cookie. */
+  readonly cookieDomain?: Replacement;
+  /** Replaces the start of the Path of Set-Cookie. */
+  readonly cookiePath?: Replacement;
+  /** Applied in order, also to answers of HAProxy itself. */
+  readonly responseHeaders?: readonly HeaderEdit[];
+  /** The header Strict-Transport-Security over TLS. Replaces `settings.ssl.hsts`; empty for none. */
+  readonly hsts?: string;
+  /** Bytes per second of each response. */
+  readonly bandwidth?: number;
+  /** False keeps the requests out of the access log. */
+  readonly accessLog?: boolean;
+}
+
+/** Literal text, or parts of which some come from the request. */
+export type Text = string | readonly (string | Variable)[];
+
+/** A part of the request as the client sent it; empty if it is absent. `escape` percent-encodes it. */
+export type Variable = { readonly escape?: boolean } & (
+  | { readonly from: RequestPart }
+  | { readonly from: 'header' | 'cookie' | 'parameter'; readonly name: string }
+  /** A group, 0 to 9, of the last regular expression that matched in a rule or a rewrite. */
+  | { readonly from: 'group'; readonly index: number }
+);
+
+/** `host` has no port, `uri` is path and query, `search` is the query with its `?`, `source` is the client's address. */
+export type RequestPart =
+  'scheme' | 'host' | 'port' | 'method' | 'uri' | 'path' | 'query' | 'search' | 'source' | 'requestId';
+
+/** Addresses and CIDRs of both families. A leading `!` excludes a network from the others. */
+export type Networks = readonly string[];
+
+/** Regular expressions of features are PCRE without anchors; `(?i)` ignores case. */
+export type Test = { readonly not?: boolean } & (
+  | { readonly text: Text; readonly equals: string }
+  | { readonly text: Text; readonly regex: string }
+  | { readonly source: Networks }
+);
+
+export interface Rule {
+  /** All must hold. */
+  readonly when: readonly Test[];
+  readonly action:
+    | {
+        readonly kind: 'respond';
+        readonly status: number;
+        readonly body?: Text;
+        readonly headers?: readonly HeaderEdit[];
+      }
+    | { readonly kind: 'redirect'; readonly status: number; readonly location: Text }
+    /** The server gets this path instead of the result of `rewrites`. `last` skips the further rules. */
+    | { readonly kind: 'rewrite'; readonly path: Text; readonly last?: boolean }
+    | {
+        readonly kind: 'headers';
+        readonly request?: readonly HeaderEdit[];
+        readonly response?: readonly HeaderEdit[];
+      };
+}
+
+export interface HttpsRedirect {
+  /** `certificate`: if the host has a certificate of its own. ACME challenges are never redirected. */
+  readonly when: 'always' | 'certificate' | 'never';
+  /** The default is 308. */
+  readonly status?: number;
+  /** Written even if it is 443. `request` keeps the port of the header Host. The default is that of `settings.ssl.redirect`. */
+  readonly port?: number | 'request';
+  /** Drops a slash at the end of the location. */
+  readonly dropSlash?: boolean;
+}
+
+export interface Cors {
+  /** `*` for all, or `scheme://host[:port]`, where `*` is one label and `**` one or more. */
+  readonly origins: readonly string[];
+  readonly originRegexes?: readonly string[];
+  /** With `credentials`, `*` in `methods` and `headers` repeats what the preflight asks for. */
+  readonly methods?: readonly string[];
+  readonly headers?: readonly string[];
+  readonly expose?: readonly string[];
+  readonly credentials?: boolean;
+  readonly maxAgeSeconds?: number;
+  /**
+   * The OPTIONS requests that HAProxy answers with 204. `standard`, the default: those with Origin and
+   * Access-Control-Request-Method. `allowed`: those that get CORS headers.
+   */
+  readonly preflight?: 'standard' | 'allowed' | 'all' | 'none';
+  /** Sends methods, headers and maximum age with every response, not only for preflights. */
+  readonly allHeaders?: boolean;
+  /** With the origin `*`, requests without Origin get the headers too. */
+  readonly withoutOrigin?: boolean;
+}
+
+/** Counted in each HAProxy pod, by the route's object and the client's address. */
+export interface Limits {
+  /** One or two leaky buckets. A client may send `burst` + 1 requests at once, then `requests` in each `period`. */
+  readonly rates?: readonly { readonly requests: number; readonly period: number; readonly burst: number }[];
+  /** Requests in progress. */
+  readonly concurrent?: number;
+  readonly exempt?: Networks;
+  /** The default is 429. */
+  readonly status?: number;
+}
+
+export interface BasicAuth {
+  readonly realm: string;
+  /** Hashes of htpasswd or crypt(3), or `{PLAIN}password`. They are secret. */
+  readonly users: readonly { readonly name: string; readonly hash: string }[];
+  /** Whether the server gets the header Authorization. */
+  readonly forward?: boolean;
+}
+
+/**
+ * The receiver of a request that HAProxy makes. A URL with the host `NAME.NAMESPACE.svc[.DOMAIN]` goes to the endpoints of that
+ * Service; other hosts need `settings.externalNames`. A backend gets the request's own host and URI by default.
+ */
+export type Callee =
+  | { readonly url: Text; readonly host?: Text }
+  | { readonly backend: BackendRef; readonly uri?: Text; readonly host?: Text };
+
+/** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */
+export interface ExternalAuth {
+  readonly to: Callee;
+  /** The default is GET; `*` is the request's own. */
+  readonly method?: string;
+  /** Headers of the client that the service gets; all by default. X-Original-URL and the like are always set. */
+  readonly sendHeaders?: readonly string[];
+  readonly setHeaders?: readonly HeaderEdit[];
+  /** Sends the body too. Larger ones get 413. */
+  readonly maxBody?: number;
+  /** Headers of a 2xx that the server gets. The client's own headers of these names are removed, except for `*` alone. */
+  readonly copyHeaders?: readonly string[];
+  /** Further such headers, under another name. */
+  readonly renameHeaders?: readonly { readonly from: string; readonly to: string }[];
+  /** If set, the client gets every refusal with its status, body and these headers. Otherwise only 401 and 403 are refusals. */
+  readonly refusalHeaders?: readonly string[];
+  /** For all other answers, and for none. The default is 500. */
+  readonly errorStatus?: number;
+  /** The location of a 302 that replaces 401, or with `refusalHeaders` every refusal. */
+  readonly signIn?: Text;
+  /** Which responses carry the service's Set-Cookie: those below 400, or all. None by default. */
+  readonly cookies?: 'success' | 'always';
+  /** Prefixes of paths that pass without a question. */
+  readonly exceptPaths?: readonly string[];
+  /** Remembers answers by this key, for a duration by status. */
+  readonly cache?: { readonly key: Text; readonly durations: Readonly<Record<string, number>> };
+}
+
+/** A `?` in the new path begins a query. The request's own query follows it, unless `?` is the last character. */
+export type Rewrite =
+  | { readonly kind: 'full'; readonly path: Text }
+  /** Replaces the segments that the route's path matched. */
+  | { readonly kind: 'prefix'; readonly path: string }
+  /** Replaces the whole path if the regular expression is found in it. */
+  | { readonly kind: 'regex'; readonly regex: string; readonly path: Text };
+
+/** `set` with a value that is empty removes the header. */
+export type HeaderEdit =
+  | { readonly kind: 'set' | 'add'; readonly name: string; readonly value: Text }
+  | { readonly kind: 'remove'; readonly name: string };
+
+/** Gets copies of requests. Its answers are dropped. */
+export interface Mirror {
+  readonly to: Callee;
+  /** The part of the requests, 0 to 1; all by default. */
+  readonly share?: number;
+  /** False leaves the body out. Otherwise a request whose body exceeds one buffer is not copied. */
+  readonly body?: boolean;
+}
+
+/** 0 is no limit. */
+export interface Timeouts {
+  /** The longest silence of the server in one attempt. */
+  readonly server?: number;
+  /** The same over all retries. */
+  readonly request?: number;
+  /** The longest silence of a WebSocket. */
+  readonly tunnel?: number;
+}
+
+/** Its answer to `GET /`, with X-Code, X-Format, X-Original-URI and `headers`, replaces responses with these statuses. */
+export interface ErrorService {
+  readonly backend: BackendRef;
+  readonly statuses: readonly number[];
+  readonly headers?: readonly HeaderEdit[];
+}
+
+export interface ErrorPage {
+  readonly status?: number;
+  readonly headers?: readonly HeaderEdit[];
+  readonly body: string;
+}
+
+export interface Replacement {
+  readonly from: string;
+  readonly to: Text;
+}
