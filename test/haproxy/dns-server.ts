@@ -1,26 +1,9 @@
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
+import { startNameServer } from '../../cli/src/cases/name-server.ts';
 import { onCleanup } from './cleanup.ts';
 
-const A = 1;
-const HEADER_BYTES = 12;
-
-/** A DNS server on a loopback port that answers every question for an IPv4 address with the result of `address`. */
+/** A DNS server on a loopback port that answers questions for an IPv4 address with the result of `address`. */
 export async function dnsServer(address: () => string): Promise<number> {
-  const socket = createSocket('udp4');
-  socket.on('message', (query, { port, address: client }) => {
-    // The question ends with its type and class, after a name that ends with an empty label.
-    const end = query.indexOf(0, HEADER_BYTES) + 5;
-    const isA = query.readUInt16BE(end - 4) === A;
-    const header = Buffer.from([0x81, 0x80, 0, 1, 0, Number(isA), 0, 0, 0, 0]);
-    // The name of the question, type A, class IN, one second to live.
-    const record = Buffer.from([0xc0, HEADER_BYTES, 0, A, 0, 1, 0, 0, 0, 1, 0, 4]);
-    const answer = isA ? [record, Buffer.from(address().split('.').map(Number))] : [];
-    const id = query.subarray(0, 2);
-    socket.send(Buffer.concat([id, header, query.subarray(HEADER_BYTES, end), ...answer]), port, client);
-  });
-  socket.bind(0, '127.0.0.1');
-  await once(socket, 'listening');
+  const socket = await startNameServer(address);
   onCleanup(() => void socket.close());
   return socket.address().port;
 }

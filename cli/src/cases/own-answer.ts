@@ -1,0 +1,50 @@
+import type { CaseRequest, Expectation } from './case-table.ts';
+
+/** An answer of HAPTIC that differs from the other controller's on purpose. */
+export interface OwnAnswer {
+  readonly expect: Expectation;
+  /** The other controller's answer is unsafe or silent, so it does not count as right. */
+  readonly isRequired: boolean;
+}
+
+type Reading = (found: string, request: CaseRequest) => Expectation;
+
+function withHeaders({ expect }: CaseRequest, headers: Record<string, string>): Expectation {
+  return { ...expect, headers: { ...expect.headers, ...headers } };
+}
+
+/** The forms of sentence that `ours` may have. */
+const FORMS: readonly (readonly [RegExp, Reading])[] = [
+  [/^\d{3}\b/, (status) => ({ status: Number(status) })],
+  [/^\/[^\s:,]*/, (path, { expect }) => ({ ...expect, path })],
+  [/^https?:\/\/\S*[^\s:,]/, (location, request) => withHeaders(request, { location })],
+  [/^\w+=<value>.*/, (cookie, request) => withHeaders(request, { 'set-cookie': cookie })],
+  [/^any realm/, (_, request) => withHeaders(request, { 'www-authenticate': 'Basic realm="<value>"' })],
+  [/^no CORS headers/, (_, { expect }) => ({ ...expect, headers: {} })],
+  [/^as written/, (_, { expect }) => expect],
+  [/^served/, () => ({ status: 200 })],
+  [
+    /^the origin instead of \*/,
+    (_, request) =>
+      withHeaders(request, {
+        'access-control-allow-origin': new Headers(request.headers).get('origin') ?? '',
+        vary: 'Origin',
+      }),
+  ],
+];
+
+/** Reads the field `ours`. Undefined if it is absent or a sentence of an unknown form. */
+export function ownAnswer(request: CaseRequest): OwnAnswer | undefined {
+  const { ours } = request;
+  if (typeof ours !== 'string') return ours && { expect: ours, isRequired: true };
+  for (const [form, read] of FORMS) {
+    const found = form.exec(ours)?.[0];
+    if (found === undefined) continue;
+    const hasEvent = ours.includes('an Event');
+    return {
+      expect: { ...read(found, request), ...(hasEvent && { event: '' }) },
+      isRequired: hasEvent || ours.startsWith('no CORS'),
+    };
+  }
+  return undefined;
+}

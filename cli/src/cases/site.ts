@@ -1,0 +1,137 @@
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  definePlugin,
+  FLEET,
+  JUDGE_BINARY,
+  mergeJson,
+  z,
+  type Hooks,
+  type JsonObject,
+  type Log,
+  type ProbeSite,
+  type Rendered,
+} from '@haptic/core/contract';
+import { startController, type Controller } from '@haptic/core/controller';
+import { enabledPlugins, type EnabledPlugin } from '@haptic/core/host';
+import { onceOnlyPreset, type FolderChoice } from '../presets.ts';
+import type { Case } from './case-table.ts';
+import { temporaryAuthority, type Authority } from './certificates.ts';
+import { startNameServer } from './name-server.ts';
+import { objectsOf } from './objects.ts';
+import { Pods } from './pods.ts';
+
+export interface SiteOptions {
+  /** The HAProxy program. By default `haproxy` from the PATH. */
+  readonly haproxy?: string | undefined;
+  readonly log: Log;
+  readonly signal: AbortSignal;
+  /** Gets the files before HAProxy does. */
+  readonly onRendered?: (rendered: Rendered, cases: readonly Case[]) => void;
+}
+
+/** A HAProxy that serves the objects of some cases. All its addresses and names lead to the loopback interface. */
+export interface Site extends AsyncDisposable {
+  readonly ports: { readonly http: number; readonly https: number };
+  readonly pods: Pods;
+  readonly authority: Authority;
+  readonly events: Rendered['plan']['events'];
+}
+
+/** @param cases Of one controller, with equal settings. @throws Refused if they do not render or HAProxy does not start */
+export async function openSite(cases: readonly Case[], options: SiteOptions): Promise<Site> {
+  await using stack = new AsyncDisposableStack();
+  const authority = await temporaryAuthority();
+  const pods = stack.use(new Pods(await authority.issue(['pod.test'])));
+  const names = stack.use(await startNameServer(() => '127.0.0.1'));
+  const { host } = stack.use(await controllerOf(options, {}));
+  const haproxy = stack.use(await host.use(JUDGE_BINARY).probe!.open(2, options.signal));
+  const config = configOf(cases[0]!.settings, haproxy, names.address().port);
+  const rendered = await render(cases[0]!, config, await objectsOf(cases, pods, authority), haproxy, options);
+  options.onRendered?.(rendered, cases);
+  await haproxy.start(rendered, options.signal);
+  const [http = 0, https = 0] = haproxy.binds.map((bind) => Number(bind.split(':')[1]));
+  const open = stack.move();
+  return {
+    ports: { http, https },
+    pods,
+    authority,
+    events: rendered.plan.events,
+    [Symbol.asyncDispose]: () => open.disposeAsync(),
+  };
+}
+
+function configOf(settings: JsonObject, { binds }: ProbeSite, namePort: number): object {
+  const listeners = {
+    listeners: { i80: { bind: binds[0] } },
+    ssl: { listeners: { 'i80-tls': { bind: binds[1] } } },
+  };
+  // HAProxy's HTTP client asks the section "default" unless it is told another.
+  const template = ['system', 'default']
+    .map(
+      (name) =>
+        `{% section "resolvers ${name}" %}\nresolvers ${name}\n    nameserver cases 127.0.0.1:${namePort}\n{% endsection %}\n`,
+    )
+    .join('');
+  return {
+    apiVersion: 'haproxy-haptic.org/v1alpha1',
+    kind: 'HAProxyTemplateConfig',
+    metadata: { name: 'cases' },
+    spec: {
+      settings: mergeJson({ externalNames: true, ...settings }, listeners),
+      templateSnippets: { 'section-resolvers': { template } },
+    },
+  };
+}
+
+async function render(
+  { controller }: Case,
+  config: object,
+  objects: readonly object[],
+  haproxy: ProbeSite,
+  options: SiteOptions,
+): Promise<Rendered> {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'haptic-cases-'));
+  const write = async (name: string, documents: readonly object[]): Promise<string> => {
+    const path = join(folder.path, name);
+    await mkdir(path);
+    await writeFile(join(path, 'all.yaml'), documents.map((one) => JSON.stringify(one)).join('\n---\n'));
+    return path;
+  };
+  const choice = {
+    config: await write('config', [config]),
+    resources: [await write('objects', objects)],
+    annotations: controller === 'haptic' ? [] : [controller],
+  };
+  await using renderer = await controllerOf(options, choice, pathsOf(haproxy));
+  return (await renderer.renderOnce(options.signal, { judge: false })).rendered;
+}
+
+/** The shipped plugins, whatever host configuration the working directory has. */
+async function controllerOf(
+  { haproxy, log }: SiteOptions,
+  choice: Omit<FolderChoice, 'watch'>,
+  ...more: EnabledPlugin<Hooks>[]
+): Promise<Controller> {
+  const plugins = await enabledPlugins(onceOnlyPreset({ haproxy }, choice), undefined);
+  return startController({ plugins: [...plugins, ...more], log });
+}
+
+/** A fleet without pods, which tells the renderer where this HAProxy has its socket. */
+function pathsOf({ workerSocket }: ProbeSite): EnabledPlugin<Hooks> {
+  const plugin = definePlugin({
+    name: 'case-site',
+    apiVersion: 1,
+    options: z.strictObject({}),
+    setup: (context) =>
+      context.provide(FLEET, {
+        facts: () => ({ paths: { base: '.', workerSocket } }),
+        pods: () => [],
+        highestEpoch: () => Promise.resolve(0),
+        onChange: () => () => undefined,
+        revert: () => Promise.resolve([]),
+      }),
+  });
+  return { plugin };
+}
