@@ -29,8 +29,22 @@ settings:
     tunnel: 1h
     httpRequest: 10s
     httpKeepAlive: 60s
+  limits:
+    # The first line and all headers of a request or response. Each request in flight takes twice as much memory.
+    headerBytes: 15k
+    headers: 101
+    # Larger request bodies are answered 413. 0: no limit.
+    body: 0
+    # Open connections of one address, or IPv6 /64, to one HAProxy pod. 0: no limit.
+    connectionsPerClient: 0
+  # The Service for requests that match no rule: "namespace/name:port". Empty: they are answered 404.
+  defaultBackend: ''
+  # Prefer the endpoints that Kubernetes hints for the zone in HAProxy's environment variable HAPTIC_ZONE.
+  topologyHints: false
   # Serve Services of type ExternalName, whose authors can lead requests to every address that HAProxy reaches.
   externalNames: false
+  # Which address of an external name HAProxy takes if there are both: ipv4 or ipv6.
+  externalNameFamily: ipv6
   # Begins every server line. Three failed connections make HAProxy check a server each second, three failed checks take it out
   # of the balance until it accepts a connection. A server without failures is checked once an hour.
   serverKeywords: check inter 1h fastinter 1s downinter 250ms rise 1 fall 3 observe layer4 error-limit 3
@@ -40,6 +54,10 @@ settings:
   spareBackends: 4
   # Log requests to the standard output of the HAProxy container: true for lines of text, "json" for objects.
   accessLog: false
+  # The share of requests that is logged. Answers from 500 on and requests of a sampled trace always are.
+  accessLogPercent: 100
+  # A header, such as X-Request-ID, that carries the id of each request to the server and back to the client. Empty: none.
+  requestIdHeader: ''
   # HTML pages for errors, by status: { 404: '<h1>Not here</h1>' }. Line breaks become blanks.
   errorPages: {}
   # Networks of proxies whose headers X-Forwarded-* and Forwarded count. Those of other clients are removed, and the last address that
@@ -58,6 +76,10 @@ maps:
   spares: { match: str, value: str, layer: leaf }
   redirects: { match: str, value: str, layer: leaf }
   ids: { match: beg, value: str, layer: leaf }
+  # "_404" and the backend that answers in its place.
+  default-backend: { match: str, value: str, layer: path }
+  # "<backend>:<zone>" as key and value, if there is a backend of this name.
+  zones: { match: str, value: str, layer: path }
   # Pages in base64, by status.
   error-pages: { match: str, value: str, layer: leaf }
 
@@ -84,13 +106,18 @@ templateSnippets:
           mworker-max-reloads 2147483647
           stats socket {{ haproxy.paths.workerSocket | word }} mode 600 level admin
           {% if settings.accessLog %}
-          log stdout format raw local0
+          {# A line that is cut off is no JSON. #}
+          log stdout {% if settings.accessLog === "json" %}len 65535 {% endif %}format raw local0
           {% endif %}
           {% if haproxy.supports.boolSampleConversion %}
           tune.lua.bool-sample-conversion normal
           {% endif %}
+          {% include "base-header-limits" %}
           tune.lua.maxmem {{ settings.luaMemory | megabytes }}
           lua-load-per-thread {{ path("file", "router.lua") }}
+          {% if settings.topologyHints %}
+          set-var-fmt proc.zone %[env(HAPTIC_ZONE)]
+          {% endif %}
           {% include "global-*" %}
       {% endsection %}
 
@@ -129,20 +156,10 @@ templateSnippets:
       {% for address in settings.proxyProtocol %}
           tcp-request connection expect-proxy layer4 if { src {{ address | word }} }
       {% endfor %}
-          {% for status, page in settings.errorPages %}
-          {% if length(page) > 12000 %}
-          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
-          {% endif %}
-          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
-          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
-          {% endfor %}
-          {% if settings.accessLog === "json" %}
-          log global
-          {% include "json-log" %}
-          {% elif settings.accessLog %}
-          log global
-          log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %ts %{+Q}r route=%[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)]"
-          {% endif %}
+          {% include "base-connection-limit" %}
+          {% include "base-error-pages" %}
+          {% include "base-access-log" %}
+          {% include "base-request-id" %}
           http-request deny status 405 if METH_CONNECT
           {% include "client-address" %}
           # --- normalise the path
@@ -186,6 +203,7 @@ templateSnippets:
           http-request set-var(txn.hc) var(txn.rt),word(1,' '),rtrim(!) if tls !samesni
           http-request set-var(txn.sc) var(txn.p),concat(/,txn.sni),lua.ctx if tls !samesni
           http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ var(txn.sc),strcmp(txn.hc) eq 0 }
+          http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - }
           # --- weights: "%id" -> "<total>|<one letter per share>", "%id|<letter>" -> route value
           acl weighted var(txn.r) -m beg %
           http-request set-var(txn.wk) var(txn.r),field(1,|) if weighted
@@ -197,6 +215,7 @@ templateSnippets:
           # --- target|route id|
           http-request set-var(txn.t) var(txn.r),field(1,|)
           http-request set-var(txn.rid) var(txn.r),field(2,|)
+          {% include "base-use-zone" %}
           {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
           {% endif %}
@@ -221,15 +240,90 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
-  own-answer:
+  # The backend of this pod's zone, while one of its servers is up.
+  base-use-zone:
     template: |
-      {% if settings.errorPages[status] === undefined %}
-          http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
-      {% else %}
-          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
+      {% if settings.topologyHints %}
+          acl zoned var(txn.t),concat(:,proc.zone),map_str({{ path("map", "zones") }}),set-var(txn.near) -m found
+          {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.near)] if zoned { var(txn.near),map_str({{ path("map", "spares") }}),set-var(txn.near),nbsrv gt 0 }
+          {% endif %}
+          use_backend %[var(txn.near)] if zoned { var(txn.near),nbsrv gt 0 }
       {% endif %}
 
-  # A map holds the pages, so that a changed page needs no reload.
+  base-header-limits:
+    template: |
+      {% set size = byteCount(settings.limits.headerBytes) %}
+      {# Lines of maps and runtime commands must fit into the same buffer. #}
+      {% if size < 15360 || size > 524288 %}
+      {% do fail("settings.limits.headerBytes must be between 15k and 512k") %}
+      {% endif %}
+          tune.bufsize {{ size + 1024 }}
+          tune.http.maxhdr {{ settings.limits.headers }}
+
+  base-connection-limit:
+    template: |
+      {% if settings.limits.connectionsPerClient !== 0 %}
+      {% set hasProxies = settings.trustedProxies !== "any" && length(settings.trustedProxies) > 0 %}
+          {% for network in hasProxies ? settings.trustedProxies : [] %}
+          acl unlimited src {{ network }}
+          {% endfor %}
+          tcp-request session track-sc2 src,ipmask(32,64) table _clients{% if hasProxies %} if !unlimited{% endif %}
+          tcp-request session reject if { sc2_conn_cur gt {{ settings.limits.connectionsPerClient }} }
+      {% endif %}
+
+  section-base-connection-limit:
+    template: |
+      {% if settings.limits.connectionsPerClient !== 0 %}
+      {% section "backend _clients" %}
+      backend _clients from base
+          stick-table type ipv6 size 1m expire 10s store conn_cur
+      {% endsection %}
+      {% endif %}
+
+  # A later rule of the frontend may set txn.max_body to another limit, or to 0 for none.
+  frontend-before-base-body-limit:
+    template: |
+      {% if byteCount(settings.limits.body) > 0 %}
+          filter lua.body-limit
+          http-request set-var(txn.max_body,ifnotset) int({{ byteCount(settings.limits.body) | word }})
+      {% endif %}
+
+  profile-base-body-limit:
+    template: |
+      {% if byteCount(settings.limits.body) > 0 %}
+          http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
+      {% endif %}
+
+  # A map holds the pages. Answers 404, 500 and 502 to 504 always read it, so that their first page needs no reload either.
+  base-error-pages:
+    template: |
+      {% set stock = {
+        "500": ["Internal Server Error", "An internal server error occurred."],
+        "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
+        "503": ["Service Unavailable", "No server is available to handle this request."],
+        "504": ["Gateway Time-out", "The server didn't respond in time."],
+        "404": ["Not Found", "The resource could not be found."]
+      } %}
+      {% for status, words in stock %}
+      {% set page = "<html><body><h1>" + status + " " + words[0] + "</h1> " + words[1] + " </body></html>" %}
+          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
+      {% endfor %}
+      {% for status, page in settings.errorPages %}
+          {% if length(page) > 12000 %}
+          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
+          {% endif %}
+          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
+          {% if stock[status] === undefined %}
+          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
+          {% endif %}
+      {% endfor %}
+
+  own-answer:
+    template: |2
+          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
+
   error-page:
     template: |-
       "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
@@ -239,23 +333,54 @@ templateSnippets:
     template: |
       {% if settings.trustedProxies !== "any" %}
           {% if length(settings.trustedProxies) > 0 %}
-          acl trusted-proxy src{% for network in settings.trustedProxies %} {{ network }}{% endfor %}
+          {% for network in settings.trustedProxies %}
+          acl trusted-proxy src {{ network }}
+          {% endfor %}
           http-request set-var(txn.proxy) bool(true) if trusted-proxy
+          {# No proxy vouches for what stands before an entry that is no address, such as "unknown". #}
           {% for hop in range(1, 6) %}
-          http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy { req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
+          http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
           {% endfor %}
           {% endif %}
           http-request del-header X-Forwarded-For
-          http-request del-header X-Forwarded- -m beg if !{ var(txn.proxy) -m found }
-          http-request del-header Forwarded if !{ var(txn.proxy) -m found }
-          http-request del-header X-Real-IP if !{ var(txn.proxy) -m found }
+          {# CGI and its heirs read "_" in a name as "-". #}
+          http-request del-header ^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found }
+      {% endif %}
+
+  base-request-id:
+    template: |
+      {% if settings.requestIdHeader %}
+          http-request set-var(txn.request_id) req.fhdr({{ settings.requestIdHeader | word }})
+          http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
+          http-request set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
+          http-after-response set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
+      {% elif settings.accessLog === "json" %}
+          http-request set-var(txn.request_id) uuid
+      {% endif %}
+
+  base-access-log:
+    template: |
+      {% if settings.accessLog %}
+          log global
+          {% if settings.accessLog === "json" %}
+          {% include "json-log" %}
+          {% else %}
+          log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %ts %{+Q}r route=%[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)]"
+          {% endif %}
+          {% set percent = number(text(settings.accessLogPercent)) %}
+          {% if percent < 0 || percent > 100 %}
+          {% do fail("settings.accessLogPercent must be between 0 and 100") %}
+          {% elif percent < 100 %}
+          http-request set-var(txn.sampled) bool(true) if { req.hdr(traceparent) -m reg ^..-.{32}-.{16}-.[13579bdf] }
+          http-after-response set-log-level silent if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found } { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
+          {% endif %}
       {% endif %}
 
   json-log:
     template: |
       {# HAProxy writes a value that is missing as null. #}
           http-request set-var(txn.trace) req.hdr(traceparent)
-          log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host)] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(trace)[var(txn.trace)] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
+          log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host)] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni] %(id)[var(txn.request_id)] %(trace)[var(txn.trace)] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
 
   builtin-backends:
     template: |
@@ -307,10 +432,15 @@ templateSnippets:
       {% section "backend " + backend.name, backend.objects %}
       backend {{ backend.name | word }} from base
           {% include "profile-*" with {backend} %}
-          server external {{ backend.external.host }}:{{ backend.port }} resolvers system init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
+          server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
       {% endsection %}
       {% else %}
-      {% backend {name: backend.name, from: "base", servers: backend.servers, objects: backend.objects} %}
+      {% set zones = settings.topologyHints ? backend.zones ?? [] : [] %}
+      {% for zone in zones %}
+      {% entry "zones", zone.name, zone.name %}
+      {% endfor %}
+      {% for part in [backend].concat(zones) %}
+      {% backend {name: part.name, from: "base", servers: part.servers, objects: backend.objects} %}
           {% if backend.sticky %}
           balance source
           hash-type consistent
@@ -319,6 +449,7 @@ templateSnippets:
           {% endif %}
           {% include "profile-*" with {backend} %}
       {% endbackend %}
+      {% endfor %}
       {% endif %}
       {% endmemo %}
       {% endfor %}
@@ -340,6 +471,9 @@ templateSnippets:
       {% entries "lists", routing.lists %}
       {% entries "weights", routing.weights %}
       {% entries "redirects", routing.redirects %}
+      {% if routing.defaultBackend %}
+      {% entry "default-backend", "_404", routing.defaultBackend %}
+      {% endif %}
       {# Only the log format names this map, and HAProxy loads only maps that its configuration names. #}
       {% if settings.accessLog %}
       {% entries "ids", routing.ids %}
@@ -512,6 +646,24 @@ files:
         end
         return ctx .. " - _404"
       end)
+
+      -- Applies txn.max_body to request bodies without Content-Length, which no rule can measure.
+      local BodyLimit = { id = "body limit", flags = filter.FLT_CFG_FL_HTX }
+      BodyLimit.__index = BodyLimit
+      function BodyLimit:new() return setmetatable({}, BodyLimit) end
+      function BodyLimit:http_headers(txn, msg)
+        if msg:is_resp() then return end
+        self.left = tonumber(txn:get_var("txn.max_body")) or 0
+        if self.left > 0 and not txn.f:req_hdr("content-length") then filter.register_data_filter(self, msg.channel) end
+      end
+      function BodyLimit:http_payload(txn, msg)
+        if self.ended then return end  -- what follows belongs to a WebSocket
+        self.ended = msg:eom()
+        -- input() also counts trailers, which come with the end.
+        self.left = self.left - (self.ended and #(msg:body() or "") or msg:input())
+        if self.left < 0 then txn:done({ status = 413, headers = { connection = { "close" } } }) end
+      end
+      core.register_filter("body-limit", BodyLimit, function(limit) return limit end)
       {% endverbatim %}
 
 validationTests:
@@ -548,7 +700,7 @@ validationTests:
       - { type: contains, target: haproxy.cfg, pattern: '^    bind :8404$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout client 7s$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src 10\.0\.0\.0/8 fd00::/8$' }
+      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src fd00::/8$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ' }
       - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$' }
       - type: routes

@@ -29,7 +29,7 @@ validationTests:
 
   ingress-routes:
     description: Hosts, paths and endpoints of an Ingress become map entries and a backend.
-    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] } }
+    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] }, defaultBackend: '' }
     fixtures:
       ingresses:
         - apiVersion: networking.k8s.io/v1
@@ -132,6 +132,7 @@ validationTests:
       - { type: contains, target: events, pattern: '^Ingress shop/old ServiceMissing: ' }
       - { type: contains, target: events, pattern: '^Ingress shop/old RouteInvalid: .*no DNS name$' }
       - { type: contains, target: events, pattern: '^Ingress shop/young RouteShadowed: .*Ingress shop/old rule 0' }
+      - { type: contains, target: events, pattern: '^Ingress shop/old RouteContested: .*Ingress shop/young$' }
       - type: routes
         description: A rule without a Service answers 503 and does not fall to other rules.
         request: { host: shop.test, path: / }

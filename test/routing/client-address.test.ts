@@ -8,6 +8,7 @@ import { startSite, upstream, type Site } from './site.ts';
 
 const rules: readonly Rule[] = [
   { listener: 'ingress', host: 'a.test', name: 'shop', backend: 'a', order: 0 },
+  { listener: 'ingress', host: null, backend: 'a', order: 1 },
 ];
 
 type Headers = readonly (readonly [string, string])[];
@@ -27,7 +28,7 @@ async function forwarded(site: Site, headers: Headers = sent): Promise<readonly 
   const bytes = requestBytes({ method: 'GET', host: 'a.test', path: '/', headers });
   const seen = seenBy(await site.send('i80', bytes)).headers;
   return seen
-    .filter(([name]) => /^(?:x-forwarded-|forwarded|x-real-ip)/i.test(name))
+    .filter(([name]) => /^(?:x.forwarded.|forwarded|x.real.ip)/i.test(name))
     .map(([name, value]) => `${name.toLowerCase()}: ${value}`)
     .toSorted();
 }
@@ -51,6 +52,31 @@ forEachVersion((haproxy) => {
     expect(await forwarded(behind, [])).toEqual(direct);
     expect(await forwarded(await start({ trustedProxies: [] }))).toEqual(direct);
     expect(await forwarded(await start({ trustedProxies: ['10.0.0.0/8'] }))).toEqual(direct);
+  });
+
+  test('no other spelling, gap or earlier request lets a client choose its address', async () => {
+    const many = Array.from({ length: 100 }, (_, index) => `10.${index}.0.0/16`);
+    const behind = await start({ trustedProxies: ['127.0.0.0/8', ...many] });
+    const clients = {
+      '198.51.100.1, unknown': '127.0.0.1',
+      '198.51.100.1, unknown, 10.0.0.9': '10.0.0.9',
+      '198.51.100.1, 203.0.113.7:4711': '203.0.113.7',
+      '198.51.100.1, 2001:db8::1, 10.99.0.1': '2001:db8::1',
+    };
+    for (const [header, client] of Object.entries(clients)) {
+      expect(await forwarded(behind, [['X-Forwarded-For', header]]), header).toContain(
+        `x-forwarded-for: ${client}`,
+      );
+    }
+    // fetch keeps its connection.
+    for (const client of ['203.0.113.1', '203.0.113.2', '203.0.113.3']) {
+      const response = await fetch(`http://127.0.0.1:${behind.port}`, {
+        headers: { 'x-forwarded-for': client },
+      });
+      expect(await response.text()).toContain(`["x-forwarded-for","${client}"]`);
+    }
+    const underscores = sent.map(([name, value]) => [name.replaceAll('-', '_'), value] as const);
+    expect(await forwarded(await start({ trustedProxies: [] }), underscores)).toHaveLength(2);
   });
 
   test('by default, headers of all clients are kept', async () => {

@@ -130,6 +130,7 @@ forEachVersion((haproxy) => {
       'broken ServiceMissing',
       'foreign ClassForeign',
       'guest RouteShadowed',
+      'shop RouteContested',
     ]);
   });
 

@@ -30,6 +30,8 @@ export interface Site {
   readonly rendered: Rendered;
   readonly haproxy: RunningHaproxy;
   readonly dir: string;
+  /** The port of the listener `i80`. */
+  readonly port: number;
   /** Sends bytes to the listener with this port key. */
   send(portKey: string, bytes: string): Promise<RawResponse>;
   stop(): Promise<void>;
@@ -86,6 +88,7 @@ export async function startSite(haproxy: Haproxy, options: SiteOptions): Promise
     rendered,
     haproxy: running,
     dir,
+    port: ports.get('i80') ?? 0,
     send: (portKey, bytes) => rawRequest(ports.get(portKey) ?? 0, bytes),
     stop: () => running.stop(),
   };

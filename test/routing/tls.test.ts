@@ -191,6 +191,7 @@ forEachVersion((haproxy) => {
       'expired CertificateExpired',
       'late SecretMissing',
       'mixed CertificateInvalid',
+      'shop RouteContested',
       'strange CertificateMismatch',
       'weak CertificateInvalid',
       'younger CertificateMismatch',

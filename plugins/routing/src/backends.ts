@@ -8,9 +8,10 @@ import { portOf, type ServicePort } from './service-port.ts';
 import { isSticky, trafficKeywords } from './service-traffic.ts';
 import type { RouteWarning } from './service.ts';
 import type { UsedBackend } from './used-backend.ts';
+import { slicesByZone } from './zones.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
-const hostName = /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/;
+const hostName = /^(?=.{1,253}$)[A-Za-z0-9][A-Za-z0-9-]{0,62}(?:\.[A-Za-z0-9-]{1,63})*$/;
 
 /** A backend in the template global `routing`. */
 export interface RoutedBackend {
@@ -22,6 +23,8 @@ export interface RoutedBackend {
   /** Whether the requests of a client go to the same server. */
   readonly sticky: boolean;
   readonly servers: readonly Server[];
+  /** By the topology hints of the endpoints: a backend with the servers for each zone. */
+  readonly zones?: readonly { readonly name: string; readonly servers: readonly Server[] }[];
   /** The server of a Service of type ExternalName. HAProxy resolves its host name. */
   readonly external?: { readonly host: string; readonly keywords: readonly string[] };
   /** The Service, and the objects with routes to it. */
@@ -143,7 +146,7 @@ function resolve(
     objects: Object.freeze([objectRef(object), ...objects]),
   };
   if (isExternal) {
-    const host = externalName ?? '';
+    const host = (externalName ?? '').replace(/\.$/, '');
     if (hostName.test(host)) {
       return { backend: Object.freeze({ ...common, servers: [], external: { host, keywords: own } }) };
     }
@@ -151,7 +154,11 @@ function resolve(
   }
   const endpoints = slices.flatMap((slice) => readEndpointSlice(slice) ?? []);
   const servers = serversOf(name, service, port, endpoints, own);
-  const backend = Object.freeze({ ...common, servers });
+  // With affinity, all HAProxy pods must choose among the same servers.
+  const zones = [...(common.sticky ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
+    return { name: `${name}:${zone}`, servers: serversOf(`${name}:${zone}`, service, port, near, own) };
+  });
+  const backend = Object.freeze({ ...common, servers, ...(zones.length > 0 && { zones }) });
   if (servers.length > 0) return { backend };
   return { backend, ...unserved(object, ref, whyNoServers(ref.service, port, endpoints)) };
 }

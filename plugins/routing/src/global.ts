@@ -2,6 +2,8 @@ import { Refused, type GlobalInput, type TemplateGlobal } from '@haptic/core/con
 import { BackendResolver, type RoutedBackend } from './backends.ts';
 import { TlsResolver, type Tls } from './certificates/tls-resolver.ts';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
+import { conflictWarnings } from './conflicts.ts';
+import { withDefaultBackend } from './default-backend.ts';
 import type { RouteSet, RouteSource, RouteWarning } from './service.ts';
 import type { Shadowed } from './shadow.ts';
 import { tenancySchema } from './tenancy.ts';
@@ -12,6 +14,7 @@ export interface Routing
     Pick<CompiledRoutes, 'hosts' | 'paths' | 'lists' | 'weights' | 'redirects' | 'ids'>,
     Omit<Tls, 'warnings'> {
   readonly backends: readonly RoutedBackend[];
+  readonly defaultBackend: string | undefined;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -33,7 +36,7 @@ export function routingGlobal(sources: ReadonlyMap<string, RouteSource>): Templa
       { name: 'ids', doc: 'Entries of ids.map: the route behind a decision, for logs.' },
       {
         name: 'backends',
-        doc: '`{name, namespace, service, port, profile, sticky, servers, external?, objects}` each.',
+        doc: '`{name, namespace, service, port, profile, sticky, servers, zones?, external?, objects}` each.',
       },
       {
         name: 'certificates',
@@ -41,6 +44,7 @@ export function routingGlobal(sources: ReadonlyMap<string, RouteSource>): Templa
       },
       { name: 'defaultCertificate', doc: 'A Secret or PEM text for all other hosts; undefined without TLS.' },
       { name: 'secureHosts', doc: 'Entries of secure-hosts.map: hosts with a certificate of their own.' },
+      { name: 'defaultBackend', doc: 'The name of the backend for requests without a route, or undefined.' },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],
@@ -68,7 +72,8 @@ function build(
     budgets: input.config.controller.budgets,
   });
   const { paths, lists, weights, redirects, ids, shadowed } = compiled;
-  const resolved = resolver.resolve(compiled.backends, input.view, serverKeywords(input.settings));
+  const fallback = withDefaultBackend(compiled.backends, input);
+  const resolved = resolver.resolve(fallback.backends, input.view, serverKeywords(input.settings));
   const claims = sets.flatMap(({ certificates = [] }) => certificates);
   const secure = tls.resolve({ ...input, claims, tables: compiled.tables, isStrict: hosts === 'strict' });
   return {
@@ -79,13 +84,15 @@ function build(
     redirects,
     ids,
     backends: resolved.backends,
+    defaultBackend: fallback.name,
     certificates: secure.certificates,
     defaultCertificate: secure.defaultCertificate,
     secureHosts: secure.secureHosts,
     shadowed,
     warnings: [
       ...sets.flatMap(({ warnings }) => warnings),
-      ...shadowed.map(warningOf),
+      ...conflictWarnings(shadowed),
+      ...fallback.warnings,
       ...resolved.warnings,
       ...secure.warnings,
     ],
@@ -97,8 +104,4 @@ function serverKeywords({ serverKeywords: text = '' }: GlobalInput['settings']):
   throw new Refused([
     { where: 'settings.serverKeywords', message: 'expected words such as "check inter 2s"' },
   ]);
-}
-
-function warningOf({ origin, reason, message }: Shadowed): RouteWarning {
-  return { object: origin.object, reason, message };
 }

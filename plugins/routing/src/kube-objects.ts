@@ -33,6 +33,11 @@ const endpointSchema = z.object({
       terminating: z.boolean().nullish(),
     })
     .default({}),
+  zone: z.string().nullish().catch(null),
+  hints: z
+    .object({ forZones: z.array(z.object({ name: z.string() })).nullish() })
+    .nullish()
+    .catch(null),
   targetRef: z.object({ kind: z.string().optional(), name: z.string().optional() }).nullish(),
 });
 export type Endpoint = z.output<typeof endpointSchema>;

@@ -12,6 +12,7 @@ const keywordsOf: Readonly<Record<string, readonly string[]>> = {
   'kubernetes.io/wss': TLS,
   wss: TLS,
   https: TLS,
+  grpcs: [...TLS, 'alpn', 'h2'],
 };
 
 /** Whether the requests of a client go to the same server. */

@@ -30,6 +30,11 @@ function megabytes(value: unknown): number {
 
 export const measureHelpers: readonly TemplateHelper[] = [
   helper(
+    'byteCount(size) → number',
+    'The bytes of a size such as 65536, "64k" or "10MiB"; refuses anything else.',
+    parseSize,
+  ),
+  helper(
     'haproxyTime(duration) → text',
     'A duration such as "500ms", "30s", "1m30s", "2h" or "1d" as HAProxy reads it; refuses anything else.',
     haproxyTime,

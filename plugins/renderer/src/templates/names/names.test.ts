@@ -61,6 +61,7 @@ describe('helpers', () => {
       ['30s', '1h', '90000ms', '1800000ms', '1500ms', '5000ms', '5000ms', '0ms'],
     ],
     ['[1024, "512M", "1GiB", "0"].map(x => megabytes(x))', [1024, 512, 1024, 0]],
+    ['[0, "64k", "1.5MiB"].map(x => byteCount(x))', [0, 65_536, 1_572_864]],
     ['inCidr("10.0.0.0/7", "10.0.0.0/8") || inCidr("::1", "0.0.0.0/0")', false],
   ])('%s', async (expression, expected) => {
     expect(await evaluate(expression)).toEqual(expected);
