@@ -1,4 +1,4 @@
-import { serviceKey, type ServiceKey } from '@haptic/core/contract';
+import { serviceKey, type ServiceKey, type WorkerQuery, type WorkerReading } from '@haptic/core/contract';
 import type {
   AgentState,
   ApplyAnswer,
@@ -18,6 +18,8 @@ export type ApplyReply =
 export interface AgentService {
   state(query: StateQuery, signal: AbortSignal): Promise<AgentState>;
   apply(request: ApplyRequest): Promise<ApplyReply>;
+  /** @throws SocketFailure when no worker answers */
+  read(query: WorkerQuery, signal: AbortSignal): Promise<WorkerReading>;
   /** Why the pod is not ready; undefined when HAProxy serves a plan. */
   unreadyReason(): Promise<string | undefined>;
 }

@@ -7,6 +7,7 @@ import { lockFolder } from './files/folder-lock.ts';
 import { createAgentHooks } from './hooks.ts';
 import { CONFLICTS, DEFERRED_DELETES, GENERATION, INVARIANT_VIOLATIONS } from './metrics/definitions.ts';
 import { LIMITS, type StateQuery } from './protocol/index.ts';
+import { readWorker } from './runtime/read-worker.ts';
 import { AGENT, type AgentService } from './services.ts';
 
 export interface RunningAgent extends AsyncDisposable {
@@ -87,6 +88,7 @@ function agentService(agentVersion: string, modules: AgentModules): AgentService
       await untilChanged(query, modules, signal);
       return await reportState({ ...modules, agentVersion }, query, signal);
     },
+    read: (query, signal) => readWorker(modules.layout.workerSocket, query, signal),
     unreadyReason: () => modules.watch.unreadyReason(),
   };
 }

@@ -1,8 +1,9 @@
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import { unlessAborted } from '@haptic/core/tools';
 import { Cancelled, Retry } from '@haptic/core/contract';
 import { request } from 'undici';
-import { parseRetryAfter, statusError } from './api-error.ts';
+import { isApiError, parseRetryAfter, statusError } from './api-error.ts';
+import { forwardedConnection } from './port-forward.ts';
 import { remedyOf } from './refusal.ts';
 import { CredentialSource } from './kubeconfig/credentials.ts';
 import type { KubeConfig } from './kubeconfig/load.ts';
@@ -74,6 +75,24 @@ export class KubeApi {
       if (statusCode >= 400) throw this.#refusal(call, statusCode, headers, await body.text());
       return body;
     });
+  }
+
+  /** A connection to a port on the loopback interface of a pod, as with `kubectl port-forward`. Throws like `json`. */
+  async portForward(namespace: string, pod: string, port: number): Promise<Duplex> {
+    const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward`;
+    using deadline = new Deadline({ path }, this.#closed.signal);
+    const credentials = await unlessAborted(this.#credentials.current(), deadline.signal);
+    try {
+      return await forwardedConnection(`${this.server}${path}?ports=${port}`, credentials, deadline.signal);
+    } catch (error) {
+      // A WebSocket hides why it was refused. Plain requests meet the same refusal, or 400 where they are allowed.
+      for (const method of ['GET', 'POST'] as const) {
+        await this.json({ method, path }).catch((refusal: unknown) => {
+          if (!isApiError(refusal, 400)) throw refusal;
+        });
+      }
+      throw error;
+    }
   }
 
   /** Ends all running requests and watches, and refuses new ones. */

@@ -15,7 +15,7 @@ async function ending(
   };
   const log = memoryLog();
   const server = createApi({
-    agent: { state: fails, apply: fails },
+    agent: { state: fails, apply: fails, read: fails },
     log,
     signal: new AbortController().signal,
     token,
@@ -51,7 +51,7 @@ const message = {
 async function refusal(call: { readonly body?: unknown; readonly type?: string; readonly query?: string }) {
   const fails = (): Promise<never> => expect.fail('was taken');
   const server = createApi({
-    agent: { state: fails, apply: fails },
+    agent: { state: fails, apply: fails, read: fails },
     log: memoryLog(),
     signal: new AbortController().signal,
     token,

@@ -6,18 +6,29 @@ import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } f
 import { Cancelled, Refused, type Log } from '@haptic/core/contract';
 import type { FollowedCredentials } from '@haptic/core/tls';
 import type { z } from 'zod';
-import { applyRequestSchema, LIMITS, stateQuerySchema, type ErrorAnswer } from '../protocol/index.ts';
+import { SocketFailure } from '../haproxy/exchange.ts';
+import {
+  applyRequestSchema,
+  LIMITS,
+  readQuerySchema,
+  stateQuerySchema,
+  type ErrorAnswer,
+} from '../protocol/index.ts';
 import type { AgentService } from '../services.ts';
 import { ControllerConnections, type ConnectionOptions } from './controller-connections.ts';
 import { contextOptions } from './tls-options.ts';
 import { authorized, type TokenSource } from './token.ts';
 
-const METHODS: Readonly<Record<string, string>> = { '/v1/state': 'GET', '/v1/apply': 'POST' };
+const METHODS: Readonly<Record<string, string>> = {
+  '/v1/state': 'GET',
+  '/v1/apply': 'POST',
+  '/v1/read': 'POST',
+};
 
 const DRAIN_MS = 5_000;
 
 export interface ApiOptions {
-  readonly agent: Pick<AgentService, 'state' | 'apply'>;
+  readonly agent: Pick<AgentService, 'state' | 'apply' | 'read'>;
   readonly log: Log;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
@@ -28,7 +39,7 @@ export interface ApiOptions {
   readonly failed: () => void;
 }
 
-/** Serves the two calls of the protocol to authenticated controllers. */
+/** Serves the calls of the protocol to authenticated controllers. */
 export function createApi(options: ApiOptions): FastifyInstance {
   const { log, signal, tls, token } = options;
   const server = newServer(tls?.credentials);
@@ -61,6 +72,16 @@ export function createApi(options: ApiOptions): FastifyInstance {
     if (!message.success) return fail(reply, 422, broken('the message is broken', message.error));
     const { status, body } = await options.agent.apply(message.data);
     return reply.code(status).send(body);
+  });
+  server.post('/v1/read', async (request, reply) => {
+    const query = readQuerySchema.safeParse(request.body);
+    if (!query.success) return fail(reply, 422, broken('the query is broken', query.error));
+    const gone = new AbortController();
+    reply.raw.once('close', () => gone.abort());
+    return await options.agent.read(query.data, gone.signal).catch((error: unknown) => {
+      if (!(error instanceof SocketFailure)) throw error;
+      return fail(reply, 503, { error: `HAProxy does not answer: ${error.message}` });
+    });
   });
   server.setNotFoundHandler((request, reply) => {
     const known = Object.entries(METHODS).map(([path, method]) => `${method} ${path}`);

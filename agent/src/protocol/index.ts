@@ -5,4 +5,5 @@ export * from './connection-mismatch.ts';
 export * from './file-set-sum.ts';
 export * from './layout.ts';
 export * from './operation.ts';
+export * from './read.ts';
 export * from './state.ts';

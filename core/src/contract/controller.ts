@@ -3,7 +3,7 @@ import type { Finding } from './finding.ts';
 import type { KubeObject } from './object.ts';
 import type { QuarantinedObject } from './quarantine.ts';
 import type { RenderInput } from './render-input.ts';
-import type { RenderPlan } from './render-plan.ts';
+import type { Rendered, RenderPlan } from './render-plan.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
 /**
@@ -35,6 +35,8 @@ export interface ControllerStatus {
   readonly config?: MergedConfig;
   /** The last plan that all judges passed. */
   readonly plan?: RenderPlan;
+  /** That plan with its files. */
+  readonly rendered?: Rendered;
   /** The input of that plan. */
   readonly input?: RenderInput;
   /** Id of the deployed plan: `plan`, or a newer one that HAProxy has not checked yet. */

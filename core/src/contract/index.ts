@@ -11,6 +11,7 @@ export * from './field-selector.ts';
 export * from './finding.ts';
 export * from './fleet.ts';
 export * from './hooks.ts';
+export * from './inspection.ts';
 export * from './label-selector.ts';
 export * from './merge-json.ts';
 export * from './nearest.ts';

@@ -62,7 +62,7 @@ export class Loop {
       gate: checks.status,
       quarantine: quarantine.held,
       ...(serving && { config: serving.config }),
-      ...(accepted && { plan: accepted.rendered.plan, input: accepted.input }),
+      ...(accepted && { plan: accepted.rendered.plan, rendered: accepted.rendered, input: accepted.input }),
       ...(deployed && { dispatched: deployed.rendered.plan.id }),
       ...(problem && { problem }),
     };

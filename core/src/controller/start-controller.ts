@@ -5,6 +5,7 @@ import {
   CONTROLLER,
   FLEET,
   JUDGE_BINARY,
+  PREVIEWS,
   RENDERER,
   SECURITY_FIELDS,
   type ControllerAccess,
@@ -12,6 +13,7 @@ import {
 import { controllerRules, createHooks, Host, offer, systemClock } from '../host/index.ts';
 import { branchRemark, Pipeline } from '../pipeline/index.ts';
 import { checkPlanner } from '../host/controller-hooks.ts';
+import { previews } from '../proposals/index.ts';
 import { SecurityFieldsOfKinds } from '../quarantine/index.ts';
 import { Controller, type ControllerOptions } from './controller.ts';
 import { sha256 } from '../tools/sha256.ts';
@@ -73,6 +75,10 @@ export async function startController(options: ControllerOptions): Promise<Contr
         access(() => controller),
       ),
       offer(SECURITY_FIELDS, security),
+      offer(
+        PREVIEWS,
+        previews((): Pipeline => pipeline, hooks),
+      ),
     ],
   });
   const owned = withForeign(

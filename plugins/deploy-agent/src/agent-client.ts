@@ -5,11 +5,13 @@ import {
   conflictSchema,
   errorAnswerSchema,
   LIMITS,
+  readAnswerSchema,
   stateSchema,
   type AgentState,
   type ApplyAnswer,
   type Conflict,
 } from '@haptic/agent/protocol';
+import type { WorkerQuery, WorkerReading } from '@haptic/core/contract';
 import type { z } from 'zod';
 import { AgentConnections, type AgentResponse, type ConnectionTarget } from './agent-connections.ts';
 
@@ -40,6 +42,8 @@ export interface StateRequest {
 }
 
 const ANSWER_LIMIT = 1.5 * LIMITS.plan;
+/** A person waits for the answer. */
+const READ_MS = 3_000;
 
 /** Client for the agent protocol. Agents are not trusted: the size and the fields of every answer are checked. */
 export class AgentClient {
@@ -85,6 +89,15 @@ export class AgentClient {
     if (status === 413) return { kind: 'too_large', message: errorText(status, body) };
     if (status === 422) return { kind: 'broken', message: errorText(status, body) };
     throw new AgentUnreachable(`apply: ${errorText(status, body)}`);
+  }
+
+  async read(query: WorkerQuery, signal: AbortSignal): Promise<WorkerReading> {
+    const call = { method: 'POST', path: '/v1/read', body: JSON.stringify(query) } as const;
+    const { status, body } = await this.#call(call, READ_MS, signal);
+    if (status === 200) return parse(readAnswerSchema, body);
+    throw new AgentUnreachable(
+      status === 404 ? 'its agent is of an earlier release' : errorText(status, body),
+    );
   }
 
   async close(): Promise<void> {

@@ -3,6 +3,7 @@ import {
   FLEET,
   KEPT_FOLDER,
   TERM,
+  WORKERS,
   type MergedConfig,
   type PluginContext,
 } from '@haptic/core/contract';
@@ -62,6 +63,10 @@ const deployAgent = definePlugin({
       options.mode === 'static' || (options.mode === 'discover' && hasAnswered && !stops);
     const paths = local?.paths;
     context.provide(FLEET, new AgentFleet({ registry, rollout, listeners, clock, paths, counts }));
+    context.provide(WORKERS, {
+      read: (query, limit) =>
+        Promise.all(registry.sessions.filter(({ stops }) => !stops).map((pod) => pod.read(query, limit))),
+    });
     context.health('agents', () => fleetProblem(registry));
     // Each session limits its own attempts. A deadline of the host would abort an apply that goes on in the agent.
     const tap = { name: context.name, deadlineMs: Infinity };

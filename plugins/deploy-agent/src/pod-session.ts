@@ -1,4 +1,4 @@
-import type { DeployPlan, Outcome, Pod, Rendered } from '@haptic/core/contract';
+import type { DeployPlan, Outcome, Pod, PodReading, Rendered, WorkerQuery } from '@haptic/core/contract';
 import type { AgentState } from '@haptic/agent/protocol';
 import { AgentUnreachable } from './agent-client.ts';
 import { AgentPoller, type PollerOptions } from './agent-poller.ts';
@@ -34,6 +34,7 @@ export class PodSession {
   skippedPlan: string | undefined;
   /** The last write: each write depends on the result of the one before. */
   #lastWrite: Promise<unknown> = Promise.resolve();
+  #lastRead: Promise<unknown> = Promise.resolve();
   #hasAnswered = false;
 
   constructor(options: SessionOptions) {
@@ -133,6 +134,19 @@ export class PodSession {
       return await this.#poller.client.state({ plan: false, health: true }, signal);
     } catch (error) {
       if (error instanceof AgentUnreachable || signal.aborted) return undefined;
+      throw error;
+    }
+  }
+
+  /** One read at a time, so that readers leave the other connections to applies. */
+  async read(query: WorkerQuery, signal: AbortSignal): Promise<PodReading> {
+    if (this.state === undefined) return { pod: this.name, problem: 'its agent does not answer' };
+    const reading = this.#lastRead.then(() => this.#poller.client.read(query, signal));
+    this.#lastRead = reading.catch(() => {});
+    try {
+      return { pod: this.name, ...(await reading) };
+    } catch (error) {
+      if (error instanceof AgentUnreachable) return { pod: this.name, problem: error.message };
       throw error;
     }
   }

@@ -1,7 +1,8 @@
 import type { AddressInfo } from 'node:net';
-import { CONTROLLER, definePlugin, FLEET, JUDGE_BINARY } from '@haptic/core/contract';
+import { CONTROLLER, definePlugin, FLEET, JUDGE_BINARY, LOCAL_PAGES } from '@haptic/core/contract';
 import { describeBuild, type Build } from './build.ts';
 import { addDebugPages } from './debug/pages.ts';
+import { localPages } from './local-pages.ts';
 import { options, type BuildFacts } from './options.ts';
 import { createServer } from './server.ts';
 
@@ -31,6 +32,7 @@ export default definePlugin({
     context.hooks.configAccepted.tap(context.name, () => void describe().catch(() => {}));
     const server = createServer({ controller, log, build: describe });
     if (debug.enabled) {
+      context.provide(LOCAL_PAGES, localPages(server));
       addDebugPages(server, {
         controller,
         fleet: () => context.tryUse(FLEET)?.pods() ?? [],

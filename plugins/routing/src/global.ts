@@ -1,6 +1,7 @@
 import { Refused, type GlobalInput, type TemplateGlobal } from '@haptic/core/contract';
 import { BackendResolver, type RoutedBackend } from './backends.ts';
 import { TlsResolver, type Tls } from './certificates/tls-resolver.ts';
+import { Compilations } from './compilations.ts';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
 import { withDefaultBackend } from './default-backend.ts';
@@ -20,7 +21,10 @@ export interface Routing
 }
 
 /** Compiles the routes of all sources for templates. */
-export function routingGlobal(sources: ReadonlyMap<string, RouteSource>): TemplateGlobal {
+export function routingGlobal(
+  sources: ReadonlyMap<string, RouteSource>,
+  compilations = new Compilations(),
+): TemplateGlobal {
   const compiler = new RouteCompiler();
   const resolver = new BackendResolver();
   const tls = new TlsResolver();
@@ -48,12 +52,13 @@ export function routingGlobal(sources: ReadonlyMap<string, RouteSource>): Templa
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],
-    build: (input) => build(input, sources, { compiler, resolver, tls }),
+    build: (input) => build(input, sources, { compiler, compilations, resolver, tls }),
   };
 }
 
 interface Parts {
   readonly compiler: RouteCompiler;
+  readonly compilations: Compilations;
   readonly resolver: BackendResolver;
   readonly tls: TlsResolver;
 }
@@ -61,7 +66,7 @@ interface Parts {
 function build(
   input: GlobalInput,
   sources: ReadonlyMap<string, RouteSource>,
-  { compiler, resolver, tls }: Parts,
+  { compiler, compilations, resolver, tls }: Parts,
 ): Routing {
   const sets: readonly RouteSet[] = [...sources.values()].map((source) => source.routes(input));
   const { hosts } = tenancySchema.parse(input.config.owned['tenancy']);
@@ -71,6 +76,7 @@ function build(
     tenancy: hosts,
     budgets: input.config.controller.budgets,
   });
+  compilations.add(input, compiled);
   const { paths, lists, weights, redirects, ids, shadowed } = compiled;
   const fallback = withDefaultBackend(compiled.backends, input);
   const resolved = resolver.resolve(fallback.backends, input.view, serverKeywords(input.settings));

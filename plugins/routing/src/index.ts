@@ -1,5 +1,6 @@
 import { definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
 import { z } from 'zod';
+import { Compilations, COMPILATIONS } from './compilations.ts';
 import { routingGlobal } from './global.ts';
 import { objectChecks } from './object-checks.ts';
 import { SERVED_ROUTES, servedRoutes } from './served-routes.ts';
@@ -8,15 +9,10 @@ import { tenancySchema } from './tenancy.ts';
 
 export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
 export { backendName } from './backend.ts';
-export { anyHost, parseHost, type HostPattern } from './host.ts';
+export { anyHost, coveringTables, parseHost, type HostPattern } from './host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
-export type {
-  ClientCertificates,
- 
-  HostTls,
-  TlsVersion,
-} from './certificates/host-tls.ts';
+export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
 export { readAuthorities } from './certificates/authorities.ts';
 export type { UsedBackend } from './used-backend.ts';
@@ -38,8 +34,12 @@ export type {
   Target,
 } from './route.ts';
 export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
+export { COMPILATIONS } from './compilations.ts';
+export { canonicalPath, forwardedPath } from './path.ts';
+export type { PreparedRoute } from './prepared-route.ts';
+export type { Table } from './table.ts';
 export { quoted } from './quoted.ts';
-export { SERVED_ROUTES, type ServedRoute, type ServedRoutes } from './served-routes.ts';
+export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from './served-routes.ts';
 export { sameItems } from './same-items.ts';
 export { isExternalName, servicePort, type PortName } from './service-port.ts';
 export type { Shadowed, ShadowReason } from './shadow.ts';
@@ -64,9 +64,11 @@ export default definePlugin({
         sources.set(source.name, source);
       },
     });
+    const compilations = new Compilations();
+    context.provide(COMPILATIONS, compilations);
     context.provide(SERVED_ROUTES, servedRoutes(sources));
     const checks = context.tryUse(OBJECT_CHECKS);
     for (const check of objectChecks) checks?.add(check);
-    context.use(TEMPLATE_NAMES).global(routingGlobal(sources));
+    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations));
   },
 });

@@ -19,13 +19,18 @@ export function pathProblem(path: string): string | undefined {
  * segments resolved, repeated slashes merged, in this order.
  */
 export function normalPath(path: string): string {
+  return mergeSlashes(forwardedPath(path));
+}
+
+/** `normalPath` with its repeated slashes, which servers and redirects get. */
+export function forwardedPath(path: string): string {
   // A request cannot hold a space, "?", "#" or non-ASCII character in its path other than escaped.
   const sendable = path.replace(/[ ?#]|[^\x00-\x7f]/gu, encodeURIComponent);
   const decoded = sendable.replace(/%[0-9A-Fa-f]{2}/g, (escape) => {
     const character = decodeEscape(escape);
     return unreserved.test(character) ? character : escape.toUpperCase();
   });
-  return mergeSlashes(withoutDotSegments(decoded));
+  return withoutDotSegments(decoded);
 }
 
 /**

@@ -36,7 +36,7 @@ function lineKey({ origin, host, path }: Route): string {
   return JSON.stringify([origin.object, origin.rule, origin.index, host, path]);
 }
 
-function servedRoute({ host, path, targets, origin }: Route): ServedRoute {
+export function servedRoute({ host, path, targets, origin }: Route): ServedRoute {
   return {
     host: hostText(host),
     path: pathText(path),

@@ -5,6 +5,7 @@ import {
   definePlugin,
   isJsonObject,
   OBJECT_CHECKS,
+  OBJECT_FILES,
   Refused,
   RESOURCE_SOURCE,
   type JsonObject,
@@ -119,6 +120,7 @@ async function provideResources(
     },
   });
   context.provide(RESOURCE_SOURCE, source);
+  context.provide(OBJECT_FILES, source);
   context.provide(OBJECT_CHECKS, checks);
 }
 

@@ -1,8 +1,9 @@
 import { Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapSnapshot } from 'node:v8';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { didYouMean, type ControllerAccess, type Pod, type StoreView } from '@haptic/core/contract';
+import { loopbackOnly } from '../loopback-only.ts';
 import { shownFiles, shownObject, shownPlan, shownPod } from './redact.ts';
 
 export interface DebugParts {
@@ -46,7 +47,7 @@ export function addDebugPages(server: FastifyInstance, { controller, fleet, memo
       debug.get('/quarantine', () => controller.status().quarantine ?? []);
       debug.get('/gate', () => controller.status().gate ?? null);
       if (memory) addMemoryPages(debug);
-      debug.setNotFoundHandler((request, reply) => {
+      debug.all('/*', (request, reply) => {
         const page = request.url.replace(/^\/debug\//, '').replace(/\?.*$/s, '');
         const error = `no such page: ${request.url}${didYouMean(page, Object.keys(PAGES))}; /debug/ lists what there is`;
         return reply.code(404).send({ error });
@@ -66,22 +67,6 @@ function counts(view: StoreView): object {
     return [name, { served: watch.served, objects: watch.list().length }] as const;
   });
   return { revision: view.revision, watches: Object.fromEntries(entries) };
-}
-
-const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
-const OWN_NAMES = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/;
-
-/**
- * Allows only requests from this machine, such as `kubectl port-forward`. A web page whose host name resolves to this address
- * sends that name and is refused.
- */
-async function loopbackOnly(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
-  const { remoteAddress = '', localAddress = '' } = request.socket;
-  const isOurs = LOOPBACK.test(remoteAddress) && LOOPBACK.test(localAddress);
-  if (isOurs && OWN_NAMES.test(request.headers.host ?? '')) return undefined;
-  return reply.code(403).send({
-    error: 'debugging is for the loopback interface: use `kubectl port-forward` and http://localhost',
-  });
 }
 
 const LONGEST_PROFILE_S = 60;

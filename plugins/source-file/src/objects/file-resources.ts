@@ -3,6 +3,9 @@ import {
   formatProblem,
   type KubeObject,
   type Log,
+  type ObjectFiles,
+  type ObjectRef,
+  type Position,
   type ResourceSource,
   type StoreSink,
   type WatchContent,
@@ -11,7 +14,8 @@ import {
   parseLabelSelector,
 } from '@haptic/core/contract';
 import type { FileTree, FileValue } from '../files/file-tree.ts';
-import { type LocatedObject, twiceProblem } from './read-objects.ts';
+import { fieldPosition } from './field-position.ts';
+import { identityOf, type LocatedObject, twiceProblem } from './read-objects.ts';
 import { pluralOf } from './kinds.ts';
 
 /** The objects that a sink has got for one watch, by identity. */
@@ -35,7 +39,7 @@ export interface FileResourcesOptions {
   readonly start: () => Promise<void>;
 }
 
-export class FileResources implements ResourceSource {
+export class FileResources implements ResourceSource, ObjectFiles {
   readonly #tree: FileTree<readonly LocatedObject[]>;
   readonly #log: Log;
   readonly #start: () => Promise<void>;
@@ -55,6 +59,18 @@ export class FileResources implements ResourceSource {
   /** The watches of the last call of `watch`. */
   get wanted(): readonly WatchContent[] {
     return this.#wanted;
+  }
+
+  locate(
+    { apiVersion, kind, ...metadata }: ObjectRef,
+    field: readonly (string | number)[],
+  ): Position | undefined {
+    const found = this.#objects.get(identityOf({ apiVersion, kind, metadata }));
+    return found && fieldPosition(found.position, field);
+  }
+
+  problems(): readonly Problem[] {
+    return [...this.#tree.problems(), ...uniteObjects(this.#tree.values(), this.#objects).problems];
   }
 
   /** Sends the changes of the files to every sink. */

@@ -46,7 +46,7 @@ function refuse({ document, problems }: Reading, path: Path, message: string): v
   });
 }
 
-function identityOf({ apiVersion, kind, metadata }: KubeObject): string {
+export function identityOf({ apiVersion, kind, metadata }: KubeObject): string {
   const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
   return [group, kind, metadata.namespace ?? '', metadata.name].join('\0');
 }

@@ -1,0 +1,78 @@
+import type { Position } from './config.ts';
+import type { Proposal } from './controller.ts';
+import type { DeployPlan, PlanInput } from './deploy-plan.ts';
+import type { Problem } from './errors.ts';
+import type { ObjectRef } from './object.ts';
+import type { RenderInput } from './render-input.ts';
+import type { Rendered } from './render-plan.ts';
+import { serviceKey, type ServiceKey } from './service-key.ts';
+
+/** Provided by the core: renders and plans that are neither validated nor deployed. */
+export interface Previews {
+  /** Renders an input with changed objects. @throws Refused, Cancelled */
+  render(
+    base: RenderInput,
+    changes: readonly Proposal[],
+    signal: AbortSignal,
+  ): Promise<{ readonly input: RenderInput; readonly rendered: Rendered }>;
+  /** The input as template globals got it, for finding what they keep by its identity. */
+  asRendered(input: RenderInput): RenderInput;
+  plan(input: PlanInput): DeployPlan;
+}
+export const PREVIEWS: ServiceKey<Previews> = serviceKey('previews');
+
+/** What to read from a running HAProxy worker. */
+export interface WorkerQuery {
+  /** `map` is the path of the map's file. */
+  readonly lookups?: readonly { readonly map: string; readonly key: string }[];
+  readonly backends?: readonly string[];
+  /** Paths of certificate files. */
+  readonly certificates?: readonly string[];
+  /** Lists the servers of all backends that fail their checks. */
+  readonly down?: boolean;
+}
+
+/** State and counters of a server. The counters begin at each reload. */
+export interface ServerReading {
+  readonly backend: string;
+  readonly server: string;
+  /** HAProxy's word: `UP`, `DOWN`, `DRAIN`, `MAINT`, `no check`. */
+  readonly status: string;
+  readonly requests: number;
+  readonly active: number;
+  /** Failed connections, and responses with a status from 500. */
+  readonly errors: number;
+}
+
+export interface WorkerReading {
+  /** The value for each lookup; null where no entry matches. */
+  readonly values: readonly (string | null)[];
+  readonly servers: readonly ServerReading[];
+  /** The serial number of each certificate; null where the worker lacks it. */
+  readonly serials: readonly (string | null)[];
+  readonly down: readonly { readonly backend: string; readonly server: string }[];
+}
+
+export type PodReading = { readonly pod: string } & (WorkerReading | { readonly problem: string });
+
+/** Reads from the workers of all HAProxy pods, and changes nothing. Provided by the plugin that talks to the agents. */
+export interface Workers {
+  read(query: WorkerQuery, signal: AbortSignal): Promise<readonly PodReading[]>;
+}
+export const WORKERS: ServiceKey<Workers> = serviceKey('workers');
+
+/** Provided by a source that reads objects from files. */
+export interface ObjectFiles {
+  /** The position of a field, or of its nearest existing parent. */
+  locate(object: ObjectRef, field: readonly (string | number)[]): Position | undefined;
+  /** Files and objects that cannot be read. */
+  problems(): readonly Problem[];
+}
+export const OBJECT_FILES: ServiceKey<ObjectFiles> = serviceKey('object-files');
+
+/** Pages on the controller's port that only clients on the loopback interface can read. */
+export interface LocalPages {
+  /** Answers all requests below `/NAME/`. Returns the URL of that folder. */
+  add(name: string, answer: (request: Request) => Promise<Response>): string;
+}
+export const LOCAL_PAGES: ServiceKey<LocalPages> = serviceKey('local-pages');
