@@ -1,25 +1,16 @@
-import { once } from 'node:events';
 import { createServer as createH2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo, Server } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { CertificateAuthority } from '../cluster/certificates.ts';
-import { onCleanup } from '../haproxy/cleanup.ts';
+import { listen } from '../haproxy/listen.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { defaultNamespace as namespace, ruleSource, serviceObject, sliceObject } from './rules.ts';
 import { startSite, upstream, type Site } from './site.ts';
 
 const authority = await CertificateAuthority.create('authority');
-
-async function listen(server: Server): Promise<number> {
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onCleanup(() => void server.close());
-  return (server.address() as AddressInfo).port;
-}
 
 /** Answers with the server name of the handshake. */
 async function secureUpstream(): Promise<number> {

@@ -5,7 +5,7 @@ import { systemClock } from '@haptic/core/host';
 import { compileConfig } from '@haptic/core/templates';
 import type { RouteSource } from '@haptic/routing';
 import { Renderer } from '@haptic/renderer';
-import { fixtureView } from '../../core/src/store/index.ts';
+import { Store } from '../../core/src/store/index.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { origin } from '../haproxy/origin.ts';
 import { rawRequest, type RawResponse } from '../haproxy/raw-request.ts';
@@ -50,15 +50,31 @@ export interface RenderTarget {
 
 /** Renders the shipped libraries with the production renderer and plugins. */
 export async function render(options: SiteOptions, target: RenderTarget): Promise<Rendered> {
+  return (await siteRenderer(options, target))(options.objects ?? {});
+}
+
+/** Renders one set of objects after another, with one store and warm caches, as a running controller does. */
+export async function siteRenderer(
+  options: SiteOptions,
+  target: RenderTarget,
+): Promise<(objects: Fixtures) => Promise<Rendered>> {
   const libraries = [await library('base', options.editBase), await library('ingress'), await library('ssl')];
   const config = merged(libraries, siteConfig(options.config, target.listeners));
   const names = await templateNames(options.plugins ?? productionPlugins, options.sources ?? []);
   const renderer = new Renderer((merged) => compileConfig(merged, names), systemClock);
   renderer.prepare(config, []);
-  const view = fixtureView(config.watchedResources, options.objects ?? {});
+  const store = new Store(config.watchedResources);
   const paths = { base: target.dir, workerSocket: join(target.dir, 'worker.sock') };
-  const input: RenderInput = { view, config, fleet: { haproxyVersion: target.version, paths } };
-  return renderer.render(input, { signal: new AbortController().signal, caller: 'validate' });
+  return (objects) => {
+    for (const watch of Object.keys({ ...config.watchedResources, ...objects }))
+      store.replace(watch, objects[watch] ?? []);
+    const input: RenderInput = {
+      view: store.view(),
+      config,
+      fleet: { haproxyVersion: target.version, paths },
+    };
+    return renderer.render(input, { signal: new AbortController().signal, caller: 'validate' });
+  };
 }
 
 function siteConfig(config: object = {}, listeners: object): object {
@@ -94,7 +110,7 @@ export async function startSite(haproxy: Haproxy, options: SiteOptions): Promise
   };
 }
 
-async function writeFiles(dir: string, { files }: Rendered): Promise<void> {
+export async function writeFiles(dir: string, { files }: Rendered): Promise<void> {
   for (const { path } of files.entries) {
     await mkdir(dirname(join(dir, path)), { recursive: true });
     await writeFile(join(dir, path), files.read(path));
