@@ -42,6 +42,10 @@ ingressClass:
   default: false
   # Ties classes to this installation. A second installation in the cluster needs another one.
   controllerName: haproxy-haptic.org/ingress-controller
+  # Classes of other controllers to serve beside them, such as [nginx]. Their status and admission are left alone (docs/migrate.md).
+  shadow: []
+  # Classes of other controllers to serve in their place, with status and admission.
+  adopt: []
 
 # How clients reach HAProxy: ports 80 and 443.
 service:

@@ -9,10 +9,13 @@
   {{- $host := .Values.ipv6 | ternary "::" "0.0.0.0" }}
 
   {{- $certificates := dict "name" $name "folder" $folder "issuer" $issuer "webhookService" $webhook }}
+  {{- $ingress := dict "controllerName" .Values.ingressClass.controllerName }}
+  {{- with .Values.ingressClass.shadow }}{{ $_ := set $ingress "shadowClasses" . }}{{ end }}
+  {{- with .Values.ingressClass.adopt }}{{ $_ := set $ingress "adoptClasses" . }}{{ end }}
   {{- $plugins := list
     (dict "use" "@haptic/certificates" "enabled" true "options" $certificates)
     (dict "use" "@haptic/deploy-agent" "options" (dict "mode" "discover" "tls" (merge (dict "ca" $ca) $tls)))
-    (dict "use" "@haptic/ingress" "options" (dict "controllerName" .Values.ingressClass.controllerName))
+    (dict "use" "@haptic/ingress" "options" $ingress)
     (dict "use" "@haptic/health" "options" (dict "host" $host))
     (dict "use" "@haptic/metrics" "options" (dict "host" $host))
   }}

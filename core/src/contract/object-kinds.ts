@@ -44,6 +44,8 @@ export interface KeepRule {
   /** A new key means that the selection changed, and all objects are checked again. */
   readonly key: string;
   keep(object: KubeObject): boolean;
+  /** True for a kept object that still belongs to another controller. Admission leaves it alone. */
+  isForeign?(object: KubeObject): boolean;
 }
 
 /** What a plugin that reads a kind needs from the source of its objects. */
@@ -63,7 +65,7 @@ export interface ObjectInterest {
 /** Provided by sources that hold more objects than needed. Plugins that read a kind add their interest during `setup`. */
 export interface ObjectInterests {
   add(interest: ObjectInterest): void;
-  /** False for an object of another controller, which is not kept. */
+  /** False for an object of another controller. */
   isWanted(
     resource: { readonly group: string; readonly version: string; readonly resource: string },
     object: KubeObject,

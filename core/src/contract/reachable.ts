@@ -8,6 +8,8 @@ export interface Served {
   readonly objects: readonly KubeObject[];
   /** Own objects in quarantine without an accepted revision. Their status stays as it is. */
   readonly unavailable: readonly KubeObject[];
+  /** Those of `objects` that were taken over from another controller. Its addresses are removed. */
+  readonly adopted?: ReadonlySet<KubeObject>;
 }
 
 /** A kind with addresses in `status.loadBalancer.ingress`. */

@@ -18,7 +18,12 @@ export interface ClassOptions {
   readonly controllerName: string;
   /** Serve Ingresses without a class where there is no IngressClass at all. */
   readonly serveWithoutClasses: boolean;
+  readonly shadowClasses?: readonly string[];
+  readonly adoptClasses?: readonly string[];
 }
+
+/** How an Ingress of another controller's class is served: beside that controller, or in its place. */
+type Takeover = 'shadow' | 'adopt';
 
 /** Why an Ingress is not served. */
 export interface Refusal {
@@ -33,8 +38,11 @@ export class IngressClasses {
   readonly #controllers: ReadonlyMap<string, string>;
   /** Controllers of default classes. */
   readonly #defaults: readonly string[];
+  /** By the name of the class; by the empty name for Ingresses without one. */
+  readonly #takeovers = new Map<unknown, Takeover>();
 
-  constructor(objects: readonly KubeObject[], { controllerName, serveWithoutClasses }: ClassOptions) {
+  constructor(objects: readonly KubeObject[], options: ClassOptions) {
+    const { controllerName, serveWithoutClasses, shadowClasses = [], adoptClasses = [] } = options;
     const isDefault = ({ metadata }: KubeObject): boolean => metadata.annotations?.[DEFAULT_CLASS] === 'true';
     this.#controllerName = controllerName;
     this.#controllers = new Map(objects.map((object) => [object.metadata.name, controllerOf(object)]));
@@ -42,16 +50,31 @@ export class IngressClasses {
       objects.length === 0 && serveWithoutClasses
         ? [controllerName]
         : objects.filter(isDefault).map(controllerOf);
+    const withDefault = (names: readonly string[]): readonly string[] =>
+      objects.some((object) => isDefault(object) && names.includes(object.metadata.name))
+        ? [...names, '']
+        : names;
+    for (const name of withDefault(shadowClasses)) this.#takeovers.set(name, 'shadow');
+    for (const name of withDefault(adoptClasses)) this.#takeovers.set(name, 'adopt');
   }
 
   /** Equal for classes that decide alike. */
   get key(): string {
     const classes = [...this.#controllers].map((entry) => JSON.stringify(entry));
-    return JSON.stringify([classes.toSorted(), this.#defaults.toSorted()]);
+    return JSON.stringify([classes.toSorted(), this.#defaults.toSorted(), [...this.#takeovers]]);
+  }
+
+  /** Whether this controller serves the Ingress. */
+  isOwn(ingress: KubeObject): boolean {
+    return this.#hasOwnClass(ingress) || this.takeover(ingress) !== undefined;
+  }
+
+  takeover(ingress: KubeObject): Takeover | undefined {
+    return this.#hasOwnClass(ingress) ? undefined : this.#takeovers.get(classOf(ingress) ?? '');
   }
 
   /** By `spec.ingressClassName`, else by the annotation that preceded it, else by the default class. */
-  isOwn(ingress: KubeObject): boolean {
+  #hasOwnClass(ingress: KubeObject): boolean {
     const name = classOf(ingress);
     return name === undefined
       ? this.#defaults.includes(this.#controllerName)
@@ -122,6 +145,7 @@ export function ingressInterest(options: ClassOptions, log: Pick<Log, 'info'>): 
         const classes = new IngressClasses(objects, options);
         return {
           key: classes.key,
+          isForeign: (object) => classes.takeover(object) === 'shadow',
           keep(object) {
             if (classes.isOwn(object) || classes.isLost(object)) return true;
             logOnce(object, classes.refusal(object));
@@ -156,8 +180,15 @@ export function reachableIngresses(options: ClassOptions): ReachableKind {
 function servedBy(view: StoreView, options: ClassOptions): Served {
   const classes = new IngressClasses(view.watch('ingressclasses').list(), options);
   const ingresses = view.watch('ingresses');
-  const isOwn = (object: KubeObject): boolean => classes.isOwn(object);
-  return { objects: ingresses.list().filter(isOwn), unavailable: ingresses.unavailable().filter(isOwn) };
+  const isOwn = (object: KubeObject): boolean =>
+    classes.isOwn(object) && classes.takeover(object) !== 'shadow';
+  const objects = ingresses.list().filter(isOwn);
+  const adopted = new Set(objects.filter((object) => classes.takeover(object) === 'adopt'));
+  return {
+    objects,
+    ...(adopted.size > 0 && { adopted }),
+    unavailable: ingresses.unavailable().filter(isOwn),
+  };
 }
 
 /** The class that the Ingress names. A value other than text is a mistake of the user. */

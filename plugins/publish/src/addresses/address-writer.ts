@@ -48,6 +48,7 @@ const LOOK_AGAIN_MS = 30_000;
 interface Target extends Place {
   readonly object: KubeObject;
   readonly ignored: ServedKind['ignored'];
+  readonly isAdopted: boolean;
 }
 
 interface Look {
@@ -119,10 +120,11 @@ export class AddressWriter {
     const live = await this.#look(target, signal);
     // The changed object is handled after the next render.
     if (live === undefined || !isAsAccepted(live, target.object, target.ignored)) return 'skipped';
+    const replaced = target.isAdopted ? new Set(entriesOf(live).map(wordOf)) : written;
     const isRight = await this.#change(
       target,
       live,
-      entriesWith(entriesOf(live), addresses, written),
+      entriesWith(entriesOf(live), addresses, replaced),
       signal,
     );
     return isRight ? 'right' : 'skipped';
@@ -169,7 +171,12 @@ function placesIn({ apiVersion, resources }: ServedKind, objects: readonly KubeO
 
 function targetsOf(kind: ServedKind): readonly Target[] {
   const places = placesIn(kind, kind.objects);
-  return kind.objects.map((object, index) => ({ ...places[index]!, object, ignored: kind.ignored }));
+  return kind.objects.map((object, index) => ({
+    ...places[index]!,
+    object,
+    ignored: kind.ignored,
+    isAdopted: kind.adopted?.has(object) === true,
+  }));
 }
 
 function keyOf({ apiVersion, resources, namespace, name }: Place) {

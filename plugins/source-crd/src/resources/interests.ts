@@ -43,7 +43,8 @@ export class Interests implements ObjectInterests {
     const key = resourceKey({ apiVersion, resources: resource });
     if (key === SECRETS && this.#wantedSecrets.size > 0)
       return [...this.#wantedSecrets].some((keeps) => keeps(object));
-    return this.#rules.get(key)?.keep(object) ?? true;
+    const rule = this.#rules.get(key);
+    return rule === undefined || (rule.keep(object) && rule.isForeign?.(object) !== true);
   }
 
   of(resource: Pick<ObjectInterest, 'apiVersion' | 'resources'>): readonly ObjectInterest[] {
