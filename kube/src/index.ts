@@ -52,6 +52,7 @@ export {
   type ObjectKey,
   type Preconditions,
 } from './objects.ts';
+export { listAll } from './reflector/list.ts';
 export type { Changes, ObjectName } from './reflector/known-objects.ts';
 export {
   countRestarts,

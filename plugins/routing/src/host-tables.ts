@@ -4,7 +4,7 @@ import { sameItems } from './same-items.ts';
 import type { TableCache } from './table-cache.ts';
 import type { Table } from './table.ts';
 
-/** The TLS context. All hosts have the same one: no setting of the TLS handshake depends on the host. */
+/** The TLS context of hosts whose listener has none of its own. */
 const sharedContext = '-';
 /** Follows the TLS context of hosts that refuse ambiguous paths. */
 const securityMark = '!';
@@ -12,6 +12,7 @@ const securityMark = '!';
 /** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
 interface HostTable {
   readonly tables: readonly Table[];
+  readonly context: string;
   readonly entry: MapEntry;
 }
 
@@ -23,9 +24,11 @@ export class HostTables {
   build(own: ReadonlyMap<string, Table>, listeners: Listeners, cache: TableCache): readonly MapEntry[] {
     const now = new Map<string, HostTable>();
     const known = { own, listeners, cache, widest: widestOf(own) };
-    for (const [key, table] of own) now.set(key, this.#line(key, tablesOf(table.covering, table, known)));
+    for (const [key, table] of own) {
+      if (!key.includes('^')) now.set(key, this.#line(key, table.covering, table, known));
+    }
     for (const [key, covering] of listeners.all) {
-      if (!own.has(key)) now.set(key, this.#line(key, tablesOf(covering, undefined, known)));
+      if (!own.has(key)) now.set(key, this.#line(key, covering, undefined, known));
     }
     this.#before = now;
     const entries: MapEntry[] = [];
@@ -33,10 +36,12 @@ export class HostTables {
     return entries;
   }
 
-  #line(key: string, tables: readonly Table[]): HostTable {
+  #line(key: string, covering: readonly string[], mine: Table | undefined, known: Known): HostTable {
+    const tables = tablesOf(covering, mine, known);
+    const context = known.listeners.contextOf(covering) ?? sharedContext;
     const kept = this.#before.get(key);
-    if (kept !== undefined && sameItems(kept.tables, tables)) return kept;
-    return { tables, entry: entryOf(key, tables) };
+    if (kept?.context === context && sameItems(kept.tables, tables)) return kept;
+    return { tables, context, entry: entryOf(key, context, tables) };
   }
 }
 
@@ -50,7 +55,7 @@ interface Known {
 
 function widestOf(own: ReadonlyMap<string, Table>): ReadonlySet<string> {
   const wide = new Set<string>();
-  for (const name of own.keys()) if (name.includes('/*') || name.includes('/~')) wide.add(name);
+  for (const name of own.keys()) if (name.includes('*') || name.includes('/~')) wide.add(name);
   return wide;
 }
 
@@ -60,10 +65,12 @@ function tablesOf(covering: readonly string[], mine: Table | undefined, known: K
   const tables = mine === undefined ? [] : [mine];
   if (widest.size === 0) return tables;
   const owner = listeners.ownerOf(covering);
-  // Hosts that are less specific than the listener's own belong to other listeners.
-  const border = covering.indexOf(owner ?? '');
-  for (let index = 1; index <= border; index += 1) {
-    const key = covering[index] ?? '';
+  if (owner === undefined) return tables;
+  const border = covering.indexOf(owner);
+  for (let index = 1; index < covering.length; index += 1) {
+    const wider = covering[index]!;
+    // Hosts that are less specific than the listener's own belong to other listeners, but its routes may have declared them.
+    const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
     const table = widest.has(key) ? own.get(key) : undefined;
     const visible = table && cache.visible(table, mine?.namespaces ?? noNamespaces);
     if (visible !== undefined) tables.push(visible);
@@ -73,9 +80,9 @@ function tablesOf(covering: readonly string[], mine: Table | undefined, known: K
 
 const noNamespaces: ReadonlySet<string> = new Set();
 
-function entryOf(key: string, tables: readonly Table[]): MapEntry {
+function entryOf(key: string, context: string, tables: readonly Table[]): MapEntry {
   const mark = tables.some(({ security }) => security) ? securityMark : '';
-  const value = [`${sharedContext}${mark}`, ...tables.map(({ name }) => name)].join('|');
+  const value = [`${context}${mark}`, ...tables.map(({ name }) => name)].join('|');
   const objects = tables[0]?.name === key ? tables[0].routes.map(({ route }) => route.origin.object) : [];
   return { key, value, objects: [...new Set(objects)] };
 }

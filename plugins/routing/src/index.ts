@@ -9,7 +9,7 @@ import { tenancySchema } from './tenancy.ts';
 
 export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
 export { backendName } from './backend.ts';
-export { anyHost, coveringTables, parseHost, type HostPattern } from './host.ts';
+export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
@@ -20,7 +20,7 @@ export type { RoutedBackend } from './backends.ts';
 export type * from './features/backend-model.ts';
 export type * from './features/model.ts';
 export type { Routing } from './global.ts';
-export { objectRef } from './kube-objects.ts';
+export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';
 export type {
   BackendRef,
@@ -36,10 +36,11 @@ export type {
 export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
 export { COMPILATIONS } from './compilations.ts';
 export { canonicalPath, forwardedPath } from './path.ts';
-export type { PreparedRoute } from './prepared-route.ts';
+export { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 export type { Table } from './table.ts';
 export { quoted } from './quoted.ts';
 export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from './served-routes.ts';
+export { serversOf } from './servers.ts';
 export { sameItems } from './same-items.ts';
 export { isExternalName, servicePort, type PortName } from './service-port.ts';
 export type { Shadowed, ShadowReason } from './shadow.ts';

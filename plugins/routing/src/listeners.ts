@@ -7,18 +7,26 @@ export class Listeners {
   readonly #covering = new Map<string, readonly string[]>();
   /** Whether any listener has a host. If none has, each port has one listener, found by the last covering table. */
   #specific = false;
+  readonly #owningConnections = new Set<string>();
 
   constructor(listeners: Iterable<Listener>) {
     for (const listener of listeners) {
       const key = listenerKey(listener);
       if (this.#covering.has(key)) continue;
       this.#covering.set(key, coveringTables(listener.portKey, listener.host));
+      if (listener.ownsConnections) this.#owningConnections.add(key);
       this.#specific ||= listener.host.kind !== 'any';
     }
   }
 
   get all(): Iterable<readonly [key: string, covering: readonly string[]]> {
     return this.#covering;
+  }
+
+  /** The TLS context of the hosts with these covering tables, if their listener has its own. */
+  contextOf(covering: readonly string[]): string | undefined {
+    const owner = this.#owningConnections.size > 0 ? this.ownerOf(covering) : undefined;
+    return owner !== undefined && this.#owningConnections.has(owner) ? owner : undefined;
   }
 
   /** Key of the listener that serves the hosts with these covering tables; undefined if there is none. */

@@ -23,7 +23,7 @@ export interface PreparedRoute {
   readonly name: string;
   /** The route id in map values: `=` and a digest. */
   readonly id: string;
-  /** `<port key>/<host key>` */
+  /** `<port key>/<host key>`, and `^<host key>` of a declared host. */
   readonly table: string;
   /** Its own table, then the tables of all wider host patterns, from most to least specific. */
   readonly covering: readonly string[];
@@ -69,7 +69,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     route,
     name: routeName(origin),
     id,
-    table: `${listener.portKey}/${hostKey(host)}`,
+    table: `${listener.portKey}/${hostKey(host)}${route.declaredHost ? `^${hostKey(route.declaredHost)}` : ''}`,
     covering: coveringTables(listener.portKey, host),
     pathKey: pathKeyOf(route),
     conditions: text,

@@ -21,6 +21,8 @@ export interface Listener {
    * namespaces that have a rule on the request's host. `listener`: all rules of this listener.
    */
   readonly fallThrough: 'namespace' | 'listener';
+  /** Requests get 421 on a TLS connection whose server name belongs to another listener. */
+  readonly ownsConnections?: boolean;
 }
 
 export interface PathPattern {
@@ -82,6 +84,8 @@ export interface Route {
   readonly origin: RouteOrigin;
   readonly listener: Listener;
   readonly host: HostPattern;
+  /** The wider host that the route names, if its listener narrows it to `host`. Routes that name narrower hosts come first. */
+  readonly declaredHost?: HostPattern;
   readonly path: PathPattern;
   readonly conditions: readonly Condition[];
   /** Several targets share the traffic by weight. Without a target, the route answers 500. */
