@@ -53,5 +53,7 @@ it('renders for an object that a judge looks for later in a running render', asy
   await put(rig, 'slices', slice('policy', 'one'));
   await rig.clock.advance(2_000);
   expect(seen).toEqual([false, true]);
-  expect(await put(rig, 'slices', slice('policy', 'two'))).toBe(1);
+  await put(rig, 'slices', slice('policy', 'two'));
+  await rig.clock.advance(2_000);
+  expect(seen).toEqual([false, true, true]);
 });
