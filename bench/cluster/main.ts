@@ -1,0 +1,55 @@
+import { Argument, Command, InvalidArgumentError, Option } from 'commander';
+import { cleanUp } from '../../test/haproxy/cleanup.ts';
+import { supportedVersions } from '../../tools/haproxy/index.ts';
+import { measure, SCENARIOS, type Result } from './measure.ts';
+import { writeTable } from './page.ts';
+import { haptic, traefik } from './subjects.ts';
+
+interface Flags {
+  readonly routes: readonly number[];
+  readonly samples: number;
+  readonly haproxy: string;
+  readonly compare?: true;
+  readonly write?: true;
+  readonly output: 'text' | 'json';
+}
+
+function count(text: string): number {
+  if (!/^[1-9]\d{0,4}$/.test(text)) throw new InvalidArgumentError('Expected a number from 1 to 99999.');
+  return Number(text);
+}
+
+const command = new Command('npm run bench --')
+  .description('Measures the time from a real API server to the answers of HAProxy. Needs root and iproute2.')
+  .addArgument(new Argument('<scenario...>', 'what to measure').choices(SCENARIOS))
+  .option(
+    '--routes <numbers>',
+    'sites in the cluster, such as 300,3000',
+    (text) => text.split(',').map(count),
+    [300],
+  )
+  .option('--samples <number>', 'changes to measure', count, 100)
+  .addOption(new Option('--haproxy <version>', 'branch of HAProxy').choices(supportedVersions).default('3.4'))
+  .option('--compare', 'measure Traefik, too')
+  .option('--write', 'write the table of docs/performance.md')
+  .addOption(
+    new Option('--output <format>', 'json: one object a line').choices(['text', 'json']).default('text'),
+  )
+  .parse();
+const flags = command.opts<Flags>();
+const scenarios = SCENARIOS.filter((name) => command.args.includes(name));
+
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.once(signal, () => void cleanUp().finally(() => process.exit(130)));
+
+const results: Result[] = [];
+for (const subject of [haptic(flags.haproxy), ...(flags.compare ? [traefik] : [])]) {
+  for (const routes of flags.routes) {
+    console.error(`measuring ${subject.name} with ${routes} sites`);
+    results.push(...(await measure(subject, { scenarios, routes, samples: flags.samples }).finally(cleanUp)));
+  }
+}
+const ordered = scenarios.flatMap((name) => results.filter(({ scenario }) => scenario === name));
+if (flags.output === 'json') for (const result of ordered) console.log(JSON.stringify(result));
+else console.table(ordered);
+if (flags.write) await writeTable(ordered, `npm run bench -- ${process.argv.slice(2).join(' ')}`);

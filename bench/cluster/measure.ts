@@ -1,0 +1,101 @@
+import { traffic } from '../../test/haproxy/traffic.ts';
+import { until } from '../../test/haproxy/until.ts';
+import { closedLoop, MIB, percentile, residentMemory } from '../../test/kube/scale/measure.ts';
+import { siteHost } from '../../test/kube/scale/objects.ts';
+import { coldStart, newSite, replacedPod, type Sample } from './scenarios.ts';
+import { Sites } from './sites.ts';
+import type { Started, Subject } from './subjects.ts';
+
+export const SCENARIOS = ['start', 'propagation', 'endpoints'] as const;
+export type Scenario = (typeof SCENARIOS)[number];
+
+/** docs/performance.md explains the fields. Null: the figure does not apply. */
+export interface Result {
+  readonly scenario: Scenario;
+  readonly controller: string;
+  readonly routes: number;
+  readonly samples: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly wrongStatuses: number;
+  readonly reloads: number | null;
+  readonly failedRequests: number | null;
+  readonly floorP50Ms: number;
+  readonly reloadP50Ms: number | null;
+  readonly rssMiB: number;
+}
+
+export interface MeasureOptions {
+  readonly scenarios: readonly Scenario[];
+  readonly routes: number;
+  readonly samples: number;
+}
+
+const CHANGES = { propagation: newSite, endpoints: replacedPod };
+
+/** Measures one controller in a new cluster. The caller runs `cleanUp`. */
+export async function measure(subject: Subject, options: MeasureOptions): Promise<readonly Result[]> {
+  const { scenarios, routes } = options;
+  const sites = await Sites.open(routes, subject.classController);
+  const start = await subject.prepare(sites.world);
+  let started!: Started;
+  const first = await coldStart(sites, async () => (started = await start()));
+  const { controller, haproxy } = started;
+  // HAProxy serves a moment before the controller counts the reload.
+  await until(async () => (await haproxy?.reloads()) !== 0, { what: 'the first reload is counted' });
+  const results: Omit<Result, 'reloadP50Ms'>[] = [];
+  for (const scenario of scenarios) {
+    const before = scenario === 'start' ? 0 : ((await haproxy?.reloads()) ?? 0);
+    const figures =
+      scenario === 'start'
+        ? { ...summary([first]), failedRequests: null }
+        : await underTraffic(sites, CHANGES[scenario], options.samples);
+    const reloads = haproxy === undefined ? null : (await haproxy.reloads()) - before;
+    const rssMiB = Math.round((await residentMemory(controller.pid)).now / MIB);
+    results.push({ scenario, controller: subject.name, routes, ...figures, reloads, rssMiB });
+  }
+  process.kill(controller.pid, 'SIGTERM');
+  await controller.ended;
+  const bare = haproxy && (await closedLoop({ loops: 1, count: 3 }, () => haproxy.reload()));
+  const reloadP50Ms = bare === undefined ? null : rounded(bare.latencies, 0.5);
+  return results.map((result) => ({ ...result, reloadP50Ms }));
+}
+
+type Summary = Pick<Result, 'samples' | 'p50Ms' | 'p99Ms' | 'floorP50Ms' | 'wrongStatuses'>;
+
+async function underTraffic(
+  sites: Sites,
+  change: (sites: Sites) => Promise<Sample>,
+  count: number,
+): Promise<Summary & Pick<Result, 'failedRequests'>> {
+  const samples: Sample[] = [];
+  let failedRequests = 0;
+  while (samples.length < count) {
+    const requests = traffic({
+      port: sites.world.port,
+      host: siteHost(0),
+      clients: 1,
+      keepAlive: true,
+      pauseMs: 4,
+    });
+    samples.push(await change(sites));
+    failedRequests += (await requests.stop()).failed;
+  }
+  return { ...summary(samples), failedRequests };
+}
+
+function summary(samples: readonly Sample[]): Summary {
+  const times = samples.map(({ ms }) => ms);
+  const floors = samples.map(({ floorMs }) => floorMs);
+  return {
+    samples: samples.length,
+    p50Ms: rounded(times, 0.5),
+    p99Ms: rounded(times, 0.99),
+    floorP50Ms: rounded(floors, 0.5),
+    wrongStatuses: samples.reduce((sum, { wrongStatuses }) => sum + wrongStatuses, 0),
+  };
+}
+
+function rounded(times: readonly number[], share: number): number {
+  return Math.round(percentile(times, share) * 10) / 10;
+}

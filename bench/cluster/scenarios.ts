@@ -1,0 +1,77 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { collectionPath } from '@haptic/kube';
+import { timeUntil } from '../../test/kube/scale/measure.ts';
+import { resources } from '../../test/kube/scale/objects.ts';
+import type { Sites } from './sites.ts';
+
+export interface Sample {
+  readonly ms: number;
+  /** The API server's own time. */
+  readonly floorMs: number;
+  /** Answers that were neither the one before the change nor the one after it. */
+  readonly wrongStatuses: number;
+}
+
+const DEADLINE_MS = 240_000;
+/** Each change is measured by itself, outside the debounce interval of the one before. */
+const PAUSE_MS = 150;
+
+/** From the first write of a new site to its first 200. */
+export async function newSite(sites: Sites): Promise<Sample> {
+  await sleep(PAUSE_MS);
+  const since = performance.now();
+  const site = await sites.add();
+  const floorMs = performance.now() - since;
+  return {
+    floorMs,
+    ...(await served(sites, site, { since, before: [404], after: sites.origins.addresses[0]! })),
+  };
+}
+
+/** From the write of an EndpointSlice to the first answer of its new endpoint. */
+export async function replacedPod(sites: Sites): Promise<Sample> {
+  await sleep(PAUSE_MS);
+  const before = await sites.answer(0);
+  const after = sites.origins.addresses.find((address) => address !== before)!;
+  const since = performance.now();
+  await sites.move(0, after);
+  const floorMs = performance.now() - since;
+  return { floorMs, ...(await served(sites, 0, { since, before: [before], after })) };
+}
+
+/** From the start of the controller to the first 200 of the last site. The floor is one list of all objects. */
+export async function coldStart(sites: Sites, start: () => Promise<unknown>): Promise<Sample> {
+  const { services, slices, ingresses } = resources;
+  const { cluster, namespace } = sites.world;
+  const listed = performance.now();
+  await Promise.all(
+    [services, slices, ingresses].map((kind) =>
+      cluster.api.json({ method: 'GET', path: collectionPath(kind, namespace) }),
+    ),
+  );
+  const since = performance.now();
+  await start();
+  const change = { since, before: [0, 404], after: sites.origins.addresses[0]! };
+  return { floorMs: since - listed, ...(await served(sites, sites.count - 1, change)) };
+}
+
+interface Change {
+  readonly since: number;
+  readonly before: readonly (string | number)[];
+  readonly after: string;
+}
+
+async function served(
+  sites: Sites,
+  site: number,
+  { since, before, after }: Change,
+): Promise<Omit<Sample, 'floorMs'>> {
+  let wrongStatuses = 0;
+  const isServed = async (): Promise<boolean> => {
+    const answer = await sites.answer(site);
+    if (answer !== after && !before.includes(answer)) wrongStatuses++;
+    return answer === after;
+  };
+  const ms = await timeUntil(isServed, { since, deadlineMs: DEADLINE_MS });
+  return { ms, wrongStatuses };
+}

@@ -1,0 +1,64 @@
+import { collectionPath, objectPath, type Resource } from '@haptic/kube';
+import { currentMinor, TestCluster } from '../../test/cluster/index.ts';
+import { onCleanup } from '../../test/haproxy/cleanup.ts';
+import { request } from '../../test/haproxy/raw-request.ts';
+import { ingress, ingressClass, service, slice } from '../../test/kube/e2e/objects.ts';
+import { startOrigins, type Origins } from '../../test/kube/e2e/origins.ts';
+import { World } from '../../test/kube/e2e/world.ts';
+import { manyAtOnce, resources, siteHost, siteName } from '../../test/kube/scale/objects.ts';
+import { kubePrograms } from '../../tools/kube/index.ts';
+
+/** A cluster of its own with numbered sites: a Service, an EndpointSlice and an Ingress each. Two servers answer with their addresses. */
+export class Sites {
+  readonly world: World;
+  readonly origins: Origins;
+  count = 0;
+
+  private constructor(world: World, origins: Origins) {
+    this.world = world;
+    this.origins = origins;
+  }
+
+  static async open(count: number, classController: string): Promise<Sites> {
+    const programs = await kubePrograms(currentMinor, { log: console.error });
+    const cluster = await TestCluster.start({ minor: currentMinor, programs, controllers: false });
+    onCleanup(() => cluster[Symbol.asyncDispose]());
+    const { name } = await cluster.access.namespace();
+    const world = await World.open(cluster.access, programs.kubectl, name);
+    await world.apply({ ...ingressClass, spec: { controller: classController } });
+    const sites = new Sites(world, await startOrigins(2));
+    await manyAtOnce(count, () => sites.add());
+    return sites;
+  }
+
+  /** Writes the objects of one more site on the first server, one after the other like `kubectl apply`. Returns its number. */
+  async add(): Promise<number> {
+    const site = this.count++;
+    const name = siteName(site);
+    await this.#create(resources.services, service(name));
+    await this.#create(resources.slices, slice(name, this.origins.addresses.slice(0, 1), this.origins.port));
+    await this.#create(resources.ingresses, ingress(name, siteHost(site), name));
+    return site;
+  }
+
+  /** Replaces the endpoint of a site. */
+  async move(site: number, address: string): Promise<void> {
+    await this.world.cluster.api.json({
+      method: 'PATCH',
+      path: objectPath(resources.slices, this.world.namespace, `${siteName(site)}-1`),
+      contentType: 'application/merge-patch+json',
+      body: slice(siteName(site), [address], this.origins.port),
+    });
+  }
+
+  /** The address of the server that answers, or the status of an error; 0 without an answer. */
+  async answer(site: number): Promise<string | number> {
+    const response = await request(this.world.port, { host: siteHost(site) }).catch(() => undefined);
+    return response?.status === 200 ? response.body.toString() : (response?.status ?? 0);
+  }
+
+  async #create(resource: Resource, body: object): Promise<void> {
+    const { cluster, namespace } = this.world;
+    await cluster.api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
+  }
+}
