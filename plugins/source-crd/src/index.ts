@@ -2,6 +2,7 @@ import { unlessAborted } from '@haptic/core/tools';
 import {
   CONFIG_CHANGES,
   definePlugin,
+  milliseconds,
   OBJECT_INTERESTS,
   Refused,
   RESOURCE_SOURCE,
@@ -10,8 +11,11 @@ import { CONFIG_NAME, configResource, KUBE, refusalProblem } from '@haptic/kube'
 import { z } from 'zod';
 import { ConfigObjects } from './config/config-objects.ts';
 import { configSet } from './config/config-set.ts';
+import { UnfinishedChange } from './config/unfinished-change.ts';
 import { ClusterResources } from './resources/cluster-resources.ts';
 import { Interests } from './resources/interests.ts';
+
+export { configSet };
 
 /** Reads the config set and the watched resources from the Kubernetes API. */
 export default definePlugin({
@@ -20,9 +24,15 @@ export default definePlugin({
   options: z.strictObject({
     /** Name of the HAProxyTemplateConfig in the installation's namespace. */
     config: z.string().min(1).default('haptic'),
+    /** How long a missing library, or one of another revision, counts as a change in progress. */
+    libraryWait: milliseconds.default(15_000),
+    /** A digest of the operator's plugins and validators, as the chart also writes it on the config. */
+    extensions: z.string().optional(),
+    /** How long a config for other extensions is left to the controllers that replace this one. */
+    successorWait: milliseconds.default(180_000),
   }),
   after: ['kube-connection'],
-  setup(context, { config }) {
+  setup(context, { config, ...waits }) {
     const { log, clock, meter, signal } = context;
     const kube = context.use(KUBE);
     const objects = new ConfigObjects({
@@ -33,6 +43,7 @@ export default definePlugin({
       meter,
       changed: () => context.tryUse(CONFIG_CHANGES)?.changed(),
     });
+    const unfinished = new UnfinishedChange({ ...waits, clock, log });
     const interests = new Interests();
     const resources = new ClusterResources({ kube, interests, clock, log, meter, signal });
     context.provide(CONFIG_NAME, config);
@@ -41,6 +52,7 @@ export default definePlugin({
 
     context.hooks.load.tapPromise({ name: context.name, deadlineMs: Infinity }, async (collector, call) => {
       await unlessAborted(Promise.all([objects.answered, kube.discovery.known]), call.signal);
+      if (objects.config) await unfinished.wait(objects.config, objects.libraries, call.signal);
       if (objects.notServed) {
         throw new Refused(
           `the kinds of ${configResource.apiVersion} are not installed: apply the definitions of the chart (chart/crds) first`,

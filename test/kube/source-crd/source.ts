@@ -76,7 +76,7 @@ export async function startSource(options: SourceOptions): Promise<StartedSource
     services: [offer(CONFIG_CHANGES, { changed: () => configChanges++ })],
     plugins: [
       { plugin: kubeConnection, options: { kubeconfig: file, namespace, discoveryInterval } },
-      { plugin: sourceCrd, options: { config } },
+      { plugin: sourceCrd, options: { config, libraryWait: 0 } },
       {
         plugin: {
           name: 'reader',
