@@ -73,6 +73,11 @@ export class Discovery {
     return this.#problem;
   }
 
+  /** All kinds that the server serves and that can be watched. */
+  get resources(): readonly Resource[] {
+    return this.resourcesOf([...this.#answers.values()].flatMap(({ served }) => [...served.keys()]));
+  }
+
   /** The first of these versions that the server serves and that can be watched. */
   find(apiVersions: readonly string[], resource: string): Resource | undefined {
     for (const apiVersion of apiVersions) {

@@ -34,6 +34,8 @@ const commands = [
   'run',
   'render',
   'validate',
+  'preflight',
+  'apply-crds',
   'plugins',
   'agent',
   'agent state',
@@ -52,8 +54,8 @@ test.each(commands)('the help of haptic %s', async (command) => {
 
 test('every command has a help file', async () => {
   const { out } = await parse(['--help']);
-  const listed = [...out.matchAll(/^ {2}([a-z]+) \[/gm)].map(([, name]) => name);
-  expect(listed.filter((name) => name !== 'help')).toEqual(commands.filter((name) => /^[a-z]+$/.test(name)));
+  const listed = [...out.matchAll(/^ {2}([a-z-]+) \[/gm)].map(([, name]) => name);
+  expect(listed.filter((name) => name !== 'help')).toEqual(commands.filter((name) => /^[a-z-]+$/.test(name)));
 });
 
 test.each([

@@ -1,0 +1,38 @@
+import { Command } from 'commander';
+import { addClusterFlags, connect, withTimeout, type ClusterFlags } from '../cluster-command.ts';
+import { applyDefinition, shippedDefinitions, type AppliedDefinition } from '../crds/apply.ts';
+import { examples } from '../flags.ts';
+import { checkChartVersion, expectChartVersion } from '../preflight/version-guard.ts';
+import type { Terminal } from '../terminal.ts';
+
+interface ApplyFlags extends ClusterFlags {
+  readonly expectChartVersion?: string;
+}
+
+export function applyCrdsCommand(terminal: Terminal): Command {
+  return addClusterFlags(new Command('apply-crds'), '1m')
+    .description(
+      'Create or update the definitions of the configuration kinds. Those of a newer release stay.',
+    )
+    .addOption(expectChartVersion())
+    .addHelpText(
+      'after',
+      examples(['haptic apply-crds', 'haptic apply-crds --context staging --output json']),
+    )
+    .action((flags: ApplyFlags) => applyCrds(flags, terminal));
+}
+
+async function applyCrds(flags: ApplyFlags, { out }: Terminal): Promise<void> {
+  await checkChartVersion(flags.expectChartVersion);
+  await using api = connect(flags);
+  const definitions: AppliedDefinition[] = [];
+  await withTimeout(flags.timeout, async (signal) => {
+    for (const definition of await shippedDefinitions()) {
+      const applied = await applyDefinition(api, definition, signal);
+      definitions.push(applied);
+      const why = applied.outcome === 'kept' ? `: it is of the newer release ${applied.version}` : '';
+      if (flags.output === 'text') out(`${applied.name} ${applied.outcome}${why}`);
+    }
+  });
+  if (flags.output === 'json') out(JSON.stringify({ definitions }));
+}

@@ -1,0 +1,75 @@
+import { Command, Option } from 'commander';
+import { createLogger, type LogLevel } from '@haptic/core/host';
+import { addClusterFlags, withTimeout } from '../cluster-command.ts';
+import { Negative, Unusable } from '../exit.ts';
+import { examples, shared } from '../flags.ts';
+import { preflight, type PreflightFlags } from '../preflight/preflight.ts';
+import { Report } from '../preflight/report.ts';
+import { expectChartVersion } from '../preflight/version-guard.ts';
+import type { Terminal } from '../terminal.ts';
+import { logLines } from '../up/log-lines.ts';
+
+interface Flags extends PreflightFlags {
+  readonly logLevel: LogLevel;
+}
+
+export function preflightCommand(terminal: Terminal): Command {
+  const command = new Command('preflight')
+    .description(
+      'Check a release of the Helm chart before it is applied. Exit code 1: refused; 2: no verdict.',
+    )
+    .addOption(
+      new Option('-f, --values <file>', 'values of the release; may be repeated')
+        .argParser((file, before: readonly string[]) => [...before, file])
+        .default([], "the chart's"),
+    )
+    .option('--complete-values', "the files have all values: do not add the chart's defaults")
+    .option('--release <name>', 'the name of the release', 'haptic')
+    .addOption(shared.namespace())
+    .option(
+      '--schema-dir <dir>',
+      'a folder of CustomResourceDefinitions and OpenAPI documents, in place of a cluster',
+    )
+    .option('--kube-version <version>', 'the version of Kubernetes, with --schema-dir', '1.33.0')
+    .addOption(expectChartVersion())
+    .option(
+      '--expect-libraries <revisions>',
+      'fail unless the libraries have these revisions, joined by commas',
+    )
+    .option(
+      '--skip-validator <name...>',
+      'external validators to leave out; the report lists them as skipped',
+    )
+    .addOption(
+      new Option(
+        '--prepare',
+        "then move the controllers to the release's image; for a pod of that image",
+      ).conflicts('schemaDir'),
+    )
+    .option('--helm <path>', 'the Helm program', 'helm')
+    .addOption(shared.haproxy());
+  return addClusterFlags(command, '5m')
+    .addOption(shared.logLevel('warn'))
+    .addHelpText(
+      'after',
+      examples([
+        'haptic preflight -f values.yaml --namespace haptic',
+        'haptic preflight -f values.yaml --schema-dir ./schemas --output json',
+      ]),
+    )
+    .action((flags: Flags) => run(flags, terminal));
+}
+
+async function run(flags: Flags, terminal: Terminal): Promise<void> {
+  const destination = flags.output === 'text' ? logLines(terminal) : process.stderr;
+  const log = createLogger({ level: flags.logLevel, destination });
+  const report = new Report(terminal, flags.output);
+  try {
+    await withTimeout(flags.timeout, (signal) => preflight({ flags, report, log, signal }));
+  } catch (error) {
+    report.failed(error as Error);
+  }
+  const status = report.end();
+  if (status === 'refused') throw new Negative();
+  if (status === 'failed') throw new Unusable();
+}

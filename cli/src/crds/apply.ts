@@ -1,0 +1,79 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readYaml, type KubeObject } from '@haptic/core/contract';
+import { systemClock } from '@haptic/core/host';
+import { compareVersions } from '@haptic/core/tools';
+import { applyObject, FIELD_MANAGER, getObject, isApiError, type KubeApi, type Resource } from '@haptic/kube';
+import { shippedChart } from '../shipped-chart.ts';
+import { packageVersion } from '../version.ts';
+
+export const definitionResource: Resource = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  resource: 'customresourcedefinitions',
+  kind: 'CustomResourceDefinition',
+  namespaced: false,
+};
+
+/** The version of the program that applied a definition. */
+const APPLIED_BY = 'haproxy-haptic.org/version';
+const POLL_MS = 200;
+
+export interface AppliedDefinition {
+  readonly name: string;
+  /** `kept`: a newer release has applied it. */
+  readonly outcome: 'created' | 'updated' | 'unchanged' | 'kept';
+  readonly version: string;
+}
+
+export async function shippedDefinitions(): Promise<readonly KubeObject[]> {
+  const folder = join(shippedChart, 'crds');
+  const files = (await readdir(folder)).toSorted();
+  const read = async (file: string): Promise<KubeObject> =>
+    readYaml(file, await readFile(join(folder, file), 'utf8'))[0]!.value as KubeObject;
+  return await Promise.all(files.map(read));
+}
+
+/**
+ * Applies a definition and waits until it is served. That of a newer release stays: all installations of a cluster share it, and the API
+ * server would drop the fields that an older one lacks from their configurations.
+ */
+export async function applyDefinition(
+  api: KubeApi,
+  definition: KubeObject,
+  signal: AbortSignal,
+): Promise<AppliedDefinition> {
+  const { name } = definition.metadata;
+  const key = { resource: definitionResource, name };
+  const before = (await getObject(api, key, { signal }))?.metadata;
+  const version = before?.annotations?.[APPLIED_BY] ?? '';
+  if (/^\d/.test(version) && compareVersions(version, packageVersion) > 0)
+    return { name, outcome: 'kept', version };
+
+  const metadata = {
+    annotations: { [APPLIED_BY]: packageVersion },
+    resourceVersion: before?.resourceVersion,
+  };
+  const options = { fieldManager: FIELD_MANAGER, force: true, signal };
+  let live: KubeObject | undefined;
+  try {
+    live = await applyObject(api, key, { metadata, spec: definition['spec'] }, options);
+  } catch (error) {
+    if (isApiError(error, 409)) return await applyDefinition(api, definition, signal);
+    throw error;
+  }
+  const change = live.metadata.generation === before?.generation ? 'unchanged' : 'updated';
+  while (!isEstablished(live)) {
+    await systemClock.sleep(POLL_MS, signal).catch(() => {
+      throw new Error(`the API server does not serve ${name}; see its conditions`);
+    });
+    live = await getObject(api, key, { signal });
+  }
+  return { name, outcome: before === undefined ? 'created' : change, version: packageVersion };
+}
+
+function isEstablished(definition: KubeObject | undefined): boolean {
+  const { conditions } = (definition?.['status'] ?? {}) as {
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[] | null;
+  };
+  return conditions?.some(({ type, status }) => type === 'Established' && status === 'True') ?? false;
+}

@@ -1,0 +1,80 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readYaml, z, type KubeObject, type Log } from '@haptic/core/contract';
+import { systemClock } from '@haptic/core/host';
+import { Discovery, type KubeApi, type Resource } from '@haptic/kube';
+import { objectsIn } from './render-chart.ts';
+import { definedKinds, openApiKinds, type KindSchema } from './schemas.ts';
+
+/** The kinds that the target cluster serves, and their schemas. */
+export interface Capabilities {
+  /** The address of the API server, or the folder. */
+  readonly origin: string;
+  readonly kubeVersion: string;
+  readonly resources: readonly Omit<Resource, 'namespaced'>[];
+  /** Whether the kinds of a version count as served although they are not listed. */
+  readonly isAssumed: (apiVersion: string) => boolean;
+  /** @throws Error if they cannot be read */
+  readonly schemas: (apiVersion: string) => Promise<readonly KindSchema[]>;
+}
+
+export async function clusterCapabilities(
+  api: KubeApi,
+  log: Log,
+  signal: AbortSignal,
+): Promise<Capabilities> {
+  const discovery = new Discovery({ api, clock: systemClock, log });
+  await discovery.refresh(signal);
+  const version = z.object({ gitVersion: z.string() }).parse(await api.json({ path: '/version', signal }));
+  const resources = discovery.resources;
+  return {
+    origin: api.server,
+    kubeVersion: version.gitVersion,
+    resources,
+    isAssumed: () => false,
+    async schemas(apiVersion) {
+      if (!resources.some((served) => served.apiVersion === apiVersion)) return [];
+      const path = `/openapi/v3/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
+      return openApiKinds(await api.json({ path, signal }), path);
+    },
+  };
+}
+
+/** Groups of Kubernetes itself. Other groups below `k8s.io`, such as that of the Gateway API, have one more label. */
+const BUILT_IN = /^(?:v1$|[a-z]+\/|(?:[a-z]+|rbac\.authorization|flowcontrol\.apiserver)\.k8s\.io\/)/;
+
+/** A cluster with the kinds of Kubernetes and those of a folder, which has CustomResourceDefinitions and OpenAPI documents. */
+export async function folderCapabilities(folder: string, kubeVersion: string): Promise<Capabilities> {
+  const definitions: KubeObject[] = [];
+  const schemas: KindSchema[] = [];
+  for (const name of await readdir(folder, { recursive: true })) {
+    if (!/\.(?:ya?ml|json)$/i.test(name)) continue;
+    const file = join(folder, name);
+    const objects = readYaml(file, await readFile(file, 'utf8')).flatMap(({ value }) => objectsIn(value));
+    for (const object of objects) {
+      if (isDefinition(object)) definitions.push(object);
+      else schemas.push(...openApiKinds(object, file));
+    }
+  }
+  const builtIn: Capabilities = {
+    origin: folder,
+    kubeVersion,
+    resources: [],
+    isAssumed: (apiVersion) => BUILT_IN.test(apiVersion),
+    schemas: (apiVersion) => Promise.resolve(schemas.filter((of) => of.apiVersion === apiVersion)),
+  };
+  return withDefinitions(builtIn, definitions);
+}
+
+export const isDefinition = ({ kind }: KubeObject): boolean => kind === 'CustomResourceDefinition';
+
+/** The cluster after these definitions were applied. They replace all schemas of their versions. */
+export function withDefinitions(cluster: Capabilities, definitions: readonly KubeObject[]): Capabilities {
+  const kinds = definitions.flatMap(definedKinds);
+  const byVersion = Map.groupBy(kinds, ({ apiVersion }) => apiVersion);
+  return {
+    ...cluster,
+    resources: [...cluster.resources, ...kinds],
+    schemas: async (apiVersion) => byVersion.get(apiVersion) ?? (await cluster.schemas(apiVersion)),
+  };
+}

@@ -1,0 +1,83 @@
+import { Refused, type ConfigSource, type KubeObject } from '@haptic/core/contract';
+import { configResource, libraryResource, type Resource } from '@haptic/kube';
+import { configSet } from '@haptic/source-crd';
+
+export interface Container {
+  readonly name: string;
+  readonly image: string;
+  readonly imagePullPolicy?: string;
+  readonly args?: readonly string[];
+  readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
+}
+
+export interface PodSpec {
+  readonly containers: readonly Container[];
+  readonly volumes?: readonly { readonly name: string; readonly configMap?: { readonly name: string } }[];
+}
+
+/** A Deployment or a ReplicaSet. */
+export interface Workload extends KubeObject {
+  readonly spec: {
+    readonly replicas?: number;
+    readonly paused?: boolean;
+    readonly selector: { readonly matchLabels?: Readonly<Record<string, string>> };
+    readonly template: { readonly spec: PodSpec };
+  };
+  readonly status?: Partial<
+    Record<'observedGeneration' | 'replicas' | 'updatedReplicas' | 'availableReplicas', number>
+  >;
+}
+
+/** What the controllers of a Deployment read when they start. Missing objects are left out. */
+export interface Installation {
+  readonly configName: string;
+  readonly config: KubeObject | undefined;
+  /** In merge order. */
+  readonly libraries: readonly KubeObject[];
+  /** The ConfigMap with the host configuration and the files of plugins. */
+  readonly host: KubeObject | undefined;
+}
+
+/** Finds an object of the installation's namespace: in a rendered chart, or in a cluster. */
+export type Lookup = (resource: Resource, name: string) => Promise<KubeObject | undefined>;
+
+export const CONTROLLER = 'controller';
+const configMaps: Resource = {
+  apiVersion: 'v1',
+  resource: 'configmaps',
+  kind: 'ConfigMap',
+  namespaced: true,
+};
+
+export function controllerOf({ containers }: PodSpec): Container {
+  const found = containers.find(({ name }) => name === CONTROLLER);
+  if (found === undefined) throw new Refused(`the pods have no container "${CONTROLLER}"`);
+  return found;
+}
+
+function configNameOf({ args = [] }: Container): string {
+  const words = args.flatMap((arg) => arg.split('='));
+  const flag = words.lastIndexOf('--config-name');
+  return (flag === -1 ? undefined : words[flag + 1]) ?? 'haptic';
+}
+
+export function libraryRefs(config: KubeObject | undefined): readonly Record<'name' | 'revision', string>[] {
+  return (config?.['spec'] as { readonly libraryRefs?: [] } | undefined)?.libraryRefs ?? [];
+}
+
+export async function readInstallation(deployment: Workload, lookup: Lookup): Promise<Installation> {
+  const pod = deployment.spec.template.spec;
+  const configName = configNameOf(controllerOf(pod));
+  const config = await lookup(configResource, configName);
+  const libraries = await Promise.all(libraryRefs(config).map(({ name }) => lookup(libraryResource, name)));
+  const hostName = pod.volumes?.find(({ name }) => name === 'host')?.configMap?.name;
+  if (hostName === undefined) throw new Refused('the pods have no volume "host" of a ConfigMap');
+  const host = await lookup(configMaps, hostName);
+  return { configName, config, libraries: libraries.filter((found) => found !== undefined), host };
+}
+
+/** The config set, assembled as the controller does. @throws Refused; Held if it is incomplete */
+export function sourcesOf({ configName, config, libraries }: Installation): readonly ConfigSource[] {
+  if (config === undefined) throw new Refused(`there is no HAProxyTemplateConfig "${configName}"`);
+  return configSet(config, new Map(libraries.map((library) => [library.metadata.name, library])));
+}

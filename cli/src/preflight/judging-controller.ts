@@ -1,0 +1,85 @@
+import { writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import {
+  PluginError,
+  Refused,
+  type ConfigSource,
+  type Hooks,
+  type KubeObject,
+  type Log,
+  type PluginContext,
+} from '@haptic/core/contract';
+import type { Controller } from '@haptic/core/controller';
+import type { Preset } from '@haptic/core/host';
+import { CONFIG_NAME } from '@haptic/kube';
+import { compose } from '../compose.ts';
+import { clusterPreset, onceOnlyPreset, type ClusterChoice } from '../presets.ts';
+
+export interface JudgingOptions {
+  readonly haproxy?: string | undefined;
+  /** For plugins of the operator that read from the cluster. Undefined without a cluster. */
+  readonly connection?: ClusterChoice | undefined;
+  readonly log: Log;
+}
+
+const HOST_CONFIG = 'haptic.config.yaml';
+/** Where controllers have the files of the host ConfigMap. */
+const MOUNT = '/etc/haptic';
+
+/**
+ * A controller with the plugins of a host ConfigMap that renders and judges this config set, and acts on nothing.
+ *
+ * @param folder Takes the files of the ConfigMap. @throws Refused if no controller can start with them
+ */
+export async function judgingController(
+  host: KubeObject | undefined,
+  sources: readonly ConfigSource[],
+  folder: string,
+  options: JudgingOptions,
+): Promise<Controller> {
+  if (host === undefined) throw new Refused('the ConfigMap with the host configuration is missing');
+  const files = (host['data'] ?? {}) as Readonly<Record<string, string>>;
+  const moved = (text: string): string =>
+    Object.keys(files).reduce(
+      (result, name) => result.replaceAll(`${MOUNT}/${name}`, join(folder, name)),
+      text,
+    );
+  for (const [name, text] of Object.entries(files))
+    await writeFile(join(folder, basename(name)), name === HOST_CONFIG ? moved(text) : text);
+  try {
+    const preset = judgingPreset(sources, options);
+    return await compose({ preset, hostConfig: join(folder, HOST_CONFIG), log: options.log });
+  } catch (error) {
+    const causes: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
+    if (!causes.some((cause) => failsEverywhere(cause, folder))) throw error;
+    throw new Refused((error as Error).message.replaceAll(folder, MOUNT));
+  }
+}
+
+/** A plugin that fails in its set-up, or lies on a volume, may work in the pods of the controller. */
+function failsEverywhere(error: unknown, folder: string): boolean {
+  if (!(error instanceof PluginError)) return false;
+  if (error.code === 'PLUGIN_IMPORT')
+    return ['./', folder, '@haptic/'].some((own) => error.plugin.startsWith(own));
+  return ['PLUGIN_API', 'PLUGIN_OPTIONS', 'PLUGIN_ORDER', 'PLUGIN_SET'].includes(error.code);
+}
+
+/** The plugins of `haptic run`. Of those that elect, listen, deploy or write, only the options are checked. */
+function judgingPreset(
+  sources: readonly ConfigSource[],
+  { haproxy, connection }: JudgingOptions,
+): Preset<Hooks> {
+  const active = new Set(onceOnlyPreset({}, {}).plugins.map(({ use }) => use));
+  if (connection !== undefined) active.add('@haptic/kube-connection');
+  const load = ({ name, hooks, provide }: PluginContext): void => {
+    provide(CONFIG_NAME, sources.at(-1)!.name);
+    hooks.load.tap(name, (collector) => collector.provide(sources));
+  };
+  const preset = clusterPreset({ haproxy }, connection ?? {});
+  const plugins = preset.plugins.map((entry) => {
+    if (active.has(entry.use)) return entry;
+    const setup = entry.use === '@haptic/source-crd' ? load : () => undefined;
+    return { ...entry, plugin: { ...entry.plugin, setup } };
+  });
+  return { ...preset, plugins };
+}

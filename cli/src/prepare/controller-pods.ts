@@ -1,0 +1,72 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { collectionPath, type KubeApi, type Resource } from '@haptic/kube';
+import { CONTROLLER, controllerOf, type PodSpec, type Workload } from '../preflight/installation.ts';
+
+export interface ControllerPod {
+  readonly name: string;
+  /** Whether it has another image than the Deployment. */
+  readonly isOld: boolean;
+  /** Of the health server. Undefined unless the controller runs and is to stay. */
+  readonly address: { readonly host: string; readonly port: number } | undefined;
+  /** Why the container waits, such as `ImagePullBackOff`. */
+  readonly waiting: string | undefined;
+}
+
+interface Pod extends KubeObject {
+  readonly spec: PodSpec;
+  readonly status: {
+    readonly phase: string;
+    readonly podIP?: string;
+    readonly containerStatuses?: readonly {
+      readonly name: string;
+      readonly state: { readonly running?: object; readonly waiting?: { readonly reason?: string } };
+    }[];
+  };
+}
+
+const pods: Resource = { apiVersion: 'v1', resource: 'pods', kind: 'Pod', namespaced: true };
+const replicaSets: Resource = {
+  apiVersion: 'apps/v1',
+  resource: 'replicasets',
+  kind: 'ReplicaSet',
+  namespaced: true,
+};
+
+export const imageOf = ({ spec }: Workload): string => controllerOf(spec.template.spec).image;
+
+function ownerOf({ metadata }: KubeObject): string | undefined {
+  const { ownerReferences = [] } = metadata as {
+    readonly ownerReferences?: readonly { readonly uid: string; readonly controller?: boolean }[];
+  };
+  return ownerReferences.find(({ controller }) => controller)?.uid;
+}
+
+/** The pods that belong to the Deployment by their ReplicaSets. Terminating ones count; ended ones, which an eviction leaves, do not. */
+export async function controllerPods(
+  api: KubeApi,
+  deployment: Workload,
+  signal: AbortSignal,
+): Promise<readonly ControllerPod[]> {
+  const { namespace, uid } = deployment.metadata;
+  const labels = Object.entries(deployment.spec.selector.matchLabels ?? {});
+  const query = { labelSelector: labels.map((label) => label.join('=')).join() };
+  const list = async (resource: Resource): Promise<unknown> =>
+    ((await api.json({ path: collectionPath(resource, namespace), query, signal })) as { items: unknown })
+      .items;
+  // In this order, so that the ReplicaSet of each pod is listed.
+  const found = (await list(pods)) as readonly Pod[];
+  const sets = ((await list(replicaSets)) as readonly Workload[]).filter((set) => ownerOf(set) === uid);
+  return found.flatMap((pod) => {
+    const set = sets.find(({ metadata }) => metadata.uid === ownerOf(pod));
+    if (set === undefined || ['Failed', 'Succeeded'].includes(pod.status.phase)) return [];
+    // An admission webhook may rewrite the image of the pod itself.
+    return [{ ...describe(pod), isOld: imageOf(set) !== imageOf(deployment) }];
+  });
+}
+
+function describe({ metadata, spec, status }: Pod): Omit<ControllerPod, 'isOld'> {
+  const state = status.containerStatuses?.find(({ name }) => name === CONTROLLER)?.state;
+  const port = controllerOf(spec).ports?.find(({ name }) => name === 'health')?.containerPort ?? 8080;
+  const host = state?.running && !('deletionTimestamp' in metadata) ? status.podIP : undefined;
+  return { name: metadata.name, address: host ? { host, port } : undefined, waiting: state?.waiting?.reason };
+}
