@@ -263,7 +263,9 @@ templateSnippets:
 
   base-connection-limit:
     template: |
-      {% if settings.limits.connectionsPerClient !== 0 %}
+      {% if !matches(text(settings.limits.connectionsPerClient), "^[0-9]+$") %}
+      {% do fail("settings.limits.connectionsPerClient must be a whole number; 0 is no limit") %}
+      {% elif number(text(settings.limits.connectionsPerClient)) > 0 %}
       {% set hasProxies = settings.trustedProxies !== "any" && length(settings.trustedProxies) > 0 %}
           {% for network in hasProxies ? settings.trustedProxies : [] %}
           acl unlimited src {{ network }}
@@ -378,9 +380,9 @@ templateSnippets:
 
   json-log:
     template: |
-      {# HAProxy writes a value that is missing as null. #}
+      {# HAProxy writes a value that is missing as null. 3.0 does not escape control characters, so "json" does. #}
           http-request set-var(txn.trace) req.hdr(traceparent)
-          log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host)] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni] %(id)[var(txn.request_id)] %(trace)[var(txn.trace)] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
+          log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host),json] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni,json] %(id)[var(txn.request_id)] %(trace)[var(txn.trace),json] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
 
   builtin-backends:
     template: |
@@ -684,7 +686,7 @@ validationTests:
         expect: { backend: _404, status: 404 }
 
   base-settings:
-    description: The settings for the access log, readiness, metrics, timeouts, error pages and proxies take effect.
+    description: The settings for the access log, readiness, metrics, timeouts, limits, error pages, proxies and the default backend take effect.
     settings:
       listeners: { i80: { bind: ':80' } }
       accessLog: true
@@ -694,13 +696,23 @@ validationTests:
       timeouts: { client: 7s, server: 1m30s }
       errorPages: { 404: '<p>Not here</p>' }
       trustedProxies: [10.0.0.0/8, 'fd00::/8']
+      limits: { body: 1M, headerBytes: 31k, connectionsPerClient: 100 }
+      accessLogPercent: 10
+      requestIdHeader: X-Request-ID
+      topologyHints: true
+      defaultBackend: shop/rest:80
+    fixtures:
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: rest, namespace: shop }, spec: { ports: [{ port: 80 }] } }
     assertions:
       - { type: haproxy_valid }
+      - { type: contains, target: haproxy.cfg, pattern: 'txn\.max_body.* int\(1048576\)$' }
+      - { type: contains, target: haproxy.cfg, pattern: '^backend shop_rest_80 ' }
       - { type: contains, target: haproxy.cfg, pattern: 'log-format .*map_beg\(maps/ids\.map,-\)' }
       - { type: contains, target: haproxy.cfg, pattern: '^    bind :8404$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout client 7s$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src fd00::/8$' }
+      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ' }
       - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$' }
       - type: routes

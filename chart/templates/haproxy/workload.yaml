@@ -85,7 +85,12 @@ spec:
             - --base-dir=/var/lib/haptic
             - --socket-dir=/run/haptic
             - --drain={{ int64 $values.drainSeconds }}s
-          {{- with $values.env }}
+          {{- $env := $values.env | default list }}
+          {{- if (.Values.config.settings).topologyHints }}
+            {{- $label := dict "fieldRef" (dict "fieldPath" "metadata.labels['topology.kubernetes.io/zone']") }}
+            {{- $env = prepend $env (dict "name" "HAPTIC_ZONE" "valueFrom" $label) }}
+          {{- end }}
+          {{- with $env }}
           env:
             {{- toYaml . | nindent 12 }}
           {{- end }}

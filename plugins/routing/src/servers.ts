@@ -7,7 +7,7 @@ import type { ServicePort } from './service-port.ts';
 
 /** HAProxy's limit for a guid. */
 const longestGuid = 127;
-const serverName = /^[A-Za-z0-9_.:-]+$/;
+const serverName = /^[A-Za-z0-9_.:-]{1,253}$/;
 
 /** An endpoint that may become a server. */
 interface Candidate {
