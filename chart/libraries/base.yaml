@@ -86,6 +86,7 @@ maps:
 haproxyConfig:
   template: |
     {% include "global" %}
+    {% include "named-defaults-*" %}
     {% include "defaults" %}
     {% profiles %}
     {% include "frontend" %}

@@ -23,10 +23,22 @@ settings:
     redirect: { enabled: true, code: 308, port: 443 }
     # The header Strict-Transport-Security, such as "max-age=63072000". Browsers remember it, so it is empty by default.
     hsts: ''
+    # HTTP/3 on the UDP ports of the listeners. Clients are told this port; 0: that of the redirect.
+    http3: { enabled: false, port: 0 }
+    # For which certificates HAProxy asks the OCSP responder that they name: trusted (those of public authorities), all or none.
+    ocsp: trusted
+    # Whether objects may have the TLS of their hosts passed through.
+    passthrough: true
+    # Secret with the self-signed certificate and the keys of session tickets: "namespace/name". The chart sets it.
+    sharedSecret: ''
+    # Whether clients get session tickets, which all pods accept. It needs the shared Secret.
+    tickets: true
 
 maps:
   # Hosts with a certificate of their own.
   secure-hosts: { match: str, value: str, layer: leaf }
+  # Hosts with TLS options: "open", "passthrough|<backend>" or "<check of clients>|<flags>|<subject in base64>|<error page>".
+  tls-hosts: { match: str, value: str, layer: path }
 
 templateSnippets:
   frontend-bind-ssl:
@@ -34,25 +46,75 @@ templateSnippets:
       {% if length(settings.ssl.listeners) > 0 %}
       {# The first line of the list answers for unknown names, and "*" for no others. #}
       {% cert "default", routing.defaultCertificate %}
-      {% crt "https", "default", "", "*" %}
+      {% crt "https", "default", routing.tls.defaults.ocsp ? "ocsp-update on" : "", "*" %}
+      {% include "ssl-crt-lines" with {certificate: routing.tls.defaults} %}
       {% for certificate in routing.certificates %}
       {% memo certificate %}
       {% cert certificate.name, certificate.secret %}
-      {% for hosts in certificate.lines %}
-      {% crt "https", certificate.name, "", hosts %}
-      {% endfor %}
+      {% include "ssl-crt-lines" with {certificate} %}
       {% endmemo %}
       {% endfor %}
       {% for name, listener in settings.ssl.listeners %}
       {% bind listener.bind %}
+          {% if routing.tls.passesThrough %}
+          bind unix@{{ (haproxy.paths.workerSocket + "." + loop.index) | raw }} mode 600 accept-proxy name {{ name | word }} {% include "ssl-bind-options" %}
+          {% else %}
           bind {{ listener.bind }} name {{ name | word }} {% include "ssl-bind-options" %}
+          {% endif %}
       {% endfor %}
+      {% include "ssl-http3" %}
       {% endif %}
+
+  # The handshake admits every client, so that "ssl-client-check" can say why one is refused.
+  ssl-crt-lines:
+    template: |
+      {% for hosts in certificate.lines %}
+      {% set own = certificate.options[loop.index0] %}
+      {% set options = [
+        certificate.ocsp ? "ocsp-update on" : "",
+        own.words,
+        own.ca ? "verify optional ca-file " + files.put("ca", own.ca.name, own.ca.pem) : "",
+        own.crl ? "crl-file " + files.put("file", own.crl.name, own.crl.pem) : ""
+      ] %}
+      {% crt "https", certificate.name, options.filter(option => option !== "").join(" "), hosts %}
+      {% endfor %}
 
   # Options of every listener that speaks TLS.
   ssl-bind-options:
     template: |-
-      ssl crt-list {{ path("crt-list", "https") }} alpn {{ settings.ssl.alpn }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers no-tls-tickets
+      ssl crt-list {{ path("crt-list", "https") }} alpn {{ settings.ssl.alpn }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers
+      {%- if routing.tls.ticketKeys %} tls-ticket-keys {{ files.put("ticket-keys", "https", routing.tls.ticketKeys) }}{% else %} no-tls-tickets{% endif %}
+      {%- if routing.tls.checksClients %} crt-ignore-err all ca-ignore-err all{% endif %}
+
+  global-ssl:
+    template: |
+      {% if routing.tls.checksClients %}
+          # A resumed session keeps the result of its client check, also for another host or after the authorities have changed.
+          tune.ssl.cachesize 0
+          ssl-default-bind-options no-tls-tickets
+          lua-load-per-thread {{ path("file", "subject.lua") }}
+      {% endif %}
+      {% if settings.ssl.http3.enabled %}
+      .if feature(QUIC_OPENSSL_COMPAT)
+          limited-quic
+      .endif
+      {% endif %}
+
+  ssl-http3:
+    template: |
+      {% if settings.ssl.http3.enabled %}
+      .if feature(QUIC)
+          {% for name, listener in settings.ssl.listeners %}
+          {% set family = matches(listener.bind, ":.*:|^ipv6@") ? "quic6" : "quic4" %}
+          bind {{ family + "@" + listener.bind.split("@").at(-1) }} name {{ name | word }}-quic {% include "ssl-bind-options" %} alpn h3
+          {% endfor %}
+          {% if length(settings.proxyProtocol) > 0 %}
+          # QUIC has no PROXY protocol.
+          tcp-request connection accept if { so_name -m end -- -quic }
+          {% endif %}
+          http-after-response set-header Alt-Svc "h3=\":{{ settings.ssl.http3.port || settings.ssl.redirect.port }}\"; ma=3600" if { ssl_fc } !{ var(txn.gateway) -m found } !{ var(txn.tls) -m found }
+      .endif
+      {% endif %}
 
   frontend-before-ssl:
     template: |
@@ -69,6 +131,151 @@ templateSnippets:
       {% if settings.ssl.hsts %}
           http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc }
       {% endif %}
+
+  # Sets txn.tls to the value of tls-hosts.map. A host with rules of its own does not get that of its wildcard.
+  ssl-host-lookup:
+    template: |2
+          {{ rule | raw }} set-var(txn.tls) var(txn.host),map_str({{ path("map", "tls-hosts") }}) if !{ var(txn.gateway) -m found }
+          {{ rule | raw }} set-var(txn.wide) var(txn.host),field(2,.,0) if !{ var(txn.gateway) -m found } !{ var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}) -m found }
+          {{ rule | raw }} set-var(txn.tls) str(~.),concat(,txn.wide),map_str({{ path("map", "tls-hosts") }}) if { var(txn.wide) -m found }
+
+  frontend-before-ssl-hosts:
+    template: |
+      {% if routing.tls.checksClients || routing.tls.passesThrough || (settings.ssl.http3.enabled && length(routing.tls.hosts) > 0) %}
+      {% entries "tls-hosts", routing.tls.hosts %}
+          # --- hosts with a handshake of their own
+          {% include "ssl-host-lookup" with {rule: "http-request"} %}
+          acl tls-passed var(txn.tls) -m beg passthrough|
+          acl tls-checked var(txn.tls) -m beg required| optional| any| closed|
+          acl tls-challenge path -m reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$
+          http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } tls-challenge
+          http-request set-var(txn.tls) str(optional|||) if tls-checked !{ ssl_fc } tls-challenge
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
+          {% if settings.ssl.redirect.enabled %}
+          {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.tls) -m beg passthrough| required| } !{ ssl_fc } !{ req.hdr(X-Forwarded-Proto) -m str https }
+          {% endif %}
+          {% include "ssl-client-check" %}
+      {% endif %}
+
+  ssl-client-check:
+    template: |
+      {% if routing.tls.checksClients %}
+          http-request deny status 403 if { var(txn.tls) -m beg closed| }
+          http-request set-var(txn.client) str(NONE) if tls-checked
+          http-request set-var(txn.client) str(FAILED) if tls-checked { ssl_c_used }
+          http-request set-var(txn.client) str(SUCCESS) if tls-checked { ssl_c_used } { ssl_c_verify 0 } { ssl_c_err 0 } { ssl_c_ca_err 0 } !{ ssl_fc_is_resumed }
+          acl client-refused var(txn.tls),field(1,|),concat(/,txn.client) -m str required/NONE required/FAILED optional/FAILED
+          acl client-page var(txn.tls),field(4,|,0) -m len gt 0
+          http-request redirect location %[var(txn.tls),field(4,|,0)] code 303 if client-refused client-page { var(txn.tls),field(2,|) -m sub see-other }
+          http-request redirect location %[var(txn.tls),field(4,|,0)] if client-refused client-page
+          http-request return status 400 content-type text/plain string "a client certificate is required\n" if client-refused !{ ssl_c_used }
+          http-request return status 400 content-type text/plain lf-string "invalid client certificate: %[ssl_c_verify,x509_v_err_str]\n" if client-refused
+          acl client-subject var(txn.tls),field(3,|) -m len gt 0
+          http-request set-var-fmt(txn.subject) "%[ssl_c_s_dn(,0,rfc2253)]\t%[var(txn.tls),field(3,|),b64dec]" if client-subject
+          http-request deny status 403 if client-subject !{ var(txn.subject),lua.subject -m str yes }
+          {% include "ssl-client-headers" %}
+      {% endif %}
+
+  ssl-client-headers:
+    template: |2
+          http-request del-header ^(x[-_])?ssl[-_]client[-_] -m reg if tls-checked
+          http-request set-var(txn.client_flags) var(txn.tls),field(2,|) if tls-checked { ssl_c_used }
+          http-request set-header ssl-client-verify %[var(txn.client)] if tls-checked
+          http-request set-header ssl-client-subject-dn %[ssl_c_s_dn(,0,rfc2253)] if tls-checked { ssl_c_used }
+          http-request set-header ssl-client-issuer-dn %[ssl_c_i_dn(,0,rfc2253)] if tls-checked { ssl_c_used }
+          {# PEM text, escaped as in URLs. ":" stands for the line ends until then. #}
+          http-request set-header ssl-client-cert '-----BEGIN%%20CERTIFICATE-----%%0A%[ssl_c_der,base64,regsub(".{1,64}",\0:,g),url_enc,regsub(%3A,%0A,g)]-----END%%20CERTIFICATE-----%%0A' if { var(txn.client_flags) -m sub forward }
+          acl x-ssl var(txn.client_flags) -m sub x-ssl
+          http-request set-header X-SSL-Client-CN %[ssl_c_s_dn(cn)] if x-ssl !{ ssl_c_s_dn(cn) -m reg [[:cntrl:]] }
+          http-request set-header X-SSL-Client-DN %[ssl_c_s_dn] if x-ssl !{ ssl_c_s_dn -m reg [[:cntrl:]] }
+          http-request set-header X-SSL-Client-Cert %[ssl_c_der,base64] if { var(txn.client_flags) -m sub x-der }
+          http-request set-header X-SSL-Client-SHA1 %[ssl_c_sha1,hex] if x-ssl
+          {% for bits in [224, 256, 384, 512] %}
+          http-request set-header X-SSL-Client-SHA2 %[ssl_c_der,sha2({{ bits | word }}),hex] if { var(txn.client_flags) -m sub sha{{ bits | word }} }
+          {% endfor %}
+          http-request replace-header X-SSL-Client-SHA1 .+ %[ssl_c_sha1,hex,lower] if { var(txn.client_flags) -m sub lower }
+          http-request replace-header X-SSL-Client-SHA2 .+ %[req.hdr(X-SSL-Client-SHA2),lower] if { var(txn.client_flags) -m sub lower }
+
+  named-defaults-ssl:
+    template: |
+      {% if routing.tls.passesThrough %}
+      {% section "defaults passthrough" %}
+      defaults passthrough
+          mode tcp
+          retries 3
+          option redispatch 1
+          timeout check {{ settings.timeouts.connect | haproxyTime }}
+          timeout connect {{ settings.timeouts.connect | haproxyTime }}
+          timeout client {{ settings.timeouts.client | haproxyTime }}
+          timeout client-fin {{ settings.timeouts.client | haproxyTime }}
+          timeout server {{ settings.timeouts.server | haproxyTime }}
+          timeout tunnel {{ settings.timeouts.tunnel | haproxyTime }}
+      {% endsection %}
+      {% endif %}
+
+  # While a host is passed through, this frontend holds the ports. It hands all other hosts to the frontend "http" over a socket.
+  section-ssl-passthrough:
+    template: |
+      {% if routing.tls.passesThrough %}
+      {% section "frontend _tls" %}
+      frontend _tls from passthrough
+          {% for name, listener in settings.ssl.listeners %}
+          bind {{ listener.bind }} name {{ name | word }}
+          {% endfor %}
+          {% for address in settings.proxyProtocol %}
+          tcp-request connection expect-proxy layer4 if { src {{ address | word }} }
+          {% endfor %}
+          tcp-request inspect-delay {{ settings.timeouts.httpRequest | haproxyTime }}
+          {# The first rule waits for the whole hello. #}
+          tcp-request content set-var(txn.host) req.ssl_sni,lower,rtrim(.) if { req.ssl_sni -m found }
+          tcp-request content reject if { req.len 0 }
+          tcp-request content set-var(txn.p) so_name,field(1,-)
+          {% include "ssl-host-lookup" with {rule: "tcp-request content"} %}
+          tcp-request content set-var(txn.t) var(txn.tls),field(2,|) if { var(txn.tls) -m beg passthrough| }
+          {% include "ssl-passthrough-*" %}
+          use_backend _tls_%[so_name] if !{ var(txn.t) -m found }
+          {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
+          {% endif %}
+          use_backend %[var(txn.t)]
+      {% for name, listener in settings.ssl.listeners %}
+      backend _tls_{{ name | word }} from passthrough
+          server http unix@{{ (haproxy.paths.workerSocket + "." + loop.index) | raw }} send-proxy-v2
+      {% endfor %}
+      {% endsection %}
+      {% for backend in routing.passthrough %}
+      {% if backend.external %}
+      {% section "backend " + backend.name, backend.objects %}
+      backend {{ backend.name | word }} from passthrough
+          server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none
+      {% endsection %}
+      {% else %}
+      {% backend {name: backend.name, from: "passthrough", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
+          {% if backend.sticky %}
+          balance source
+          hash-type consistent
+          {% else %}
+          balance leastconn
+          {% endif %}
+      {% endbackend %}
+      {% endif %}
+      {% endfor %}
+      {% endif %}
+
+files:
+  subject.lua:
+    template: |
+      -- "<subject>\t<pattern>" -> "yes" if the pattern is found. A pattern from a map needs no reload, and an invalid one matches nothing.
+      local compiled = setmetatable({}, { __mode = "v" })
+      core.register_converters("subject", function(text)
+        local subject, pattern = text:match("^([^\t]*)\t(.+)$")
+        local ok, regex = true, compiled[pattern]
+        if not regex then ok, regex = Regex.new(pattern, true) end
+        if not ok then return "no" end
+        compiled[pattern] = regex
+        return regex:exec(subject) and "yes" or "no"
+      end)
 
 validationTests:
   ssl-certificates:

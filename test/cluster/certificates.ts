@@ -21,6 +21,8 @@ export interface Subject {
   readonly names?: readonly string[];
   /** Default: a month from now. */
   readonly notAfter?: Date;
+  /** URL of an OCSP responder. */
+  readonly ocsp?: string;
 }
 
 x509.cryptoProvider.set(webcrypto);
@@ -45,7 +47,7 @@ export class CertificateAuthority {
       extensions: [
         new x509.BasicConstraintsExtension(true, undefined, true),
         new x509.KeyUsagesExtension(
-          x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature,
+          x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign | x509.KeyUsageFlags.digitalSignature,
           true,
         ),
       ],
@@ -60,6 +62,20 @@ export class CertificateAuthority {
       'sign',
     ]);
     return new CertificateAuthority(pair, key);
+  }
+
+  /** A revocation list with this certificate. */
+  async revoke({ cert }: KeyPair): Promise<string> {
+    const { notBefore, notAfter } = validity();
+    const list = await x509.X509CrlGenerator.create({
+      issuer: new x509.X509Certificate(this.pair.cert).subject,
+      thisUpdate: notBefore,
+      nextUpdate: notAfter,
+      entries: [{ serialNumber: new x509.X509Certificate(cert).serialNumber, revocationDate: notBefore }],
+      signingKey: this.#key,
+      signingAlgorithm: algorithm,
+    });
+    return x509.PemConverter.encode(list.rawData, 'X509 CRL');
   }
 
   async issue(subject: Subject): Promise<KeyPair> {
@@ -77,6 +93,9 @@ export class CertificateAuthority {
       signingAlgorithm: algorithm,
       extensions: [
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+        ...(subject.ocsp === undefined
+          ? []
+          : [new x509.AuthorityInfoAccessExtension({ ocsp: [subject.ocsp] })]),
         new x509.ExtendedKeyUsageExtension([server, client]),
         new x509.SubjectAlternativeNameExtension([
           ...(subject.names ?? []).map((value) => ({ type: 'dns' as const, value })),

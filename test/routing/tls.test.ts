@@ -1,87 +1,11 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { CertificateAuthority, type KeyPair } from '../cluster/certificates.ts';
-import { freePort } from '../haproxy/free-port.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
-import { serviceObject, sliceObject } from './rules.ts';
-import { render, startSite, upstream, type Site } from './site.ts';
+import { render, type Site } from './site.ts';
 import { handshake } from './tls-client.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
-
-interface Tls {
-  readonly hosts?: readonly string[];
-  readonly secretName?: string;
-}
-
-const authority = await CertificateAuthority.create('authority');
-const issue = (commonName: string, names: readonly string[], notAfter?: Date): Promise<KeyPair> =>
-  authority.issue({ commonName, names, ...(notAfter && { notAfter }) });
-
-function ingress(
-  name: string,
-  hosts: readonly string[],
-  tls: readonly Tls[],
-  day = 1,
-  namespace = 'shop',
-): KubeObject {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  const http = { paths: [{ path: '/', pathType: 'Prefix', backend }] };
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, creationTimestamp: `2030-01-0${day}T00:00:00Z` },
-    spec: { ingressClassName: 'haptic', rules: hosts.map((host) => ({ host, http })), tls },
-  };
-}
-
-const ingressClass: KubeObject = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'IngressClass',
-  metadata: { name: 'haptic' },
-  spec: { controller: 'haproxy-haptic.org/ingress-controller' },
-};
-
-interface Secure {
-  readonly site: Site;
-  readonly port: number;
-  /** Reasons of warnings by Ingress. */
-  readonly warnings: readonly string[];
-}
-
-async function start(
-  haproxy: Haproxy,
-  ingresses: readonly KubeObject[],
-  pairs: Readonly<Record<string, KeyPair>>,
-  { ssl = {}, ...config }: { readonly ssl?: object; readonly [key: string]: unknown } = {},
-): Promise<Secure> {
-  const port = await freePort();
-  const web = { namespace: 'shop', name: 'web' };
-  const listeners = { 'i80-tls': { bind: `127.0.0.1:${port}` } };
-  const site = await startSite(haproxy, {
-    config: { ...config, settings: { ssl: { listeners, ...ssl } } },
-    objects: {
-      ingresses,
-      ingressclasses: [ingressClass],
-      certificates: Object.entries(pairs).map(([name, pair]) => tlsSecret('shop', name, pair)),
-      services: [serviceObject(web)],
-      endpointslices: [sliceObject(web, (await upstream()).port)],
-    },
-  });
-  const warnings = site.rendered.plan.events.map(({ object, reason }) => `${object.name} ${reason}`);
-  return { site, port, warnings: warnings.toSorted() };
-}
-
-/** The common name of the certificate for each server name. */
-async function certificates(
-  port: number,
-  names: readonly string[],
-): Promise<Readonly<Record<string, string>>> {
-  const seen = names.map(async (name) => [name, (await handshake(port, name)).certificate] as const);
-  return Object.fromEntries(await Promise.all(seen));
-}
-
-const SELF_SIGNED = 'HAPTIC default certificate';
+import { certificates, ingress, ingressClass, issue, SELF_SIGNED, start } from './tls-site.ts';
 
 test('tenancy, budgets and settings decide which certificates are served', async () => {
   const pair = await issue('any', ['a.test', 'b.test', 'c.test']);
@@ -133,7 +57,7 @@ test('tenancy, budgets and settings decide which certificates are served', async
 });
 
 forEachVersion((haproxy) => {
-  test('each host has the certificate of its Secret; a bad Secret affects only its own hosts', async () => {
+  test('faults 23, 29: each host has the certificate of its Secret; a bad Secret affects only its own hosts', async () => {
     const garbage = { cert: 'garbage', key: 'garbage' };
     const [shop, other] = [
       await issue('shop', ['shop.test', '*.shop.test']),

@@ -7,6 +7,8 @@ import { exchange, SocketFailure, type ExchangeOptions } from './exchange.ts';
 export interface Command {
   /** Escaped, without the line end. */
   readonly text: string;
+  /** Stands for a secret text in messages. */
+  readonly shown?: string;
   /** Lines that follow the command, each with its line end. */
   readonly payload?: string;
   /** Matches the last line of the reply to a successful change. Undefined: the reply is empty. */
@@ -100,8 +102,8 @@ function missingReply(sent: Command, received: string): SocketFailure {
   return new SocketFailure(`no reply to ${quoted(sent)}`);
 }
 
-export function quoted({ text }: Command): string {
-  return `\`${text.slice(0, 200)}\``;
+export function quoted({ text, shown = text }: Command): string {
+  return `\`${shown.slice(0, 200)}\``;
 }
 
 /** Splits what HAProxy sent into replies. Each ends with an empty line; that of a silent success is only the empty line. */

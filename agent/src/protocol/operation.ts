@@ -56,4 +56,5 @@ export const operationSchema = z.discriminatedUnion('op', [
   z.object({ op: z.literal('ca.del'), ...file }),
   z.object({ op: z.literal('crtlist.add'), ...line }),
   z.object({ op: z.literal('crtlist.del'), ...line }),
+  z.object({ op: z.literal('tickets.set'), ...file }),
 ]) satisfies z.ZodType<Operation>;

@@ -31,6 +31,7 @@ import {
   newCertificate,
   setCaFile,
   setCertificate,
+  setTicketKeys,
   showCrtList,
 } from './tls-commands.ts';
 
@@ -164,6 +165,8 @@ class OperationRun {
         return whereLoaded(operation, setCaFile(operation.path, this.#text(operation.path)));
       case 'ca.del':
         return [deleteCaFile(operation.path)];
+      case 'tickets.set':
+        return setTicketKeys(operation.path, this.#text(operation.path));
       case 'crtlist.add':
         this.#crtLists.delete(operation.list);
         return [addCrtLine(operation.list, operation.line)];

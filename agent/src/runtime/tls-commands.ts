@@ -38,6 +38,15 @@ export function deleteCaFile(path: string): Command {
   return command(['del', 'ssl', 'ca-file', path], /^CA file '.*' deleted!$/);
 }
 
+/** Each key replaces the oldest one, so the worker ends with those of the file, whichever it had. */
+export function setTicketKeys(path: string, keys: string): Command[] {
+  const words = ['set', 'ssl', 'tls-key', path];
+  return keys
+    .trim()
+    .split('\n')
+    .map((key) => ({ ...command([...words, key], /^TLS ticket key updated!$/), shown: words.join(' ') }));
+}
+
 export function addCrtLine(list: string, { certificate, options, sni }: CrtListLine): Command {
   const group = options === '' ? [] : [`[${options}]`];
   const line = [certificate, ...group, ...sni].join(' ');

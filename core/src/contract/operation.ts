@@ -124,6 +124,8 @@ export type TlsOperation =
   /** `ifLoaded` as for certificates. */
   | { readonly op: 'ca.set'; readonly path: string; readonly ifLoaded?: true }
   | { readonly op: 'ca.del'; readonly path: string }
+  /** Replaces the keys of session tickets: `set ssl tls-key` for each line of the file. */
+  | { readonly op: 'tickets.set'; readonly path: string }
   /** Appends a line. */
   | { readonly op: 'crtlist.add'; readonly list: string; readonly line: CrtListLine }
   /** Removes a line by its number (`show ssl crt-list -n`), because other lines may name the same certificate. */
@@ -150,6 +152,7 @@ export const OPERATION_NAMES: readonly OperationName[] = [
   'ca.del',
   'crtlist.add',
   'crtlist.del',
+  'tickets.set',
 ];
 
 /**

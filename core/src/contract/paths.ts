@@ -1,5 +1,5 @@
 /** Kinds of files that templates name by `path(kind, name)`. */
-export type NamedFileKind = 'map' | 'file' | 'certificate' | 'crt-list' | 'ca';
+export type NamedFileKind = 'map' | 'file' | 'certificate' | 'crt-list' | 'ca' | 'ticket-keys';
 
 const folders: Readonly<Record<NamedFileKind, readonly [folder: string, suffix: string]>> = {
   map: ['maps/', '.map'],
@@ -7,6 +7,7 @@ const folders: Readonly<Record<NamedFileKind, readonly [folder: string, suffix: 
   certificate: ['certs/', '.pem'],
   'crt-list': ['crt-lists/', '.txt'],
   ca: ['ca/', '.pem'],
+  'ticket-keys': ['ticket-keys/', ''],
 };
 
 /**

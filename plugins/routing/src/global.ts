@@ -1,6 +1,6 @@
-import { Refused, type GlobalInput, type TemplateGlobal } from '@haptic/core/contract';
+import { Refused, type GlobalInput, type StoreView, type TemplateGlobal } from '@haptic/core/contract';
 import { BackendResolver, type RoutedBackend } from './backends.ts';
-import { TlsResolver, type Tls } from './certificates/tls-resolver.ts';
+import { applyHostTls, TlsResolver, type Tls } from './certificates/tls-resolver.ts';
 import { Compilations } from './compilations.ts';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
@@ -11,23 +11,28 @@ import { tenancySchema } from './tenancy.ts';
 
 /** The template global `routing`. */
 export interface Routing
-  extends
-    Pick<CompiledRoutes, 'hosts' | 'paths' | 'lists' | 'weights' | 'redirects' | 'ids'>,
-    Omit<Tls, 'warnings'> {
+  extends Pick<CompiledRoutes, 'hosts' | 'paths' | 'lists' | 'weights' | 'redirects' | 'ids'>, Tls {
+  readonly passthrough: readonly RoutedBackend[];
   readonly backends: readonly RoutedBackend[];
   readonly defaultBackend: string | undefined;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
 
-/** Compiles the routes of all sources for templates. */
+/**
+ * Compiles the routes of all sources for templates.
+ *
+ * @param accepted The objects of the last accepted render.
+ */
 export function routingGlobal(
   sources: ReadonlyMap<string, RouteSource>,
   compilations = new Compilations(),
+  accepted: () => StoreView | undefined = () => undefined,
 ): TemplateGlobal {
   const compiler = new RouteCompiler();
   const resolver = new BackendResolver();
-  const tls = new TlsResolver();
+  const tls = new TlsResolver(accepted);
+  const passthrough = new BackendResolver();
   return {
     name: 'routing',
     doc: 'The routes of all sources, compiled to map entries and backends.',
@@ -44,15 +49,20 @@ export function routingGlobal(
       },
       {
         name: 'certificates',
-        doc: 'Certificates of hosts: `{name, secret, lines}`; a line is a list of hosts.',
+        doc: 'Certificates of hosts: `{name, secret, ocsp, lines, options}`; a line is a list of hosts.',
       },
       { name: 'defaultCertificate', doc: 'A Secret or PEM text for all other hosts; undefined without TLS.' },
       { name: 'secureHosts', doc: 'Entries of secure-hosts.map: hosts with a certificate of their own.' },
+      {
+        name: 'tls',
+        doc: 'For the library `ssl`: `{hosts, checksClients, passesThrough, defaults, ticketKeys}`.',
+      },
+      { name: 'passthrough', doc: 'Backends of hosts whose TLS is passed through, as in `backends`.' },
       { name: 'defaultBackend', doc: 'The name of the backend for requests without a route, or undefined.' },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],
-    build: (input) => build(input, sources, { compiler, compilations, resolver, tls }),
+    build: (input) => build(input, sources, { compiler, compilations, resolver, tls, passthrough }),
   };
 }
 
@@ -61,17 +71,24 @@ interface Parts {
   readonly compilations: Compilations;
   readonly resolver: BackendResolver;
   readonly tls: TlsResolver;
+  readonly passthrough: BackendResolver;
 }
 
 function build(
   input: GlobalInput,
   sources: ReadonlyMap<string, RouteSource>,
-  { compiler, compilations, resolver, tls }: Parts,
+  { compiler, compilations, resolver, tls, passthrough }: Parts,
 ): Routing {
   const sets: readonly RouteSet[] = [...sources.values()].map((source) => source.routes(input));
   const { hosts } = tenancySchema.parse(input.config.owned['tenancy']);
+  const wanted = sets.flatMap(({ hostTls = [] }) => hostTls);
+  const guarded = applyHostTls(
+    wanted,
+    sets.flatMap(({ routes }) => routes),
+    input,
+  );
   const compiled = compiler.compile({
-    routes: sets.flatMap(({ routes }) => routes),
+    routes: guarded.routes,
     listeners: sets.flatMap(({ listeners }) => listeners),
     tenancy: hosts,
     budgets: input.config.controller.budgets,
@@ -81,7 +98,13 @@ function build(
   const fallback = withDefaultBackend(compiled.backends, input);
   const resolved = resolver.resolve(fallback.backends, input.view, serverKeywords(input.settings));
   const claims = sets.flatMap(({ certificates = [] }) => certificates);
-  const secure = tls.resolve({ ...input, claims, tables: compiled.tables, isStrict: hosts === 'strict' });
+  const secure = tls.resolve({
+    ...input,
+    claims,
+    policies: guarded.policies,
+    tables: compiled.tables,
+    isStrict: hosts === 'strict',
+  });
   return {
     hosts: compiled.hosts,
     paths,
@@ -91,15 +114,18 @@ function build(
     ids,
     backends: resolved.backends,
     defaultBackend: fallback.name,
-    certificates: secure.certificates,
-    defaultCertificate: secure.defaultCertificate,
-    secureHosts: secure.secureHosts,
+    ...secure.members,
+    passthrough:
+      secure.passthrough.length === 0
+        ? []
+        : passthrough.resolve(secure.passthrough, input.view, serverKeywords(input.settings)).backends,
     shadowed,
     warnings: [
       ...sets.flatMap(({ warnings }) => warnings),
       ...conflictWarnings(shadowed),
       ...fallback.warnings,
       ...resolved.warnings,
+      ...guarded.warnings,
       ...secure.warnings,
     ],
   };

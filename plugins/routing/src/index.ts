@@ -1,4 +1,4 @@
-import { definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
+import { CONTROLLER, definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
 import { z } from 'zod';
 import { Compilations, COMPILATIONS } from './compilations.ts';
 import { routingGlobal } from './global.ts';
@@ -70,6 +70,8 @@ export default definePlugin({
     context.provide(SERVED_ROUTES, servedRoutes(sources));
     const checks = context.tryUse(OBJECT_CHECKS);
     for (const check of objectChecks) checks?.add(check);
-    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations));
+    context
+      .use(TEMPLATE_NAMES)
+      .global(routingGlobal(sources, compilations, () => context.tryUse(CONTROLLER)?.status().input?.view));
   },
 });

@@ -94,6 +94,8 @@ export interface Route {
   readonly features?: Features;
   /** Whether the route has an access rule. Its host then answers 400 to ambiguous paths, which could bypass the rule. */
   readonly security?: boolean;
+  /** Requests for more specific hosts with rules of their own never fall to this route. */
+  readonly ownHostOnly?: boolean;
   /** Creation time of the object in milliseconds since 1970. Absent for a proposed object, which counts as the youngest. */
   readonly age?: number;
 }

@@ -53,7 +53,8 @@ export function visibleRoutes(
 ): { readonly name: string; readonly routes: readonly PreparedRoute[] } {
   const routes = table.routes.filter(
     (candidate) =>
-      candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate)),
+      candidate.route.ownHostOnly !== true &&
+      (candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate))),
   );
   if (routes.length === table.routes.length) return { name: table.name, routes };
   const seen = [...table.namespaces].filter((namespace) => namespaces.has(namespace)).toSorted();

@@ -67,7 +67,9 @@ function declareFile(file: FileDeclaration, memo: FileMemo, problems: Problems):
   const text = file.kind === 'ca' ? normalizePem(file.text) : file.text;
   const fault = file.kind === 'ca' ? pemRefusal(text) : undefined;
   if (fault !== undefined) problems.add(file.provenance, `CA file "${file.name}" ${fault}`);
-  return declare({ ...file, text, path: filePath(file.kind, file.name) }, memo, problems);
+  // Agents of all releases know these kinds. The path tells ticket keys apart.
+  const kind = file.kind === 'ca' ? 'ca' : 'file';
+  return declare({ ...file, kind, text, path: filePath(file.kind, file.name) }, memo, problems);
 }
 
 /**

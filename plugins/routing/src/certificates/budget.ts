@@ -1,4 +1,3 @@
-import type { KubeObject } from '@haptic/core/contract';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 
@@ -9,14 +8,14 @@ export function withinCertificateBudget(
   warnings: RouteWarning[],
 ): readonly Candidate[] {
   if (budget === undefined) return candidates;
-  const used = new Map<string, Set<KubeObject>>();
+  const used = new Map<string, Set<string>>();
   const refused = new Set<Candidate>();
   for (const candidate of candidates.toSorted(compareClaims)) {
     const { namespace } = candidate.claim.object;
     const secrets = used.get(namespace) ?? new Set();
     used.set(namespace, secrets);
-    if (secrets.has(candidate.secret) || secrets.size < budget) {
-      secrets.add(candidate.secret);
+    if (secrets.has(candidate.name) || secrets.size < budget) {
+      secrets.add(candidate.name);
       continue;
     }
     refused.add(candidate);

@@ -1,48 +1,81 @@
-import type { KubeObject } from '@haptic/core/contract';
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject, WatchView } from '@haptic/core/contract';
+import { digest } from '../digest.ts';
 import { parseHost } from '../host.ts';
 import { compareObjects } from '../precedence.ts';
 import { quoted } from '../quoted.ts';
 import type { RouteWarning } from '../service.ts';
 import type { CertificateClaim, SecureHost } from './claim.ts';
 import { covers, readKeyPair, type KeyPair } from './key-pair.ts';
+import type { LastGood } from './last-good.ts';
 
-/** A claim with its valid certificate. */
+/** A claim with a valid certificate. It stays the same object when the certificate is renewed. */
 export interface Candidate {
   readonly claim: CertificateClaim;
-  readonly secret: KubeObject;
-  readonly pair: KeyPair;
+  /** Identifies the Secret, and names its file. */
+  readonly name: string;
+  readonly keyType: string;
   readonly hosts: readonly SecureHost[];
 }
 
+export interface Valid {
+  readonly candidate: Candidate;
+  readonly secret: KubeObject;
+  readonly pair: KeyPair;
+}
+
 export interface Judged {
-  readonly candidate?: Candidate;
+  readonly valid?: Valid;
   readonly warning?: RouteWarning;
 }
+
+/** Files have names of at most 200 characters, and some get a suffix. */
+const LONGEST_NAME = 195;
 
 const judged = new WeakMap<CertificateClaim, Judged & { readonly secret: KubeObject | undefined }>();
 
 /** Checks the certificate of a claim, or returns the last result for the same claim and Secret. */
-export function judgeClaim(claim: CertificateClaim, secret: KubeObject | undefined): Judged {
+export function judgeClaim(claim: CertificateClaim, secrets: WatchView, lastGood: LastGood): Judged {
+  if (claim.secret === undefined) return {};
+  const secret = secrets.get(claim.secret.namespace, claim.secret.name);
   const before = judged.get(claim);
   if (before !== undefined && before.secret === secret) return before;
-  const now = { ...judge(claim, secret), secret };
+  const now = { ...judge(claim, secret, lastGood), secret };
+  if (now.valid && before?.valid && isDeepStrictEqual(now.valid.candidate, before.valid.candidate)) {
+    now.valid = { ...now.valid, candidate: before.valid.candidate };
+  }
   judged.set(claim, now);
   return now;
 }
 
-function judge(claim: CertificateClaim, secret: KubeObject | undefined): Judged {
-  const instead = `${hostList(claim.hosts)} served with the default certificate`;
+function judge(claim: CertificateClaim, secret: KubeObject | undefined, lastGood: LastGood): Judged {
+  const servedWith = (which: string): string =>
+    `${hostList(claim.hosts)} served with the ${which} certificate`;
   if (secret === undefined) {
-    return warned(claim, 'SecretMissing', `there is no such Secret of type kubernetes.io/tls; ${instead}`);
+    return warned(
+      claim,
+      'SecretMissing',
+      `there is no such Secret of type kubernetes.io/tls; ${servedWith('default')}`,
+    );
   }
   const pair = readKeyPair(secret);
-  if ('problem' in pair) return warned(claim, 'CertificateInvalid', `${pair.problem}; ${instead}`);
+  if ('problem' in pair) {
+    const former = lastGood(secret);
+    const message = `${pair.problem}; ${servedWith(former ? 'last valid' : 'default')}`;
+    return { ...(former && judge(claim, former, lastGood)), ...warned(claim, 'CertificateInvalid', message) };
+  }
   const hosts = claim.hosts.length > 0 ? claim.hosts : hostsOf(pair);
-  const candidate = { claim, secret, pair, hosts };
-  const strange = hosts.filter(({ name }) => !covers(pair.names, name));
-  if (strange.length === 0) return { candidate };
-  const message = `clients refuse it for ${strange[0]!.name}, which is none of its names`;
-  return { candidate, ...warned(claim, 'CertificateMismatch', message) };
+  const valid = { candidate: { claim, name: fileName(secret), keyType: pair.keyType, hosts }, secret, pair };
+  const strange = hosts.find(({ name }) => !covers(pair.names, name));
+  if (strange === undefined) return { valid };
+  const message = `clients refuse it for ${strange.name}, which is none of its names`;
+  return { valid, ...warned(claim, 'CertificateMismatch', message) };
+}
+
+/** Names of Kubernetes objects hold no `_`, so different Secrets have different files. */
+function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
+  const full = `${namespace}_${name}`;
+  return full.length <= LONGEST_NAME ? full : `_${digest(full)}`;
 }
 
 /** A warning about the Secret of a claim. */

@@ -38,7 +38,15 @@ function serve(
   options: Partial<CertificatesToServe> = {},
   table = new CertificateTable(),
 ) {
-  const defaults = { budget: undefined, mayServe: () => true, ruleHosts: () => [], now: Date.now() };
+  const defaults = {
+    budget: undefined,
+    ocsp: 'none' as const,
+    lastGood: () => undefined,
+    hostOptions: new Map(),
+    mayServe: () => true,
+    ruleHosts: () => [],
+    now: Date.now(),
+  };
   const served = table.serve({ claims, secrets: watch, ...defaults, ...options });
   const hosts = served.certificates.map(({ name, lines }) => [name, ...lines.flat()].join(' '));
   const warnings = served.warnings

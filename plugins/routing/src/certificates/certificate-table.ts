@@ -1,111 +1,138 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, WatchView } from '@haptic/core/contract';
-import { digest } from '../digest.ts';
 import type { MapEntry } from '../map-entry.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';
-import { judgeClaim, warned, type Candidate } from './candidate.ts';
+import { judgeClaim, warned, type Candidate, type Valid } from './candidate.ts';
 import type { CertificateClaim } from './claim.ts';
-import { exceptionsIn, type ExceptionsOf } from './exceptions.ts';
-import { assignHosts, secureHosts, type Assigned, type MayServe } from './hosts.ts';
+import { crtLines, DEFAULT, type CrtLines } from './crt-lines.ts';
+import { exceptionsIn } from './exceptions.ts';
+import type { HandshakeOptions } from './handshake-options.ts';
+import { assignHosts, secureHosts, type MayServe } from './hosts.ts';
+import type { LastGood } from './last-good.ts';
+import { isStapled, type OcspSetting } from './ocsp.ts';
 
 /** A certificate in the template global `routing`. */
-export interface ServedCertificate {
+export interface ServedCertificate extends CrtLines {
   /** Name of its file. */
   readonly name: string;
   readonly secret: KubeObject;
-  /** Its hosts, by line of the crt-list. `!a.shop.test` excepts a host from the wildcard of the same line. */
-  readonly lines: readonly (readonly string[])[];
+  /** Whether HAProxy fetches and staples OCSP responses. */
+  readonly ocsp: boolean;
 }
 
+/** The functions are the same objects as long as their results stay. */
 export interface CertificatesToServe {
   readonly claims: readonly CertificateClaim[];
   readonly secrets: WatchView;
+  readonly lastGood: LastGood;
   /** `controller.budgets.certificates` */
   readonly budget: number | undefined;
+  readonly ocsp: OcspSetting;
   readonly mayServe: MayServe;
   /** All hosts with rules. */
   readonly ruleHosts: () => Iterable<string>;
+  readonly hostOptions: ReadonlyMap<string, HandshakeOptions>;
   /** Milliseconds since the epoch. Only warnings depend on it. */
   readonly now: number;
 }
 
 export interface ServedCertificates {
   readonly certificates: readonly ServedCertificate[];
+  /** Hosts with options that get the default certificate. */
+  readonly defaultLines: CrtLines;
   /** Whether a host has a certificate of its own: `yes` or `no`. */
   readonly secureHosts: readonly MapEntry[];
   readonly warnings: readonly RouteWarning[];
 }
 
-/** HAProxy refuses lines above 64 KiB. */
-const HOSTS_OF_A_LINE = 200;
-const LONGEST_NAME = 200;
+/** Which host gets which certificate, and the inputs of this decision. A renewal changes none of them. */
+interface Layout extends Pick<CertificatesToServe, 'budget' | 'mayServe' | 'hostOptions'> {
+  readonly candidates: readonly Candidate[];
+  /** Undefined if it was not called. */
+  readonly ruleHosts: CertificatesToServe['ruleHosts'] | undefined;
+  readonly lines: ReadonlyMap<string, CrtLines>;
+  readonly secureHosts: readonly MapEntry[];
+  readonly warnings: readonly RouteWarning[];
+}
 
 /** Decides which certificates are served for which hosts. Unchanged certificates are the same objects as in the last render. */
 export class CertificateTable {
-  #before = new Map<string, ServedCertificate>();
+  readonly #bySecret = new WeakMap<KubeObject, ServedCertificate>();
+  #layout: Layout | undefined;
 
-  serve({ claims, secrets, budget, mayServe, ruleHosts, now }: CertificatesToServe): ServedCertificates {
+  serve(input: CertificatesToServe): ServedCertificates {
     const warnings: RouteWarning[] = [];
-    const valid = claims.flatMap((claim) => candidateOf(claim, secrets, now, warnings) ?? []);
-    const assigned = assignHosts(withinCertificateBudget(valid, budget, warnings), mayServe, warnings);
+    const candidates: Candidate[] = [];
+    const byName = new Map<string, Valid>();
+    for (const claim of input.claims) {
+      const { valid, warning } = judgeClaim(claim, input.secrets, input.lastGood);
+      if (warning !== undefined) warnings.push(warning);
+      if (valid === undefined) continue;
+      if (valid.pair.expires <= input.now) warnings.push(expired(valid));
+      candidates.push(valid.candidate);
+      byName.set(valid.candidate.name, valid);
+    }
+    if (!this.#layout || !isFor(this.#layout, candidates, input)) this.#layout = layOut(candidates, input);
+    const certificates: ServedCertificate[] = [];
+    for (const [name, lines] of this.#layout.lines) {
+      if (name !== DEFAULT) certificates.push(this.#certificate(byName.get(name)!, lines, input.ocsp));
+    }
     return {
-      certificates: this.#certificates(assigned, exceptionsIn(assigned, mayServe, ruleHosts)),
-      secureHosts: secureHosts(assigned, ruleHosts),
-      warnings,
+      certificates,
+      defaultLines: this.#layout.lines.get(DEFAULT) ?? { lines: [], options: [] },
+      secureHosts: this.#layout.secureHosts,
+      warnings: [...warnings, ...this.#layout.warnings],
     };
   }
 
-  #certificates(assigned: readonly Assigned[], exceptionsOf: ExceptionsOf): readonly ServedCertificate[] {
-    const linesOf = new Map<KubeObject, (readonly string[])[]>();
-    for (const { candidate, hosts } of assigned) {
-      const lines = linesOf.get(candidate.secret) ?? [];
-      const plain: string[] = [];
-      for (const { name } of hosts) {
-        const exceptions = exceptionsOf(name, candidate);
-        if (exceptions.length === 0) plain.push(name);
-        else lines.push([name, ...exceptions.map((host) => `!${host}`)]);
-      }
-      for (let at = 0; at < plain.length; at += HOSTS_OF_A_LINE)
-        lines.push(plain.slice(at, at + HOSTS_OF_A_LINE));
-      if (lines.length > 0) linesOf.set(candidate.secret, lines);
-    }
-    const now = new Map<string, ServedCertificate>();
-    for (const [secret, lines] of linesOf) {
-      const name = fileName(secret);
-      const before = this.#before.get(name);
-      const isSame = before?.secret === secret && sameLines(before.lines, lines);
-      now.set(name, isSame ? before : Object.freeze({ name, secret, lines }));
-    }
-    this.#before = now;
-    return [...now.values()];
+  #certificate({ candidate, secret, pair }: Valid, lines: CrtLines, setting: OcspSetting): ServedCertificate {
+    const ocsp = isStapled(pair.responder, setting);
+    const before = this.#bySecret.get(secret);
+    if (before?.ocsp === ocsp && sameLines(before, lines)) return before;
+    // HAProxy cannot turn OCSP on or off for a loaded certificate, so such a renewal is another file.
+    const name = ocsp ? `${candidate.name}_ocsp` : candidate.name;
+    const certificate = Object.freeze({ name, secret, ocsp, ...lines });
+    this.#bySecret.set(secret, certificate);
+    return certificate;
   }
 }
 
-function candidateOf(
-  claim: CertificateClaim,
-  secrets: WatchView,
-  now: number,
-  warnings: RouteWarning[],
-): Candidate | undefined {
-  if (claim.secret === undefined) return undefined;
-  const { candidate, warning } = judgeClaim(claim, secrets.get(claim.secret.namespace, claim.secret.name));
-  if (warning !== undefined) warnings.push(warning);
-  if (candidate !== undefined && candidate.pair.expires <= now) {
-    const date = new Date(candidate.pair.expires).toISOString();
-    warnings.push(
-      warned(claim, 'CertificateExpired', `clients refuse it, because it expired at ${date}`).warning,
-    );
-  }
-  return candidate;
+function layOut(candidates: readonly Candidate[], input: CertificatesToServe): Layout {
+  const { budget, mayServe, hostOptions } = input;
+  const warnings: RouteWarning[] = [];
+  let called: Layout['ruleHosts'];
+  const ruleHosts = (): Iterable<string> => {
+    called = input.ruleHosts;
+    return called();
+  };
+  const assigned = assignHosts(withinCertificateBudget(candidates, budget, warnings), mayServe, warnings);
+  const lines = crtLines(assigned, exceptionsIn(assigned, mayServe, ruleHosts), hostOptions, ruleHosts);
+  const result = { lines, secureHosts: secureHosts(assigned, ruleHosts), warnings };
+  return { ...result, candidates, budget, mayServe, hostOptions, ruleHosts: called };
 }
 
-function sameLines(a: ServedCertificate['lines'], b: ServedCertificate['lines']): boolean {
-  return a.length === b.length && a.every((line, index) => sameItems(line, b[index]!));
+function isFor(layout: Layout, candidates: readonly Candidate[], input: CertificatesToServe): boolean {
+  return (
+    layout.budget === input.budget &&
+    layout.mayServe === input.mayServe &&
+    (layout.ruleHosts ?? input.ruleHosts) === input.ruleHosts &&
+    sameItems(layout.candidates, candidates) &&
+    isDeepStrictEqual(layout.hostOptions, input.hostOptions)
+  );
 }
 
-/** Names of Kubernetes objects hold no `_`, so different Secrets have different files. */
-function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
-  const full = `${namespace}_${name}`;
-  return full.length <= LONGEST_NAME ? full : `_${digest(full)}`;
+function expired({ candidate, pair }: Valid): RouteWarning {
+  const message = `clients refuse it, because it expired at ${new Date(pair.expires).toISOString()}`;
+  return warned(candidate.claim, 'CertificateExpired', message).warning;
+}
+
+function sameLines(a: CrtLines, b: CrtLines): boolean {
+  return (
+    a.lines.length === b.lines.length &&
+    a.lines.every(
+      (line, at) => sameItems(line, b.lines[at]!) && isDeepStrictEqual(a.options[at], b.options[at]),
+    )
+  );
 }

@@ -1,10 +1,11 @@
 import type { Candidate } from './candidate.ts';
 import type { Assigned, MayServe } from './hosts.ts';
+import { wildcardOf } from './rule-hosts.ts';
 
 /** HAProxy prefers a certificate of an earlier key type, even if only the later one is for the exact host. */
 const PREFERRED = ['ec', 'rsa'];
 /** HAProxy refuses a line with more than 2048 words. */
-const MOST_EXCEPTIONS = 1000;
+export const MOST_EXCEPTIONS = 1000;
 
 /** Finds the hosts below a wildcard that must not get its certificate. */
 export type ExceptionsOf = (wildcard: string, candidate: Candidate) => readonly string[];
@@ -27,7 +28,7 @@ export function exceptionsIn(
   for (const { name } of names) if (name.startsWith('*')) below.set(name, new Map());
   if (below.size === 0) return () => [];
   const hostsBeside = (host: string): Map<string, number> | undefined =>
-    host.startsWith('*') ? undefined : below.get(`*${host.slice(host.indexOf('.'))}`);
+    host.startsWith('*') ? undefined : below.get(wildcardOf(host));
   for (const { name, rank } of names) {
     const hosts = hostsBeside(name);
     hosts?.set(name, Math.min(rank, hosts.get(name) ?? rank));
@@ -47,7 +48,7 @@ export function exceptionsIn(
       .slice(0, MOST_EXCEPTIONS);
 }
 
-function rankOf({ pair }: Candidate): number {
-  const rank = PREFERRED.indexOf(pair.keyType);
+function rankOf({ keyType }: Candidate): number {
+  const rank = PREFERRED.indexOf(keyType);
   return rank < 0 ? PREFERRED.length : rank;
 }

@@ -13,6 +13,15 @@ export interface ClientCertificates {
   readonly forward?: boolean;
   /** Refused clients are redirected to this URL. */
   readonly errorPage?: string;
+  readonly errorStatus?: 302 | 303;
+  /** A regular expression. Clients in whose subject (RFC 2253) it is not found are answered 403. */
+  readonly subject?: string;
+  /** Adds the headers X-SSL-Client-CN, -DN and -SHA1, and on request -SHA2 and -Cert. `lowerCase` is for the fingerprints. */
+  readonly xSslHeaders?: {
+    readonly certificate?: boolean;
+    readonly lowerCase?: boolean;
+    readonly sha2Bits?: 224 | 256 | 384 | 512;
+  };
 }
 
 export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
@@ -34,5 +43,6 @@ export interface HostTls {
   readonly ciphers?: string;
   readonly cipherSuites?: string;
   readonly minVersion?: TlsVersion;
+  readonly maxVersion?: TlsVersion;
   readonly alpn?: string;
 }

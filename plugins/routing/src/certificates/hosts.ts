@@ -2,6 +2,7 @@ import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
+import { wildcardOf } from './rule-hosts.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;
@@ -34,7 +35,7 @@ export function assignHosts(
   }
   return candidates.map((candidate) => {
     const winnerOf = ({ name }: SecureHost): Candidate | undefined => winners.get(keyOf(candidate, name));
-    const isSecured = (host: SecureHost): boolean => winnerOf(host)?.secret === candidate.secret;
+    const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
     const lost = candidate.hosts.find((host) => !isSecured(host));
     if (lost !== undefined) warnings.push(shadowed(candidate, lost, winnerOf(lost)));
     return {
@@ -45,8 +46,8 @@ export function assignHosts(
   });
 }
 
-function keyOf({ pair }: Candidate, host: string): string {
-  return `${pair.keyType} ${host}`;
+function keyOf({ keyType }: Candidate, host: string): string {
+  return `${keyType} ${host}`;
 }
 
 function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate | undefined): RouteWarning {
@@ -81,7 +82,7 @@ export function secureHosts(
   if (!hasWildcard) return [...entries.values()];
   for (const key of ruleHosts()) {
     if (entries.has(key)) continue;
-    const wildcard = entries.get(`*${key.slice(key.indexOf('.'))}`);
+    const wildcard = entries.get(wildcardOf(key));
     if (wildcard !== undefined) entries.set(key, { ...wildcard, key, value: 'no' });
   }
   return [...entries.values()];

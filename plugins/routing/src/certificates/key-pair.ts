@@ -1,5 +1,7 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import type { KubeObject } from '@haptic/core/contract';
+import { responderOf, type Responder } from './ocsp.ts';
+import { wildcardOf } from './rule-hosts.ts';
 
 /** What is known of a Secret with a valid certificate and its key. */
 export interface KeyPair {
@@ -9,6 +11,7 @@ export interface KeyPair {
   readonly names: readonly string[];
   /** Milliseconds since the epoch. */
   readonly expires: number;
+  readonly responder: Responder | undefined;
 }
 
 export type ReadKeyPair = KeyPair | { readonly problem: string };
@@ -80,6 +83,7 @@ function pairOf(chain: readonly X509Certificate[], pem: string, file: string): R
     keyType: key.asymmetricKeyType ?? '',
     names: namesOf(certificate),
     expires: Date.parse(certificate.validTo),
+    responder: responderOf(chain),
   };
 }
 
@@ -101,5 +105,5 @@ function namesOf({ subjectAltName = '' }: X509Certificate): readonly string[] {
 
 /** Whether one of the names covers a host. A wildcard covers one label. */
 export function covers(names: readonly string[], host: string): boolean {
-  return names.includes(host) || names.includes(`*${host.slice(host.indexOf('.'))}`);
+  return names.includes(host) || names.includes(wildcardOf(host));
 }

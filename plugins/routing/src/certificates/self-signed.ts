@@ -15,7 +15,10 @@ const UTC_TIME = 0x17;
 const SEQUENCE = 0x30;
 const SET = 0x31;
 
-/** A self-signed certificate with its key, as PEM. Clients without a check accept it, all others warn. */
+/**
+ * A self-signed certificate with its key, as PEM, for controllers without `settings.ssl.sharedSecret`. It is encoded here, because
+ * renders are synchronous and the X.509 library is not.
+ */
 export function selfSignedCertificate(name: string, now: number): string {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const algorithm = der(SEQUENCE, der(OID, Buffer.from(ECDSA_SHA256, 'hex')));

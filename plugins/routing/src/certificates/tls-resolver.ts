@@ -1,16 +1,28 @@
-import type { GlobalInput, KubeObject, WatchView } from '@haptic/core/contract';
+import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
 import type { MapEntry } from '../map-entry.ts';
+import type { Route } from '../route.ts';
+import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import type { Table } from '../table.ts';
+import type { UsedBackend } from '../used-backend.ts';
 import { warned } from './candidate.ts';
-import type { CertificateClaim } from './claim.ts';
-import { readKeyPair } from './key-pair.ts';
-import { selfSignedCertificate } from './self-signed.ts';
-import { tlsSettings, type TlsSettings } from './settings.ts';
 import { CertificateTable, type ServedCertificate } from './certificate-table.ts';
+import type { CertificateClaim } from './claim.ts';
+import { DEFAULT } from './crt-lines.ts';
+import { guardedRoutes } from './guarded-routes.ts';
+import { hostPolicies, type HostPolicies } from './host-policies.ts';
+import type { HostTls } from './host-tls.ts';
+import { readKeyPair } from './key-pair.ts';
+import { lastGoodIn, type LastGood } from './last-good.ts';
+import { isStapled } from './ocsp.ts';
+import { defaultSecret, sharedSecret } from './own-secrets.ts';
+import { RuleHosts } from './rule-hosts.ts';
+import { selfSignedCertificate } from './self-signed.ts';
+import { servedPolicies } from './served-policies.ts';
+import { tlsSettings } from './settings.ts';
 
-/** The watch of the library `ssl`. */
-const WATCH = 'certificates';
+/** The watch and a map of the library `ssl`. */
+const [WATCH, POLICY_MAP] = ['certificates', 'tls-hosts'];
 
 /** The members of the template global `routing` for TLS. */
 export interface Tls {
@@ -18,65 +30,123 @@ export interface Tls {
   /** A Secret, or the PEM text of the self-signed certificate. */
   readonly defaultCertificate: KubeObject | string | undefined;
   readonly secureHosts: readonly MapEntry[];
+  readonly tls: {
+    /** Entries of `tls-hosts.map`. */
+    readonly hosts: readonly MapEntry[];
+    readonly checksClients: boolean;
+    readonly passesThrough: boolean;
+    /** The lines of the default certificate for hosts with options. */
+    readonly defaults?: Omit<ServedCertificate, 'secret'>;
+    readonly ticketKeys?: string | undefined;
+  };
+}
+
+export interface ResolvedTls {
+  readonly members: Tls;
+  readonly passthrough: readonly UsedBackend[];
   readonly warnings: readonly RouteWarning[];
 }
 
 export interface TlsInput extends Pick<GlobalInput, 'view' | 'config' | 'settings'> {
   readonly claims: readonly CertificateClaim[];
-  /** The compiled hosts. With `strict` tenancy, a host's table has only routes of the namespace that owns it. */
+  readonly policies: HostPolicies;
+  /** The compiled hosts. */
   readonly tables: readonly Table[];
   readonly isStrict: boolean;
 }
 
-const NOTHING: Tls = { certificates: [], defaultCertificate: undefined, secureHosts: [], warnings: [] };
+const NOTHING: ResolvedTls = {
+  members: {
+    certificates: [],
+    defaultCertificate: undefined,
+    secureHosts: [],
+    tls: { hosts: [], checksClients: false, passesThrough: false },
+  },
+  passthrough: [],
+  warnings: [],
+};
+
+const everyNamespace = (): boolean => true;
+
+/** Decides the policies of hosts, and closes routes that would lack their client check. Runs before the routes are compiled. */
+export function applyHostTls(
+  wanted: readonly HostTls[],
+  routes: readonly Route[],
+  { config, settings }: GlobalInput,
+): {
+  readonly policies: HostPolicies;
+  readonly routes: readonly Route[];
+  readonly warnings: readonly RouteWarning[];
+} {
+  const warnings: RouteWarning[] = [];
+  if (wanted.length === 0) return { policies: new Map(), routes, warnings };
+  const options = tlsSettings(settings);
+  const isOn = options.isOn && Object.hasOwn(config.maps, POLICY_MAP);
+  const allowed = wanted.filter(({ object, passthrough }) => {
+    if (isOn && (passthrough === undefined || options.passthrough)) return true;
+    const why = isOn
+      ? 'settings.ssl.passthrough is false'
+      : 'no listener speaks TLS (settings.ssl.listeners)';
+    warnings.push({ object, reason: 'TlsOptionIgnored', message: `TLS options are ignored: ${why}` });
+    return false;
+  });
+  const policies = hostPolicies(allowed, routes, warnings);
+  return { policies, routes: guardedRoutes(routes, wanted, policies, warnings), warnings };
+}
 
 /** Chooses the certificates of a render. */
 export class TlsResolver {
   readonly #table = new CertificateTable();
+  readonly #lastGood: LastGood;
+  #ruleHosts = new RuleHosts([]);
   #selfSigned: string | undefined;
 
-  resolve({ view, config, settings, claims, tables, isStrict }: TlsInput): Tls {
+  /** @param accepted The objects of the last accepted render. */
+  constructor(accepted: () => StoreView | undefined) {
+    this.#lastGood = lastGoodIn(() => {
+      const view = accepted();
+      return view?.watches.includes(WATCH) ? view.watch(WATCH) : undefined;
+    });
+  }
+
+  resolve({ view, config, settings, claims, policies, tables, isStrict }: TlsInput): ResolvedTls {
     if (!view.watches.includes(WATCH)) return NOTHING;
     const options = tlsSettings(settings);
     if (!options.isOn) return { ...NOTHING, warnings: claims.map(tlsIsOff) };
+    if (!sameItems(this.#ruleHosts.tables, tables)) this.#ruleHosts = new RuleHosts(tables);
     const secrets = view.watch(WATCH);
-    const fallback = this.#default(options, secrets);
-    const owners = isStrict ? namespacesByHost(tables) : undefined;
-    const served = this.#table.serve({
+    const hosts = servedPolicies(policies, this.#ruleHosts, options.minVersion);
+    const { certificates, secureHosts, ...served } = this.#table.serve({
       claims,
       secrets,
+      lastGood: this.#lastGood,
       budget: config.controller.budgets['certificates'] as number | undefined,
-      mayServe: (host, namespace) => owners?.get(host)?.has(namespace) !== false,
-      ruleHosts: () => namespacesByHost(tables).keys(),
+      ocsp: options.ocsp,
+      mayServe: isStrict ? this.#ruleHosts.isOpenTo : everyNamespace,
+      ruleHosts: this.#ruleHosts.all,
+      hostOptions: hosts.options,
       now: Date.now(),
     });
-    const selfSigned = typeof fallback.certificate === 'string' ? claims.filter(({ secret }) => !secret) : [];
-    return {
-      ...served,
-      defaultCertificate: fallback.certificate,
-      warnings: [...served.warnings, ...fallback.warnings, ...selfSigned.map(isSelfSigned)],
+    const warnings = [...served.warnings];
+    const shared = sharedSecret(options.sharedSecret, secrets, warnings);
+    const chosen = defaultSecret(options.defaultCertificate, secrets, this.#lastGood, warnings);
+    if (chosen === undefined) warnings.push(...claims.filter(({ secret }) => !secret).map(isSelfSigned));
+    const pair = chosen && readKeyPair(chosen);
+    const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
+    const tls = {
+      hosts: hosts.entries,
+      checksClients: hosts.checksClients,
+      passesThrough: hosts.passthrough !== undefined,
+      defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
+      ticketKeys: options.tickets && !hosts.checksClients ? shared.ticketKeys : undefined,
     };
+    const defaultCertificate = chosen ?? shared.certificate ?? this.#ownCertificate();
+    const members = { certificates, defaultCertificate, secureHosts, tls };
+    return { members, passthrough: hosts.passthrough ?? [], warnings };
   }
 
-  #default(
-    { defaultSecret }: TlsSettings,
-    secrets: WatchView,
-  ): { readonly certificate: KubeObject | string; readonly warnings: readonly RouteWarning[] } {
-    const secret = defaultSecret && secrets.get(defaultSecret.namespace, defaultSecret.name);
-    const pair = secret && readKeyPair(secret);
-    if (secret !== undefined && pair !== undefined && !('problem' in pair)) {
-      return { certificate: secret, warnings: [] };
-    }
-    this.#selfSigned ??= selfSignedCertificate('HAPTIC default certificate', Date.now());
-    if (defaultSecret === undefined) return { certificate: this.#selfSigned, warnings: [] };
-    const why =
-      pair && 'problem' in pair ? pair.problem : 'there is no such Secret of type kubernetes.io/tls';
-    const warning = {
-      object: { apiVersion: 'v1', kind: 'Secret', ...defaultSecret },
-      reason: 'DefaultCertificateInvalid',
-      message: `the default certificate (settings.ssl.defaultCertificate) is self-signed: ${why}`,
-    };
-    return { certificate: this.#selfSigned, warnings: [warning] };
+  #ownCertificate(): string {
+    return (this.#selfSigned ??= selfSignedCertificate('HAPTIC default certificate', Date.now()));
   }
 }
 
@@ -91,13 +161,4 @@ function isSelfSigned(claim: CertificateClaim): RouteWarning {
     'spec.tls names no Secret, and the default certificate is self-signed, so clients refuse it; ' +
     'set settings.ssl.defaultCertificate';
   return warned(claim, 'CertificateSelfSigned', message).warning;
-}
-
-/** The namespaces with routes for each host, which is `shop.test` or `*.shop.test`. */
-function namespacesByHost(tables: readonly Table[]): ReadonlyMap<string, ReadonlySet<string>> {
-  const hosts = tables.map(({ name, namespaces }) => {
-    const host = name.slice(name.indexOf('/') + 1);
-    return [host.replace(/^~/, '*'), namespaces] as const;
-  });
-  return new Map(hosts);
 }

@@ -1,9 +1,18 @@
-import type { FileEntry, RenderPlan, CrtList, CrtListLine, MapFile } from '@haptic/core/contract';
+import {
+  filePath,
+  type FileEntry,
+  type RenderPlan,
+  type CrtList,
+  type CrtListLine,
+  type MapFile,
+} from '@haptic/core/contract';
 import { lookup } from './lookup.ts';
 import type { Steps } from './steps.ts';
 import { TlsFiles } from './tls-files.ts';
 import { changeOf, compareSorted, differing } from '../window.ts';
 import { isUnordered } from '../map-file.ts';
+
+const TICKET_KEYS = filePath('ticket-keys', '');
 
 function sameFile(a: FileEntry, b: FileEntry): boolean {
   return (
@@ -57,6 +66,8 @@ export function compareFiles(
       else if (list !== undefined && listBefore !== undefined) compareCrtList(path, list, listBefore, steps);
       else if (kind === 'certificate') tls.certificate(path, now, old);
       else if (kind === 'ca') tls.ca(path, now, old);
+      else if (now && old && path.startsWith(TICKET_KEYS))
+        steps.run('tls', `file_changed:${path}`, { op: 'tickets.set', path });
       else compareWhole(now, old, steps);
     },
   );
@@ -160,7 +171,9 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
   const { layer, match } = next;
   const reason = `map_changed:${map}`;
   const deferred = isReadLater(before);
-  const rank = (key: string): number => (match === 'beg' ? key.length : 0);
+  // Beside paths, a whole key counts as the longest prefix: it may restrict the access to them.
+  const whole = layer === 'path' ? Number.MAX_SAFE_INTEGER : 0;
+  const rank = (key: string): number => (match === 'beg' ? key.length : whole);
   const window = differing(next.entries, before.entries, sameEntry);
   compareSorted(
     window,

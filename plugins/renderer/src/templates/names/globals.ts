@@ -88,7 +88,7 @@ const current: KnownGlobal = {
 
 const files: KnownGlobal = {
   name: 'files',
-  doc: 'Makes files: files.put(kind, name, text) → path; kind is "file" or "ca".',
+  doc: 'Makes files: files.put(kind, name, text) → path; kind is "file", "ca" or "ticket-keys".',
   members: () => [{ name: 'put', doc: 'put(kind, name, text) → path of the file that is made' }],
   build: () => Object.freeze({}),
 };

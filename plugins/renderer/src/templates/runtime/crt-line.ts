@@ -5,7 +5,7 @@ import { SiteError } from './site-error.ts';
 
 /** `!name` excepts a name from the wildcards of its line. */
 const crtWord = /^!?[\w.*/-]+$/;
-const crtOptions = /^[\w.,:+=/ -]*$/;
+const crtOptions = /^[\w.,:+=/!@ -]*$/;
 
 /** The line of `{% crt list, cert, options, sni %}`. @throws SiteError for a part that is not allowed in a crt-list */
 export function crtLine(parts: readonly unknown[], site: number): Omit<CrtLineDeclaration, 'provenance'> {

@@ -292,8 +292,8 @@ export class Declarations {
 
   /** `files.put(kind, name, text)`: its path. */
   put(kind: unknown, name: unknown, content: unknown, provenance: Provenance, site: number): string {
-    if (kind !== 'file' && kind !== 'ca')
-      throw new SiteError(site, 'files.put makes files of kind "file" or "ca"');
+    if (kind !== 'file' && kind !== 'ca' && kind !== 'ticket-keys')
+      throw new SiteError(site, 'files.put makes files of kind "file", "ca" or "ticket-keys"');
     if (typeof content !== 'string' || content.includes('\0')) {
       throw new SiteError(site, `the content of a file is a text without NUL, not ${kindOf(content)}`);
     }
@@ -305,7 +305,7 @@ export class Declarations {
       name: file,
       text: content,
       reloadOnChange: true,
-      secret: false,
+      secret: kind === 'ticket-keys',
       provenance: from,
     });
     return filePath(kind, file);

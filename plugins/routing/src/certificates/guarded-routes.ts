@@ -1,0 +1,61 @@
+import { describeRef } from '@haptic/core/contract';
+import type { Route } from '../route.ts';
+import type { RouteWarning } from '../service.ts';
+import { checkHostTls, type ClientCheck } from './handshake-options.ts';
+import type { HostPolicies } from './host-policies.ts';
+import type { HostTls } from './host-tls.ts';
+import { hostName, isOnSharedListener } from './rule-hosts.ts';
+
+const STRICTNESS = ['any', 'optional', 'required'];
+
+/** Returns a function that changes routes. The same route gives the same object, as the compiler needs it. */
+function changing(change: Partial<Route>): (route: Route) => Route {
+  const changed = new WeakMap<Route, Route>();
+  return (route) => {
+    if (!changed.has(route)) changed.set(route, Object.freeze({ ...route, ...change }));
+    return changed.get(route)!;
+  };
+}
+
+const closed = changing({ targets: [{ to: { kind: 'status', status: 503 }, weight: 1 }] });
+const confined = changing({ ownHostOnly: true });
+
+/** Makes sure that no request reaches a route without the client certificate that its object asks for. */
+export function guardedRoutes(
+  routes: readonly Route[],
+  wanted: readonly HostTls[],
+  policies: HostPolicies,
+  warnings: RouteWarning[],
+): readonly Route[] {
+  const asking = wanted.filter(({ clientCertificates }) => clientCertificates !== undefined);
+  if (asking.length === 0) return routes;
+  const names = new Set(asking.map(({ object }) => object.name));
+  const checks = new Map(asking.map((one) => [describeRef(one.object), checkHostTls(one).clients]));
+  return routes.map((route) => {
+    const { object } = route.origin;
+    const host = hostName(route.host);
+    const own = names.has(object.name) ? checks.get(describeRef(object)) : undefined;
+    const inForce = isOnSharedListener(route) ? policies.get(host)?.clients : undefined;
+    if (own === undefined || satisfies(inForce, own) || isRedirect(route)) {
+      return inForce !== undefined && route.host.kind !== 'exact' ? confined(route) : route;
+    }
+    const message = `its rules for ${host} answer 503, because the host does not check client certificates as this object asks`;
+    warnings.push({ object, reason: 'ClientCheckMissing', message });
+    return closed(route);
+  });
+}
+
+function isRedirect({ targets }: Route): boolean {
+  return targets.every(({ to }) => to.kind === 'redirect');
+}
+
+function satisfies(inForce: ClientCheck | undefined, wanted: ClientCheck): boolean {
+  if (inForce === undefined) return false;
+  if (inForce.verify === 'closed') return true;
+  return (
+    inForce.ca?.name === wanted.ca?.name &&
+    (wanted.crl === undefined || inForce.crl?.name === wanted.crl.name) &&
+    (wanted.subject === '' || inForce.subject === wanted.subject) &&
+    STRICTNESS.indexOf(inForce.verify) >= STRICTNESS.indexOf(wanted.verify)
+  );
+}

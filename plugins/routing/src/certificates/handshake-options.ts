@@ -1,0 +1,148 @@
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { digest } from '../digest.ts';
+import { quoted } from '../quoted.ts';
+import type { RouteWarning } from '../service.ts';
+import { readAuthorities } from './authorities.ts';
+import type { ClientCertificates, HostTls } from './host-tls.ts';
+
+/** A file that is named after its content. A change is a new line of the crt-list, which every HAProxy takes at run time. */
+interface PemFile {
+  readonly name: string;
+  readonly pem: string;
+}
+
+/** Options of a line of the crt-list. */
+export interface HandshakeOptions {
+  /** Keywords that name no file, such as `alpn h2`. */
+  readonly words: string;
+  readonly ca?: PemFile | undefined;
+  readonly crl?: PemFile | undefined;
+}
+
+export interface ClientCheck extends Pick<HandshakeOptions, 'ca' | 'crl'> {
+  /** `closed`: the authorities are unusable, so no client is admitted. */
+  readonly verify: ClientCertificates['verify'] | 'closed';
+  /** Words that the snippet `ssl-client-check` reads. */
+  readonly flags?: readonly string[];
+  readonly subject?: string;
+  readonly errorPage?: string;
+}
+
+/** The valid parts of a `HostTls`. */
+export interface CheckedHostTls {
+  /** Values by keyword of the crt-list. */
+  readonly keywords: ReadonlyMap<string, string>;
+  readonly clients: ClientCheck | undefined;
+  readonly warnings: readonly RouteWarning[];
+}
+
+/** Security levels above 2 are left out: with them, HAProxy refuses common certificates and so the whole configuration. */
+const CIPHER = /^(?:[!+-]?(?!TLS_)[A-Za-z\d][\w.+-]*|@STRENGTH|@SECLEVEL=[012])$/;
+const SUITE = /^TLS_(?:AES_128_(?:GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/;
+const CRL = /-----BEGIN X509 CRL-----[\w+/=\r\n]+-----END X509 CRL-----/g;
+const LONGEST_OPTION = 2000;
+
+const isVersion = (text: string): boolean => /^TLSv1\.[0-3]$/.test(text);
+
+const OPTIONS = [
+  {
+    field: 'ciphers',
+    keyword: 'ciphers',
+    example: 'ECDHE-RSA-AES128-GCM-SHA256:ECDHE+CHACHA20',
+    isValid: (ciphers: string) => isListOf(CIPHER, ciphers) && openSslAccepts({ ciphers }),
+  },
+  {
+    field: 'cipherSuites',
+    keyword: 'ciphersuites',
+    example: 'TLS_AES_256_GCM_SHA384',
+    isValid: (text: string) => isListOf(SUITE, text),
+  },
+  { field: 'minVersion', keyword: 'ssl-min-ver', example: 'TLSv1.3', isValid: isVersion },
+  { field: 'maxVersion', keyword: 'ssl-max-ver', example: 'TLSv1.2', isValid: isVersion },
+  {
+    field: 'alpn',
+    keyword: 'alpn',
+    example: 'h2,http/1.1',
+    isValid: (text: string) => isListOf(/^[\w./-]{1,32}$/, text, ','),
+  },
+] as const;
+
+type Warn = (reason: string, message: string) => void;
+
+const checked = new WeakMap<HostTls, CheckedHostTls>();
+
+/** Leaves out what HAProxy would refuse, or returns the result of the last call for the same object. */
+export function checkHostTls(wanted: HostTls): CheckedHostTls {
+  if (!checked.has(wanted)) checked.set(wanted, check(wanted));
+  return checked.get(wanted)!;
+}
+
+function check(wanted: HostTls): CheckedHostTls {
+  const warnings: RouteWarning[] = [];
+  const warn: Warn = (reason, message) => warnings.push({ object: wanted.object, reason, message });
+  const keywords = new Map<string, string>();
+  for (const { field, keyword, example, isValid } of OPTIONS) {
+    const value = wanted[field];
+    if (value === undefined) continue;
+    if (value.length <= LONGEST_OPTION && isValid(value)) keywords.set(keyword, value);
+    else
+      warn('TlsOptionInvalid', `${field} ${quoted(value)} is ignored: expected a value such as "${example}"`);
+  }
+  const clients = wanted.clientCertificates && clientCheck(wanted.clientCertificates, warn);
+  return { keywords, clients, warnings };
+}
+
+function clientCheck(wanted: ClientCertificates, warn: Warn): ClientCheck {
+  const { ca, crl = '', verify, subject = '', errorPage = '' } = wanted;
+  const closed = (why: string): ClientCheck => {
+    warn('ClientCaInvalid', `its hosts answer 403, because client certificates cannot be checked: ${why}`);
+    return { verify: 'closed' };
+  };
+  const authorities = readAuthorities(ca);
+  if ('problem' in authorities) return closed(`"ca.crt": ${authorities.problem}`);
+  const lists = crl.match(CRL) ?? [];
+  const isWhole = lists.length > 0 && lists.length === crl.split('-----BEGIN X509 CRL').length - 1;
+  if (crl !== '' && !(isWhole && openSslAccepts({ crl: lists }))) {
+    return closed('"ca.crl": expected revocation lists as PEM text');
+  }
+  if (subject.length > LONGEST_OPTION)
+    return closed(`the pattern of subjects is longer than ${LONGEST_OPTION} characters`);
+  const isUrl = /^(?:(?:https?:\/)?\/[!-~]{0,2000})?$/.test(errorPage);
+  if (!isUrl) warn('TlsOptionInvalid', `the error page ${quoted(errorPage)} is ignored: expected a URL`);
+  return {
+    verify,
+    flags: flagsOf(wanted),
+    subject,
+    errorPage: isUrl ? errorPage : '',
+    ca: pemFile(authorities.pem),
+    crl: crl === '' ? undefined : pemFile(`${lists.join('\n')}\n`),
+  };
+}
+
+function flagsOf({ forward, errorStatus, xSslHeaders: headers }: ClientCertificates): readonly string[] {
+  return [
+    forward && 'forward',
+    errorStatus === 303 && 'see-other',
+    headers && 'x-ssl',
+    headers?.certificate && 'x-der',
+    headers?.lowerCase && 'lower',
+    headers?.sha2Bits && `sha${headers.sha2Bits}`,
+  ].filter((flag) => typeof flag === 'string');
+}
+
+function pemFile(pem: string): PemFile {
+  return { name: `clients-${digest(pem)}`, pem };
+}
+
+function isListOf(item: RegExp, text: string, separator = ':'): boolean {
+  return text.split(separator).every((part) => item.test(part));
+}
+
+function openSslAccepts(options: SecureContextOptions): boolean {
+  try {
+    createSecureContext(options);
+    return true;
+  } catch {
+    return false;
+  }
+}

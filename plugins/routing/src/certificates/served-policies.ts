@@ -1,0 +1,55 @@
+import type { MapEntry } from '../map-entry.ts';
+import { mergeUses, type UsedBackend } from '../used-backend.ts';
+import type { HandshakeOptions } from './handshake-options.ts';
+import type { HostPolicies, HostPolicy } from './host-policies.ts';
+import type { RuleHosts } from './rule-hosts.ts';
+
+/** The policies of hosts as HAProxy needs them. */
+export interface ServedPolicies {
+  /** Entries of `tls-hosts.map`. */
+  readonly entries: readonly MapEntry[];
+  readonly options: ReadonlyMap<string, HandshakeOptions>;
+  /** Undefined if no host is passed through. */
+  readonly passthrough: readonly UsedBackend[] | undefined;
+  readonly checksClients: boolean;
+}
+
+export function servedPolicies(
+  policies: HostPolicies,
+  ruleHosts: RuleHosts,
+  minVersion: string,
+): ServedPolicies {
+  // Requests for a host without a rule in force go to the rules of a wildcard, whose policy must apply.
+  const served = [...policies].filter(([host]) => ruleHosts.has(host));
+  const options = new Map<string, HandshakeOptions>();
+  for (const [host, { keywords, clients }] of served) {
+    if (keywords.size === 0 && clients?.ca === undefined) continue;
+    options.set(host, { words: wordsOf(keywords, minVersion), ca: clients?.ca, crl: clients?.crl });
+  }
+  const passed = served.flatMap(([, { passthrough }]) => passthrough ?? []);
+  const backends = mergeUses([passed.flatMap(({ backend }) => backend ?? [])]);
+  return {
+    // Wildcards are spelled as in `hosts.map`, where a request can name such a key as its host.
+    entries: served.map(([host, policy]) => {
+      return { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
+    }),
+    options,
+    passthrough: passed.length === 0 ? undefined : [...backends.values()],
+    checksClients: served.some(([, { clients }]) => clients !== undefined),
+  };
+}
+
+/** HAProxy refuses the whole configuration for an empty range of versions. The minimum prevails. */
+function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: string): string {
+  const least = keywords.get('ssl-min-ver') ?? minVersion;
+  return [...keywords]
+    .map(([keyword, value]) => `${keyword} ${keyword === 'ssl-max-ver' && value < least ? least : value}`)
+    .join(' ');
+}
+
+function valueOf({ passthrough, clients }: HostPolicy): string {
+  if (passthrough !== undefined) return `passthrough|${passthrough.backend?.name ?? '-'}`;
+  if (clients === undefined) return 'open';
+  const { verify, flags = [], subject = '', errorPage = '' } = clients;
+  return [verify, flags.join(), Buffer.from(subject).toString('base64'), errorPage].join('|');
+}

@@ -1,0 +1,96 @@
+import type { KubeObject } from '@haptic/core/contract';
+import type { HostTls } from '@haptic/routing';
+import { CertificateAuthority, type KeyPair } from '../cluster/certificates.ts';
+import { freePort } from '../haproxy/free-port.ts';
+import type { Haproxy } from '../haproxy/versions.ts';
+import { serviceObject, sliceObject } from './rules.ts';
+import { startSite, upstream, type Site } from './site.ts';
+import { handshake } from './tls-client.ts';
+import { tlsSecret } from './tls-secrets.ts';
+
+interface Tls {
+  readonly hosts?: readonly string[];
+  readonly secretName?: string;
+}
+
+export const authority = await CertificateAuthority.create('authority');
+export const issue = (commonName: string, names: readonly string[], notAfter?: Date): Promise<KeyPair> =>
+  authority.issue({ commonName, names, ...(notAfter && { notAfter }) });
+
+export function ingress(
+  name: string,
+  hosts: readonly string[],
+  tls: readonly Tls[],
+  day = 1,
+  namespace = 'shop',
+): KubeObject {
+  const backend = { service: { name: 'web', port: { number: 80 } } };
+  const http = { paths: [{ path: '/', pathType: 'Prefix', backend }] };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { namespace, name, creationTimestamp: `2030-01-0${day}T00:00:00Z` },
+    spec: { ingressClassName: 'haptic', rules: hosts.map((host) => ({ host, http })), tls },
+  };
+}
+
+export const ingressClass: KubeObject = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'IngressClass',
+  metadata: { name: 'haptic' },
+  spec: { controller: 'haproxy-haptic.org/ingress-controller' },
+};
+
+interface Secure {
+  readonly site: Site;
+  readonly port: number;
+  /** Reasons of warnings by Ingress. */
+  readonly warnings: readonly string[];
+}
+
+interface SecureOptions {
+  readonly ssl?: object;
+  readonly settings?: object;
+  readonly hostTls?: readonly HostTls[];
+  /** Ports of further Services, by name. */
+  readonly servers?: Readonly<Record<string, number>>;
+  readonly secrets?: readonly KubeObject[];
+}
+
+/** Starts HAProxy with a listener that speaks TLS. */
+export async function start(
+  haproxy: Haproxy,
+  ingresses: readonly KubeObject[],
+  pairs: Readonly<Record<string, KeyPair>>,
+  { ssl = {}, settings = {}, hostTls = [], servers = {}, secrets = [] }: SecureOptions = {},
+): Promise<Secure> {
+  const port = await freePort();
+  const ports = Object.entries({ web: (await upstream()).port, ...servers });
+  const listeners = { 'i80-tls': { bind: `127.0.0.1:${port}` } };
+  const site = await startSite(haproxy, {
+    sources: [{ name: 'options', routes: () => ({ routes: [], listeners: [], warnings: [], hostTls }) }],
+    config: { settings: { ...settings, ssl: { listeners, ...ssl } } },
+    objects: {
+      ingresses,
+      ingressclasses: [ingressClass],
+      certificates: Object.entries(pairs)
+        .map(([name, pair]) => tlsSecret('shop', name, pair))
+        .concat(secrets),
+      services: ports.map(([name]) => serviceObject({ namespace: 'shop', name })),
+      endpointslices: ports.map(([name, at]) => sliceObject({ namespace: 'shop', name }, at)),
+    },
+  });
+  const warnings = site.rendered.plan.events.map(({ object, reason }) => `${object.name} ${reason}`);
+  return { site, port, warnings: warnings.toSorted() };
+}
+
+/** The common name of the certificate for each server name. */
+export async function certificates(
+  port: number,
+  names: readonly string[],
+): Promise<Readonly<Record<string, string>>> {
+  const seen = names.map(async (name) => [name, (await handshake(port, name)).certificate] as const);
+  return Object.fromEntries(await Promise.all(seen));
+}
+
+export const SELF_SIGNED = 'HAPTIC default certificate';
