@@ -122,15 +122,25 @@ templateSnippets:
       {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
       {% entries "secure-hosts", routing.secureHosts %}
           # --- redirect to https; authorities fetch the answers to their challenges over http
+          {% include "ssl-paired-listeners" %}
           acl secure-host var(txn.secure) -m str yes
-          http-request set-var(txn.secure) var(txn.host),map_str({{ path("map", "secure-hosts") }}) if !{ req.hdr(X-Forwarded-Proto) -m str https }
-          http-request set-var(txn.parent) var(txn.host),field(2,.,0) if !{ req.hdr(X-Forwarded-Proto) -m str https } !{ var(txn.secure) -m found }
+          http-request set-var(txn.secure) var(txn.host),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https }
+          http-request set-var(txn.parent) var(txn.host),field(2,.,0) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !{ var(txn.secure) -m found }
           http-request set-var(txn.secure) str(*.),concat(,txn.parent),map_str({{ path("map", "secure-hosts") }}) if { var(txn.parent) -m found }
           http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if secure-host !{ path_beg /.well-known/acme-challenge/ }
       {% endif %}
       {% if settings.ssl.hsts %}
-          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc }
+          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } !{ var(txn.gateway) -m found }
       {% endif %}
+
+  # The plain listeners that redirect: those with a TLS listener of their name, or all if none has one.
+  ssl-paired-listeners:
+    template: |
+      {% set secure = keys(settings.ssl.listeners).map(name => name.split("-")[0]) %}
+      {% set plain = keys(settings.listeners).map(name => name.split("-")[0]) %}
+      {% for key in unique(plain.some(key => secure.includes(key)) ? secure : plain.concat(secure)) %}
+          acl tls-paired var(txn.p) -m str {{ key | word }}
+      {% endfor %}
 
   # Sets txn.tls to the value of tls-hosts.map. A host with rules of its own does not get that of its wildcard.
   ssl-host-lookup:
@@ -153,7 +163,8 @@ templateSnippets:
           http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
           {% if settings.ssl.redirect.enabled %}
           {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.tls) -m beg passthrough| required| } !{ ssl_fc } !{ req.hdr(X-Forwarded-Proto) -m str https }
+          {% include "ssl-paired-listeners" %}
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.tls) -m beg passthrough| required| } tls-paired !{ ssl_fc } !{ req.hdr(X-Forwarded-Proto) -m str https }
           {% endif %}
           {% include "ssl-client-check" %}
       {% endif %}
@@ -229,7 +240,7 @@ templateSnippets:
           tcp-request inspect-delay {{ settings.timeouts.httpRequest | haproxyTime }}
           {# The first rule waits for the whole hello. #}
           tcp-request content set-var(txn.host) req.ssl_sni,lower,rtrim(.) if { req.ssl_sni -m found }
-          tcp-request content reject if { req.len 0 }
+          tcp-request content reject if !{ req.len gt 0 }
           tcp-request content set-var(txn.p) so_name,field(1,-)
           {% include "ssl-host-lookup" with {rule: "tcp-request content"} %}
           tcp-request content set-var(txn.t) var(txn.tls),field(2,|) if { var(txn.tls) -m beg passthrough| }

@@ -193,7 +193,8 @@ forEachVersion((haproxy) => {
     };
     const { port, site, warnings } = await startWith(haproxy, rules, {
       servers: { vault: await tlsOrigin(await issue('vault', ['vault.test'])) },
-      settings: { proxyProtocol: ['127.0.0.2'] },
+      // No connection may wait for a time-out.
+      settings: { proxyProtocol: ['127.0.0.2'], timeouts: { client: '1h', httpRequest: '1h' } },
     });
     const wanted = {
       'VAULT.shop.test': 'vault',

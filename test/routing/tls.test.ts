@@ -29,7 +29,9 @@ test('tenancy, budgets and settings decide which certificates are served', async
       { listeners: {}, version: '3.4.0', dir: '/' },
     );
     const lines = plan.crtLists['crt-lists/https.txt']?.lines.slice(1) ?? [];
-    const warnings = plan.events.filter(({ reason }) => reason !== 'ServiceMissing');
+    const warnings = plan.events.filter(
+      ({ reason }) => !['ServiceMissing', 'CertificateContested'].includes(reason),
+    );
     return {
       lines: lines.map(({ certificate, sni }) => [certificate.slice(6, -4), ...sni].join(' ')),
       warnings: warnings.map(({ object, reason }) => `${object.name} ${reason}`),
@@ -115,6 +117,7 @@ forEachVersion((haproxy) => {
       'expired CertificateExpired',
       'late SecretMissing',
       'mixed CertificateInvalid',
+      'shop CertificateContested',
       'shop RouteContested',
       'strange CertificateMismatch',
       'weak CertificateInvalid',
@@ -194,7 +197,11 @@ forEachVersion((haproxy) => {
       ingress('default', ['default.test'], [{ hosts: ['default.test'] }]),
     ];
     const pairs = { shop: await issue('shop', ['shop.test', '*.shop.test']) };
-    const { site } = await start(haproxy, secure, pairs);
+    const { site } = await start(haproxy, secure, pairs, {
+      settings: { ingress: { listeners: ['i80', 'g80'] } },
+    });
+    const unpaired = await site.send('g80', requestBytes({ method: 'GET', host: 'shop.test', path: '/' }));
+    expect(unpaired.status, 'on a listener without a TLS one').toBe(200);
     const answer = async (from: Site, host: string, path: string): Promise<string> => {
       const response = await from.send('i80', requestBytes({ method: 'GET', host, path }));
       return [response.status, response.header('location')].filter(Boolean).join(' ');

@@ -72,10 +72,12 @@ function judge(claim: CertificateClaim, secret: KubeObject | undefined, lastGood
   return { valid, ...warned(claim, 'CertificateMismatch', message) };
 }
 
-/** Names of Kubernetes objects hold no `_`, so different Secrets have different files. */
+/** Names of Kubernetes objects hold no `_`, so different Secrets have different files. Folders may hold any name. */
 function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
   const full = `${namespace}_${name}`;
-  return full.length <= LONGEST_NAME ? full : `_${digest(full)}`;
+  return full.length <= LONGEST_NAME && /^[a-z\d][a-z\d-]*_[a-z\d.-]+$/i.test(full)
+    ? full
+    : `_${digest(JSON.stringify([namespace, name]))}`;
 }
 
 /** A warning about the Secret of a claim. */

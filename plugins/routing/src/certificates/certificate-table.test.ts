@@ -58,7 +58,10 @@ function serve(
 test('of two certificates for a host, that of the older object is served, in any order', () => {
   const claims = [claim(2, 'blue/a', 'x.test', 'y.test'), claim(1, 'red/a', 'x.test')];
   const both = ['blue_a y.test', 'red_a x.test'];
-  expect(serve(claims)).toMatchObject({ hosts: both, warnings: ['i2 CertificateShadowed'] });
+  expect(serve(claims)).toMatchObject({
+    hosts: both,
+    warnings: ['i2 CertificateShadowed', 'i1 CertificateContested'],
+  });
   expect(serve(claims.toReversed()).hosts.toSorted()).toEqual(both);
 });
 

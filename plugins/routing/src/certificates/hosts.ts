@@ -1,3 +1,4 @@
+import { describeRef } from '@haptic/core/contract';
 import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
@@ -37,7 +38,8 @@ export function assignHosts(
     const winnerOf = ({ name }: SecureHost): Candidate | undefined => winners.get(keyOf(candidate, name));
     const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
     const lost = candidate.hosts.find((host) => !isSecured(host));
-    if (lost !== undefined) warnings.push(shadowed(candidate, lost, winnerOf(lost)));
+    if (lost !== undefined)
+      warnings.push(shadowed(candidate, lost, winnerOf(lost)), ...contested(candidate, lost, winnerOf(lost)));
     return {
       candidate,
       hosts: candidate.hosts.filter((host) => winnerOf(host) === candidate),
@@ -60,6 +62,16 @@ function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate 
     `it is not served for ${name}, which has the certificate of ${object.kind} ${object.namespace}/${object.name} ` +
     `(Secret ${secret?.namespace}/${secret?.name})`;
   return warned(candidate.claim, 'CertificateShadowed', message).warning;
+}
+
+function contested(
+  { claim: { object } }: Candidate,
+  { name }: SecureHost,
+  winner: Candidate | undefined,
+): readonly RouteWarning[] {
+  if (winner === undefined || describeRef(winner.claim.object) === describeRef(object)) return [];
+  const message = `it is served for ${name}, for which ${describeRef(object)} names another certificate`;
+  return [warned(winner.claim, 'CertificateContested', message).warning];
 }
 
 /**

@@ -23,6 +23,8 @@ import { tlsSettings } from './settings.ts';
 
 /** The watch and a map of the library `ssl`. */
 const [WATCH, POLICY_MAP] = ['certificates', 'tls-hosts'];
+/** For installations that may not read all Secrets of their own namespace. */
+const SHARED_WATCH = 'sharedsecret';
 
 /** The members of the template global `routing` for TLS. */
 export interface Tls {
@@ -128,7 +130,11 @@ export class TlsResolver {
       now: Date.now(),
     });
     const warnings = [...served.warnings];
-    const shared = sharedSecret(options.sharedSecret, secrets, warnings);
+    const shared = sharedSecret(
+      options.sharedSecret,
+      view.watch(view.watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH),
+      warnings,
+    );
     const chosen = defaultSecret(options.defaultCertificate, secrets, this.#lastGood, warnings);
     if (chosen === undefined) warnings.push(...claims.filter(({ secret }) => !secret).map(isSelfSigned));
     const pair = chosen && readKeyPair(chosen);
