@@ -1,8 +1,11 @@
 # One image for all containers of HAPTIC: controller, agent, HAProxy and jobs differ only in the command. See docs/image.md.
 ARG NODE_VERSION=24
 ARG HAPROXY_BRANCH=3.4
+ARG HELM_IMAGE=alpine/helm:4.3.1
 
 FROM node:${NODE_VERSION}-slim AS node
+# `haptic preflight` renders the chart with Helm, a static program.
+FROM ${HELM_IMAGE} AS helm
 
 # The package is the same on every platform, so the building machine's platform builds it.
 FROM --platform=$BUILDPLATFORM node:${NODE_VERSION}-slim AS manifests
@@ -26,6 +29,7 @@ RUN npm pack \
 # No command runs in this stage, so other platforms need no emulation. The layer that changes with the code comes last.
 FROM haproxy:${HAPROXY_BRANCH}
 COPY --from=node /usr/local/bin/node /usr/local/bin/
+COPY --from=helm /usr/bin/helm /usr/local/bin/
 COPY --from=manifests --chown=99:99 /empty /run/haptic
 COPY --from=manifests --chown=99:99 /empty /var/lib/haptic
 COPY --from=package /image/ /usr/local/

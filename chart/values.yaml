@@ -194,6 +194,31 @@ networkPolicies:
   # Addresses of the API servers, such as [10.0.0.1/32], which alone may then use the webhook. Empty: every client.
   apiServers: []
 
+# The definitions of the configuration kinds.
+crds:
+  # A Job updates them before each release, which Helm itself does not.
+  apply: true
+
+# A Job checks each release before any of its objects is applied (docs/upgrades.md).
+preRolloutValidation:
+  # Switches the Job on. The image must belong to this chart.
+  enabled: true
+  # Then it moves the controllers to the new image, before they get the new templates.
+  prepare: true
+
+# Both Jobs. They run on the nodes of the controllers.
+hooks:
+  # A Job fails after this time. Helm's `--timeout` must be 30 s longer.
+  timeoutSeconds: 270
+  # Requests and limits of the container.
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  # More labels of the pods.
+  labels: {}
+  # More annotations.
+  annotations: {}
+
 # Replaces the name of all objects, which is made of the release's name.
 fullnameOverride: ''
 

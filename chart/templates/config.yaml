@@ -46,5 +46,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "haptic.labels" . | nindent 4 }}
+  annotations:
+    haproxy-haptic.org/extensions: {{ include "haptic.extensions" . }}
 spec:
   {{- mustMergeOverwrite $spec $own | toYaml | nindent 2 }}

@@ -14,8 +14,8 @@ test('the manifests depend on nothing but the values', async () => {
 });
 
 test('no object has an annotation by which Argo CD would leave out the hooks of Helm', async () => {
-  const { all } = await render({ args: largest });
-  const names = all.flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
+  const { all, hooks } = await render({ args: largest });
+  const names = [...all, ...hooks].flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
   expect(names.filter((name) => name.startsWith('argocd.argoproj.io/'))).toEqual([]);
 });
 

@@ -43,7 +43,7 @@ export async function helm(command: readonly string[], options: HelmOptions = {}
   const { stdout } = await execa(await helmBinary(), [...command, ...flags], {
     env,
     extendEnv: false,
-    timeout: 120_000,
+    timeout: 600_000,
   });
   return stdout;
 }

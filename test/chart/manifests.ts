@@ -44,20 +44,25 @@ export interface Manifest {
 /** The pods that an object makes, or is. */
 export function podSpec({ kind, spec }: Manifest): PodSpec | undefined {
   if (kind === 'Pod') return spec as PodSpec;
-  if (kind !== 'Deployment' && kind !== 'DaemonSet') return undefined;
+  if (!['Deployment', 'DaemonSet', 'Job'].includes(kind)) return undefined;
   return spec.template.spec as PodSpec;
 }
 
 /** The objects of a release. */
 export class Rendered {
+  /** Without `hooks`. */
   readonly all: readonly Manifest[];
+  /** The objects that exist only before an installation or an upgrade. */
+  readonly hooks: readonly Manifest[];
 
   constructor(text: string) {
-    this.all = parseAllDocuments(text, { version: '1.1' }).flatMap((document) => {
+    const objects = parseAllDocuments(text, { version: '1.1' }).flatMap((document) => {
       for (const error of document.errors) throw error;
       const object = document.toJS() as Manifest | null;
       return object === null ? [] : [object];
     });
+    this.hooks = objects.filter(({ metadata }) => metadata.annotations?.['helm.sh/hook']?.startsWith('pre-'));
+    this.all = objects.filter((object) => !this.hooks.includes(object));
   }
 
   ofKind(kind: string): readonly Manifest[] {

@@ -9,7 +9,7 @@ interface Plugin {
 }
 
 function pluginsOf(objects: Rendered): readonly Plugin[] {
-  const text = objects.one('ConfigMap', 'haptic-host').data['haptic.config.yaml']!;
+  const text = objects.one('ConfigMap').data['haptic.config.yaml']!;
   return (parse(text) as { readonly plugins: readonly Plugin[] }).plugins;
 }
 
@@ -22,8 +22,9 @@ test('all containers run the same image, as the same user, and pull it with the 
     image: { repository: 'example.com/enterprise', tag: '1', uid: 1001 },
     imagePullSecrets: [{ name: 'registry' }],
   };
-  const pods = (await render({ values })).all.flatMap((object) => podSpec(object) ?? []);
-  expect(pods, 'controller, HAProxy and `helm test`').toHaveLength(3);
+  const { all, hooks } = await render({ values });
+  const pods = [...all, ...hooks].flatMap((object) => podSpec(object) ?? []);
+  expect(pods, 'controller, HAProxy, `helm test` and two Jobs').toHaveLength(5);
   for (const spec of pods) {
     expect(spec.securityContext).toMatchObject({ runAsUser: 1001, runAsGroup: 1001 });
     expect(spec.imagePullSecrets).toEqual([{ name: 'registry' }]);
@@ -147,7 +148,7 @@ describe('plugins', () => {
   test('their files lie beside the host configuration', async () => {
     const text = 'export default 1; // {{ not for Helm }}\n';
     const objects = await render({ values: { controller: { pluginFiles: { 'own.mjs': text } } } });
-    expect(objects.one('ConfigMap', 'haptic-host').data['own.mjs']).toBe(text);
+    expect(objects.one('ConfigMap').data['own.mjs']).toBe(text);
   });
 });
 

@@ -7,6 +7,9 @@ import { unpackPackages } from '../debian/unpack.ts';
 import { installDirectory, installedBinary } from '../haproxy/cache.ts';
 import { installFromDebian } from '../haproxy/debian.ts';
 import { useLibraries } from '../haproxy/unpack.ts';
+import { helmBinary } from '../kube/index.ts';
+import { pinnedVersion } from '../kube/pinned-version.ts';
+import { helm } from '../kube/programs.ts';
 import { SUITE, type ImageStore } from './store.ts';
 
 const LIBRARY = 'docker.io/library';
@@ -38,6 +41,7 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
   const prefix = installDirectory(branch);
   await installFromDebian(run, branch, prefix);
   const haproxyVersion = await readFile(join(prefix, 'debian-version'), 'utf8');
+  const helmVersion = await pinnedVersion(helm);
   const bases: readonly Base[] = [
     {
       name: `${LIBRARY}/debian:${SUITE}-slim`,
@@ -56,6 +60,12 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
       dockerfile: 'haproxy.Dockerfile',
       versions: [haproxyVersion],
       fill: (folder) => fillHaproxy(run, store, prefix, folder),
+    },
+    {
+      name: `docker.io/alpine/helm:${helmVersion}`,
+      dockerfile: 'helm.Dockerfile',
+      versions: [helmVersion],
+      fill: async (folder) => await copyFile(await helmBinary(), join(folder, 'helm')),
     },
   ];
   for (const base of bases) await makeBase(run, store, base);

@@ -13,6 +13,7 @@
   {{- with .Values.ingressClass.shadow }}{{ $_ := set $ingress "shadowClasses" . }}{{ end }}
   {{- with .Values.ingressClass.adopt }}{{ $_ := set $ingress "adoptClasses" . }}{{ end }}
   {{- $plugins := list
+    (dict "use" "@haptic/source-crd" "options" (dict "extensions" (include "haptic.extensions" .)))
     (dict "use" "@haptic/certificates" "enabled" true "options" $certificates)
     (dict "use" "@haptic/deploy-agent" "options" (dict "mode" "discover" "tls" (merge (dict "ca" $ca) $tls)))
     (dict "use" "@haptic/ingress" "options" $ingress)

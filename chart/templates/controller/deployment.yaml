@@ -18,28 +18,15 @@ spec:
     metadata:
       labels:
         {{- include "haptic.podLabels" (list . "controller") | nindent 8 }}
+      {{- with $values.annotations }}
       annotations:
-        # The host configuration is read at the start only. The HAProxyTemplateConfig is followed without a restart.
-        checksum/host: {{ include (print $.Template.BasePath "/controller/host-config.yaml") . | sha256sum }}
-        {{- with $values.annotations }}
         {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- end }}
     spec:
       {{- include "haptic.component" (list . "controller") | nindent 6 }}
       {{- with $values.validators }}
-      # Sidecars stop after the controller, which asks them until its end.
       initContainers:
-        {{- range . }}
-        - name: {{ .name }}
-          restartPolicy: Always
-          {{- $confined := dict "securityContext" (include "haptic.container" $ | fromYaml) }}
-          {{- omit (mustMerge (deepCopy .container) $confined) "volumeMounts" | toYaml | nindent 10 }}
-          volumeMounts:
-            - { name: validators, mountPath: /var/run/haptic-validators }
-            {{- with .container.volumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-        {{- end }}
+        {{- include "haptic.validators" . | trim | nindent 8 }}
       {{- end }}
       containers:
         - name: controller
@@ -86,7 +73,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        - { name: host, configMap: { name: {{ $name }}-host } }
+        # Read at the start only. The HAProxyTemplateConfig is followed without a restart.
+        - { name: host, configMap: { name: {{ include "haptic.hostConfigMap" . }} } }
         # Keys are never written to a disk.
         - { name: tls, emptyDir: { medium: Memory } }
         - { name: tmp, emptyDir: {} }

@@ -67,7 +67,7 @@ forEachCluster(
             pluginFiles: { 'no-wildcard-hosts.mjs': own },
           },
         };
-        await helm(['install', name, chart, `--namespace=${namespace.name}`], {
+        await helm(['install', name, chart, '--no-hooks', `--namespace=${namespace.name}`], {
           values,
           kubeconfig: world.kubeconfig,
         });
@@ -76,7 +76,8 @@ forEachCluster(
 
         // The files of the container are below a folder of this test.
         const local = (text: string): string => text.replaceAll(/\/(?:etc|run)\/haptic/g, world.at.dir);
-        const { data } = await get(`configmap/${name}-host`);
+        const maps = await world.kubectlRun(['get', 'configmaps', '--output=name']);
+        const { data } = await get(/.*-host-.*/.exec(maps)![0]);
         await mountConfigMap(data, world.at.dir, local);
         const [container] = podSpec(await get(`deployment/${name}-controller`))!.containers;
         const token = await world.kubectlRun(['create', 'token', `${name}-controller`]);

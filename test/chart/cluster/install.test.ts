@@ -30,7 +30,7 @@ forEachCluster((cluster, programs) => {
     await writeFile(kubeconfig, cluster().adminKubeconfig);
     const release = namespace.name;
     // A class belongs to the whole cluster, which other tests use, too.
-    const args = [`--namespace=${namespace.name}`, `--set=ingressClass.name=${release}`];
+    const args = [`--namespace=${namespace.name}`, `--set=ingressClass.name=${release}`, '--no-hooks'];
     await helm(['install', release, chart], { args, kubeconfig });
     const ofRelease = (kinds: string): Promise<string> => {
       const selector = `--selector=app.kubernetes.io/instance=${release}`;
