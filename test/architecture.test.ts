@@ -20,6 +20,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/metrics': ['@haptic/prometheus'],
   'plugins/deploy-agent': ['@haptic/core/tls', '@haptic/agent/protocol'],
   'plugins/ingress': ['@haptic/routing'],
+  'plugins/inspect': ['@haptic/routing'],
   'plugins/kube-connection': ['@haptic/kube'],
   'plugins/source-crd': ['@haptic/kube'],
   'plugins/leader': ['@haptic/kube'],

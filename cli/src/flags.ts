@@ -96,3 +96,10 @@ export function milliseconds(text: string): number {
     throw new InvalidArgumentError((error as Error).message);
   }
 }
+
+export function portNumber(text: string): number {
+  const port = Number(text);
+  if (!/^\d+$/.test(text) || port < 1 || port > 65_535)
+    throw new InvalidArgumentError('expected a port from 1 to 65535');
+  return port;
+}

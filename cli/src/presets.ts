@@ -6,6 +6,7 @@ import deployAgent from '@haptic/deploy-agent';
 import httpStore from '@haptic/http-store';
 import health from '@haptic/health';
 import ingress from '@haptic/ingress';
+import inspect from '@haptic/inspect';
 import kubeConnection from '@haptic/kube-connection';
 import leader from '@haptic/leader';
 import metrics from '@haptic/metrics';
@@ -32,9 +33,12 @@ const contents: PresetEntry<Hooks> = { use: '@haptic/http-store', plugin: httpSt
 /** A free port of the loopback interface. The log names it. */
 const onFreePort = { host: '127.0.0.1', port: 0 };
 
-/** Answers probes, and debug pages on the loopback interface. */
-function answering(where: object): PresetEntry<Hooks> {
-  return { use: '@haptic/health', plugin: health, options: { build: buildFacts, ...where } };
+/** Answers probes, and questions and debug pages on the loopback interface. */
+function answering(where: object): Entries {
+  return [
+    { use: '@haptic/health', plugin: health, options: { build: buildFacts, ...where } },
+    { use: '@haptic/inspect', plugin: inspect },
+  ];
 }
 
 /** Loaded first, so that it has the metrics of all other plugins. */
@@ -142,7 +146,7 @@ export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset
       ...common(judge, false),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'discover' } },
       contents,
-      answering({}),
+      ...answering({}),
       // Disabled by default, because it needs a certificate.
       { use: '@haptic/admission', plugin: admission, enabled: false },
     ],
@@ -160,7 +164,7 @@ export function foldersPreset(judge: JudgeChoice): Preset<Hooks> {
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'static' } },
       { use: '@haptic/state-file', plugin: stateFile },
       contents,
-      answering({}),
+      ...answering({}),
     ],
   };
 }
@@ -182,7 +186,7 @@ export function localPreset(judge: JudgeChoice, choice: FolderChoice): Preset<Ho
       // After the agent, which knows whether there is a permanent folder.
       { use: '@haptic/state-file', plugin: stateFile },
       contents,
-      answering(onFreePort),
+      ...answering(onFreePort),
     ],
   };
 }

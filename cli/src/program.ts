@@ -9,11 +9,20 @@ const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>
   run: async () => (await import('./commands/run.ts')).runCommand(),
   render: async (terminal) => (await import('./commands/render.ts')).renderCommand(terminal),
   validate: async (terminal) => (await import('./commands/validate.ts')).validateCommand(terminal),
+  routes: async (terminal) => (await import('./commands/inspect.ts')).routesCommand(terminal),
+  certs: async (terminal) => (await import('./commands/inspect.ts')).certsCommand(terminal),
+  why: async (terminal) => (await import('./commands/inspect.ts')).whyCommand(terminal),
+  explain: async (terminal) => (await import('./commands/inspect.ts')).explainCommand(terminal),
+  doctor: async (terminal) => (await import('./commands/inspect.ts')).doctorCommand(terminal),
+  diff: async (terminal) => (await import('./commands/diff.ts')).diffCommand(terminal),
+  page: async (terminal) => (await import('./commands/page.ts')).pageCommand(terminal),
   preflight: async (terminal) => (await import('./commands/preflight.ts')).preflightCommand(terminal),
   'apply-crds': async (terminal) => (await import('./commands/apply-crds.ts')).applyCrdsCommand(terminal),
   plugins: async (terminal) => (await import('./commands/plugins.ts')).pluginsCommand(terminal),
   agent: async (terminal) => (await import('./commands/agent.ts')).agentCommand(terminal),
   haproxy: async () => (await import('./commands/haproxy.ts')).haproxyCommand(),
+  completion: async (terminal) =>
+    (await import('./commands/completion.ts')).completionCommand(terminal, commands),
   version: async (terminal) => (await import('./commands/version.ts')).versionCommand(terminal),
 };
 

@@ -13,7 +13,12 @@ export function forwardedConnection(
   { headers, dispatcher }: Credentials,
   signal: AbortSignal,
 ): Promise<Duplex> {
-  const socket = new WebSocket(url, { protocols: [PROTOCOL], headers, dispatcher });
+  // The option `headers` would join repeated ones, such as the groups of an impersonated user.
+  const authenticated = dispatcher.compose(
+    (dispatch) => (request, handler) =>
+      dispatch({ ...request, headers: { ...(request.headers as object), ...headers } }, handler),
+  );
+  const socket = new WebSocket(url, { protocols: [PROTOCOL], dispatcher: authenticated });
   socket.binaryType = 'arraybuffer';
   const abort = (): void => socket.close();
   signal.addEventListener('abort', abort, { once: true });

@@ -34,6 +34,13 @@ const commands = [
   'run',
   'render',
   'validate',
+  'routes',
+  'certs',
+  'why',
+  'explain',
+  'doctor',
+  'diff',
+  'page',
   'preflight',
   'apply-crds',
   'plugins',
@@ -41,6 +48,7 @@ const commands = [
   'agent state',
   'agent health',
   'haproxy',
+  'completion',
   'version',
 ];
 

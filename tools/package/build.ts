@@ -37,13 +37,21 @@ async function licenceOf(folder: string): Promise<string> {
 }
 
 /**
- * Writes the command of the package. It exists only while npm packs: `npx haptic` in a checkout would else install the checkout into
+ * Writes the commands of the package. They exist only while npm packs: `npx haptic` in a checkout would else install the checkout into
  * npm's cache instead of running the sources.
  */
 async function writeCommand(): Promise<void> {
   await mkdir(join(root, 'dist/bin'));
-  const text = '#!/bin/sh\nexec node "$(dirname "$(readlink -f "$0")")/../../bin/haptic.mjs" "$@"\n';
-  await writeFile(join(root, 'dist/bin/haptic'), text, { mode: 0o755 });
+  const program = 'node "$(dirname "$(readlink -f "$0")")/../../bin/haptic.mjs"';
+  const commands = {
+    haptic: `exec ${program} "$@"`,
+    'kubectl-haptic': `exec ${program} "$@"`,
+    // kubectl completes the arguments of a plugin by this program. The last line lets the shell offer files.
+    'kubectl_complete-haptic': `${program} completion bash --words -- "$@"\necho :0`,
+  };
+  for (const [name, text] of Object.entries(commands)) {
+    await writeFile(join(root, 'dist/bin', name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  }
 }
 
 /** Writes what `npm pack` ships: the program as one folder without dependencies, and the types for plugins. */

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { Refused } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
 import { compose } from '../compose.ts';
-import { examples, mandatory, shared } from '../flags.ts';
+import { examples, mandatory, portNumber, shared } from '../flags.ts';
 import { localPreset } from '../presets.ts';
 import { runController } from '../run-controller.ts';
 import type { Terminal } from '../terminal.ts';
@@ -115,13 +115,6 @@ async function httpsPortOf({ httpAddress, httpPort, httpsPort }: UpFlags): Promi
   }
   await assertPortFree(httpAddress, httpsPort, choices);
   return httpsPort;
-}
-
-function portNumber(text: string): number {
-  const port = Number(text);
-  if (!/^\d+$/.test(text) || port < 1 || port > 65_535)
-    throw new InvalidArgumentError('expected a port from 1 to 65535');
-  return port;
 }
 
 function ipAddress(text: string): string {

@@ -17,6 +17,7 @@ import { clusterPreset, onceOnlyPreset, type ClusterChoice } from '../presets.ts
 
 export interface JudgingOptions {
   readonly haproxy?: string | undefined;
+  readonly haproxyOptional?: boolean;
   /** For plugins of the operator that read from the cluster. Undefined without a cluster. */
   readonly connection?: ClusterChoice | undefined;
   readonly log: Log;
@@ -29,11 +30,12 @@ const MOUNT = '/etc/haptic';
 /**
  * A controller with the plugins of a host ConfigMap that renders and judges this config set, and acts on nothing.
  *
+ * @param sources Undefined: the config set and the objects of the cluster.
  * @param folder Takes the files of the ConfigMap. @throws Refused if no controller can start with them
  */
 export async function judgingController(
   host: KubeObject | undefined,
-  sources: readonly ConfigSource[],
+  sources: readonly ConfigSource[] | undefined,
   folder: string,
   options: JudgingOptions,
 ): Promise<Controller> {
@@ -65,17 +67,18 @@ function failsEverywhere(error: unknown, folder: string): boolean {
 }
 
 /** The plugins of `haptic run`. Of those that elect, listen, deploy or write, only the options are checked. */
-function judgingPreset(
-  sources: readonly ConfigSource[],
-  { haproxy, connection }: JudgingOptions,
+export function judgingPreset(
+  sources: readonly ConfigSource[] | undefined,
+  { haproxy, haproxyOptional = false, connection }: JudgingOptions,
 ): Preset<Hooks> {
   const active = new Set(onceOnlyPreset({}, {}).plugins.map(({ use }) => use));
   if (connection !== undefined) active.add('@haptic/kube-connection');
+  if (sources === undefined) active.add('@haptic/source-crd');
   const load = ({ name, hooks, provide }: PluginContext): void => {
-    provide(CONFIG_NAME, sources.at(-1)!.name);
-    hooks.load.tap(name, (collector) => collector.provide(sources));
+    provide(CONFIG_NAME, sources!.at(-1)!.name);
+    hooks.load.tap(name, (collector) => collector.provide(sources!));
   };
-  const preset = clusterPreset({ haproxy }, connection ?? {});
+  const preset = clusterPreset({ haproxy, haproxyOptional }, connection ?? {});
   const plugins = preset.plugins.map((entry) => {
     if (active.has(entry.use)) return entry;
     const setup = entry.use === '@haptic/source-crd' ? load : () => undefined;

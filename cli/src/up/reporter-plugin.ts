@@ -12,6 +12,7 @@ import {
   type RenderPlan,
 } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/controller';
+import { PAGE_URL } from '@haptic/inspect';
 import { SERVED_ROUTES, type ServedRoutes } from '@haptic/routing';
 import type { Reporter } from './reporter.ts';
 
@@ -73,11 +74,12 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
     if (hosts.length > 0) reporter.secured(hosts.map((host) => `https://${host}:${httpsPort}`));
   }
 
-  function announce(fleet: Fleet, routes: ServedRoutes): void {
+  function announce(fleet: Fleet, routes: ServedRoutes, page: string | undefined): void {
     const input = controller?.status().input;
     serving = true;
     reporter.serving({
       url,
+      page,
       haproxyVersion: fleet.facts().haproxyVersion ?? 'unknown',
       routes: input === undefined ? [] : routes.list(globalInput(input)),
     });
@@ -88,7 +90,7 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
     apiVersion: 1,
     options: z.strictObject({}),
     after: ['routing', 'deploy-agent'],
-    setup({ name, hooks, use, log }) {
+    setup({ name, hooks, use, tryUse, log }) {
       const fleet = use(FLEET);
       const routes = use(SERVED_ROUTES);
       hooks.quarantined.tap(name, ({ added, changed, released }) => {
@@ -100,7 +102,7 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
         (plan: RenderPlan, outcomes: readonly Outcome[], { changes, sinceChangeMs }) => {
           const took = outcomes.filter(({ result }) => result !== 'rejected' && result !== 'unreachable');
           if (!serving && took.length > 0) {
-            announce(fleet, routes);
+            announce(fleet, routes, tryUse(PAGE_URL));
             return reportSecured(plan);
           }
           for (const outcome of outcomes) {

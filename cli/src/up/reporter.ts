@@ -9,6 +9,8 @@ import type { ServedRoute } from '@haptic/routing';
 
 export interface Serving {
   readonly url: string;
+  /** The URL of the page, unless it is switched off. */
+  readonly page?: string | undefined;
   readonly haproxyVersion: string;
   readonly routes: readonly ServedRoute[];
 }

@@ -23,9 +23,10 @@ export function textReporter(terminal: Terminal): Reporter {
   const { out, style } = terminal;
   return {
     starting: () => out('starting the controller, an agent and HAProxy …'),
-    serving({ url, haproxyVersion, routes }) {
+    serving({ url, page, haproxyVersion, routes }) {
       out(`${style('good', 'serving')} ${style('strong', url)} with HAProxy ${haproxyVersion}`);
       for (const line of routeLines(routes)) out(line);
+      if (page !== undefined) out(`page: ${page}`);
       for (const line of hints(url, routes)) out(line);
     },
     secured: (urls) => out(`${style('good', 'https'.padEnd(COLUMN))} ${listed(urls)}`),

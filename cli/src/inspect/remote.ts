@@ -1,0 +1,70 @@
+import { once } from 'node:events';
+import { request, type IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { Refused, type MergedConfig } from '@haptic/core/contract';
+import { API_PATH, printable } from '@haptic/inspect/client';
+
+/** The answer to the question `status`. */
+export interface RemoteStatus {
+  readonly isLeader: boolean;
+  readonly watches: MergedConfig['watchedResources'];
+}
+
+/** A running controller. */
+export class Remote implements AsyncDisposable {
+  readonly name: string;
+  /** Opens a connection to its port. */
+  readonly connect: () => Promise<Duplex>;
+  readonly #close: () => Promise<void>;
+
+  constructor(name: string, connect: () => Promise<Duplex>, close = (): Promise<void> => Promise.resolve()) {
+    this.name = name;
+    this.connect = connect;
+    this.#close = close;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#close();
+  }
+
+  /** @throws Refused with the controller's reason */
+  async ask<Answer>(name: string, question: object, signal: AbortSignal): Promise<Answer> {
+    const socket = await this.connect();
+    try {
+      const { status, body } = await post(socket, API_PATH + name, question, signal).catch((error: Error) => {
+        throw new Error(`${this.name} gave no answer: ${printable(error.message)}`);
+      });
+      if (status === 200) return body as Answer;
+      if (status === 404)
+        throw new Refused(
+          `${this.name} does not answer questions: it is of an earlier release, or its debug pages are off`,
+        );
+      throw new Refused(printable(String((body as { readonly error?: unknown }).error)));
+    } finally {
+      socket.destroy();
+    }
+  }
+}
+
+async function post(socket: Duplex, path: string, question: object, signal: AbortSignal) {
+  const headers = { host: 'localhost', 'content-type': 'application/json' };
+  const sent = request({ method: 'POST', path, headers, signal, createConnection: () => socket });
+  // Later errors also end the reading of the body.
+  sent.on('error', () => {}).end(JSON.stringify(question));
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  if (!response.headers['content-type']?.includes('json'))
+    throw new Error('this is no controller; expected the URL that `haptic up` prints after "page:"');
+  return { status: response.statusCode, body: await json(response) };
+}
+
+/** A controller answers only on its loopback interface. */
+export function atUrl(text: string): Remote {
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+  if (url?.protocol !== 'http:' || !['localhost', '127.0.0.1', '[::1]'].includes(url.hostname)) {
+    throw new Refused('--controller: expected a URL of this machine, such as http://localhost:8080');
+  }
+  const host = url.hostname === '[::1]' ? '::1' : '127.0.0.1';
+  return new Remote(url.origin, () => Promise.resolve(connect({ host, port: Number(url.port || 80) })));
+}

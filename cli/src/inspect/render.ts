@@ -1,0 +1,66 @@
+import {
+  JUDGE_BINARY,
+  OBJECT_FILES,
+  PREVIEWS,
+  RESOURCE_SOURCE,
+  type ConfigSet,
+  type Log,
+} from '@haptic/core/contract';
+import type { Controller } from '@haptic/core/controller';
+import { createLogger } from '@haptic/core/host';
+import { Watching } from '@haptic/core/store';
+import { unlessAborted } from '@haptic/core/tools';
+import { Served } from '@haptic/inspect/answers';
+import { COMPILATIONS } from '@haptic/routing';
+import type { Terminal } from '../terminal.ts';
+import { logLines } from '../up/log-lines.ts';
+import type { TargetFlags } from './target.ts';
+
+/** The folders of HAProxy in renders of `haptic render`. */
+const paths = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
+
+export interface Run<Flags = TargetFlags> {
+  readonly flags: Flags;
+  readonly terminal: Terminal;
+  readonly signal: AbortSignal;
+}
+
+export interface RenderOptions {
+  readonly set: ConfigSet;
+  /** The controller whose source has the objects, if not the one that renders. */
+  readonly objects?: Controller;
+  /** The render that HAProxy would run at that time. */
+  readonly before?: Served;
+  readonly haproxyVersion?: string | undefined;
+}
+
+export function logOf({ terminal }: Run): Log {
+  return createLogger({ level: 'warn', destination: logLines(terminal), pretty: false });
+}
+
+/** Renders in this process. Both sides of a comparison need the same controller, since each makes its own self-signed certificate. */
+export async function render(controller: Controller, options: RenderOptions, run: Run): Promise<Served> {
+  const { pipeline, host } = controller;
+  const { set, objects = controller, before } = options;
+  const { signal, terminal } = run;
+  const merged = pipeline.merge(set);
+  terminal.progress?.('reading the objects …');
+  // It ends with the source, so that a second render shares the watches of the first.
+  const watching = new Watching(objects.host.use(RESOURCE_SOURCE), merged.watchedResources, logOf(run));
+  try {
+    await unlessAborted(watching.synced(), signal);
+    const { config } = pipeline.prepare(merged, ({ watch }) => watching.isServed(watch));
+    const haproxyVersion = options.haproxyVersion ?? (await host.tryUse(JUDGE_BINARY)?.version()) ?? '3.4.0';
+    const input = {
+      config,
+      view: watching.view(),
+      fleet: { haproxyVersion, paths },
+      ...(before && { current: before.plan }),
+    };
+    const rendered = await pipeline.render(input, { signal, caller: 'validate' });
+    const compiled = host.tryUse(COMPILATIONS)?.of(host.use(PREVIEWS).asRendered(input));
+    return new Served({ input, rendered, compiled, files: objects.host.tryUse(OBJECT_FILES) });
+  } finally {
+    terminal.progress?.(undefined);
+  }
+}

@@ -1,0 +1,81 @@
+import { Option, type Command } from 'commander';
+import type { ClusterFlags } from '../cluster-command.ts';
+import { milliseconds, shared } from '../flags.ts';
+
+/** Whom a command asks: folders, a controller on this machine, or else a cluster. */
+export interface TargetFlags extends ClusterFlags {
+  readonly resources?: readonly string[] | undefined;
+  readonly config?: string | undefined;
+  readonly hostConfig?: string;
+  readonly haproxy?: string;
+  readonly controller?: string;
+  readonly namespace?: string;
+  readonly configName?: string;
+}
+
+export interface DiffFlags extends TargetFlags {
+  readonly newConfig?: string;
+  readonly release?: true;
+  readonly values?: readonly string[];
+  readonly helm: string;
+  readonly haproxyVersion?: string;
+  readonly text?: true;
+}
+
+/** Adds the short form that users of kubectl expect. */
+function withShort(short: string, option: Option): Option {
+  return Object.assign(option, { short, flags: `${short}, ${option.flags}` });
+}
+
+export function addInstallationFlags(command: Command): Command {
+  const namespace = new Option(
+    '-n, --namespace <name>',
+    "the installation's namespace (default: it is searched)",
+  );
+  const configName = new Option('--config-name <name>', 'which installation, if a namespace has several');
+  return command
+    .addOption(namespace.env('HAPTIC_NAMESPACE'))
+    .addOption(configName.env('HAPTIC_CONFIG_NAME'))
+    .addOption(shared.kubeconfig())
+    .addOption(shared.context());
+}
+
+export function addTargetFlags(command: Command, ofFolders: Option = shared.resources()): Command {
+  command
+    .addOption(withShort('-o', shared.output()))
+    .addOption(
+      new Option('--timeout <duration>', 'give up after this time')
+        .argParser(milliseconds)
+        .default(milliseconds('2m'), '2m'),
+    )
+    .optionsGroup('Of a cluster (the default):');
+  return addInstallationFlags(command)
+    .optionsGroup('Of a running "haptic up":')
+    .addOption(new Option('--controller <url>', 'the URL of its page').env('HAPTIC_CONTROLLER'))
+    .optionsGroup('Of folders:')
+    .addOption(ofFolders)
+    .addOption(shared.config())
+    .addOption(shared.hostConfig())
+    .addOption(shared.haproxy())
+    .optionsGroup('Options:')
+    .hook('preAction', checkOneTarget);
+}
+
+/** Environment variables may name several targets; flags may not, because one of them would have no effect. */
+function checkOneTarget(command: Command): void {
+  const given = (...names: string[]): string[] =>
+    names.filter((name) => command.getOptionValueSource(name) === 'cli').slice(0, 1);
+  const targets = [
+    ...given('resources', 'config'),
+    ...given('controller'),
+    ...given('namespace', 'context', 'kubeconfig'),
+  ];
+  if (targets.length > 1) command.error(`error: --${targets[0]} cannot be used with --${targets[1]}`);
+  if (targets[0] === 'config') command.setOptionValue('resources', []);
+  if (targets.length > 0 && targets[0] !== 'controller') command.setOptionValue('controller', undefined);
+}
+
+/** Collects the values of a flag that may be repeated. */
+export function repeated(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}

@@ -1,0 +1,53 @@
+import { redactText, Refused, z } from '@haptic/core/contract';
+import { certs } from './certs.ts';
+import { doctor } from './doctor/doctor.ts';
+import { explain } from './explain.ts';
+import { routes } from './routes.ts';
+import type { Serving, Subject } from './subject.ts';
+import { requestSchema } from './why/request.ts';
+import { why } from './why/why.ts';
+
+export { diff } from './diff/diff.ts';
+export { Served } from './served.ts';
+export type { Subject } from './subject.ts';
+
+const search = z.object({ search: z.string().default('') });
+
+function question<S extends z.ZodType, A>(
+  schema: S,
+  answer: (subject: Subject, asked: z.output<S>) => A | Promise<A>,
+) {
+  return async (subject: Subject, asked: z.input<S>): Promise<A> =>
+    await answer(subject, parsed(schema, asked));
+}
+
+/** The questions by the names of their commands. Each throws Refused if it has no answer. */
+export const questions = {
+  routes: question(search, (subject, asked) => routes(serving(subject).served, asked.search)),
+  certs: question(search, (subject, asked) => certs(serving(subject), asked.search)),
+  why: question(requestSchema, (subject, request) => why(serving(subject), request)),
+  explain: question(z.object({ place: z.string() }), (subject, { place }) =>
+    explain(serving(subject).served, place),
+  ),
+  doctor: question(z.object({}), doctor),
+};
+export type Questions = { [Name in keyof typeof questions]: Parameters<(typeof questions)[Name]>[1] };
+export type Answers = { [Name in keyof typeof questions]: Awaited<ReturnType<(typeof questions)[Name]>> };
+
+/** @throws Refused */
+export function parsed<S extends z.ZodType>(schema: S, asked: unknown): z.output<S> {
+  const result = schema.safeParse(asked);
+  if (result.success) return result.data;
+  throw new Refused(
+    result.error.issues.slice(0, 10).map(({ path, message }) => ({ where: path.join('.'), message })),
+  );
+}
+
+/** @throws Refused */
+export function serving(subject: Subject): Serving {
+  const { served, problem } = subject;
+  if (served !== undefined) return { ...subject, served };
+  throw new Refused(
+    `no configuration is served${problem ? `: ${redactText(problem.message)}` : ' yet; run `haptic doctor`'}`,
+  );
+}

@@ -1,0 +1,16 @@
+/** `error`: requests fail, or changes do not arrive. `warning`: something is not served as written. `note`: probably meant so. */
+export const SEVERITIES = ['error', 'warning', 'note'] as const;
+
+export interface Diagnosis {
+  readonly severity: (typeof SEVERITIES)[number];
+  /** One word, as in Events. */
+  readonly reason: string;
+  /** An object, a pod, a file or a part of the controller. */
+  readonly subject: string;
+  readonly message: string;
+  /** The next step for the reader. */
+  readonly next: string;
+}
+
+export const CHECK_SERVERS =
+  'check that the pods listen on the targetPort of the Service, and that no NetworkPolicy keeps HAProxy out';

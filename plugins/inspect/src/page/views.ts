@@ -1,0 +1,118 @@
+import { describeRef } from '@haptic/core/contract';
+import { html, type Html, type HtmlValue } from '@haptic/core/tools';
+import { questions } from '../answers.ts';
+import { reasonText } from '../diff/reasons.ts';
+import type { Change } from '../history.ts';
+import { podRows } from '../pods.ts';
+import type { Subject } from '../subject.ts';
+import { parseRequest } from '../why/request.ts';
+import { counted, endingLabel, listed } from '../wording.ts';
+import { badge, link, paged, problemCard, table, type Asked } from './parts.ts';
+
+export async function whyView(subject: Subject, { q }: Asked): Promise<HtmlValue> {
+  const { request, endings, steps, problems, hints, doubts, pods } = await questions.why(
+    subject,
+    parseRequest([q]),
+  );
+  const ends = endings.map((ending) => {
+    const { tone, label } = endingLabel(ending);
+    return html`<h2>${badge(tone, label)} ${ending.text}</h2>`;
+  });
+  return [
+    html`<div class="card">
+      <p><code>${request}</code></p>
+      ${ends} ${hints.map((hint) => html`<p>Hint: ${hint}</p>`)}
+      ${doubts.map((doubt) => html`<p class="warn">But: ${doubt}</p>`)}
+    </div>`,
+    problems.map(problemCard),
+    table(
+      ['Step', 'Result', 'Object', 'Line'],
+      steps.map(({ name, text, object, place }) => [
+        html`<b>${name}</b>`,
+        text,
+        object,
+        place && link('explain', place, place),
+      ]),
+    ),
+    table(
+      ['HAProxy', 'Check', 'Detail'],
+      pods.map(({ pod, result, text }) => [pod, badge(result === 'agrees' ? 'good' : 'bad', result), text]),
+    ),
+  ];
+}
+
+export async function explainView(subject: Subject, { q }: Asked): Promise<HtmlValue> {
+  const { lines } = await questions.explain(subject, { place: q });
+  return lines.map(
+    ({ file, line, text, template, objects }) =>
+      html`<div class="card">
+        <h2>${file}:${line}</h2>
+        <pre>${text}</pre>
+        ${
+          template &&
+          html`<p>Snippet ${template.snippet}, line ${template.line}, of ${template.source}</p>
+            <pre>${template.text}</pre>`
+        }
+        ${objects.map((object) => html`<p>${object}</p>`)}
+      </div>`,
+  );
+}
+
+export async function problemsView(subject: Subject, asked: Asked): Promise<HtmlValue> {
+  const { problems } = await questions.doctor(subject, {});
+  const { items, links } = paged(problems, asked);
+  const summary =
+    problems.length === 0 ? 'No problems found.' : `${counted(problems.length, 'problem')}, the worst first.`;
+  return [html`<p class="quiet">${summary}</p>`, items.map(problemCard), links];
+}
+
+export async function certificatesView(subject: Subject, asked: Asked): Promise<HtmlValue> {
+  const { items, links } = paged((await questions.certs(subject, { search: asked.q })).certificates, asked);
+  const rows = items.map(({ sni, secret, issuer, serial, expires, daysLeft }) => [
+    sni === '*' ? 'All other names' : sni,
+    [secret ? describeRef(secret) : 'none', html`<small>${issuer}</small>`],
+    html`<code>${serial}</code>`,
+    [
+      expires.slice(0, 10),
+      ' ',
+      daysLeft < 0 ? badge('bad', 'expired') : badge('quiet', counted(daysLeft, 'day')),
+    ],
+  ]);
+  return [table(['Name', 'Secret', 'Serial', 'Expires'], rows, 'No certificates.'), links];
+}
+
+export async function podsView(subject: Subject): Promise<Html> {
+  const readings = (await subject.live?.read({ down: true }, subject.signal)) ?? [];
+  const rows = podRows(subject, readings).map(({ name, version, plan, state, detail }) => [
+    name,
+    version,
+    html`<code>${plan}</code>`,
+    [badge(state === 'current' ? 'good' : 'bad', state), ' ', detail],
+  ]);
+  return table(['Pod', 'HAProxy', 'Plan', 'State'], rows, 'No HAProxy pod runs.');
+}
+
+export function changesView({ live }: Subject): Html {
+  const rows = (live?.changes ?? []).map(({ at, objects, count, ms, outcomes }) => [
+    new Date(at).toISOString().slice(0, 19).replace('T', ' '),
+    (objects.join(', ') || 'configuration or pods') +
+      (count > objects.length ? ` and ${count - objects.length} more` : ''),
+    ms === undefined ? badge('bad', 'refused and rolled back') : results(outcomes),
+    ms !== undefined && `${Math.round(ms)} ms`,
+  ]);
+  return table(['UTC', 'Change', 'Result', 'Took'], rows, 'This controller has deployed no change yet.');
+}
+
+function results(outcomes: Change['outcomes']): HtmlValue {
+  return Array.from(
+    Map.groupBy(outcomes, ({ result }) => result),
+    ([result, pods]) => {
+      const tone = result === 'rejected' || result === 'unreachable' ? 'bad' : 'warn';
+      const isSmooth = ['runtime', 'file_only', 'noop'].includes(result);
+      return html`<div>
+        ${badge(isSmooth ? 'good' : tone, result)} ${counted(pods.length, 'pod')}
+        <small>${listed(pods[0]!.reasons.map(reasonText))}</small>
+      </div>`;
+    },
+  );
+}

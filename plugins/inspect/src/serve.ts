@@ -1,0 +1,85 @@
+import {
+  CONTROLLER,
+  FLEET,
+  OBJECT_FILES,
+  PREVIEWS,
+  redactText,
+  Refused,
+  TERM,
+  WORKERS,
+  type PluginContext,
+} from '@haptic/core/contract';
+import { COMPILATIONS } from '@haptic/routing';
+import { parsed, questions, serving } from './answers.ts';
+import { API_PATH } from './client.ts';
+import { diff, type DiffReport } from './diff/diff.ts';
+import { proposalsOf, proposedSchema } from './diff/proposals.ts';
+import type { History } from './history.ts';
+import { page } from './page/page.ts';
+import { Served, type ServedOptions } from './served.ts';
+import type { Subject } from './subject.ts';
+
+/** Answers one request to a running controller: a question as JSON, or a page. */
+export async function serve(request: Request, context: PluginContext, history: History): Promise<Response> {
+  const url = new URL(request.url);
+  const subject = subjectOf(context, history, request.signal);
+  const name = url.pathname.slice(API_PATH.length);
+  try {
+    if (!url.pathname.startsWith(API_PATH)) return await page(subject, url);
+    const asked = request.body === null ? {} : await request.json().catch(notJson);
+    if (name === 'status') {
+      return Response.json({
+        isLeader: subject.live?.isLeader,
+        watches: subject.served?.input.config.watchedResources ?? {},
+      });
+    }
+    if (name === 'diff') return Response.json(await preview(context, subject, asked));
+    if (!Object.hasOwn(questions, name)) return Response.json({ error: 'no such question' }, { status: 404 });
+    return Response.json(await questions[name as keyof typeof questions](subject, asked as never));
+  } catch (error) {
+    if (request.signal.aborted) return Response.json({ error: 'the request was cancelled' }, { status: 503 });
+    if (!(error instanceof Refused)) throw error;
+    return Response.json({ error: redactText(error.message) }, { status: 422 });
+  }
+}
+
+function notJson(): never {
+  throw new Refused('expected a body of JSON');
+}
+
+function subjectOf(context: PluginContext, { changes }: History, signal: AbortSignal): Subject {
+  const { use, tryUse, clock } = context;
+  const controller = use(CONTROLLER);
+  const { input, rendered, ...status } = controller.status();
+  return {
+    ...status,
+    served: input && rendered && servedOf(context, { input, rendered }),
+    now: clock.wall(),
+    signal,
+    fileProblems: () => tryUse(OBJECT_FILES)?.problems() ?? [],
+    live: {
+      isLeader: tryUse(TERM)?.current().leader ?? true,
+      pods: tryUse(FLEET)?.pods() ?? [],
+      changes,
+      read: async (query, limit) => (await tryUse(WORKERS)?.read(query, limit)) ?? [],
+      health: () => controller.health(),
+    },
+  };
+}
+
+function servedOf({ use, tryUse }: PluginContext, render: Pick<ServedOptions, 'input' | 'rendered'>): Served {
+  const compiled = tryUse(COMPILATIONS)?.of(use(PREVIEWS).asRendered(render.input));
+  return new Served({ ...render, compiled, files: tryUse(OBJECT_FILES) });
+}
+
+/** Takes objects only. Templates of a client could print the Secrets that the controller watches. */
+async function preview(context: PluginContext, subject: Subject, asked: unknown): Promise<DiffReport> {
+  const { objects, text } = parsed(proposedSchema, asked);
+  const previews = context.use(PREVIEWS);
+  const { served, live, signal } = serving(subject);
+  // Both sides are rendered from the same live objects, so that changes of others do not show.
+  const base = context.use(CONTROLLER).served() ?? served.input;
+  const before = servedOf(context, await previews.render(base, [], signal));
+  const after = servedOf(context, await previews.render(base, proposalsOf(objects, base.view), signal));
+  return diff({ before, after, previews, pods: live?.pods ?? [], text });
+}

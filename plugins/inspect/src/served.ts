@@ -1,0 +1,83 @@
+import {
+  describeRef,
+  filePath,
+  type MapFile,
+  type Backend,
+  type ObjectFiles,
+  type ObjectRef,
+  type Rendered,
+  type RenderInput,
+  type RenderPlan,
+} from '@haptic/core/contract';
+import type { CompiledRoutes, RouteOrigin, Table } from '@haptic/routing';
+
+export interface MapHit {
+  readonly key: string;
+  readonly value: string;
+  /** From 1. */
+  readonly line: number;
+}
+
+export interface ServedOptions {
+  readonly input: RenderInput;
+  readonly rendered: Rendered;
+  readonly compiled: CompiledRoutes | undefined;
+  readonly files?: ObjectFiles | undefined;
+}
+
+/** One render, with the routes and objects that it was made from. */
+export class Served {
+  readonly input: RenderInput;
+  readonly rendered: Rendered;
+  readonly plan: RenderPlan;
+  readonly tables: readonly Table[];
+  readonly #files: ObjectFiles | undefined;
+
+  constructor({ input, rendered, compiled, files }: ServedOptions) {
+    this.input = input;
+    this.rendered = rendered;
+    this.plan = rendered.plan;
+    this.tables = compiled?.tables ?? [];
+    this.#files = files;
+  }
+
+  map(name: string): MapFile | undefined {
+    return this.plan.maps[filePath('map', name)];
+  }
+
+  /** The entry with this key, or in a map of prefixes the longest one that begins the key. Never an entry of a secret map. */
+  lookup(name: string, key: string): MapHit | undefined {
+    const map = this.map(name);
+    if (map === undefined || map.secret) return undefined;
+    let hit: MapHit | undefined;
+    for (const [index, [own, value]] of map.entries.entries()) {
+      if (own === key) return { key, value, line: index + 1 };
+      // The entries are sorted, so a longer prefix comes later.
+      if (map.match === 'beg' && key.startsWith(own)) hit = { key: own, value, line: index + 1 };
+    }
+    return hit;
+  }
+
+  /** The backend that serves for this name: itself, or a spare one. */
+  backend(wanted: string): (Pick<Backend, 'servers'> & { readonly name: string }) | undefined {
+    const name = this.lookup('spares', wanted)?.value ?? wanted;
+    const backend = this.plan.backends[name];
+    return backend && { name, servers: backend.servers };
+  }
+
+  /** Whether HAProxy finds the server of this backend by DNS. */
+  isExternal(backend: string): boolean {
+    return this.plan.sections.some(({ name }) => name === `backend ${backend}`);
+  }
+
+  /** `Ingress default/shop`, and for an object of a folder `(shop.yaml:12)`. */
+  describe(object: ObjectRef, field: readonly (string | number)[] = [], detail = ''): string {
+    const position = this.#files?.locate(object, field);
+    return `${describeRef(object)}${detail}${position ? ` (${position.file}:${position.line})` : ''}`;
+  }
+
+  /** Kinds whose rules have no `http.paths` get the line of the rule. */
+  describeRule({ object, rule, index }: RouteOrigin): string {
+    return this.describe(object, ['spec', 'rules', rule, 'http', 'paths', index], ` rule ${rule}`);
+  }
+}

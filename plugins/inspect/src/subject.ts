@@ -1,0 +1,30 @@
+import type { ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } from '@haptic/core/contract';
+import type { Change } from './history.ts';
+import type { Served } from './served.ts';
+
+/** What questions are about: a running controller at one moment, or one render of folders. */
+export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem' | 'dispatched' | 'gate'> {
+  /** Undefined until a configuration is accepted. */
+  readonly served: Served | undefined;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  readonly signal: AbortSignal;
+  /** Of the judges, for folders. A controller keeps refused renders from being served. */
+  readonly findings?: readonly Finding[];
+  readonly fileProblems?: () => readonly Problem[];
+  /** Absent for folders. */
+  readonly live?: Live;
+}
+
+export interface Live {
+  readonly isLeader: boolean;
+  readonly pods: readonly Pod[];
+  readonly changes: readonly Change[];
+  readonly read: Workers['read'];
+  readonly health: () => Promise<readonly HealthReport[]>;
+}
+
+/** A subject with a render. */
+export interface Serving extends Subject {
+  readonly served: Served;
+}

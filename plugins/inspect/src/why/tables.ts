@@ -1,0 +1,105 @@
+import { coveringTables, type PreparedRoute, type Route } from '@haptic/routing';
+import { matchText } from '../routes.ts';
+import type { Entry, Trace } from './trace.ts';
+
+/** Rules that did not match are listed up to this number of steps. */
+const MOST_STEPS = 20;
+
+/** The entry of `hosts.map` for a name: its own, that of the nearest wildcard, or that of all hosts. */
+export function hostEntry(trace: Trace, portKey: string, name: string): Entry | undefined {
+  for (const key of coveringTables(portKey, { kind: 'exact', name })) {
+    const entry = trace.lookup('hosts', key);
+    if (entry !== undefined) return entry;
+  }
+  return undefined;
+}
+
+/** The host pattern in the name of a table or in a key of `hosts.map`. */
+export function hostsOf(key: string): string {
+  const pattern = /\/([~*]?[\w.-]*)/.exec(key)?.[1] ?? key;
+  return pattern === '*' ? 'all hosts' : pattern.replace(/^~/, '*');
+}
+
+export function routesOf({ served }: Trace, table: string): readonly PreparedRoute[] {
+  return served.tables.find(({ name }) => name === table)?.routes ?? [];
+}
+
+/** Searches the tables of a host in turn, as router.lua does. `path` is spelled as in the maps. */
+export function findRoute(trace: Trace, tables: readonly string[], path: string): Route | undefined {
+  for (const table of tables) {
+    const entry = trace.lookup('paths', `${table}${path}/?`);
+    const route = entry && routeOfEntry(trace, table, entry, path);
+    if (route !== undefined) return route;
+    trace.step('path', `no rule of ${hostsOf(table)} matches ${path}`);
+  }
+  return undefined;
+}
+
+function routeOfEntry(trace: Trace, table: string, entry: Entry, path: string): Route | undefined {
+  // Several paths of one rule may have the same value.
+  const routes = routesOf(trace, table)
+    .filter(({ route, pathKey }) => route.path.kind === 'regex' || `${path}/?`.startsWith(pathKey))
+    .sort((a, b) => b.pathKey.length - a.pathKey.length);
+  const note = (name: string, route: Route, at: Entry): void =>
+    trace.step(name, matchText(route), at, trace.served.describeRule(route.origin));
+  const [, list] = /^\?([^|]+)/.exec(entry.value) ?? [];
+  if (list === undefined) {
+    const route = routes.find(({ value, rule }) => value === entry.value && rule.startsWith('>'))?.route;
+    if (route === undefined) trace.doubts.add(`${entry.place} matches, but a template wrote it and no route`);
+    else note('rule', route, entry);
+    return route;
+  }
+  for (const [text, at] of rulesOf(trace, list)) {
+    const route = routes.find(({ rule }) => rule === text)?.route;
+    if (route === undefined) continue;
+    const results = text
+      .slice(0, text.indexOf('>'))
+      .split('&')
+      .map((condition) => holds(trace, condition, path));
+    if (results.every(Boolean)) {
+      note('rule', route, at);
+      return route;
+    }
+    if (!results.includes(false))
+      trace.doubts.add(`only HAProxy can tell whether ${matchText(route)} matches; it would come first`);
+    if (trace.steps.length < MOST_STEPS) note('no match', route, at);
+  }
+  return undefined;
+}
+
+function* rulesOf(trace: Trace, list: string): Generator<readonly [string, Entry]> {
+  const entry = trace.lookup('lists', list);
+  if (entry === undefined) return;
+  for (const rule of entry.value.split(',')) {
+    if (rule.startsWith('@')) yield* rulesOf(trace, rule.slice(1));
+    else yield [rule, entry];
+  }
+}
+
+/** Whether a condition of `lists.map` holds; undefined if only HAProxy can tell. */
+function holds(trace: Trace, condition: string, path: string): boolean | undefined {
+  if (condition === '') return true;
+  const [, kind, name = '', operator, wanted = ''] =
+    /^([mphq])(?::([^=~]*))?([=~])(.*)$/.exec(condition) ?? [];
+  if (kind === undefined) return undefined;
+  const value = kind === 'p' ? path : partOf(trace, kind, bytes(name));
+  if (value === undefined) return false;
+  return operator === '=' ? value === bytes(wanted) : trace.regexes.test(bytes(wanted), value);
+}
+
+function partOf(trace: Trace, kind: string, name: string): string | undefined {
+  if (kind === 'm') return trace.request.method;
+  if (kind === 'h') {
+    const value = trace.header(name);
+    return value && Buffer.from(value).toString('latin1');
+  }
+  const parameter = trace.query.split('&').find((part) => part.startsWith(`${name}=`));
+  return parameter && bytes(parameter.slice(name.length + 1).replaceAll('+', ' '));
+}
+
+/** Decodes percent escapes to one character for each byte, because HAProxy compares bytes. */
+function bytes(text: string): string {
+  return text.replaceAll(/%([\da-f]{2})/gi, (_all, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}

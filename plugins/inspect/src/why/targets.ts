@@ -1,0 +1,67 @@
+import { describeRef, type ObjectRef } from '@haptic/core/contract';
+import {
+  backendName,
+  canonicalPath,
+  forwardedPath,
+  type Redirect,
+  type Route,
+  type Target,
+} from '@haptic/routing';
+import { targetRow } from '../routes.ts';
+import { counted, listed } from '../wording.ts';
+import { answer, type Ending, type Trace } from './trace.ts';
+
+export function endingOf(trace: Trace, route: Route, target: Target): Ending {
+  return { ...atTarget(trace, route, target), percent: targetRow(trace.served, route, target).percent };
+}
+
+function atTarget(trace: Trace, route: Route, { to }: Target): Ending {
+  if (to.kind === 'backend') return atBackend(trace, backendName(to.backend));
+  if (to.kind === 'status')
+    return answer(to.status, `the rule of ${describeRef(route.origin.object)} has no valid backend`);
+  const location = locationOf(trace, route, to.redirect);
+  return { ...answer(to.redirect.code, `redirects to ${location}`), location };
+}
+
+export function atBackend(trace: Trace, name: string): Ending {
+  const { served } = trace;
+  const [namespace = '', own = '', port = ''] = name.split('_');
+  const service: ObjectRef = { apiVersion: 'v1', kind: 'Service', namespace, name: own };
+  const text = `${describeRef(service)} port ${port}`;
+  trace.objects.push(service);
+  trace.lookup('spares', name);
+  const backend = served.backend(name);
+  if (backend === undefined) {
+    return served.isExternal(name)
+      ? { percent: 100, backend: name, text: `${text}, an external name` }
+      : answer(503, `there is no ${text}`);
+  }
+  const ready = backend.servers
+    .filter(({ state }) => state === 'ready')
+    .map((server) => `${server.name} (${server.address}:${server.port})`);
+  trace.step(
+    'backend',
+    `${name} has ${counted(ready.length, 'ready endpoint')}${ready.length > 0 ? `: ${listed(ready, 3)}` : ''}`,
+    undefined,
+    served.describe(service),
+  );
+  return {
+    backend: backend.name,
+    ...(ready.length > 0 ? { percent: 100, text } : answer(503, `${text} has no ready endpoint`)),
+  };
+}
+
+function locationOf(trace: Trace, route: Route, { scheme, host, port, path }: Redirect): string {
+  const origin = `${scheme ?? trace.request.scheme}://${host?.toLowerCase() ?? trace.host}${port === undefined ? '' : `:${port}`}`;
+  let target = forwardedPath(path?.value ?? trace.path);
+  if (path?.kind === 'prefix') {
+    const matched = canonicalPath(route.path.value).split('/').filter(Boolean).length;
+    target = [
+      target.replace(/\/$/, ''),
+      ...forwardedPath(trace.path)
+        .split(/\/+/)
+        .slice(matched + 1),
+    ].join('/');
+  }
+  return `${origin}${target || '/'}${trace.query && `?${trace.query}`}`;
+}

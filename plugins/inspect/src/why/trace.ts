@@ -1,0 +1,98 @@
+import { filePath, type ObjectRef } from '@haptic/core/contract';
+import type { Certificate } from '../certs.ts';
+import type { MapHit, Served } from '../served.ts';
+import { Regexes } from './regex.ts';
+import type { HttpRequest } from './request.ts';
+
+export interface Step {
+  readonly name: string;
+  readonly text: string;
+  /** The object that made the step, with its line if it is in a file. */
+  readonly object?: string | undefined;
+  /** The rendered line, as `haptic explain` takes it. */
+  readonly place?: string | undefined;
+}
+
+/** What a share of such requests gets: a backend, or an answer of HAProxy itself. */
+export interface Ending {
+  readonly percent: number;
+  readonly text: string;
+  /** Absent if a server answers, or if the connection ends. */
+  readonly status?: number;
+  readonly backend?: string;
+  readonly location?: string;
+}
+
+export interface Entry extends MapHit {
+  readonly place: string;
+  readonly object: () => string | undefined;
+}
+
+/** The way of one request, with every lookup that it depends on. */
+export class Trace {
+  readonly served: Served;
+  readonly request: HttpRequest;
+  /** The header Host as the maps spell it. */
+  readonly host: string;
+  readonly sni: string;
+  /** As the client sent it. */
+  readonly path: string;
+  readonly query: string;
+  readonly regexes = new Regexes();
+  readonly steps: Step[] = [];
+  readonly lookups: { readonly map: string; readonly key: string; readonly value: string | null }[] = [];
+  /** What could not be decided from the tables. */
+  readonly doubts = new Set<string>();
+  /** What the reader may do next. */
+  readonly hints: string[] = [];
+  /** The objects on the way, whose problems may explain the answer. */
+  readonly objects: ObjectRef[] = [];
+  certificate: Certificate | undefined;
+
+  constructor(served: Served, request: HttpRequest) {
+    this.served = served;
+    this.request = request;
+    this.host = plainName(request.host.replace(/:\d*$/, ''));
+    this.sni = plainName(request.sni);
+    [this.path = '/', this.query = ''] = request.target.split(/\?(.*)/s);
+  }
+
+  get isSecure(): boolean {
+    return this.request.scheme === 'https';
+  }
+
+  /** All values of a header, joined as the router joins them. */
+  header(name: string): string | undefined {
+    if (name === 'host') return this.request.host;
+    const values = this.request.headers
+      .filter(([own]) => own.toLowerCase() === name)
+      .map(([, value]) => value);
+    return values.length === 0 ? undefined : values.join(',');
+  }
+
+  lookup(name: string, key: string): Entry | undefined {
+    const { served } = this;
+    const [hit, map] = [served.lookup(name, key), filePath('map', name)];
+    if (served.map(name)?.secret === false && key !== '')
+      this.lookups.push({ map, key, value: hit?.value ?? null });
+    if (hit === undefined) return undefined;
+    const object = (): string | undefined => {
+      const [first, ...more] = served.rendered.locate(map, hit.line)?.objects ?? [];
+      return first && served.describe(first) + (more.length > 0 ? ` and ${more.length} more` : '');
+    };
+    return { ...hit, place: `${map}:${hit.line}`, object };
+  }
+
+  step(name: string, text: string, entry?: Entry, object = entry?.object()): void {
+    this.steps.push({ name, text, object, place: entry?.place });
+  }
+}
+
+function plainName(name: string): string {
+  return name.toLowerCase().replace(/\.+$/, '');
+}
+
+/** An answer of HAProxy itself to all such requests. */
+export function answer(status: number, text: string): Ending {
+  return { percent: 100, status, text };
+}

@@ -1,0 +1,49 @@
+import { canonicalPath, forwardedPath } from '@haptic/routing';
+import { targetsOf } from '../routes.ts';
+import { entranceOf } from './listener.ts';
+import { notFound } from './not-found.ts';
+import { findRoute, hostEntry, hostsOf } from './tables.ts';
+import { endingOf } from './targets.ts';
+import { handshake, httpsRedirect, misdirected } from './tls.ts';
+import { answer, type Ending, type Trace } from './trace.ts';
+
+/** The ACL `ambiguous` of the base library. */
+const AMBIGUOUS = /[;\\]|%(?:00|2[DEF]|3\d|4[1-9A-F]|5[\dACF]|6[1-9A-F]|7[\dAE])|%(?![\dA-F]{2})/;
+
+/** Takes the steps of the frontend of the shipped libraries over the rendered maps. Tests compare both on the wire. */
+export function walk(trace: Trace): readonly Ending[] {
+  const { request } = trace;
+  const entrance = entranceOf(trace);
+  if (entrance === undefined) return [{ percent: 100, text: `no listener speaks ${request.scheme}` }];
+  const { portKey, list } = entrance;
+  trace.step('listener', entrance.text);
+  if (list !== undefined) handshake(trace, list);
+  if (request.method === 'CONNECT') return [answer(405, 'CONNECT is not served')];
+  const path = canonicalPath(trace.path);
+  if (path !== trace.path) trace.step('normalise', `${trace.path} is matched as ${path}`);
+
+  const host = hostEntry(trace, portKey, trace.host);
+  const [context = '', ...tables] = host?.value.split('|') ?? [];
+  trace.step(
+    'host',
+    tables.length > 0
+      ? `the rules of ${tables.map(hostsOf).join(', then of ')}`
+      : `no rules for ${trace.host}`,
+    host,
+  );
+  if (context.includes('!') && AMBIGUOUS.test(forwardedPath(trace.path))) {
+    return [
+      answer(
+        400,
+        'the host has access rules, so it refuses paths with ";", "\\" or escapes that servers read differently',
+      ),
+    ];
+  }
+  const early = misdirected(trace, portKey, host) ?? httpsRedirect(trace);
+  if (early !== undefined) return [early];
+
+  const route = findRoute(trace, tables, path);
+  if (route === undefined) return [notFound(trace, portKey, tables)];
+  trace.objects.push(route.origin.object);
+  return targetsOf(route).map((target) => endingOf(trace, route, target));
+}

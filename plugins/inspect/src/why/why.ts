@@ -1,0 +1,86 @@
+import { describeRef, Refused, type ObjectRef } from '@haptic/core/contract';
+import { CHECK_SERVERS, type Diagnosis } from '../doctor/diagnosis.ts';
+import { ofEvent, ofQuarantined } from '../doctor/objects.ts';
+import type { Serving } from '../subject.ts';
+import { listed } from '../wording.ts';
+import { checkPods, type PodCheck } from './pod-checks.ts';
+import type { HttpRequest } from './request.ts';
+import { answer, Trace, type Ending, type Step } from './trace.ts';
+import { walk } from './walk.ts';
+
+const MOST_PROBLEMS = 10;
+
+export interface WhyReport {
+  /** Method and URL. Headers are not repeated, because pasted ones hold credentials. */
+  readonly request: string;
+  readonly endings: readonly Ending[];
+  readonly steps: readonly Step[];
+  /** Of the objects on the way. */
+  readonly problems: readonly Diagnosis[];
+  readonly hints: readonly string[];
+  /** Why the real answer may be another one. */
+  readonly doubts: readonly string[];
+  /** Empty for folders. */
+  readonly pods: readonly PodCheck[];
+}
+
+/** Where a request goes, and why. @throws Refused */
+export async function why(subject: Serving, request: HttpRequest): Promise<WhyReport> {
+  const { served, live, signal, now } = subject;
+  if (served.map('hosts') === undefined)
+    throw new Refused('this configuration does not route by the maps of the library "base"');
+  const trace = new Trace(served, request);
+  let endings = walk(trace);
+  const pods = live === undefined ? [] : await checkPods(live, trace, endings, signal);
+  const { steps, hints, certificate } = trace;
+  const down = pods.filter(({ result }) => result === 'down').length;
+  if (down > 0) hints.push(CHECK_SERVERS);
+  if (down > 0 && down === pods.length && endings.length === 1) {
+    endings = endings.map((ending) => ({
+      ...ending,
+      ...answer(503, `HAProxy reaches no endpoint of ${ending.text}`),
+    }));
+  }
+  if (certificate && Date.parse(certificate.expires) <= now)
+    hints.push('clients refuse the certificate, which has expired: renew it');
+  return {
+    request: `${request.method} ${request.scheme}://${request.host}${request.target}`,
+    endings,
+    steps,
+    problems: problemsOf(subject, trace.objects),
+    hints,
+    doubts: [...trace.doubts, ...ownRules(subject)],
+    pods,
+  };
+}
+
+function problemsOf(
+  { served, quarantine = [] }: Serving,
+  objects: readonly ObjectRef[],
+): readonly Diagnosis[] {
+  const names = new Set(objects.map(describeRef));
+  const isOnWay = ({ object }: { readonly object: ObjectRef }): boolean => names.has(describeRef(object));
+  return [
+    ...quarantine.filter(isOnWay).map((held) => ofQuarantined(served, held)),
+    ...served.plan.events
+      .filter(isOnWay)
+      .slice(0, MOST_PROBLEMS)
+      .map((event) => ofEvent(served, event)),
+  ];
+}
+
+/** The libraries whose rules `walk` knows. A chart puts the name of its release before them. */
+const KNOWN_LIBRARY = /(?:^|-)(?:base|ingress|ssl|gateway|features)(?:-[\w-]+)?$/;
+
+function ownRules({ served }: Serving): readonly string[] {
+  const names = Object.entries(served.input.config.templateSnippets)
+    .filter(
+      ([name, { origin }]) =>
+        /^(?:frontend|profile)\b/.test(name) &&
+        (origin.kind === 'config' || !KNOWN_LIBRARY.test(origin.source)),
+    )
+    .map(([name]) => name);
+  return names.length === 0
+    ? []
+    : [`the rules of these snippets are not followed and may answer first: ${listed(names)}`];
+}

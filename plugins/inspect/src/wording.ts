@@ -1,0 +1,41 @@
+/** `1 pod`, `3,000 pods`. */
+export function counted(count: number, noun: string): string {
+  return `${String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** `a, b, c and 4 more`. */
+export function listed(items: readonly string[], most = 5): string {
+  return items.slice(0, most).join(', ') + (items.length > most ? ` and ${items.length - most} more` : '');
+}
+
+/** Spells out control characters other than line feeds, so that the text of a tenant cannot steer a terminal. */
+export function printable(text: string): string {
+  return text.replaceAll(
+    /(?![\n\t])\p{Cc}/gu,
+    (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
+}
+
+export function compareText(a: string, b: string): number {
+  return a < b ? -1 : Number(a > b);
+}
+
+/** Names come from files too, where no API server has checked them, and people paste suggested commands. */
+export function shellWord(word: string): string {
+  return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+/** The short form of what a request gets: `served`, `404`, `10 % 503`. */
+export function endingLabel({
+  status,
+  backend,
+  percent,
+}: {
+  readonly status?: number;
+  readonly backend?: string;
+  readonly percent: number;
+}) {
+  const isGood = status === undefined ? backend !== undefined : status < 400;
+  const word = status ?? (isGood ? 'served' : 'closed');
+  return { tone: isGood ? 'good' : 'bad', label: `${percent < 100 ? `${percent} % ` : ''}${word}` } as const;
+}
