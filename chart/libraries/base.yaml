@@ -216,6 +216,8 @@ templateSnippets:
           # --- target|route id|
           http-request set-var(txn.t) var(txn.r),field(1,|)
           http-request set-var(txn.rid) var(txn.r),field(2,|)
+          {# For requests that have left the fast path. #}
+          {% include "frontend-routed-*" %}
           {% include "base-use-zone" %}
           {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }

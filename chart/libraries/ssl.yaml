@@ -118,8 +118,7 @@ templateSnippets:
 
   frontend-before-ssl:
     template: |
-      {% if length(settings.ssl.listeners) > 0 && settings.ssl.redirect.enabled %}
-      {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
+      {% if length(settings.ssl.listeners) > 0 %}
       {% entries "secure-hosts", routing.secureHosts %}
           # --- redirect to https; authorities fetch the answers to their challenges over http
           {% include "ssl-paired-listeners" %}
@@ -127,10 +126,27 @@ templateSnippets:
           http-request set-var(txn.secure) var(txn.host),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https }
           http-request set-var(txn.parent) var(txn.host),field(2,.,0) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !{ var(txn.secure) -m found }
           http-request set-var(txn.secure) str(*.),concat(,txn.parent),map_str({{ path("map", "secure-hosts") }}) if { var(txn.parent) -m found }
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if secure-host !{ path_beg /.well-known/acme-challenge/ }
+          {# A route with features may decide otherwise. While there is one, the redirect waits for the routing decision. #}
+          {% if length(routing.features.programs) > 0 %}
+          {% entry "secure-hosts", "/features", "exist" %}
+          {% endif %}
+          acl redirect-waits str(/features),map_str({{ path("map", "secure-hosts") }}) -m found
+          acl special acl(secure-host,redirect-waits)
+          {% include "ssl-default-redirect" with {isRouted: false} %}
       {% endif %}
       {% if settings.ssl.hsts %}
-          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } !{ var(txn.gateway) -m found }
+          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } !{ var(txn.gateway) -m found } !{ var(txn.hsts) -m found }
+      {% endif %}
+
+  frontend-routed-200-ssl:
+    template: |
+      {% include "ssl-default-redirect" with {isRouted: true} %}
+
+  ssl-default-redirect:
+    template: |
+      {% if length(settings.ssl.listeners) > 0 && settings.ssl.redirect.enabled %}
+      {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.secure) -m str yes } !{ path_beg /.well-known/acme-challenge/ }{% if !isRouted %} !redirect-waits{% endif %}
       {% endif %}
 
   # The plain listeners that redirect: those with a TLS listener of their name, or all if none has one.

@@ -1,6 +1,6 @@
 {{/* The enabled libraries in merge order, as {"names": […]}. */}}
 {{- define "haptic.libraries" }}
-  {{- $names := list "base" }}
+  {{- $names := list "base" "features" "features-access" "features-backends" "features-http" }}
   {{- range list "ingress" "ssl" }}
     {{- if index $.Values.libraries . }}
       {{- $names = append $names . }}

@@ -48,9 +48,10 @@ describe('libraries', () => {
 
   test('a disabled library has no object', async () => {
     const objects = await render({ values: { libraries: { ingress: false, ssl: false } } });
-    expect(objects.one('HAProxyTemplateLibrary').metadata.name).toBe('haptic-base');
-    expect(objects.one('HAProxyTemplateConfig').spec.libraryRefs).toEqual([
-      { name: 'haptic-base', revision: SUFFIX },
-    ]);
+    const always = libraries.filter(({ name }) => /^(?:base|features)/.test(name));
+    expect(objects.all('HAProxyTemplateLibrary')).toHaveLength(always.length);
+    expect(objects.one('HAProxyTemplateConfig').spec.libraryRefs).toEqual(
+      always.map(({ name }) => ({ name: `haptic-${name}`, revision: SUFFIX })),
+    );
   });
 });

@@ -37,6 +37,8 @@ export interface Site {
   stop(): Promise<void>;
 }
 
+const featureLibraries = ['features', 'features-access', 'features-backends', 'features-http'];
+
 export const portKeys = ['i80', 'g80'] as const;
 
 /** Adds the name of the backend to every response, also to those of HAProxy itself. */
@@ -58,7 +60,12 @@ export async function siteRenderer(
   options: SiteOptions,
   target: RenderTarget,
 ): Promise<(objects: Fixtures) => Promise<Rendered>> {
-  const libraries = [await library('base', options.editBase), await library('ingress'), await library('ssl')];
+  const libraries = [
+    await library('base', options.editBase),
+    ...(await Promise.all(featureLibraries.map((name) => library(name)))),
+    await library('ingress'),
+    await library('ssl'),
+  ];
   const config = merged(libraries, siteConfig(options.config, target.listeners));
   const names = await templateNames(options.plugins ?? productionPlugins, options.sources ?? []);
   const renderer = new Renderer((merged) => compileConfig(merged, names), systemClock);

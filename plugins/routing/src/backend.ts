@@ -18,7 +18,14 @@ export function backendProblem({ namespace, service, port }: BackendRef): string
  */
 export function backendName(ref: BackendRef): string {
   const name = `${ref.namespace}_${ref.service}_${ref.port}`;
-  const { profile = '', serverKeywords = [] } = ref;
+  const { profile = '', serverKeywords = [], features = {} } = ref;
+  if (Object.keys(features).length > 0) {
+    // A renewed client certificate keeps its backend.
+    const text = JSON.stringify([profile, serverKeywords, features], (key, value: unknown) =>
+      key === 'pem' ? '' : value,
+    );
+    return `${name}_${digest(text).slice(0, 16)}`;
+  }
   if (profile === '' && serverKeywords.length === 0) return name;
   return `${name}_${digest(JSON.stringify([profile, serverKeywords])).slice(0, 16)}`;
 }

@@ -1,7 +1,9 @@
 import type { KubeObject, ObjectRef, Server, StoreView, WatchView } from '@haptic/core/contract';
+import { featuredServers, profileFeatures, type ProfileFeatures } from './features/profile.ts';
+import { featureKeywords } from './features/server-keywords.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from './kube-objects.ts';
 import { sameItems } from './same-items.ts';
-import { serversOf } from './servers.ts';
+import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from './quoted.ts';
 import type { BackendRef } from './route.ts';
 import { portOf, type ServicePort } from './service-port.ts';
@@ -22,6 +24,7 @@ export interface RoutedBackend {
   readonly profile: string;
   /** Whether the requests of a client go to the same server. */
   readonly sticky: boolean;
+  readonly features?: ProfileFeatures;
   readonly servers: readonly Server[];
   /** By the topology hints of the endpoints: a backend with the servers for each zone. */
   readonly zones?: readonly { readonly name: string; readonly servers: readonly Server[] }[];
@@ -135,7 +138,9 @@ function resolve(
   const port = portOf(service, ref.port) ?? (isExternal ? { port: ref.port } : undefined);
   if (port === undefined) return {};
   // Keywords of the route replace those of the Service.
-  const own = [...keywords, ...(ref.serverKeywords ?? trafficKeywords(service, port))];
+  const wanted = ref.serverKeywords ?? trafficKeywords(service, port);
+  const { features } = ref;
+  const own = features ? featureKeywords(features, keywords, wanted) : [...keywords, ...wanted];
   const common = {
     name,
     namespace: ref.namespace,
@@ -143,6 +148,7 @@ function resolve(
     port: ref.port,
     profile: ref.profile ?? '',
     sticky: isSticky(service),
+    ...(features && { features: profileFeatures(features) }),
     objects: Object.freeze([objectRef(object), ...objects]),
   };
   if (isExternal) {
@@ -152,10 +158,12 @@ function resolve(
     }
     return unserved(object, ref, `its externalName ${quoted(host)} is no host name`);
   }
-  const endpoints = slices.flatMap((slice) => readEndpointSlice(slice) ?? []);
-  const servers = serversOf(name, service, port, endpoints, own);
+  const endpoints =
+    (features?.clusterIp ? clusterIpSlices(service, port) : undefined) ??
+    slices.flatMap((slice) => readEndpointSlice(slice) ?? []);
+  const servers = featuredServers(serversOf(name, service, port, endpoints, own), features);
   // With affinity, all HAProxy pods must choose among the same servers.
-  const zones = [...(common.sticky ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
+  const zones = [...(common.sticky || features ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
     return { name: `${name}:${zone}`, servers: serversOf(`${name}:${zone}`, service, port, near, own) };
   });
   const backend = Object.freeze({ ...common, servers, ...(zones.length > 0 && { zones }) });

@@ -1,4 +1,5 @@
 import type { JsonObject } from '@haptic/core/contract';
+import { featureEntries } from './features/route-entries.ts';
 import { compareAge } from './precedence.ts';
 import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 import type { Route } from './route.ts';
@@ -20,10 +21,12 @@ const NAMES = {
 } as const;
 const KEYS = Object.keys(NAMES) as (keyof Uses)[];
 
-function usesOf({ route, table, pathKey, value, rule, weights, redirects }: PreparedRoute): Uses {
+function usesOf(prepared: PreparedRoute): Uses {
+  const { route, table, pathKey, value, rule, weights, redirects } = prepared;
+  const { programs, users } = featureEntries(prepared);
   const isRegex = route.path.kind === 'regex';
   const isListed = isRegex || route.conditions.length > 0;
-  const entries = [...weights, ...redirects].map((entry) => entry.key + entry.value);
+  const entries = [...weights, ...redirects, ...programs, ...users].map((entry) => entry.key + entry.value);
   const text = [table, isRegex ? '' : pathKey, isListed ? rule : value, ...entries].join('');
   return {
     routes: 1,

@@ -5,6 +5,7 @@ import { Compilations } from './compilations.ts';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
 import { withDefaultBackend } from './default-backend.ts';
+import { resolveFeatures, type RoutingFeatures } from './features/resolver.ts';
 import type { RouteSet, RouteSource, RouteWarning } from './service.ts';
 import type { Shadowed } from './shadow.ts';
 import { tenancySchema } from './tenancy.ts';
@@ -15,6 +16,7 @@ export interface Routing
   readonly passthrough: readonly RoutedBackend[];
   readonly backends: readonly RoutedBackend[];
   readonly defaultBackend: string | undefined;
+  readonly features: RoutingFeatures;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -45,7 +47,7 @@ export function routingGlobal(
       { name: 'ids', doc: 'Entries of ids.map: the route behind a decision, for logs.' },
       {
         name: 'backends',
-        doc: '`{name, namespace, service, port, profile, sticky, servers, zones?, external?, objects}` each.',
+        doc: '`{name, namespace, service, port, profile, sticky, features?, servers, zones?, external?, objects}` each.',
       },
       {
         name: 'certificates',
@@ -59,6 +61,10 @@ export function routingGlobal(
       },
       { name: 'passthrough', doc: 'Backends of hosts whose TLS is passed through, as in `backends`.' },
       { name: 'defaultBackend', doc: 'The name of the backend for requests without a route, or undefined.' },
+      {
+        name: 'features',
+        doc: 'What features of routes add to maps and files; the library features reads it.',
+      },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],
@@ -97,6 +103,7 @@ function build(
   const { paths, lists, weights, redirects, ids, shadowed } = compiled;
   const fallback = withDefaultBackend(compiled.backends, input);
   const resolved = resolver.resolve(fallback.backends, input.view, serverKeywords(input.settings));
+  const featured = resolveFeatures(compiled.tables, resolved.backends, input);
   const claims = sets.flatMap(({ certificates = [] }) => certificates);
   const secure = tls.resolve({
     ...input,
@@ -112,7 +119,8 @@ function build(
     weights,
     redirects,
     ids,
-    backends: resolved.backends,
+    backends: featured.backends,
+    features: featured.features,
     defaultBackend: fallback.name,
     ...secure.members,
     passthrough:
@@ -126,6 +134,7 @@ function build(
       ...fallback.warnings,
       ...resolved.warnings,
       ...guarded.warnings,
+      ...featured.warnings,
       ...secure.warnings,
     ],
   };

@@ -7,6 +7,7 @@ const portNumber = z.number().int().min(1).max(65_535);
 const serviceSchema = z.object({
   spec: z.object({
     type: z.string().optional(),
+    clusterIP: z.string().nullish(),
     externalName: z.string().nullish(),
     sessionAffinity: z.string().nullish(),
     ipFamilies: z.array(z.enum(['IPv4', 'IPv6'])).optional(),

@@ -45,6 +45,13 @@ export function canonicalPath(path: string): string {
   });
 }
 
+/** The number of segments of a rule's path. */
+export function segmentCount(path: string): number {
+  return canonicalPath(path)
+    .split('/')
+    .filter((segment) => segment !== '').length;
+}
+
 function decodeEscape(escape: string): string {
   return String.fromCharCode(Number.parseInt(escape.slice(1), 16));
 }

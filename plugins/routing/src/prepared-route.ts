@@ -1,12 +1,13 @@
 import { backendName, backendProblem } from './backend.ts';
 import { conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
 import { digest } from './digest.ts';
+import { featuredValue, routeFeatures, type RouteFeatures } from './features/route-features.ts';
 import { coveringTables, hostKey, isValidHost } from './host.ts';
 import type { MapEntry } from './map-entry.ts';
 import { canonicalPath, exactKey, pathProblem, prefixKey } from './path.ts';
 import { quoted } from './quoted.ts';
 import { redirectProblem, redirectText } from './redirect.ts';
-import type { BackendRef, Destination, Route } from './route.ts';
+import type { BackendRef, Destination, Route, Target } from './route.ts';
 import { routeName } from './shadow.ts';
 import { letterShares, mostTargets } from './weights.ts';
 
@@ -38,6 +39,8 @@ export interface PreparedRoute {
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
   readonly backends: readonly { readonly name: string; readonly ref: BackendRef }[];
+  /** Undefined for a route without features. */
+  readonly features: RouteFeatures | undefined;
 }
 
 const prepared = new WeakMap<Route, PreparedRoute | { readonly problem: string }>();
@@ -62,7 +65,8 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   });
   // The id includes the redirects, which are looked up by it: entries of redirects.map never change.
   const id = `=${digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]))}`;
-  const target = targetValue(route, id);
+  const features = routeFeatures(route);
+  const target = targetValue(route, id, features);
   const text = conditionText(conditions);
   const regex = path.kind === 'regex' ? [pathRegexText(path.value)] : [];
   const result: PreparedRoute = {
@@ -82,12 +86,22 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     rule: `${[...regex, ...(text === '' ? [] : [text])].join('&')}>${encodeText(target.tagged)}`,
     weights: target.weights,
     redirects: redirects.map((value) => ({ key: id, value, objects: [object] })),
-    backends: route.targets.flatMap(({ to }) => {
-      return to.kind === 'backend' ? [{ name: backendName(to.backend), ref: to.backend }] : [];
-    }),
+    backends: backendsOf(route, features).map((ref) => ({ name: backendName(ref), ref })),
+    features,
   };
   if (result.rule.length > longestRule) return { problem: 'its conditions are too long together' };
   return result;
+}
+
+/** The backends of the targets, and those that features send requests to. */
+function backendsOf({ targets }: Route, features: RouteFeatures | undefined): readonly BackendRef[] {
+  const own = targets.flatMap(({ to }) => (to.kind === 'backend' ? to.backend : []));
+  if (features === undefined) return own;
+  if (features.isClosed) return [];
+  for (const compiled of features.compiled) {
+    for (const { backend } of compiled?.calls ?? []) if (backend !== undefined) own.push(backend);
+  }
+  return own;
 }
 
 function routeProblem(route: Route): string | undefined {
@@ -138,20 +152,31 @@ function countOf({ conditions }: Route, kind: Route['conditions'][number]['kind'
 
 /** The value of the route without and with its id, and its entries of `weights.map`. */
 function targetValue(
-  { origin, targets }: Route,
+  route: Route,
   id: string,
+  features: RouteFeatures | undefined,
 ): { readonly value: string; readonly tagged: string; readonly weights: readonly MapEntry[] } {
-  const served = targets.filter(({ weight }) => weight > 0);
-  const [only, second] = served;
+  const { origin, targets } = route;
+  const taggedValue = (target: Target, index: number): string => {
+    const backend = destinationName(target.to);
+    const compiled = features?.compiled[index];
+    return compiled ? featuredValue(route, target, { id, backend }, compiled) : `${backend}|${id}|`;
+  };
+  const [only, second] = targets.filter(({ weight }) => weight > 0);
+  if (only === undefined || features?.isClosed) {
+    const name = features?.isClosed ? '_503' : '_500';
+    return { value: name, tagged: `${name}|${id}|`, weights: [] };
+  }
   if (second === undefined) {
-    const name = only === undefined ? '_500' : destinationName(only.to);
-    const tagged = `${name}|${id}|`;
-    return { value: only?.to.kind === 'redirect' ? tagged : name, tagged, weights: [] };
+    const index = targets.indexOf(only);
+    const tagged = taggedValue(only, index);
+    const needsId = only.to.kind === 'redirect' || features?.compiled[index] !== undefined;
+    return { value: needsId ? tagged : destinationName(only.to), tagged, weights: [] };
   }
   const { text, letters } = letterShares(targets.map(({ weight }) => weight));
-  const values = targets.flatMap(({ to }, index) => {
+  const values = targets.flatMap((target, index) => {
     const letter = letters[index];
-    return letter === undefined ? [] : [[letter, `${destinationName(to)}|${id}|`] as const];
+    return letter === undefined ? [] : [[letter, taggedValue(target, index)] as const];
   });
   const key = `%${digest(JSON.stringify([text, values]))}`;
   const objects = [origin.object];

@@ -1,5 +1,5 @@
 import { parseHost } from './host.ts';
-import { canonicalPath, normalPath, pathProblem } from './path.ts';
+import { normalPath, pathProblem, segmentCount } from './path.ts';
 import type { PathPattern, Redirect } from './route.ts';
 
 /** Why a redirect is invalid, or undefined. */
@@ -18,16 +18,13 @@ export function redirectProblem({ host, port, path }: Redirect, rule: PathPatter
 export function redirectText({ code, scheme, host, port, path }: Redirect, rule: PathPattern): string {
   const replacement = path === undefined ? '' : normalPath(path.value).replaceAll('|', '%7C');
   const isPrefix = path?.kind === 'prefix';
-  const segments = canonicalPath(rule.value)
-    .split('/')
-    .filter((segment) => segment !== '').length;
   return [
     code,
     scheme ?? '',
     host?.toLowerCase() ?? '',
     port === undefined ? '' : `:${port}`,
     path?.kind ?? '',
-    isPrefix ? segments : '',
+    isPrefix ? segmentCount(rule.value) : '',
     // The rest of the request's path begins with the slash.
     isPrefix ? replacement.replace(/\/$/, '') : replacement,
   ].join('|');

@@ -90,7 +90,7 @@ export interface Route {
   readonly conditions: readonly Condition[];
   /** Several targets share the traffic by weight. Without a target, the route answers 500. */
   readonly targets: readonly Target[];
-  /** Invalid features close the route with 503. Those that protect it imply `security`. */
+  /** Invalid features close the route with 503. Those that protect it are the default of `security`. */
   readonly features?: Features;
   /** Whether the route has an access rule. Its host then answers 400 to ambiguous paths, which could bypass the rule. */
   readonly security?: boolean;

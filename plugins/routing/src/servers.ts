@@ -41,6 +41,19 @@ export function serversOf(
   return Object.freeze([...servers.values()].toSorted((a, b) => compareText(a.name, b.name)));
 }
 
+/** The cluster IP as the only endpoint; undefined for a headless Service. */
+export function clusterIpSlices({ spec }: Service, port: ServicePort): readonly EndpointSlice[] | undefined {
+  const address = spec.clusterIP ?? '';
+  if (isIP(address) === 0) return undefined;
+  return [
+    {
+      addressType: `IPv${isIP(address)}`,
+      endpoints: [{ addresses: [address], conditions: {} }],
+      ports: [port],
+    },
+  ];
+}
+
 /** A Service with two address families lists each pod twice. Only its first family with endpoints is used. */
 function ofOneFamily(
   service: Service,

@@ -49,7 +49,7 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
     covering: inForce[0]?.covering ?? [],
     routes: inForce,
     namespaces: new Set(inForce.map(({ route }) => route.origin.object.namespace)),
-    security: inForce.some(({ route }) => route.security === true),
+    security: inForce.some(({ route, features }) => route.security ?? features?.protects),
     ...entries,
     weights: uniqueEntries(inForce.map(({ weights }) => weights)),
     redirects: uniqueEntries(inForce.map(({ redirects }) => redirects)),

@@ -9,9 +9,13 @@ const addable: Readonly<Record<string, number>> = {
   backup: 0,
   'ca-file': 1,
   check: 0,
+  'check-alpn': 1,
   'check-sni': 1,
   'check-ssl': 0,
+  ciphers: 1,
+  ciphersuites: 1,
   cookie: 1,
+  crt: 1,
   downinter: 1,
   'error-limit': 1,
   fall: 1,
@@ -31,22 +35,31 @@ const addable: Readonly<Record<string, number>> = {
   port: 1,
   proto: 1,
   rise: 1,
+  'send-proxy': 0,
   'send-proxy-v2': 0,
+  'send-proxy-v2-ssl': 0,
+  'send-proxy-v2-ssl-cn': 0,
   shard: 1,
   slowstart: 1,
   sni: 1,
   source: 1,
   ssl: 0,
+  'ssl-max-ver': 1,
+  'ssl-min-ver': 1,
   verify: 1,
+  verifyhost: 1,
 };
+
+/** Built-in files, and files whose names promise that the configuration loads them whether or not a server uses them. */
+const PRELOADED = /^@|\/preloaded-/;
 
 /** Why a server with these keywords cannot be added at run time; undefined if it can. */
 export function whyNotAddable(keywords: readonly string[]): string | undefined {
   for (let at = 0; at < keywords.length;) {
     const word = keywords[at]!;
     if (!Object.hasOwn(addable, word)) return `server keyword "${word}" is not known to be taken at run time`;
-    if (word === 'ca-file' && !keywords[at + 1]?.startsWith('@')) {
-      return 'server keyword "ca-file": only files that were loaded at start are found at run time';
+    if ((word === 'ca-file' || word === 'crt') && !PRELOADED.test(keywords[at + 1] ?? '')) {
+      return `server keyword "${word}": only files that were loaded at start are found at run time`;
     }
     at += 1 + addable[word]!;
   }

@@ -134,7 +134,10 @@ export interface Cors {
    * Access-Control-Request-Method. `allowed`: those that get CORS headers.
    */
   readonly preflight?: 'standard' | 'allowed' | 'all' | 'none';
-  /** Sends methods, headers and maximum age with every response, not only for preflights. */
+  /**
+   * Sends methods, headers and maximum age with every response, and every `*` as it is, like other Ingress controllers. Otherwise
+   * the origin `*` with `credentials` repeats the request's origin, which lets every site use the user's cookies.
+   */
   readonly allHeaders?: boolean;
   /** With the origin `*`, requests without Origin get the headers too. */
   readonly withoutOrigin?: boolean;
@@ -183,7 +186,7 @@ export interface ExternalAuth {
   readonly renameHeaders?: readonly { readonly from: string; readonly to: string }[];
   /** If set, the client gets every refusal with its status, body and these headers. Otherwise only 401 and 403 are refusals. */
   readonly refusalHeaders?: readonly string[];
-  /** For all other answers, and for none. The default is 500. */
+  /** For all other answers, and for none. The defaults are 500 and 503. */
   readonly errorStatus?: number;
   /** The location of a 302 that replaces 401, or with `refusalHeaders` every refusal. */
   readonly signIn?: Text;

@@ -1,0 +1,69 @@
+import type { BackendRef } from '../route.ts';
+import type { Callee, Text, Variable } from './model.ts';
+
+/** Where a request of HAProxy goes. */
+export interface Call {
+  readonly backend?: BackendRef;
+  /** The namespace of a Service that a URL names. Sources answer for their own references to backends. */
+  readonly namespace?: string;
+  /** A server outside the cluster. */
+  readonly external?: { readonly scheme: Text; readonly name: Text; readonly port?: number };
+  readonly host: Text;
+  readonly uri: Text;
+}
+
+const requestHost: Text = [{ from: 'host' }];
+/** Stand for variables while a URL is parsed. Texts hold no control characters. */
+const marks = { scheme: '\x01', host: '\x02', path: '\x03', other: '\x04' };
+const origin =
+  /^(https?|\x01):\/\/([a-z0-9.-]{1,253}|\[[0-9a-f:]+\]|\x02)(?::([1-9]\d{0,4}))?(?=[/?\x03]|$)/i;
+const serviceHost = /^([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)\.([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)\.svc(?:\.|$)/;
+
+/** Undefined for a URL that is invalid, or whose server a client could choose. */
+export function callOf(callee: Callee): Call | undefined {
+  if ('backend' in callee) {
+    const { backend, host = [{ from: 'header', name: 'host' }], uri = [{ from: 'uri' }] } = callee;
+    return { backend, host, uri };
+  }
+  const parts = typeof callee.url === 'string' ? [callee.url] : callee.url;
+  const [start, scheme = '', name = '', port] = origin.exec(parts.map(marked).join('')) ?? [];
+  if (start === undefined || Number(port) > 65_535) return undefined;
+  const host = [...(name === marks.host ? requestHost : [name]), port === undefined ? '' : `:${port}`];
+  return {
+    ...serverOf(scheme.toLowerCase(), name.toLowerCase(), port === undefined ? undefined : Number(port)),
+    host: callee.host ?? host,
+    uri: partsAfter(parts, start.length),
+  };
+}
+
+function serverOf(scheme: string, name: string, port: number | undefined): Omit<Call, 'host' | 'uri'> {
+  const [, service, namespace] = serviceHost.exec(name) ?? [];
+  if (service !== undefined && namespace !== undefined) {
+    const tls = scheme === 'https' && { features: { tls: { sni: name } } };
+    return { namespace, backend: { namespace, service, port: port ?? (tls ? 443 : 80), ...tls } };
+  }
+  return {
+    external: {
+      scheme: scheme === marks.scheme ? [{ from: 'scheme' }] : scheme,
+      name: name === marks.host ? requestHost : name.replace(/[[\]]/g, ''),
+      ...(port !== undefined && { port }),
+    },
+  };
+}
+
+function marked(part: string | Variable): string {
+  if (typeof part === 'string') return part;
+  if (part.from === 'scheme' || part.from === 'host') return marks[part.from];
+  if (part.from === 'header' && part.name.toLowerCase() === 'host') return marks.host;
+  return part.from === 'uri' || part.from === 'path' ? marks.path : marks.other;
+}
+
+function partsAfter(parts: Exclude<Text, string>, length: number): Text {
+  let offset = 0;
+  return parts.flatMap((part) => {
+    const skipped = Math.max(0, length - offset);
+    offset += marked(part).length;
+    if (offset <= length) return [];
+    return typeof part === 'string' ? part.slice(skipped) : part;
+  });
+}

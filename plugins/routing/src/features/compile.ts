@@ -1,0 +1,129 @@
+import { encodeText } from '../condition.ts';
+import { callOf, type Call } from './callee.ts';
+import type { Features } from './model.ts';
+import { programOf, type Program } from './program.ts';
+import { featuresProblem } from './schema.ts';
+
+/** Everything that follows from features alone, whatever route has them. */
+export interface CompiledFeatures {
+  readonly features: Features;
+  readonly program: Program;
+  /** The rules of the library `features` that a request has to run. */
+  readonly flags: string;
+  /** `<program>|<largest body>|<HSTS>` */
+  readonly fields: string;
+  /** The servers that get requests besides the route's targets. */
+  readonly calls: readonly (Call & { readonly role: string })[];
+}
+
+type Result = CompiledFeatures | { readonly problem: string };
+
+/** About 1 MB. Each thread of HAProxy parses a program at its first request. */
+const mostParts = 80;
+/** HAProxy cannot see more of a body before it forwards the request. */
+const bufferBytes = 15 * 1024;
+
+const has =
+  (...names: readonly (keyof Features)[]) =>
+  (features: Features) =>
+    names.some((name) => features[name] !== undefined);
+const editsResponses = has(
+  'cors',
+  'rules',
+  'responseHeaders',
+  'locationRewrite',
+  'cookieDomain',
+  'cookiePath',
+);
+const replacesErrors = has('errorService', 'errorPages');
+const answersEarly = has('sourceHeader', 'appRoot', 'redirect');
+
+/** Whether the host of the route has to refuse ambiguous paths. */
+export const protects = (features: Features): boolean =>
+  restricts(features) ||
+  features.rules?.some(({ action }) => action.kind === 'respond' && action.status >= 400) === true;
+const restricts = has('closed', 'limits', 'deny', 'allow', 'externalAuth', 'basicAuth');
+
+/** The library names each letter by an ACL. */
+const flags = Object.entries<(features: Features) => boolean>({
+  A: (features) => answersEarly(features) || editsResponses(features) || replacesErrors(features),
+  B: needsBody,
+  E: replacesErrors,
+  L: has('limits'),
+  M: measuresBody,
+  P: ({ proxyHeaders }) => proxyHeaders === true,
+  Q: ({ accessLog }) => accessLog === false,
+  R: has(
+    'rules',
+    'fallback',
+    'deny',
+    'allow',
+    'externalAuth',
+    'basicAuth',
+    'rewrites',
+    'requestHeaders',
+    'mirrors',
+    'bandwidth',
+  ),
+  S: has('httpsRedirect'),
+  T: ({ httpsRedirect }) => httpsRedirect?.when === 'always',
+  Z: (features) => editsResponses(features) || features.externalAuth?.cookies !== undefined,
+});
+
+function measuresBody({ maxBody }: Features): boolean {
+  return (
+    maxBody !== undefined && maxBody.declaredOnly !== true && maxBody.bytes > 0 && maxBody.bytes < bufferBytes
+  );
+}
+
+function needsBody({ bufferRequest, mirrors = [], externalAuth }: Features): boolean {
+  return (
+    bufferRequest === true || mirrors.some(({ body }) => body !== false) || (externalAuth?.maxBody ?? 0) > 0
+  );
+}
+
+const byIdentity = new WeakMap<Features, Result>();
+/** Many objects have equal features. Holds the latest small ones. */
+const byContent = new Map<string, Result>();
+
+export function compileFeatures(features: Features): Result {
+  let result = byIdentity.get(features);
+  if (result === undefined) {
+    const content = JSON.stringify(features);
+    result = byContent.get(content) ?? compile(features);
+    if (byContent.size >= 256) byContent.clear();
+    if (content.length < 8192) byContent.set(content, result);
+    byIdentity.set(features, result);
+  }
+  return result;
+}
+
+function compile(features: Features): Result {
+  const problem = featuresProblem(features);
+  if (problem !== undefined) return { problem };
+  const program = programOf(features);
+  if (program.entries.length > mostParts) return { problem: 'its features take more than 1 MB together' };
+  const { maxBody, hsts } = features;
+  return {
+    features,
+    program,
+    flags: flags.map(([letter, applies]) => (applies(features) ? letter : '')).join(''),
+    fields: [program.id, maxBody?.bytes, hsts === '' ? '-' : encodeText(hsts ?? '')].join('|'),
+    calls: callsOf(features),
+  };
+}
+
+function callsOf({
+  externalAuth,
+  mirrors = [],
+  fallback,
+  errorService,
+}: Features): CompiledFeatures['calls'] {
+  const callees = [
+    ['auth service', externalAuth?.to],
+    ['fallback', fallback && { backend: fallback }],
+    ['error service', errorService],
+    ...mirrors.map(({ to }) => ['mirror', to] as const),
+  ] as const;
+  return callees.flatMap(([role, callee]) => (callee === undefined ? [] : { ...callOf(callee)!, role }));
+}

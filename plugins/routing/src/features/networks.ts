@@ -1,0 +1,62 @@
+import { isIP } from 'node:net';
+import type { Networks } from './model.ts';
+
+/** The first and the last address. IPv4 addresses are mapped into IPv6. */
+type Range = [first: bigint, last: bigint];
+
+/** Whether a text is an item of `Networks`. */
+export function isNetwork(text: string): boolean {
+  const [, address = '', length = '0'] = /^!?([0-9a-f:.]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? [];
+  const family = isIP(address);
+  return family !== 0 && Number(length) <= (family === 4 ? 32 : 128);
+}
+
+/** Sorted, disjoint ranges for a binary search: the first and the last address of each, in 32 hexadecimal digits. */
+export function rangesText(networks: Networks): string {
+  const included = networks.filter((text) => !text.startsWith('!'));
+  const excluded = networks.filter((text) => text.startsWith('!')).map((text) => text.slice(1));
+  // Exclusions alone mean "all but these".
+  const wanted = included.length === 0 && excluded.length > 0 ? [everything] : included.flatMap(rangesOf);
+  return gaps([...gaps(wanted), ...excluded.flatMap(rangesOf)])
+    .flat()
+    .map((address) => address.toString(16).padStart(32, '0').toUpperCase())
+    .join('');
+}
+
+const everything: Range = [0n, (1n << 128n) - 1n];
+const ipv4: Range = [0xffff_0000_0000n, 0xffff_ffff_ffffn];
+
+/** The ranges between these, which may overlap. */
+function gaps(ranges: readonly Range[]): Range[] {
+  const found: Range[] = [];
+  let next = 0n;
+  for (const [first, last] of ranges.toSorted(([a], [b]) => Number(a - b))) {
+    if (first > next) found.push([next, first - 1n]);
+    if (last >= next) next = last + 1n;
+  }
+  return next > everything[1] ? found : [...found, [next, everything[1]]];
+}
+
+function rangesOf(network: string): Range[] {
+  const [address = '', length] = network.split('/');
+  const isV6 = address.includes(':');
+  const hostBits = length === undefined ? 0 : (isV6 ? 128 : 32) - Number(length);
+  const mask = (1n << BigInt(hostBits)) - 1n;
+  const value = isV6 ? ipv6Value(address) : ipv4Value(address);
+  const range: Range = [value & ~mask, value | mask];
+  // A network such as ::/0 holds no IPv4 client.
+  return hostBits > 32 ? gaps([...gaps([range]), ipv4]) : [range];
+}
+
+function ipv4Value(address: string): bigint {
+  return ipv4[0] + BigInt(address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0));
+}
+
+function ipv6Value(address: string): bigint {
+  // URLs spell a dotted end as two groups.
+  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
+  const [head = '', tail = ''] = halves.map((half) =>
+    half.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')),
+  );
+  return BigInt(`0x${head}${tail.padStart(32 - head.length, '0')}`);
+}

@@ -1,0 +1,57 @@
+import { encodeText } from '../condition.ts';
+import { digest } from '../digest.ts';
+import type { BasicAuth } from './model.ts';
+
+const unsalted = /^(?:\{PLAIN\}.{1,256}|\{SHA\}[A-Za-z0-9+/]{27}=)$/;
+const checkedByLua =
+  /^(?:\{SSHA\}[A-Za-z0-9+/=]{28,128}|\$(?:1|apr1|[56](?:\$rounds=\d{4,9})?)\$[!-#%-~]{0,16}\$[A-Za-z0-9./]{22,86})$/;
+/** bcrypt and DES. Only HAProxy's userlists check them, so a new one needs a reload. */
+const checkedByUserlist = /^(?:\$2[aby]\$(?:0[4-9]|[1-3]\d)\$[A-Za-z0-9./]{53}|[A-Za-z0-9./]{13})$/;
+
+/** A check blocks a thread of HAProxy, and HAProxy computes each hash of a userlist when it starts. */
+const mostShaRounds = 20_000;
+const mostBcryptRounds = 2 ** 12;
+const mostBcryptRoundsTogether = 2 ** 15;
+
+/** Why HAProxy cannot check the passwords, or undefined. The text holds nothing of a Secret. */
+export function usersProblem(users: BasicAuth['users']): string | undefined {
+  let together = 0;
+  for (const [index, { hash }] of users.entries()) {
+    if (![unsalted, checkedByLua, checkedByUserlist].some((form) => form.test(hash))) {
+      return `user ${index + 1} has an unknown hash, expected $apr1$, $1$, $2y$, $5$, $6$, DES, {SHA}, {SSHA} or {PLAIN}`;
+    }
+    const bcryptRounds = hash.startsWith('$2') ? 2 ** Number(hash.slice(4, 6)) : 0;
+    if (bcryptRounds > mostBcryptRounds || Number(/^\$.\$rounds=(\d+)/.exec(hash)?.[1]) > mostShaRounds) {
+      return `the hash of user ${index + 1} is too slow, expected a bcrypt cost up to 12 or at most ${mostShaRounds} rounds`;
+    }
+    together += bcryptRounds;
+  }
+  if (together <= mostBcryptRoundsTogether) return undefined;
+  return 'the bcrypt hashes are too slow together, expected at most 32 of cost 10 or 1024 of cost 5';
+}
+
+/** Names a list of users in `users.map`. The name is public, so it leaves out hashes that could be guessed from it. */
+export function usersId(users: BasicAuth['users']): string {
+  return digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(
+    0,
+    16,
+  );
+}
+
+/** Keys and values of `users.map` for a route, and of the userlist. The value `@name` refers to a user of the userlist. */
+export function userEntries(
+  routeId: string,
+  users: BasicAuth['users'],
+): Record<'users' | 'userlist', { key: string; value: string }[]> {
+  const list = `${routeId}|${usersId(users)}`;
+  const isListed = (hash: string): boolean => checkedByUserlist.test(hash);
+  return {
+    users: users.map(({ name, hash }) => ({
+      key: `${list}|${encodeText(name)}`,
+      value: isListed(hash) ? `@${digest(hash)}` : encodeText(hash),
+    })),
+    userlist: users
+      .filter(({ hash }) => isListed(hash))
+      .map(({ hash }) => ({ key: digest(hash), value: hash })),
+  };
+}

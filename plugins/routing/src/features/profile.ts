@@ -1,0 +1,81 @@
+import type { Server } from '@haptic/core/contract';
+import { digest } from '../digest.ts';
+import type { BackendFeatures } from './backend-model.ts';
+import type { RequestPart, Text, Variable } from './model.ts';
+
+/** `backend.features` in templates: without keys, and with the texts that a template cannot compute. */
+export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
+  /** The log-format of `balance.hash`. */
+  readonly hashFormat?: string;
+  /** The argument of the converter `lua.has-name`. */
+  readonly serverNames?: string;
+  readonly application?: FastcgiApplication;
+}
+
+export interface FastcgiApplication {
+  readonly name: string;
+  readonly index: string;
+  /** Log-formats by name. */
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+export function profileFeatures({ tls, ...features }: BackendFeatures): ProfileFeatures {
+  const { balance, protocol, fastcgi = {} } = features;
+  const names = (tls?.subjectAltNames ?? []).map(({ kind, value }) => {
+    return `${kind}-${Buffer.from(kind === 'dns' ? value.toLowerCase() : value).toString('hex')}`;
+  });
+  return {
+    ...features,
+    ...(typeof balance === 'object' && { hashFormat: logFormat(balance.hash) }),
+    ...(names.length > 0 && { serverNames: `:${names.join(':')}:` }),
+    ...(protocol === 'fastcgi' && { application: applicationOf(fastcgi) }),
+  };
+}
+
+function applicationOf({
+  index = '',
+  parameters = {},
+}: NonNullable<BackendFeatures['fastcgi']>): FastcgiApplication {
+  return {
+    name: `app_${digest(JSON.stringify([index, parameters]))}`,
+    index,
+    parameters: Object.fromEntries(Object.entries(parameters).map(([name, text]) => [name, logFormat(text)])),
+  };
+}
+
+const formats: Readonly<Record<RequestPart | 'group', string>> = {
+  scheme: '%[req.hdr(x-forwarded-proto)]',
+  host: '%[var(txn.host)]',
+  port: '%[ssl_fc,iif(443,80)]',
+  method: '%[method]',
+  uri: '%[pathq]',
+  path: '%[path]',
+  query: '%[query]',
+  search: '?%[query]',
+  source: '%[src]',
+  requestId: '%[req.hdr(x-request-id)]',
+  group: '',
+};
+const fetches = { header: 'req.fhdr', cookie: 'req.cook', parameter: 'url_param' };
+
+function logFormat(text: Text): string {
+  return [text].flat().map(partFormat).join('') || '%[str()]';
+}
+
+function partFormat(part: string | Variable): string {
+  if (typeof part === 'string') return part.replaceAll('%', '%%').replaceAll('\t', ' ');
+  return 'name' in part ? `%[${fetches[part.from]}(${part.name})]` : formats[part.from];
+}
+
+/** Adds the values that features set on each server. */
+export function featuredServers(
+  servers: readonly Server[],
+  { weight, cookie }: BackendFeatures = {},
+): readonly Server[] {
+  if (weight === undefined && cookie?.value !== 'name') return servers;
+  return servers.map((server) => ({
+    ...server,
+    ...(weight !== undefined && { weight }),
+    ...(cookie?.value === 'name' && { keywords: [...server.keywords, 'cookie', server.name] }),
+  }));
+}

@@ -1,0 +1,94 @@
+import { filePath } from '@haptic/core/contract';
+import type { BackendFeatures, BackendTls } from './backend-model.ts';
+import { authorityName, certificateName } from './tls-files.ts';
+
+type Words = readonly string[];
+
+/** Keywords with their values. Those without a value are left out. */
+function pairs(values: Readonly<Record<string, string | number | undefined>>): Words {
+  return Object.entries(values).flatMap(([keyword, value]) =>
+    value === undefined ? [] : [keyword, String(value)],
+  );
+}
+
+/**
+ * The keywords of all servers of a backend with features.
+ * @param common Those of `settings.serverKeywords`. Of two equal keywords, HAProxy takes the last.
+ * @param ofService Those that the Service asks for.
+ */
+export function featureKeywords(features: BackendFeatures, common: Words, ofService: Words): Words {
+  const { proxyProtocol, agentCheck: agent, balance } = features;
+  return [
+    ...checkKeywords(features, common),
+    ...protocolKeywords(features, ofService),
+    ...(proxyProtocol === undefined
+      ? []
+      : [proxyProtocol === 'v1' ? 'send-proxy' : `send-proxy-${proxyProtocol}`]),
+    ...(agent === undefined ? [] : ['agent-check']),
+    ...pairs({
+      'agent-port': agent?.port,
+      'agent-addr': agent?.address,
+      'agent-inter': agent?.interval,
+      'agent-send': agent?.send,
+      'hash-key': typeof balance === 'object' || ofService.includes('hash-key') ? 'addr-port' : undefined,
+      maxconn: features.maxConnections,
+      maxqueue: features.maxQueue,
+      source: features.sourceAddress?.includes(':') ? `[${features.sourceAddress}]` : features.sourceAddress,
+    }),
+  ];
+}
+
+function checkKeywords({ healthCheck }: BackendFeatures, common: Words): Words {
+  if (healthCheck === undefined) return common;
+  if (healthCheck === false) {
+    return common.filter(
+      (word, at) => word !== 'check' && word !== 'observe' && common[at - 1] !== 'observe',
+    );
+  }
+  const { interval: inter = 2000, rise = 2, fall = 3, port, address } = healthCheck;
+  const addr = address?.includes(':') ? `[${address}]` : address;
+  return [
+    ...common,
+    'check',
+    ...pairs({ inter, fastinter: inter, downinter: inter, rise, fall, port, addr }),
+  ];
+}
+
+function protocolKeywords({ protocol, tls }: BackendFeatures, ofService: Words): Words {
+  if (protocol === undefined && tls === undefined) return ofService;
+  const isHttp2 = protocol === undefined ? ofService.includes('h2') : protocol === 'http2';
+  const alpn = tls && isHttp2 ? 'h2' : undefined;
+  return [
+    ...(tls === undefined ? [] : tlsKeywords(tls)),
+    ...pairs({
+      alpn,
+      'check-alpn': alpn,
+      proto: protocol === 'fastcgi' ? 'fcgi' : isHttp2 ? 'h2' : undefined,
+    }),
+  ];
+}
+
+function tlsKeywords(tls: BackendTls): Words {
+  const { ca, sni, clientCertificate } = tls;
+  return [
+    'ssl',
+    ...pairs({
+      verify: ca === undefined ? 'none' : 'required',
+      'ca-file': ca === 'system' ? '@system-ca' : ca && filePath('ca', authorityName(ca)),
+      sni: sniExpression(sni),
+      'check-sni': typeof sni === 'string' ? sni : undefined,
+      verifyhost: ca && tls.verifyHost,
+      crt: clientCertificate && filePath('certificate', certificateName(clientCertificate.secret)),
+      'ssl-min-ver': tls.minVersion,
+      'ssl-max-ver': tls.maxVersion,
+      ciphers: tls.ciphers,
+      ciphersuites: tls.cipherSuites,
+    }),
+  ];
+}
+
+function sniExpression(sni: BackendTls['sni']): string {
+  // Without an expression, HAProxy 3.4 sends the host of the request and verifies that.
+  if (sni === undefined) return 'var(txn.no_sni)';
+  return typeof sni === 'string' ? `str(${sni})` : 'req.hdr(host),host_only';
+}

@@ -1,0 +1,33 @@
+import { readAuthorities } from '../certificates/authorities.ts';
+import { digest } from '../digest.ts';
+import type { BackendTls } from './backend-model.ts';
+
+export function authorityName(pem: string): string {
+  return `preloaded-${digest(pem)}`;
+}
+
+/** By the Secret and not by its content, so that a renewal needs no reload. */
+export function certificateName(secret: string): string {
+  return `preloaded-${digest(secret)}`;
+}
+
+type Files = readonly { readonly key: string; readonly value: string }[];
+
+const known = new WeakMap<BackendTls, Record<'authorities' | 'certificates', Files>>();
+
+/** Names and PEM texts of the files that the keywords of servers name. */
+export function tlsFiles(tls: BackendTls): Record<'authorities' | 'certificates', Files> {
+  let files = known.get(tls);
+  if (files === undefined) {
+    const { ca = '', clientCertificate: own } = tls;
+    const read = readAuthorities(ca);
+    files = {
+      authorities: 'pem' in read ? [{ key: authorityName(ca), value: read.pem }] : [],
+      certificates: own
+        ? [{ key: certificateName(own.secret), value: own.pem.replaceAll('\r\n', '\n') }]
+        : [],
+    };
+    known.set(tls, files);
+  }
+  return files;
+}

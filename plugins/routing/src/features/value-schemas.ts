@@ -1,0 +1,68 @@
+import { z } from 'zod';
+import { isNetwork } from './networks.ts';
+
+/** The longest time-out of HAProxy, about 24 days. */
+export const longestDuration = 2 ** 31 - 1;
+
+export const whole = (least: number, most: number) => z.int().min(least).max(most);
+export const flag = z.boolean().optional();
+export const port = whole(1, 65_535);
+export const duration = whole(0, longestDuration);
+export const status = whole(200, 599);
+export const token = z
+  .string()
+  .regex(/^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$/, 'expected a name of HTTP, without blanks or separators');
+export const line = z
+  .string()
+  .max(8192)
+  .regex(/^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$/u, 'expected no control characters');
+export const page = z
+  .string()
+  .max(12_000)
+  .regex(/^[^\p{Cs}]*$/u, 'expected well-formed Unicode');
+export const regex = line.min(1).max(1100);
+export const networks = z.array(z.string().refine(isNetwork, 'expected an address or a CIDR')).max(10_000);
+export const list = <T extends z.ZodType>(item: T, most = 64) => z.array(item).max(most);
+
+const variable = z.discriminatedUnion('from', [
+  z.strictObject({
+    from: z.enum([
+      'scheme',
+      'host',
+      'port',
+      'method',
+      'uri',
+      'path',
+      'query',
+      'search',
+      'source',
+      'requestId',
+    ]),
+    escape: flag,
+  }),
+  z.strictObject({
+    from: z.enum(['header', 'cookie', 'parameter']),
+    name: z.string().regex(/^[\w.-]{1,256}$/, 'expected letters, digits and . _ -'),
+    escape: flag,
+  }),
+  z.strictObject({ from: z.literal('group'), index: whole(0, 9), escape: flag }),
+]);
+
+export const textOf = (literal: z.ZodString) => z.union([literal, list(z.union([literal, variable]))]);
+export const text = textOf(line);
+
+/** Turns a function that names a problem into a refinement. */
+export function without<T>(
+  problemOf: (value: T) => string | undefined,
+): (value: unknown, context: z.RefinementCtx) => void {
+  return (value, context) => {
+    const message = problemOf(value as T);
+    if (message !== undefined) context.addIssue({ code: 'custom', message });
+  };
+}
+
+/** The first problem of a value, with the path of its field. */
+export function problemOf(schema: z.ZodType, value: unknown): string | undefined {
+  const issue = schema.safeParse(value).error?.issues[0];
+  return issue && [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
+}

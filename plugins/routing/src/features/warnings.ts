@@ -1,0 +1,80 @@
+import type { StoreView } from '@haptic/core/contract';
+import type { PreparedRoute } from '../prepared-route.ts';
+import type { BackendRef } from '../route.ts';
+import { isExternalName, servicePort } from '../service-port.ts';
+import type { RouteWarning } from '../service.ts';
+import { describeRoute } from '../shadow.ts';
+import type { Call } from './callee.ts';
+
+/** The settings that allow features. The library enforces them. */
+type Permissions = Readonly<Record<'snippets' | 'otherNamespaces' | 'externalNames', boolean>>;
+
+/** False for most routes, whose features depend on no setting and no further object. */
+export function mayWarn({ features, backends }: PreparedRoute): boolean {
+  return (
+    features?.problem !== undefined ||
+    features?.compiled.some((one) => one && one.calls.length > 0) === true ||
+    backends.some(({ ref }) => ref.features?.snippet ?? ref.features?.podLabels)
+  );
+}
+
+/** @param permissions Undefined without the library. */
+export function warningsOf(
+  { route, features, backends }: PreparedRoute,
+  permissions: Permissions | undefined,
+  view: StoreView,
+): readonly RouteWarning[] {
+  const { object } = route.origin;
+  const warning = (reason: string, effect: string, why: string | undefined): RouteWarning[] => {
+    return why === undefined
+      ? []
+      : [{ object, reason, message: `${describeRoute(route)} ${effect}: ${why}` }];
+  };
+  if (permissions === undefined)
+    return warning('FeatureUnavailable', 'cannot have features', 'the library "features" is not loaded');
+  const calls = (features?.compiled ?? []).flatMap((one) => one?.calls ?? []);
+  return [
+    ...warning('FeatureInvalid', 'answers 503', features?.problem),
+    ...backends.flatMap(({ ref }) =>
+      warning('FeatureUnavailable', 'answers 503', whyRefused(ref, permissions, view)),
+    ),
+    ...calls.flatMap((call) => {
+      return warning(
+        'FeatureUnavailable',
+        `cannot reach its ${call.role}`,
+        whyUnreachable(call, object.namespace, permissions, view),
+      );
+    }),
+  ];
+}
+
+function whyRefused(
+  { features = {} }: BackendRef,
+  { snippets }: Permissions,
+  view: StoreView,
+): string | undefined {
+  if (features.snippet && !snippets)
+    return 'it has a snippet, which settings.features.snippets does not allow';
+  if (features.podLabels && !view.watches.includes('pods'))
+    return 'it selects pods by label, but there is no watch "pods"';
+  return undefined;
+}
+
+function whyUnreachable(
+  { backend, namespace }: Call,
+  from: string,
+  permissions: Permissions,
+  view: StoreView,
+): string | undefined {
+  if (namespace !== undefined && namespace !== from && !permissions.otherNamespaces) {
+    return `settings.features.otherNamespaces does not allow the namespace ${namespace}`;
+  }
+  const service = backend && view.watch('services').get(backend.namespace, backend.service);
+  if (backend === undefined || (service && isExternalName(service))) {
+    return permissions.externalNames
+      ? undefined
+      : 'a server outside the cluster needs settings.externalNames; a Service is NAME.NAMESPACE.svc';
+  }
+  if (service && servicePort(service, { number: backend.port }) !== undefined) return undefined;
+  return `there is no Service ${backend.namespace}/${backend.service} with port ${backend.port}`;
+}
