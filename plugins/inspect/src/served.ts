@@ -9,7 +9,7 @@ import {
   type RenderInput,
   type RenderPlan,
 } from '@haptic/core/contract';
-import type { CompiledRoutes, RouteOrigin, Table } from '@haptic/routing';
+import type { Compilation, RouteOrigin, SourcePort, Table } from '@haptic/routing';
 
 export interface MapHit {
   readonly key: string;
@@ -21,7 +21,7 @@ export interface MapHit {
 export interface ServedOptions {
   readonly input: RenderInput;
   readonly rendered: Rendered;
-  readonly compiled: CompiledRoutes | undefined;
+  readonly compiled: Compilation | undefined;
   readonly files?: ObjectFiles | undefined;
 }
 
@@ -31,6 +31,7 @@ export class Served {
   readonly rendered: Rendered;
   readonly plan: RenderPlan;
   readonly tables: readonly Table[];
+  readonly ports: readonly SourcePort[];
   readonly #files: ObjectFiles | undefined;
 
   constructor({ input, rendered, compiled, files }: ServedOptions) {
@@ -38,6 +39,7 @@ export class Served {
     this.rendered = rendered;
     this.plan = rendered.plan;
     this.tables = compiled?.tables ?? [];
+    this.ports = compiled?.ports ?? [];
     this.#files = files;
   }
 

@@ -6,20 +6,38 @@ import {
   type StoreView,
 } from '@haptic/core/contract';
 import type { CompiledRoutes } from './compiler.ts';
+import type { RouteSource } from './service.ts';
+import type { SourcePort } from './source-port.ts';
 
 type Input = Pick<RenderInput, 'config' | 'view'>;
+
+export interface Compilation extends Pick<CompiledRoutes, 'tables'> {
+  readonly ports: readonly SourcePort[];
+}
 
 /** The compiled routes of each render, for as long as its input is in use. */
 export class Compilations {
   readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, CompiledRoutes>>();
+
+  readonly #sources: ReadonlyMap<string, RouteSource>;
+
+  constructor(sources: ReadonlyMap<string, RouteSource> = new Map()) {
+    this.#sources = sources;
+  }
 
   add({ config, view }: Input, compiled: CompiledRoutes): void {
     this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, compiled));
   }
 
   /** Undefined if the templates do not read the global `routing`. */
-  of({ config, view }: Input): CompiledRoutes | undefined {
-    return this.#known.get(config)?.get(view);
+  of(input: Input): Compilation | undefined {
+    const { tables } = this.#known.get(input.config)?.get(input.view) ?? {};
+    return (
+      tables && {
+        tables,
+        ports: [...this.#sources.values()].flatMap((source) => source.ports?.(input) ?? []),
+      }
+    );
   }
 }
 export const COMPILATIONS: ServiceKey<Pick<Compilations, 'of'>> = serviceKey('compilations');

@@ -37,7 +37,8 @@ export type {
   Target,
 } from './route.ts';
 export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
-export { COMPILATIONS } from './compilations.ts';
+export { COMPILATIONS, type Compilation } from './compilations.ts';
+export type { SourcePort, StreamRoute } from './source-port.ts';
 export { canonicalPath, forwardedPath } from './path.ts';
 export { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 export type { Table } from './table.ts';
@@ -68,7 +69,7 @@ export default definePlugin({
         sources.set(source.name, source);
       },
     });
-    const compilations = new Compilations();
+    const compilations = new Compilations(sources);
     context.provide(COMPILATIONS, compilations);
     context.provide(SERVED_ROUTES, servedRoutes(sources));
     const checks = context.tryUse(OBJECT_CHECKS);

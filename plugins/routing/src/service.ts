@@ -2,6 +2,7 @@ import { serviceKey, type GlobalInput, type ObjectRef, type ServiceKey } from '@
 import type { CertificateClaim } from './certificates/claim.ts';
 import type { HostTls } from './certificates/host-tls.ts';
 import type { Listener, Route } from './route.ts';
+import type { SourcePort } from './source-port.ts';
 
 /** A warning for the owner of an object. It becomes an Event. */
 export interface RouteWarning {
@@ -26,6 +27,8 @@ export interface RouteSource {
   /** The kind of objects, such as `ingress`. */
   readonly name: string;
   routes(input: GlobalInput): RouteSet;
+  /** Called only when somebody asks, with the input of a render. */
+  ports?(input: Pick<GlobalInput, 'view' | 'config'>): readonly SourcePort[];
 }
 
 /** The service where plugins add sources of routes during `setup`. */

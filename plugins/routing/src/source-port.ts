@@ -1,0 +1,28 @@
+import type { ObjectRef } from '@haptic/core/contract';
+import type { HostPattern } from './host.ts';
+import type { BackendRef } from './route.ts';
+
+/** A port that a source of routes opens besides those of the settings. It describes the port for `haptic why`, and renders nothing. */
+export interface SourcePort {
+  readonly portKey: string;
+  /** The number that clients use, and the one that HAProxy binds. */
+  readonly numbers: readonly number[];
+  readonly transport: 'http' | 'tls' | 'tcp' | 'udp';
+  readonly object: ObjectRef;
+  /** The name of the crt-list for https. */
+  readonly crtList?: string;
+  readonly needsClientCertificate?: boolean;
+  readonly streams: readonly StreamRoute[];
+}
+
+/** A route for whole connections. */
+export interface StreamRoute {
+  readonly host: HostPattern;
+  readonly object: ObjectRef;
+  /** Connections of a target without a backend are closed. `name` is that of the backend in HAProxy. */
+  readonly targets: readonly {
+    readonly weight: number;
+    readonly backend?: BackendRef | undefined;
+    readonly name?: string | undefined;
+  }[];
+}
