@@ -2,6 +2,7 @@ import { ALWAYS_LEADER, definePlugin, Refused, TERM, z } from '@haptic/core/cont
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
 import { readFiles, writeFiles } from './certificate-files.ts';
 import { CertificateKeeper } from './certificate-keeper.ts';
+import { HttpsSecretKeeper } from './https-secret.ts';
 import { InstallationSecrets } from './installation-secrets.ts';
 import { BACKDATED } from './key-pair.ts';
 import type { Lifetimes, RenewalRules } from './next-renewal.ts';
@@ -32,9 +33,11 @@ export default definePlugin({
     names: z.array(z.string().min(1)).default([]),
     /** `secrets`: another program, such as cert-manager, fills the Secrets. */
     issuer: z.enum(['self', 'secrets']).default('self'),
+    /** Keep the Secret `<name>-https` with the default certificate and keys of session tickets, for `settings.ssl.sharedSecret`. */
+    https: z.boolean().default(false),
   }),
   after: ['kube-connection'],
-  async setup(context, { name, folder, webhookService, names, issuer }) {
+  async setup(context, { name, folder, webhookService, names, issuer, https }) {
     const { clock, log, meter, signal } = context;
     const { api, namespace } = context.use(KUBE);
     const service = webhookService === undefined ? [] : [`${webhookService}.${namespace}.svc`];
@@ -45,13 +48,17 @@ export default definePlugin({
       createAuthority: async (...args) => (await import('./issue.ts')).createAuthority(...args),
       createCertificate: async (...args) => (await import('./issue.ts')).createCertificate(...args),
     };
+    const config = context.tryUse(CONFIG_NAME) ?? name;
+    const secrets = new InstallationSecrets({ api, namespace, name, config });
+    if (https) {
+      const shared = new HttpsSecretKeeper(secrets, clock, log);
+      // Before the first render, which would need a reload to turn tickets on later.
+      await shared.attempt(signal);
+      const repeating = shared.repeat(signal);
+      context.onDispose(() => repeating);
+    }
     const keeper = new CertificateKeeper({
-      secrets: new InstallationSecrets({
-        api,
-        namespace,
-        name,
-        config: context.tryUse(CONFIG_NAME) ?? name,
-      }),
+      secrets,
       name,
       folder,
       ...(issuer === 'self' && { rules }),

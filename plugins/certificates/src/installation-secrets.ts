@@ -20,9 +20,12 @@ const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';
 const TIMEOUT_MS = 5_000;
 
 /** The secrets of an installation by their use. */
-export type SecretUse = Renewal['secret'];
+export type SecretUse = Renewal['secret'] | 'https';
+
+type SecretChange = Pick<Renewal, 'texts' | 'trustedSince'> & { readonly secret: SecretUse };
 
 export function secretName(name: string, use: SecretUse): string {
+  if (use === 'https') return `${name}-https`;
   return use === 'authority' ? `${name}-ca` : `${name}-${use}-tls`;
 }
 
@@ -86,12 +89,22 @@ export class InstallationSecrets {
     };
   }
 
+  /** @throws ApiError, Retry */
+  async readHttps(signal: AbortSignal): Promise<FoundSecrets> {
+    const [config, https] = await Promise.all([this.#readConfig(signal), this.readOne('https', signal)]);
+    return { ...config, objects: https ? { https } : {} };
+  }
+
   readOne(use: SecretUse, signal: AbortSignal): Promise<KubeObject | undefined> {
     return getObject(this.#options.api, this.#key(use), { signal, timeout: TIMEOUT_MS });
   }
 
   /** @returns false if another process wrote first */
-  async write({ owner, objects }: FoundSecrets, renewal: Renewal, signal: AbortSignal): Promise<boolean> {
+  async write(
+    { owner, objects }: FoundSecrets,
+    renewal: SecretChange,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { secret, texts, trustedSince } = renewal;
     const before = objects[secret];
     const data = { ...(before?.['data'] as Texts | undefined) };
@@ -133,9 +146,11 @@ export class InstallationSecrets {
       annotations: { ...before?.metadata.annotations, ...annotations },
       ownerReferences: [...others, owner],
     };
+    // Renders see Secrets of this type, and must not see the others.
+    const type = use === 'https' ? 'kubernetes.io/tls' : 'Opaque';
     const options = { signal, timeout: TIMEOUT_MS };
     try {
-      if (before === undefined) await createObject(api, secrets, { type: 'Opaque', metadata, data }, options);
+      if (before === undefined) await createObject(api, secrets, { type, metadata, data }, options);
       else await replaceObject(api, this.#key(use), { ...before, metadata, data }, options);
       return true;
     } catch (error) {

@@ -59,6 +59,18 @@ export async function createCertificate(
   return pem(certificate, keys.privateKey);
 }
 
+/** Creates the self-signed certificate for hosts without one of their own. */
+export async function createDefaultCertificate(validity: Validity): Promise<KeyPair> {
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    ...fields(validity),
+    name: 'CN=HAPTIC default certificate',
+    keys,
+    extensions: [new x509.ExtendedKeyUsageExtension([SERVER_AUTH])],
+  });
+  return pem(certificate, keys.privateKey);
+}
+
 function fields({ from, until }: Validity) {
   return {
     // A positive number, so that its encoding has no sign byte.

@@ -1,0 +1,81 @@
+import { randomBytes } from 'node:crypto';
+import { Outage, type Clock, type Log } from '@haptic/core/contract';
+import { textsOf, type InstallationSecrets } from './installation-secrets.ts';
+import { BACKDATED, isDue } from './key-pair.ts';
+import { certificatesIn, type Texts } from './side-certificate.ts';
+
+const HOUR = 3_600_000;
+const CERTIFICATE_LIFE = 10 * 365 * 24 * HOUR;
+const ROTATION = 6 * HOUR;
+const INTERVAL_MS = 30_000;
+
+/** HAProxy encrypts with the second of three keys. So every pod knows a key one rotation before any pod uses it. */
+const KEYS = 3;
+const KEY_BYTES = 80;
+
+/** What is due in the Secret that all HAProxy pods share: the self-signed default certificate, and keys of session tickets. */
+export async function httpsChanges(texts: Texts, now: number): Promise<Texts> {
+  return { ...(await certificateChanges(texts, now)), ...ticketChanges(texts, now) };
+}
+
+async function certificateChanges(texts: Texts, now: number): Promise<Texts> {
+  const [certificate] = certificatesIn(texts['tls.crt']);
+  if (certificate !== undefined && !isDue(certificate, now)) return {};
+  const { createDefaultCertificate } = await import('./issue.ts');
+  const { cert, key } = await createDefaultCertificate({
+    from: now - BACKDATED,
+    until: now + CERTIFICATE_LIFE,
+  });
+  return { 'tls.crt': cert, 'tls.key': key };
+}
+
+function ticketChanges({ tickets = '', rotated = '' }: Texts, now: number): Texts {
+  const keys = tickets.split('\n').filter((key) => Buffer.from(key, 'base64').length === KEY_BYTES);
+  if (keys.length === KEYS && Math.abs(now - Date.parse(rotated)) < ROTATION) return {};
+  const next = keys.slice(1 - KEYS);
+  while (next.length < KEYS) next.push(randomBytes(KEY_BYTES).toString('base64'));
+  return { tickets: `${next.join('\n')}\n`, rotated: new Date(now).toISOString() };
+}
+
+/** Keeps that Secret up to date. HAProxy also serves without it, so a failure is only logged. */
+export class HttpsSecretKeeper {
+  readonly #secrets: InstallationSecrets;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #outage: Outage;
+
+  constructor(secrets: InstallationSecrets, clock: Clock, log: Log) {
+    this.#secrets = secrets;
+    this.#clock = clock;
+    this.#log = log;
+    this.#outage = new Outage(clock);
+  }
+
+  /** Resolves when the signal aborts. */
+  async repeat(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#clock.sleep(INTERVAL_MS, signal).then(
+        () => this.attempt(signal),
+        () => {},
+      );
+    }
+  }
+
+  /** Every controller may try: of two writes, the API server takes one. */
+  async attempt(signal: AbortSignal): Promise<void> {
+    try {
+      const found = await this.#secrets.readHttps(signal);
+      const { https } = found.objects;
+      const texts = await httpsChanges(https ? textsOf(https) : {}, found.now);
+      const keys = Object.keys(texts);
+      if (keys.length === 0) await this.#secrets.own(found, signal);
+      else if (await this.#secrets.write(found, { secret: 'https', texts }, signal)) {
+        this.#log.info({ keys }, 'renewed the Secret for https');
+      }
+      this.#outage.end();
+    } catch (error) {
+      if (signal.aborted || !this.#outage.isNews((error as Error).name)) return;
+      this.#log.warn({ err: error }, 'cannot renew the default certificate and the keys of session tickets');
+    }
+  }
+}
