@@ -8,6 +8,7 @@ import type { ServerTls } from './api/tls-options.ts';
 import type { TokenSource } from './api/token.ts';
 import type { AgentHooks } from './hooks.ts';
 import { startAgent } from './start-agent.ts';
+import udp from './udp/plugin.ts';
 
 export interface RunAgentOptions extends Omit<AgentOptions, 'plugins'> {
   readonly listen: ListenAddress;
@@ -33,6 +34,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   const builtIn: EnabledPlugin<AgentHooks>[] = [
     // First, so that it counts from the beginning.
     ...(probes === undefined ? [] : [{ plugin: metrics, options: { version: rest.version } }]),
+    { plugin: udp, options: { baseDir: rest.baseDir } },
     { plugin: api, options: { listen, token, tls, onListening } },
     ...(probes === undefined ? [] : [{ plugin: health, options: probes }]),
   ];

@@ -1,0 +1,79 @@
+import { readFile } from 'node:fs/promises';
+import type { Log } from '@haptic/core/contract';
+import { keyOf, portsSchema } from './ports.ts';
+import { UdpListener, type FlowLimits } from './udp-listener.ts';
+
+/** The flows are shared equally by the ports. Each takes a file descriptor, which the agent needs for its other work, too. */
+const LIMITS = { idleMs: 60_000, flows: 8_192 };
+const RETRY_MS = 2_000;
+
+/** Keeps one listener for each port of a file. */
+export class UdpForwarder {
+  readonly #file: string;
+  readonly #log: Log;
+  readonly #limits: FlowLimits;
+  readonly #listeners = new Map<string, UdpListener>();
+  #text: string | undefined;
+  #problem = '';
+  #queue = Promise.resolve();
+  #retry: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(file: string, log: Log, { idleMs, flows } = LIMITS) {
+    this.#file = file;
+    this.#log = log;
+    this.#limits = { idleMs, flows: () => flows / this.#listeners.size };
+  }
+
+  /** Reads the file. What fails is logged once and retried; an invalid file changes nothing. */
+  update(): Promise<void> {
+    this.#queue = this.#queue.then(async () => {
+      clearTimeout(this.#retry);
+      if (this.#isClosed) return;
+      const problem = (await this.#follow().catch((error: Error) => [error.message])).join('; ');
+      if (problem !== '') {
+        if (problem !== this.#problem) this.#log.error({ why: problem }, 'cannot forward UDP');
+        this.#retry = setTimeout(() => void this.update(), RETRY_MS);
+      }
+      this.#problem = problem;
+    });
+    return this.#queue;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.update();
+    await this.#keepOnly(new Set());
+  }
+
+  /** Returns the reasons why ports could not be bound. */
+  async #follow(): Promise<readonly string[]> {
+    const text = await readFile(this.#file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return '[]';
+      throw error;
+    });
+    if (text === this.#text && this.#problem === '') return [];
+    const ports = portsSchema.parse(JSON.parse(text));
+    await this.#keepOnly(new Set(ports.map(keyOf)));
+    const problems: string[] = [];
+    for (const port of ports) {
+      try {
+        const listener = this.#listeners.get(keyOf(port)) ?? (await UdpListener.open(port, this.#limits));
+        this.#listeners.set(keyOf(port), listener);
+        listener.setTargets(port.targets);
+      } catch (error) {
+        problems.push((error as Error).message);
+      }
+    }
+    this.#text = text;
+    return problems;
+  }
+
+  async #keepOnly(keys: ReadonlySet<string>): Promise<void> {
+    for (const [key, listener] of this.#listeners) {
+      if (keys.has(key)) continue;
+      this.#listeners.delete(key);
+      await listener.close();
+    }
+  }
+}

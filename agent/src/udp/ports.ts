@@ -1,0 +1,33 @@
+import { isIP } from 'node:net';
+import { z } from 'zod';
+
+const endpoint = z.object({
+  address: z.string().refine((text) => isIP(text) !== 0, 'expected an IP address'),
+  port: z.int().min(1).max(65_535),
+});
+export type Endpoint = z.output<typeof endpoint>;
+
+/** The datagrams of a target without servers are dropped. */
+const target = z.object({ weight: z.number().min(0), servers: z.array(endpoint) });
+export type UdpTarget = z.output<typeof target>;
+
+/** The rendered file that lists the UDP ports. */
+export const PORTS_FILE = 'files/udp.json';
+export const portsSchema = z.array(endpoint.extend({ targets: z.array(target) }));
+
+export function keyOf({ address, port }: Endpoint): string {
+  return `${address}:${port}`;
+}
+
+/** Its multiples spread evenly over the interval from 0 to 1, so that weights hold for few clients, too. */
+const GOLDEN_RATIO = 0.618_033_988_749_895;
+
+/** The server for the n-th client. */
+export function chooseServer(targets: readonly UdpTarget[], turn: number): Endpoint | undefined {
+  let at = ((turn * GOLDEN_RATIO) % 1) * targets.reduce((sum, { weight }) => sum + weight, 0);
+  for (const { weight, servers } of targets) {
+    if (at < weight) return servers[Math.floor((at / weight) * servers.length)];
+    at -= weight;
+  }
+  return undefined;
+}

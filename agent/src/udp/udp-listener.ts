@@ -1,0 +1,113 @@
+import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
+import { isIPv6 } from 'node:net';
+import { chooseServer, keyOf, type Endpoint, type UdpTarget } from './ports.ts';
+
+/** A client and its server. Each has a socket of its own, by which the answers are told apart. */
+interface Flow {
+  readonly server: Endpoint;
+  readonly socket: Socket;
+  readonly idle: NodeJS.Timeout;
+  /** Datagrams that came before the socket was connected. */
+  waiting: Buffer[] | undefined;
+}
+
+export interface FlowLimits {
+  readonly idleMs: number;
+  /** A further client replaces the one that has been silent for the longest time. */
+  readonly flows: () => number;
+}
+
+/** Beyond this many unsent datagrams of a socket, further ones are dropped. */
+const MOST_QUEUED = 256;
+
+/** Forwards the datagrams of one address. A client keeps its server until it is idle or the server is removed. */
+export class UdpListener {
+  readonly #socket: Socket;
+  readonly #limits: FlowLimits;
+  /** By client, the one with the oldest datagram first. */
+  readonly #flows = new Map<string, Flow>();
+  #targets: readonly UdpTarget[] = [];
+  #turn = 0;
+
+  private constructor(socket: Socket, limits: FlowLimits) {
+    this.#socket = socket;
+    this.#limits = limits;
+    // An error is a lost datagram.
+    socket.on('error', () => {}).on('message', (data, client) => this.#forward(data, client));
+  }
+
+  /** @throws Error if the address cannot be bound */
+  static async open(at: Endpoint, limits: FlowLimits): Promise<UdpListener> {
+    const socket = socketFor(at);
+    try {
+      await once(socket.bind(at.port, at.address), 'listening');
+    } catch (error) {
+      socket.close();
+      throw error;
+    }
+    return new UdpListener(socket, limits);
+  }
+
+  setTargets(targets: readonly UdpTarget[]): void {
+    this.#targets = targets;
+    const wanted = new Set(targets.flatMap(({ weight, servers }) => (weight > 0 ? servers.map(keyOf) : [])));
+    for (const [key, { server }] of this.#flows) if (!wanted.has(keyOf(server))) this.#end(key);
+  }
+
+  async close(): Promise<void> {
+    this.setTargets([]);
+    await this.#socket[Symbol.asyncDispose]();
+  }
+
+  #forward(data: Buffer, client: Endpoint): void {
+    const key = keyOf(client);
+    const flow = this.#flows.get(key) ?? this.#begin(key, client);
+    if (flow === undefined) return;
+    this.#flows.delete(key);
+    this.#flows.set(key, flow);
+    flow.idle.refresh();
+    if (flow.waiting !== undefined) flow.waiting.push(data);
+    else if (flow.socket.getSendQueueCount() < MOST_QUEUED) flow.socket.send(data);
+  }
+
+  #begin(key: string, client: Endpoint): Flow | undefined {
+    const server = chooseServer(this.#targets, this.#turn++);
+    if (server === undefined) return undefined;
+    for (const oldest of this.#flows.keys()) {
+      if (this.#flows.size < this.#limits.flows()) break;
+      this.#end(oldest);
+    }
+    const socket = socketFor(server);
+    const end = (): void => {
+      if (this.#flows.get(key) === flow) this.#end(key);
+    };
+    const flow: Flow = { server, socket, idle: setTimeout(end, this.#limits.idleMs), waiting: [] };
+    // After "port unreachable" the next datagram of the client goes to another server.
+    socket.on('error', end);
+    socket.on('connect', () => {
+      if (this.#flows.get(key) !== flow) return;
+      for (const data of flow.waiting ?? []) socket.send(data);
+      flow.waiting = undefined;
+    });
+    socket.on('message', (data) => {
+      flow.idle.refresh();
+      // The source port 0 means that the client wants no answer.
+      if (client.port === 0 || this.#socket.getSendQueueCount() >= MOST_QUEUED) return;
+      this.#socket.send(data, client.port, client.address);
+    });
+    socket.connect(server.port, server.address);
+    return flow;
+  }
+
+  #end(key: string): void {
+    const { idle, socket } = this.#flows.get(key)!;
+    this.#flows.delete(key);
+    clearTimeout(idle);
+    socket.close();
+  }
+}
+
+function socketFor({ address }: Endpoint): Socket {
+  return createSocket(isIPv6(address) ? { type: 'udp6', ipv6Only: true } : { type: 'udp4' });
+}
