@@ -57,6 +57,8 @@ service:
   externalTrafficPolicy: Cluster
   # Networks of load balancers that send the PROXY protocol with the addresses of clients, such as [10.0.0.0/24].
   proxyProtocol: []
+  # Serve HTTP/3 on UDP port 443, too. The load balancer must support TCP and UDP in one Service.
+  http3: false
   # Empty: the default of the cluster.
   loadBalancerClass: ''
   # Fixed ports of the nodes. 0: Kubernetes chooses.

@@ -87,6 +87,17 @@ plugins:
   certificates-external:
     namespace:
       - { apiGroups: [''], resources: [secrets], resourceNames: [$controller-tls], verbs: [get] }
+  # Only with the option `https` of @haptic/certificates, for the Secret `<name>-https`.
+  certificates-https:
+    namespace:
+      - {
+          apiGroups: [haproxy-haptic.org],
+          resources: [haproxytemplateconfigs],
+          resourceNames: [$config],
+          verbs: [get],
+        }
+      - { apiGroups: [''], resources: [secrets], verbs: [create] }
+      - { apiGroups: [''], resources: [secrets], resourceNames: [$https], verbs: [get, update] }
   # Only with the option `register` of @haptic/admission.
   admission:
     namespace:

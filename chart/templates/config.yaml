@@ -12,7 +12,10 @@
 {{- end }}
 {{- $settings := dict "listeners" $plain "trustedProxies" (list) "metrics" (dict "bind" (ternary ":::8405" ":8405" .Values.ipv6)) }}
 {{- if .Values.libraries.ssl }}
-  {{- $_ := set $settings "ssl" (dict "listeners" $secure) }}
+  {{- $_ := set $settings "ssl" (dict "listeners" $secure "sharedSecret" (printf "%s/%s-https" .Release.Namespace $name)) }}
+  {{- if .Values.service.http3 }}
+    {{- $_ := set $settings.ssl "http3" (dict "enabled" true) }}
+  {{- end }}
 {{- end }}
 {{- with .Values.service.proxyProtocol }}
   {{- $_ := set $settings "proxyProtocol" . }}
@@ -31,6 +34,10 @@
         {{- $_ := set $watches $watch (merge (dict "namespaces" $.Values.watchNamespaces) $of) }}
       {{- end }}
     {{- end }}
+  {{- end }}
+  {{- if .Values.libraries.ssl }}
+    {{- $shared := dict "apiVersion" "v1" "resources" "secrets" "namespaces" (list .Release.Namespace) }}
+    {{- $_ := set $watches "sharedsecret" (set $shared "fieldSelector" (printf "metadata.name=%s-https" $name)) }}
   {{- end }}
   {{- $_ := set $spec "watchedResources" $watches }}
 {{- end }}

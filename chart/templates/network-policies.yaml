@@ -58,4 +58,7 @@ spec:
         {{- range $values.trafficPorts }}
         - { port: {{ . }} }
         {{- end }}
+        {{- if .Values.service.http3 }}
+        - { port: 8443, protocol: UDP }
+        {{- end }}
 {{- end }}

@@ -8,7 +8,7 @@
   {{- $issuer := .Values.certificates.issuerRef | empty | ternary "self" "secrets" }}
   {{- $host := .Values.ipv6 | ternary "::" "0.0.0.0" }}
 
-  {{- $certificates := dict "name" $name "folder" $folder "issuer" $issuer "webhookService" $webhook }}
+  {{- $certificates := dict "name" $name "folder" $folder "issuer" $issuer "webhookService" $webhook "https" (not (not .Values.libraries.ssl)) }}
   {{- $ingress := dict "controllerName" .Values.ingressClass.controllerName }}
   {{- with .Values.ingressClass.shadow }}{{ $_ := set $ingress "shadowClasses" . }}{{ end }}
   {{- with .Values.ingressClass.adopt }}{{ $_ := set $ingress "adoptClasses" . }}{{ end }}

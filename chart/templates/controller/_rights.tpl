@@ -18,6 +18,9 @@ two are for the namespaces of watched objects.
   {{- if not (or $publish.service $publish.addresses) }}
     {{- $disabled = append $disabled "publish-addresses" }}
   {{- end }}
+  {{- if or (has "certificates" $disabled) (not $options.certificates.https) }}
+    {{- $disabled = append $disabled "certificates-https" }}
+  {{- end }}
   {{- if not .Values.webhook.enabled }}
     {{- $disabled = append $disabled "admission" }}
   {{- end }}
@@ -43,6 +46,7 @@ two are for the namespaces of watched objects.
     "$lease" (print $name "-leader")
     "$state" (print $name "-state")
     "$ca" (print $name "-ca")
+    "$https" (print $name "-https")
     "$agent-tls" (print $name "-agent-tls")
     "$controller-tls" (print $name "-controller-tls")
     "$webhook" (include "haptic.webhookConfiguration" .)

@@ -8,6 +8,9 @@
 {{- if .Values.watchNamespaces }}
   {{- $service := dict "apiGroups" (list "") "resources" (list "services") "resourceNames" (list $name) "verbs" (list "list" "watch") }}
   {{- $own := append $rights.namespace $service }}
+  {{- if .Values.libraries.ssl }}
+    {{- $own = append $own (merge (dict "resources" (list "secrets") "resourceNames" (list (print $name "-https"))) $service) }}
+  {{- end }}
   {{- range $rights.plugins }}
     {{- if has "events" .resources }}
       {{- $own = append $own . }}

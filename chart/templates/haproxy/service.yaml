@@ -33,4 +33,13 @@ spec:
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
+    {{- if $values.http3 }}
+    - name: http3
+      protocol: UDP
+      port: 443
+      targetPort: http3
+      {{- with $values.nodePorts.https }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}
 {{- end }}

@@ -102,6 +102,14 @@ spec:
               hostPort: {{ . }}
               {{- end }}
             {{- end }}
+            {{- if .Values.service.http3 }}
+            - name: http3
+              protocol: UDP
+              containerPort: 8443
+              {{- with $values.hostPorts.https }}
+              hostPort: {{ . }}
+              {{- end }}
+            {{- end }}
             - { name: haproxy-metrics, containerPort: 8405 }
           lifecycle:
             # HAProxy accepts connections until no client is sent to this pod any longer.

@@ -95,7 +95,7 @@ function registerWebhook(
     leads: () => (context.tryUse(TERM)?.current() ?? ALWAYS_LEADER).leader,
     own: {
       namespace,
-      names: ['ca', 'agent-tls', 'controller-tls', 'state'].map((use) => `${name}-${use}`),
+      names: ['ca', 'agent-tls', 'controller-tls', 'https', 'state'].map((use) => `${name}-${use}`),
     },
     clock,
     log,

@@ -104,7 +104,13 @@ forEachCluster(
           return (found.webhooks ?? []).length > 0;
         };
         await until(registered, { ...WAIT, what: 'the webhooks are registered' });
-        await world.kubectlRun(['get', 'secret', `${name}-agent-tls`, `${name}-controller-tls`]);
+        await world.kubectlRun([
+          'get',
+          'secret',
+          `${name}-agent-tls`,
+          `${name}-controller-tls`,
+          `${name}-https`,
+        ]);
         expect(controller.stdout()).not.toMatch(/forbidden/);
 
         process.kill(controller.pid, 'SIGTERM');

@@ -29,7 +29,7 @@ export interface ControllerRules {
 }
 
 /** Rules of plugins that are disabled by default. */
-const OPTIONAL = ['certificates', 'certificates-external', 'admission'] as const;
+const OPTIONAL = ['certificates', 'certificates-external', 'certificates-https', 'admission'] as const;
 
 export interface InstallationNames {
   /** Of the config. */
@@ -59,6 +59,7 @@ export function controllerRules(
     ['$lease', lease],
     ['$state', `${config}-state`],
     ['$ca', `${config}-ca`],
+    ['$https', `${config}-https`],
     ['$agent-tls', `${config}-agent-tls`],
     ['$controller-tls', `${config}-controller-tls`],
     ['$webhook', webhook],

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { render } from './helm.ts';
+
+test('service.http3 opens UDP in the Service, the pods, their policy and the configuration', async () => {
+  const values = {
+    service: { http3: true },
+    haproxy: { hostPorts: { https: 443 } },
+    networkPolicies: { enabled: true },
+  };
+  const objects = await render({ values });
+  const text = (kind: string, name?: string): string => JSON.stringify(objects.one(kind, name));
+  expect(text('Service', 'haptic')).toContain('"protocol":"UDP","port":443,"targetPort":"http3"');
+  expect(text('Deployment', 'haptic-haproxy')).toContain(
+    '"name":"http3","protocol":"UDP","containerPort":8443,"hostPort":443',
+  );
+  expect(text('NetworkPolicy', 'haptic-haproxy')).toContain('"port":8443,"protocol":"UDP"');
+  expect(text('HAProxyTemplateConfig')).toContain('"http3":{"enabled":true}');
+});
+
+test('a controller for other namespaces watches only the shared Secret in its own', async () => {
+  const objects = await render({ values: { watchNamespaces: ['shop'] } });
+  expect(objects.one('HAProxyTemplateConfig')).toMatchObject({
+    spec: {
+      settings: { ssl: { sharedSecret: 'ingress/haptic-https' } },
+      watchedResources: {
+        sharedsecret: { namespaces: ['ingress'], fieldSelector: 'metadata.name=haptic-https' },
+      },
+    },
+  });
+  const rule = {
+    apiGroups: [''],
+    resources: ['secrets'],
+    resourceNames: ['haptic-https'],
+    verbs: ['list', 'watch'],
+  };
+  expect(objects.one('Role', 'haptic-controller')).toHaveProperty('rules', expect.arrayContaining([rule]));
+});
