@@ -39,7 +39,7 @@ forEachVersion((haproxy) => {
     return startSite(haproxy, { sources: [ruleSource(rules)], objects, config: { settings } });
   };
 
-  test('headers about the client count from trusted proxies only', async () => {
+  test('fault 82: headers about the client count from trusted proxies only', async () => {
     const behind = await start({ trustedProxies: ['127.0.0.0/8', '10.0.0.0/8'] });
     expect(await forwarded(behind)).toEqual([
       'forwarded: for=198.51.100.1',

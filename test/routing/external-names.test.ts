@@ -55,14 +55,14 @@ function objects(port: number): Readonly<Record<string, readonly KubeObject[]>> 
         apiVersion: 'v1',
         kind: 'Service',
         metadata,
-        spec: { type: 'ExternalName', externalName: 'far.example' },
+        spec: { type: 'ExternalName', externalName: 'far.example.' },
       },
     ],
   };
 }
 
 forEachVersion((haproxy) => {
-  test('HAProxy resolves the name of a Service, and again when it changes', async () => {
+  test('fault 67, fault 68: HAProxy resolves the name of a Service without ports, and again when it changes', async () => {
     let address: string = addresses[0];
     const dns = await dnsServer(() => address);
     const resolvers = `{% section "resolvers system" %}
