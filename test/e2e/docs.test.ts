@@ -77,7 +77,7 @@ async function documentedCommands(): Promise<readonly Documented[]> {
 
 const documented = await documentedCommands();
 const isRun = (command: string): boolean =>
-  /^npx haptic (?:render|validate|plugins|version|help)\b/.test(command);
+  /^npx haptic (?:render|validate|lint|docs|plugins|version|help)\b/.test(command);
 /** test/chart/docs.test.ts gives the chart what these commands give it. */
 const isOfHelm = (command: string): boolean => command.startsWith('helm ');
 

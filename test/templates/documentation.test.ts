@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { problemsOf, renderTemplates, type TemplateSet } from '@haptic/core/testing';
-import { templatesPage, withNames } from '../../tools/template-names.ts';
 
-const page = await readFile(templatesPage, 'utf8');
+const page = await readFile(new URL('../../docs/templates.md', import.meta.url), 'utf8');
 
 interface Block {
   readonly language: string;
@@ -40,8 +39,4 @@ describe('examples of docs/templates.md', () => {
     const [piece] = pieces;
     if (next?.language === 'haproxy') expect(piece).toMatchObject({ text: next.text });
   });
-});
-
-test('the names are those that templates have; npx node --conditions=source tools/template-names.ts writes them', () => {
-  expect(withNames(page)).toBe(page);
 });

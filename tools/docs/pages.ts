@@ -1,13 +1,18 @@
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { configurationPage } from './configuration.ts';
+import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
 const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
 
 /** The generated pages by their paths. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
-  const texts = { 'configuration.md': configurationPage(), 'values.md': valuesPage() };
+  const texts = {
+    'configuration.md': configurationPage(),
+    'values.md': valuesPage(),
+    'template-reference.md': await templateReferencePage(),
+  };
   const formatted = Object.entries(texts).map(async ([name, text]) => {
     const filepath = `${docs}${name}`;
     return [filepath, await format(text, { ...(await resolveConfig(filepath)), filepath })] as const;

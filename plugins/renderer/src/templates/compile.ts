@@ -4,7 +4,7 @@ import type { NameRegistry } from './names/registry.ts';
 import { Problems } from './problems.ts';
 import { Program, type Roots, type UnitFunction } from './program.ts';
 import { library } from './runtime/library.ts';
-import { parseTemplates, includesOf, type Templates } from './sources.ts';
+import { extensionPoints, parseTemplates, includesOf, type Templates } from './sources.ts';
 import { haproxyMode } from './text/haproxy-mode.ts';
 import { pemMode, plainMode } from './text/plain-mode.ts';
 import type { TextMode } from './text/text-mode.ts';
@@ -105,14 +105,10 @@ function checkCycles(templates: Templates, linker: Linker, problems: Problems): 
 function unusedSnippets(
   names: readonly string[],
   { templateSnippets }: MergedConfig,
-  { main, snippets, files, certificates, resources }: Templates,
+  templates: Templates,
 ): readonly PlannedEvent[] {
   if (names.length === 0) return [];
-  const groups = [snippets, files, certificates, resources].flatMap((group) => [...group.values()]);
-  const included = [main, ...groups].flatMap(({ body }) =>
-    includesOf(body).map(({ snippet }) => snippet.value),
-  );
-  const patterns = [...new Set(included.filter((name) => name.includes('*')))].toSorted();
+  const patterns = [...new Set(extensionPoints(templates).map(({ pattern }) => pattern))].toSorted();
   return names.map((name) => {
     const { kind, source } = templateSnippets[name]!.origin;
     return {

@@ -2,7 +2,7 @@ import { didYouMean, type MergedConfig, type TemplateContent } from '@haptic/cor
 import type { Template } from './codegen/linker.ts';
 import type { Macro } from './codegen/unit-context.ts';
 import type { NameRegistry } from './names/registry.ts';
-import type { Problems } from './problems.ts';
+import { Problems } from './problems.ts';
 import { TemplateSource } from './source.ts';
 import { bodiesOf, type Body, type IncludeNode, type MacroNode } from './syntax/nodes.ts';
 import { parseTemplate } from './syntax/parser.ts';
@@ -102,4 +102,42 @@ function importedMacros(
 
 export function includesOf(body: Body): readonly IncludeNode[] {
   return body.flatMap((node) => (node.kind === 'include' ? [node] : bodiesOf(node).flatMap(includesOf)));
+}
+
+/** Parses the templates for tools that do not compile them. @throws Refused */
+export function readTemplates(config: MergedConfig, names: NameRegistry): Templates {
+  const problems = new Problems();
+  const templates = parseTemplates(config, names, new Set(), problems);
+  problems.throwIfAny();
+  return templates;
+}
+
+export function allTemplates({
+  main,
+  snippets,
+  files,
+  certificates,
+  resources,
+}: Templates): readonly Template[] {
+  return [main, ...[snippets, files, certificates, resources].flatMap((group) => [...group.values()])];
+}
+
+/** An include of all snippets whose names match a pattern. */
+export interface ExtensionPoint {
+  readonly pattern: string;
+  readonly source: TemplateSource;
+  /** The names of the values that the snippets get. */
+  readonly given: readonly string[];
+}
+
+export function extensionPoints(templates: Templates): readonly ExtensionPoint[] {
+  return allTemplates(templates).flatMap(({ source, body }) =>
+    includesOf(body)
+      .filter(({ snippet }) => snippet.value.includes('*'))
+      .map(({ snippet, handed }) => ({
+        pattern: snippet.value,
+        source,
+        given: handed.map(({ name }) => name),
+      })),
+  );
 }

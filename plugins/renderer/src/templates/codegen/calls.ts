@@ -1,5 +1,6 @@
 import { RE2JS } from 're2js';
 import { didYouMean } from '@haptic/core/contract';
+import { nameHint } from '../habits.ts';
 import type { CallExpression, Expression } from '../expression/ast.ts';
 import type { EffectHelper } from '../names/effects.ts';
 import { methodNames } from '../runtime/methods.ts';
@@ -37,7 +38,7 @@ function unknown({ context }: OperandCompiler, name: string, scope: Scope): stri
   if (methodNames.has(name)) return `"${name}" is a method: write value.${name}(…)`;
   if (scope.find(name) !== undefined || context.names.globals.has(name)) return `"${name}" is no function`;
   const known = [...context.names.helpers.keys(), ...context.macros.keys(), ...escapeFilters];
-  return `there is no function "${name}"${didYouMean(name, known)}`;
+  return `there is no function "${name}"${nameHint(name) ?? didYouMean(name, known)}`;
 }
 
 function effect(

@@ -29,11 +29,12 @@ export interface OperandCompiler {
   args(call: CallExpression | MethodCall, scope: Scope, expected: Arity): string[];
 }
 
-export const escapeFilters: ReadonlySet<string> = new Set<EscapeFilter>([
-  'arg',
-  'word',
-  'fmt',
-  'expr',
-  'q',
-  'raw',
-]);
+export const escapeFilterDocs: Readonly<Record<EscapeFilter, string>> = {
+  arg: 'An argument of a fetch or converter, inside its parentheses. After `regex`, a regular expression that matches this text.',
+  word: 'One word of letters, digits and `. : / _ -`; anything else is refused. Needed for names of directives.',
+  fmt: 'Text of a log-format in a place that the compiler does not know as one.',
+  expr: 'Trusted text of a log-format or expression: `%` stays.',
+  q: 'Always quoted.',
+  raw: 'Trusted text, written as it is.',
+};
+export const escapeFilters: ReadonlySet<string> = new Set(Object.keys(escapeFilterDocs));

@@ -54,7 +54,10 @@ export class DeclarationCompiler {
     if (map.kind !== 'literal' || typeof map.value !== 'string') return;
     const known = Object.keys(this.#context.config.maps);
     if (known.includes(map.value)) return;
-    this.#context.problem(map, `no map is named "${map.value}"${didYouMean(map.value, known)}`);
+    this.#context.problem(
+      map,
+      `no map is named "${map.value}"${didYouMean(map.value, known) || ': declare it under "maps"'}`,
+    );
   }
 
   /** The calls that open and close a section or backend. `opened` is the variable that connects them; `o` holds the text. */

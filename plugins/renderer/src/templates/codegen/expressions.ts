@@ -1,4 +1,5 @@
 import { didYouMean } from '@haptic/core/contract';
+import { nameHint } from '../habits.ts';
 import type {
   ArrowFunction,
   CallExpression,
@@ -114,7 +115,7 @@ export class ExpressionCompiler implements OperandCompiler {
     } else if (!this.context.mayBeHanded) {
       this.context.problem(
         expression,
-        `there is no variable "${name}"${didYouMean(name, [...this.context.visibleNames(scope), 'true', 'false', 'null'])}`,
+        `there is no variable "${name}"${nameHint(name) ?? didYouMean(name, [...this.context.visibleNames(scope), 'true', 'false', 'null'])}`,
       );
     }
     return value('undefined');
@@ -237,7 +238,9 @@ export class ExpressionCompiler implements OperandCompiler {
     if (path !== undefined) checkIndex(path, expression, this.context);
     if (!isHost && !methodNames.has(name)) {
       const hint =
-        name === 'length' ? ': it is a member, without parentheses' : didYouMean(name, methodNames);
+        name === 'length'
+          ? ': it is a member, without parentheses'
+          : (nameHint(name) ?? didYouMean(name, methodNames));
       this.context.problem(nameSpan, `there is no method "${name}"${hint}`);
     }
     for (const [i, arg] of expression.args.entries()) {

@@ -45,9 +45,10 @@ export function globalPath(
   const known = membersBelow(global.members(context.config), object.slice(1));
   if (known !== undefined && !known.includes(name)) {
     const all = known.length === 0 ? '' : `; it has ${known.slice(0, 20).join(', ')}`;
+    const advice = object.join('.') === 'resources' ? ' (kinds are declared under "watchedResources")' : '';
     context.problem(
       nameSpan,
-      `"${object.join('.')}" has no member "${name}"${didYouMean(name, known)}${all}`,
+      `"${object.join('.')}" has no member "${name}"${didYouMean(name, known) || all}${advice}`,
     );
   }
   return { name: [...object, name].join('.'), declared: known !== undefined };

@@ -1,4 +1,5 @@
 import { parseExpressionAt, type Expression as AcornExpression, type Options } from 'acorn';
+import { syntaxHint } from '../habits.ts';
 import { SyntaxProblem } from '../problems.ts';
 import type { Expression } from './ast.ts';
 import { checkExpression } from './check.ts';
@@ -6,9 +7,9 @@ import { checkExpression } from './check.ts';
 const options: Options = { ecmaVersion: 2024, sourceType: 'module', preserveParens: true };
 
 /** Removes the place from acorn's message, because it is reported separately. */
-function messageOf(error: unknown): string {
+function messageOf(error: unknown, text: string): string {
   const message = (error as Error).message.replace(/ \(\d+:\d+\)$/, '');
-  return `not an expression: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
+  return `not an expression: ${syntaxHint(text) ?? message.charAt(0).toLowerCase() + message.slice(1)}`;
 }
 
 /** Converts offsets in an expression to offsets in its template. */
@@ -36,7 +37,7 @@ function parseWithAcorn(text: string, start: number, end: number): AcornExpressi
     if (error instanceof SyntaxProblem) throw error;
     if (error instanceof RangeError) throw new SyntaxProblem(start, 'nested too deeply: not enough stack');
     const at = start + ((error as { pos?: number }).pos ?? 0);
-    throw new SyntaxProblem(Math.min(at, end), messageOf(error));
+    throw new SyntaxProblem(Math.min(at, end), messageOf(error, text.slice(start, end)));
   }
 }
 
@@ -49,12 +50,13 @@ const otherWords: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Reports text other than white space between `from` and `end`. */
-function expectEnd(text: string, from: number, end: number): void {
+function expectEnd(text: string, start: number, from: number, end: number): void {
   const rest = text.slice(from, end);
   if (rest.trim() === '') return;
   const word = /^\s*(\w+)/.exec(rest)?.[1] ?? '';
   const before = /(\w+)\s*$/.exec(text.slice(0, from))?.[1];
-  const hint = before === 'not' ? 'write "!" for "not"' : otherWords.get(word);
+  const hint =
+    before === 'not' ? 'write "!" for "not"' : (otherWords.get(word) ?? syntaxHint(text.slice(start, end)));
   const message = `expected the end of the expression${hint === undefined ? '' : `: ${hint}`}`;
   throw new SyntaxProblem(from + rest.search(/\S/), message);
 }
@@ -66,7 +68,7 @@ function expectEnd(text: string, from: number, end: number): void {
 export function parseExpressions(text: string, start: number, end: number): readonly Expression[] {
   if (text.slice(start, end).trim() === '') throw new SyntaxProblem(start, 'expected an expression');
   const node = parseWithAcorn(text, start, end);
-  expectEnd(text, node.end, end);
+  expectEnd(text, start, node.end, end);
   const parts = node.type === 'SequenceExpression' ? node.expressions : [node];
   return parts.map((part) => checkExpression(part));
 }

@@ -54,7 +54,12 @@ export function createNames(sha256: Sha256): NameRegistry {
   return names;
 }
 
-/** What docs/templates.md lists. */
+/** False for the names of another template engine. */
+export function isNameRegistry(names: TemplateNames): names is NameRegistry {
+  return names instanceof Names;
+}
+
+/** The documentation of all globals and helpers. */
 export function namesReference(names: NameRegistry): readonly NameDoc[] {
   return names.reference();
 }

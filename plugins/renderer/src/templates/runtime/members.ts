@@ -22,7 +22,11 @@ export function get(object: unknown, key: string, site: number): unknown {
     return value;
   }
   if (typeof object === 'string') return key === 'length' ? object.length : noMember(object, key, site);
-  if (object == null) throw new SiteError(site, `"{}" is ${kindOf(object)} and has no member "${key}"`);
+  if (object == null)
+    throw new SiteError(
+      site,
+      `"{}" is ${kindOf(object)} and has no member "${key}"; write ?. where a value may be missing`,
+    );
   return undefined;
 }
 

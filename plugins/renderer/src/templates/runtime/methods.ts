@@ -184,11 +184,14 @@ const numberMethods: Readonly<Record<string, Method<number>>> = {
   },
 };
 
-export const methodNames: ReadonlySet<string> = new Set([
-  ...Object.keys(textMethods),
-  ...Object.keys(listMethods),
-  ...Object.keys(numberMethods),
-]);
+export const methodsByType: Readonly<Record<string, object>> = {
+  text: textMethods,
+  list: listMethods,
+  number: numberMethods,
+};
+export const methodNames: ReadonlySet<string> = new Set(
+  Object.values(methodsByType).flatMap((methods) => Object.keys(methods)),
+);
 
 /** Methods whose first argument may be a function. */
 export const takesFunction: ReadonlySet<string> = new Set([

@@ -113,7 +113,8 @@ class Parser {
       throw new SyntaxProblem(token.start, `{% ${name} %} closes nothing`);
     }
     if (name !== 'elif' && !reader.isAtEnd) {
-      this.#problems.add(this.#source, reader.at, `{% ${name} %} takes nothing`);
+      const hint = name === 'else' ? '; for another condition, write {% elif … %}' : '';
+      this.#problems.add(this.#source, reader.at, `{% ${name} %} takes nothing${hint}`);
     }
     return { name, reader, start: token.start };
   }

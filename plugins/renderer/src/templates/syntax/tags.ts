@@ -187,27 +187,29 @@ const statusTag: TagParser = (reader, context) => {
   return { kind: 'status', object: object!, conditions: conditions!, ...at(context) };
 };
 
-export const tagParsers: ReadonlyMap<string, TagParser> = new Map([
-  ['if', ifTag],
-  ['for', forTag],
-  ['break', simple('break')],
-  ['continue', simple('continue')],
-  ['set', setTag],
-  ['macro', macroTag],
-  ['import', importTag],
-  ['include', includeTag],
-  ['do', doTag],
-  ['section', sectionTag],
-  ['profiles', simple('profiles')],
-  ['bind', bindTag],
-  ['backend', backendTag],
-  ['memo', memoTag],
-  ['entry', entryTag],
-  ['entries', entriesTag],
-  ['cert', certTag],
-  ['crt', crtTag],
-  ['status', statusTag],
-]);
+const parsers = {
+  if: ifTag,
+  for: forTag,
+  break: simple('break'),
+  continue: simple('continue'),
+  set: setTag,
+  macro: macroTag,
+  import: importTag,
+  include: includeTag,
+  do: doTag,
+  section: sectionTag,
+  profiles: simple('profiles'),
+  bind: bindTag,
+  backend: backendTag,
+  memo: memoTag,
+  entry: entryTag,
+  entries: entriesTag,
+  cert: certTag,
+  crt: crtTag,
+  status: statusTag,
+};
+export type TagName = keyof typeof parsers;
+export const tagParsers: ReadonlyMap<string, TagParser> = new Map(Object.entries(parsers));
 
 /** Tags that end a body, or a part of it. */
 export const closingTags: ReadonlySet<string> = new Set(

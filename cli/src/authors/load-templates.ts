@@ -1,0 +1,28 @@
+import { Refused, TEMPLATE_NAMES, type MergedConfig } from '@haptic/core/contract';
+import { createLogger, stopSignal } from '@haptic/core/host';
+import { isNameRegistry, type NameRegistry } from '@haptic/renderer/templates';
+import { compose } from '../compose.ts';
+import { onceOnlyPreset } from '../presets.ts';
+
+export interface AuthorFlags {
+  readonly config?: string;
+  readonly hostConfig?: string;
+}
+
+export interface LoadedTemplates {
+  readonly config: MergedConfig;
+  /** With the globals and helpers of all plugins. */
+  readonly names: NameRegistry;
+}
+
+/** Merges a configuration without compiling or rendering it. Needs no HAProxy. @throws Refused */
+export async function loadTemplates(flags: AuthorFlags): Promise<LoadedTemplates> {
+  using stop = stopSignal();
+  const log = createLogger({ level: 'error', destination: process.stderr });
+  const preset = onceOnlyPreset({ haproxyOptional: true }, flags);
+  await using controller = await compose({ preset, hostConfig: flags.hostConfig, log });
+  const { host, pipeline } = controller;
+  const names = host.use(TEMPLATE_NAMES);
+  if (!isNameRegistry(names)) throw new Refused('this command knows the templates of @haptic/renderer only');
+  return { config: pipeline.merge(await pipeline.load({ signal: stop.signal, caller: 'validate' })), names };
+}
