@@ -41,7 +41,7 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
   const prefix = installDirectory(branch);
   await installFromDebian(run, branch, prefix);
   const haproxyVersion = await readFile(join(prefix, 'debian-version'), 'utf8');
-  const helmVersion = await pinnedVersion(helm);
+  const [helmVersion, helmProgram] = [await pinnedVersion(helm), await helmBinary()];
   const bases: readonly Base[] = [
     {
       name: `${LIBRARY}/debian:${SUITE}-slim`,
@@ -64,8 +64,8 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
     {
       name: `docker.io/alpine/helm:${helmVersion}`,
       dockerfile: 'helm.Dockerfile',
-      versions: [helmVersion],
-      fill: async (folder) => await copyFile(await helmBinary(), join(folder, 'helm')),
+      versions: [helmVersion, helmProgram],
+      fill: (folder) => copyFile(helmProgram, join(folder, 'helm')),
     },
   ];
   for (const base of bases) await makeBase(run, store, base);

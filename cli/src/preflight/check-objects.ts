@@ -18,7 +18,7 @@ export async function checkObjects(
     for (const object of ofVersion) {
       const schema = schemas.find(({ kind }) => kind === object.kind);
       if (schema !== undefined) problems.push(...fieldProblems(object, schema));
-      else if (schemas.length === 0 && cluster.isAssumed(apiVersion)) unchecked.push(object);
+      else if (cluster.isAssumed(apiVersion)) unchecked.push(object);
       else {
         const message = `${cluster.origin} has no kind ${object.kind} in ${apiVersion}; add its definition first`;
         problems.push({ where: `${object.kind} ${object.metadata.name}`, message });
