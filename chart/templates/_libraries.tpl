@@ -6,6 +6,13 @@
       {{- $names = append $names . }}
     {{- end }}
   {{- end }}
+  {{- /* The annotations of other controllers are translated into HAPTIC's own. */}}
+  {{- if and .Values.libraries.ingress .Values.libraries.annotations }}
+    {{- $names = append $names "annotations" }}
+    {{- range without .Values.libraries.annotations "haptic" }}
+      {{- $names = append $names (print "annotations-" .) }}
+    {{- end }}
+  {{- end }}
   {{- dict "names" $names | toJson }}
 {{- end }}
 

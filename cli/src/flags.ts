@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { nearest, parseDuration } from '@haptic/core/contract';
 import { LOG_LEVELS, type LogLevel } from '@haptic/core/host';
+import { DIALECTS } from './shipped-libraries.ts';
 
 export function examples(lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join('\n')}`;
@@ -34,6 +35,13 @@ export const shared = {
     new Option('--resources <dir>', 'a folder of Kubernetes objects; may be repeated').argParser(
       (value: string, previous: readonly string[] | undefined) => [...(previous ?? []), value],
     ),
+  annotations: (): Option =>
+    new Option('--annotations <name>', 'also read the annotations of this controller; may be repeated')
+      .choices(DIALECTS)
+      .argParser((name: string, previous: readonly string[] | undefined) => {
+        if (DIALECTS.includes(name)) return [...(previous ?? []), name];
+        throw new InvalidArgumentError(`Allowed choices are ${DIALECTS.join(', ')}.`);
+      }),
   preset: (): Option =>
     new Option('--preset <name>', 'where configuration and objects come from')
       .choices(['cluster', 'folders'])

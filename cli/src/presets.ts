@@ -1,6 +1,6 @@
 import admission from '@haptic/admission';
 import certificates from '@haptic/certificates';
-import type { Hooks } from '@haptic/core/contract';
+import { mergeJson, type Hooks, type JsonObject } from '@haptic/core/contract';
 import type { Preset, PresetEntry } from '@haptic/core/host';
 import deployAgent from '@haptic/deploy-agent';
 import httpStore from '@haptic/http-store';
@@ -22,7 +22,7 @@ import validatorExternal from '@haptic/validator-external';
 import validatorHaproxy from '@haptic/validator-haproxy';
 import { buildFacts } from './build-facts.ts';
 import { ownCommand } from './own-command.ts';
-import { shippedLibraries } from './shipped-libraries.ts';
+import { librariesWith } from './shipped-libraries.ts';
 import { packageVersion } from './version.ts';
 
 type Entries = readonly PresetEntry<Hooks>[];
@@ -59,6 +59,8 @@ export interface FolderChoice {
   /** The folder of the config and of libraries, which may replace shipped ones. */
   readonly config?: string | undefined;
   readonly resources?: readonly string[] | undefined;
+  /** Other controllers whose annotations are read. */
+  readonly annotations?: readonly string[] | undefined;
   /** Override the settings of the configuration. */
   readonly settings?: object;
   readonly watch: boolean;
@@ -98,11 +100,23 @@ function common(
   ];
 }
 
-function folders({ config, resources = [], settings = {}, watch, strict = false }: FolderChoice): Entries {
+/** A config with `libraryRefs` chooses its libraries itself. `required` refuses one that would leave a dialect out. */
+function libraryOptions(dialects: readonly string[] = [], settings: object = {}): Record<string, unknown> {
+  const required = dialects.length === 0 ? {} : { annotations: { required: dialects } };
+  return { libraries: librariesWith(dialects), settings: mergeJson(settings as JsonObject, required) };
+}
+
+function folders({
+  config,
+  annotations,
+  resources = [],
+  settings = {},
+  watch,
+  strict = false,
+}: FolderChoice): Entries {
   const options = {
-    libraries: shippedLibraries,
+    ...libraryOptions(annotations, settings),
     resources,
-    settings,
     watch,
     strict,
     ...(config !== undefined && { config }),
@@ -154,12 +168,12 @@ export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset
 }
 
 /** `haptic run` without a cluster: the host configuration names the folders and the HAProxy pods. */
-export function foldersPreset(judge: JudgeChoice): Preset<Hooks> {
+export function foldersPreset(judge: JudgeChoice, annotations?: readonly string[]): Preset<Hooks> {
   return {
     version: packageVersion,
     plugins: [
       measuring({}),
-      { use: '@haptic/source-file', plugin: sourceFile, options: { libraries: shippedLibraries } },
+      { use: '@haptic/source-file', plugin: sourceFile, options: libraryOptions(annotations) },
       ...common(judge, true),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'static' } },
       { use: '@haptic/state-file', plugin: stateFile },

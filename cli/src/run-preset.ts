@@ -7,6 +7,7 @@ import { clusterPreset, foldersPreset, type ClusterChoice, type JudgeChoice } fr
 /** Flags that select and configure the preset of `haptic run`. */
 export interface RunPresetFlags extends ClusterChoice, Pick<JudgeChoice, 'haproxy'> {
   readonly preset: 'cluster' | 'folders';
+  readonly annotations?: readonly string[];
 }
 
 export function addRunPresetFlags(command: Command): Command {
@@ -15,12 +16,20 @@ export function addRunPresetFlags(command: Command): Command {
     .addOption(shared.kubeconfig())
     .addOption(shared.context())
     .addOption(shared.namespace())
-    .addOption(shared.configName());
+    .addOption(shared.configName())
+    .addOption(shared.annotations())
+    .hook('preAction', () => {
+      const { preset, annotations } = command.opts<RunPresetFlags>();
+      if (preset === 'folders' || annotations === undefined) return;
+      command.error(
+        "error: '--annotations' needs '--preset folders'; in a cluster, set the chart value libraries.annotations",
+      );
+    });
 }
 
 export function runPreset(flags: RunPresetFlags): Preset<Hooks> {
-  const { preset, haproxy, ...cluster } = flags;
-  return preset === 'cluster' ? clusterPreset({ haproxy }, cluster) : foldersPreset({ haproxy });
+  const { preset, haproxy, annotations, ...cluster } = flags;
+  return preset === 'cluster' ? clusterPreset({ haproxy }, cluster) : foldersPreset({ haproxy }, annotations);
 }
 
 /** The preset for a process beside a running controller: servers listen on free loopback ports instead of fixed ones. */

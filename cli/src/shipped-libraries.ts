@@ -1,5 +1,8 @@
 import { fileURLToPath } from 'node:url';
 
+const pathOf = (name: string): string =>
+  fileURLToPath(new URL(`../../chart/libraries/${name}.yaml`, import.meta.url));
+
 /** The shipped template libraries in the order in which they are merged. */
 export const shippedLibraries: readonly string[] = [
   'base',
@@ -9,4 +12,13 @@ export const shippedLibraries: readonly string[] = [
   'features-http',
   'ingress',
   'ssl',
-].map((name) => fileURLToPath(new URL(`../../chart/libraries/${name}.yaml`, import.meta.url)));
+  'annotations',
+].map(pathOf);
+
+/** Other controllers whose annotations have a library, which is off by default. */
+export const DIALECTS: readonly string[] = ['ingress-nginx', 'haproxy-ingress', 'haproxytech'];
+
+/** The shipped libraries, and those of these dialects. */
+export function librariesWith(dialects: readonly string[]): readonly string[] {
+  return [...shippedLibraries, ...[...new Set(dialects)].map((name) => pathOf(`annotations-${name}`))];
+}

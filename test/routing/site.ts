@@ -18,6 +18,8 @@ import { productionPlugins, templateNames, type RoutingPlugins } from './plugin-
 export interface SiteOptions {
   /** Changes the text of the base library. */
   readonly editBase?: ((text: string) => string) | undefined;
+  /** Further shipped libraries. */
+  readonly moreLibraries?: readonly string[];
   /** Watched objects by watch. */
   readonly objects?: Fixtures;
   readonly sources?: readonly RouteSource[];
@@ -65,6 +67,7 @@ export async function siteRenderer(
     ...(await Promise.all(featureLibraries.map((name) => library(name)))),
     await library('ingress'),
     await library('ssl'),
+    ...(await Promise.all((options.moreLibraries ?? []).map((name) => library(name)))),
   ];
   const config = merged(libraries, siteConfig(options.config, target.listeners));
   const names = await templateNames(options.plugins ?? productionPlugins, options.sources ?? []);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { configurationKinds } from '../../cli/src/crds/manifests.ts';
 import { clusterPreset } from '../../cli/src/presets.ts';
 import { keyOf, schemaRows, typeOf, type Schema, type SchemaRow } from './schema-rows.ts';
-import { code, table } from './table.ts';
+import { code, table } from '../../cli/src/docs/table.ts';
 
 const INTRODUCTION = `# Configuration
 

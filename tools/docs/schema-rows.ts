@@ -1,4 +1,4 @@
-import { code } from './table.ts';
+import { code } from '../../cli/src/docs/table.ts';
 
 /** The part of JSON schema that CustomResourceDefinitions and the chart's values use. */
 export interface Schema {

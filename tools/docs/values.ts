@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isMap, isScalar, parseDocument, type Pair, type YAMLMap } from 'yaml';
 import { typeOf, type Schema } from './schema-rows.ts';
-import { code, table } from './table.ts';
+import { code, table } from '../../cli/src/docs/table.ts';
 
 const chart = new URL('../../chart/', import.meta.url);
 

@@ -13,6 +13,7 @@ import { writeTree } from '../write-tree.ts';
 interface RenderFlags {
   readonly resources: readonly string[];
   readonly out: string;
+  readonly annotations?: readonly string[];
   readonly config?: string;
   readonly hostConfig?: string;
   readonly haproxy?: string;
@@ -35,6 +36,7 @@ export function renderCommand(terminal: Terminal): Command {
       ),
     )
     .addOption(shared.config())
+    .addOption(shared.annotations())
     .addOption(shared.haproxy())
     .addOption(shared.hostConfig())
     .addOption(shared.output())

@@ -15,6 +15,7 @@ import { textReporter } from '../up/text-reporter.ts';
 
 interface UpFlags {
   readonly resources: readonly string[];
+  readonly annotations?: readonly string[];
   readonly config?: string;
   readonly httpAddress: string;
   readonly httpPort: number;
@@ -34,6 +35,7 @@ export function upCommand(terminal: Terminal): Command {
     )
     .addOption(mandatory(shared.resources()))
     .addOption(shared.config())
+    .addOption(shared.annotations())
     .addOption(
       new Option('--http-port <port>', 'the port for http')
         .argParser(portNumber)

@@ -12,6 +12,7 @@ import { runOnce, type ValidateRun } from '../validate/run-once.ts';
 import { runOnChanges } from '../validate/watch.ts';
 
 interface ValidateFlags {
+  readonly annotations?: readonly string[];
   readonly config?: string;
   readonly test?: readonly string[];
   readonly skipValidator?: readonly string[];
@@ -30,6 +31,7 @@ export function validateCommand(terminal: Terminal): Command {
       "Check a configuration and run its tests on their fixtures. Exit code 1: tests failed; 2: the configuration can't be used.",
     )
     .addOption(shared.config())
+    .addOption(shared.annotations())
     .addOption(new Option('--test <name...>', 'only these tests'))
     .addOption(
       new Option(

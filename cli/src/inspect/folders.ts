@@ -46,9 +46,9 @@ export function openFolders(
   { resources, config }: Omit<FolderChoice, 'watch'>,
   run: Run,
 ): Promise<Controller> {
-  const { haproxy, hostConfig } = run.flags;
+  const { haproxy, hostConfig, annotations } = run.flags;
   return compose({
-    preset: onceOnlyPreset({ haproxy, haproxyOptional: true }, { resources, config }),
+    preset: onceOnlyPreset({ haproxy, haproxyOptional: true }, { resources, config, annotations }),
     hostConfig,
     log: logOf(run),
   });

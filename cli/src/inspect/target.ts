@@ -5,6 +5,7 @@ import { milliseconds, shared } from '../flags.ts';
 /** Whom a command asks: folders, a controller on this machine, or else a cluster. */
 export interface TargetFlags extends ClusterFlags {
   readonly resources?: readonly string[] | undefined;
+  readonly annotations?: readonly string[];
   readonly config?: string | undefined;
   readonly hostConfig?: string;
   readonly haproxy?: string;
@@ -55,6 +56,7 @@ export function addTargetFlags(command: Command, ofFolders: Option = shared.reso
     .optionsGroup('Of folders:')
     .addOption(ofFolders)
     .addOption(shared.config())
+    .addOption(shared.annotations())
     .addOption(shared.hostConfig())
     .addOption(shared.haproxy())
     .optionsGroup('Options:')

@@ -21,6 +21,7 @@ const annotationTypes = [
   'service-ref',
   'size',
   'string',
+  'switch',
   'text',
   'url',
 ] as const;
@@ -65,7 +66,7 @@ export const annotationContent = z
     feature: sentence('The field of the feature model that gets the value, such as `cors.maxAge`.'),
     means: texts
       .exactOptional()
-      .describe('The annotations of HAPTIC that it stands for, without the prefix. `$value` is its value.'),
+      .describe('The annotations of HAPTIC that it stands for, without the prefix. `$(value)` is its value.'),
     values: z.record(z.string(), texts).exactOptional().describe('As `means`, for single values.'),
     syntax: sentence('A built-in translation, for values that `means` cannot express.'),
     differs: sentence('How the effect differs from that in the controller which defined the annotation.'),

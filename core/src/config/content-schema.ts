@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isJsonObject } from '../contract/merge-json.ts';
-import type { Json, JsonObject } from '../contract/object.ts';
+import type { JsonObject } from '../contract/object.ts';
 
 export const jsonObject = z.custom<JsonObject>(isJsonObject, 'expected an object').meta({ type: 'object' });
 

@@ -8,10 +8,12 @@ import {
 } from '@haptic/core/contract';
 import { ROUTES } from '@haptic/routing';
 import { z } from 'zod';
+import { DeclaredNames } from './annotations/declared-names.ts';
 import { ingressCheck } from './ingress-check.ts';
 import { ingressInterest, reachableIngresses } from './ingress-class.ts';
 import { IngressReader } from './model.ts';
 
+export * from './annotations/index.ts';
 export type { IngressModel } from './model.ts';
 
 /** Translates Ingresses (networking.k8s.io/v1) into routes. */
@@ -34,12 +36,10 @@ export default definePlugin({
     context.use(ROUTES).add({
       name: 'ingress',
       routes(input) {
-        const { ingresses, unavailable, listeners, warnings, certificates } = reader.read(input);
+        const { ingresses, unavailable, ...rest } = reader.read(input);
         return {
           routes: [...ingresses.flatMap(({ routes }) => routes), ...unavailable],
-          listeners,
-          warnings,
-          certificates,
+          ...rest,
         };
       },
     });
@@ -50,6 +50,13 @@ export default definePlugin({
       fields: ({ spec }) => (spec as { readonly tls?: unknown } | null | undefined)?.tls,
     });
     context.tryUse(OBJECT_INTERESTS)?.add(ingressInterest(options, context.log));
+    const declared = new DeclaredNames();
+    context.hooks.merge.tap(context.name, (config) => {
+      declared.learn(config);
+      return config;
+    });
+    for (const interest of declared.interests()) context.tryUse(OBJECT_INTERESTS)?.add(interest);
+    for (const fields of declared.securityFields()) context.tryUse(SECURITY_FIELDS)?.add(fields);
     context.tryUse(REACHABLE_KINDS)?.add(reachableIngresses(options));
     context.use(TEMPLATE_NAMES).global({
       name: 'ingress',

@@ -192,7 +192,7 @@ function servedBy(view: StoreView, options: ClassOptions): Served {
 }
 
 /** The class that the Ingress names. A value other than text is a mistake of the user. */
-function classOf(ingress: KubeObject): unknown {
+export function classOf(ingress: KubeObject): unknown {
   return memberOf(ingress['spec'], 'ingressClassName') ?? ingress.metadata.annotations?.[LEGACY_CLASS];
 }
 

@@ -48,7 +48,11 @@ function input(world: World): GlobalInput {
     services: watch(services),
   };
   const view = { revision: 1, watches: Object.keys(watches), watch: (name: string) => watches[name]! };
-  return { view, settings: { ingress: { listeners: ['i80'] } } } as unknown as GlobalInput;
+  return {
+    view,
+    config: { annotations: {}, owned: {} },
+    settings: { ingress: { listeners: ['i80'] } },
+  } as unknown as GlobalInput;
 }
 
 function read(world: World): IngressModels {

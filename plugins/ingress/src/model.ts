@@ -4,16 +4,20 @@ import {
   objectRef,
   sameItems,
   type CertificateClaim,
+  type HostTls,
   type Listener,
   type Route,
   type RouteWarning,
 } from '@haptic/routing';
 import { z } from 'zod';
+import { Annotator } from './annotations/annotator.ts';
+import type { PlainIngress } from './annotations/readings.ts';
 import { certificateClaims } from './certificate-claims.ts';
 import { Destinations, unavailableDestinations } from './destination.ts';
 import { IngressClasses, type ClassOptions } from './ingress-class.ts';
 import { readIngress, type IngressBackend, type IngressSpec } from './ingress-object.ts';
 import { translate } from './translate.ts';
+import { withAnnotations, type ServedIngress } from './with-annotations.ts';
 
 /** An Ingress of this controller in the template global `ingress`. */
 export interface IngressModel {
@@ -34,10 +38,11 @@ export interface IngressModels {
   readonly listeners: readonly Listener[];
   readonly warnings: readonly RouteWarning[];
   readonly certificates: readonly CertificateClaim[];
+  readonly hostTls: readonly HostTls[];
 }
 
 /** The translation of an Ingress, and its inputs. */
-interface Kept {
+interface Kept extends ServedIngress {
   readonly listeners: readonly Listener[];
   readonly externalNames: boolean;
   /** The Services at the last render. If they are the same object, nothing has to be compared. */
@@ -46,9 +51,6 @@ interface Kept {
   readonly services: readonly (KubeObject | undefined)[];
   /** The resolved backends as JSON. The Ingress is translated again when they change. */
   readonly resolved: string;
-  readonly model: IngressModel;
-  readonly certificates: readonly CertificateClaim[];
-  readonly warnings: readonly RouteWarning[];
 }
 
 /** What the translation of an Ingress depends on, besides the Ingress. */
@@ -64,6 +66,8 @@ export class IngressReader {
     KubeObject,
     Pick<Kept, 'listeners'> & { readonly routes: readonly Route[] }
   >();
+  /** By settings. */
+  readonly #annotators = new WeakMap<object, { readonly config: object; readonly annotator: Annotator }>();
   #listeners: readonly Listener[] = [];
   #last: { readonly input: GlobalInput; readonly models: IngressModels } | undefined;
 
@@ -79,20 +83,20 @@ export class IngressReader {
     return this.#last.models;
   }
 
-  #read({ view, settings }: GlobalInput): IngressModels {
+  #read(input: GlobalInput): IngressModels {
+    const { view, settings } = input;
     const listeners = this.#listenersOf(settings['ingress']);
     // Only the library "ingress" watches them.
     if (!view.watches.includes('ingresses'))
-      return { ingresses: [], unavailable: [], listeners, warnings: [], certificates: [] };
+      return { ingresses: [], unavailable: [], listeners, warnings: [], certificates: [], hostTls: [] };
     const classes = new IngressClasses(view.watch('ingressclasses').list(), this.#options);
     const from = {
       listeners,
       watch: view.watch('services'),
       externalNames: settings['externalNames'] === true,
     };
-    const ingresses: IngressModel[] = [];
+    const own: (PlainIngress & { readonly plain: ServedIngress })[] = [];
     const warnings: RouteWarning[] = [];
-    const certificates: CertificateClaim[] = [];
     for (const object of view.watch('ingresses').list()) {
       if (!classes.isOwn(object)) {
         warnings.push({ object: objectRef(object), ...classes.refusal(object) });
@@ -103,24 +107,49 @@ export class IngressReader {
         warnings.push({ object: objectRef(object), reason: 'IngressInvalid', message: read.problem });
         continue;
       }
-      const kept = this.#model(object, read.spec, from);
-      ingresses.push(kept.model);
-      warnings.push(...kept.warnings);
-      certificates.push(...kept.certificates);
+      const plain = this.#model(object, read.spec, from);
+      own.push({ object, spec: read.spec, routes: plain.model.routes, isQuarantined: false, plain });
     }
-    const held = view.watch('ingresses').unavailable();
-    const unavailable = held
-      .filter((object) => classes.isOwn(object))
-      .flatMap((object) => this.#unavailableRoutes(object, listeners));
-    return { ingresses, unavailable, listeners, warnings, certificates };
+    const held = view
+      .watch('ingresses')
+      .unavailable()
+      .flatMap((object): PlainIngress[] => {
+        const { spec } = readIngress(object);
+        if (spec === undefined || !classes.isOwn(object)) return [];
+        return [
+          { object, spec, routes: this.#unavailableRoutes(object, spec, listeners), isQuarantined: true },
+        ];
+      });
+    const annotated = this.#annotator(input).apply([...own, ...held], view);
+    const served = own.map(({ plain, spec }, index) =>
+      annotated[index] ? withAnnotations(plain, spec, annotated[index]) : plain,
+    );
+    return {
+      ingresses: served.map(({ model }) => model),
+      unavailable: held.flatMap(({ routes }, index) => annotated[own.length + index]?.routes ?? routes),
+      listeners,
+      warnings: [...warnings, ...served.flatMap((one) => one.warnings)],
+      certificates: served.flatMap(({ certificates }) => certificates),
+      hostTls: annotated.flatMap((one) => one?.hostTls ?? []),
+    };
   }
 
-  #unavailableRoutes(object: KubeObject, listeners: readonly Listener[]): readonly Route[] {
+  #annotator(input: GlobalInput): Annotator {
+    const { config, settings } = input;
+    if (this.#annotators.get(settings)?.config !== config) {
+      this.#annotators.set(settings, { config, annotator: new Annotator(input) });
+    }
+    return this.#annotators.get(settings)!.annotator;
+  }
+
+  #unavailableRoutes(
+    object: KubeObject,
+    spec: IngressSpec,
+    listeners: readonly Listener[],
+  ): readonly Route[] {
     const kept = this.#unavailable.get(object);
     if (kept?.listeners === listeners) return kept.routes;
-    const { spec } = readIngress(object);
-    const routes =
-      spec === undefined ? [] : translate(object, spec, listeners, unavailableDestinations).routes;
+    const { routes } = translate(object, spec, listeners, unavailableDestinations);
     this.#unavailable.set(object, { listeners, routes });
     return routes;
   }
@@ -194,7 +223,7 @@ function modelOf(
   spec: IngressSpec,
   listeners: readonly Listener[],
   destinations: Destinations,
-): Pick<Kept, 'model' | 'warnings' | 'certificates'> {
+): ServedIngress {
   const { routes, warnings } = translate(object, spec, listeners, destinations);
   const { namespace = '', name, annotations = {} } = object.metadata;
   const hosts = [...new Set((spec.rules ?? []).flatMap(({ host }) => host ?? []))];

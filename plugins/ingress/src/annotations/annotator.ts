@@ -1,0 +1,86 @@
+import type { GlobalInput } from '@haptic/core/contract';
+import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/routing';
+import { eventsOf } from './events.ts';
+import { NO_EFFECT, Readings, type PlainIngress, type ReadIngress } from './readings.ts';
+import { furtherRoutes } from './routes/further-routes.ts';
+import { hostTlsOf } from './routes/host-tls.ts';
+import { Hosts, isCanary } from './routes/hosts.ts';
+import { ruleRoutes } from './routes/rule-routes.ts';
+import type { Work } from './routes/work.ts';
+import { AnnotationTables } from './tables.ts';
+
+/** An Ingress after its annotations, and those of others on its hosts, took effect. */
+export interface Annotated {
+  readonly routes: readonly Route[];
+  readonly hostTls: readonly HostTls[];
+  readonly warnings: readonly RouteWarning[];
+}
+
+interface Kept {
+  readonly annotated: Annotated;
+  readonly isAffected: boolean;
+  readonly answers: readonly (readonly [question: (hosts: Hosts) => unknown, answer: unknown])[];
+}
+
+/** Applies annotations to routes, for one configuration. An unchanged Ingress keeps its result. */
+export class Annotator {
+  readonly #tables: AnnotationTables;
+  readonly #readings: Readings;
+  readonly #isStrict: boolean;
+  readonly #kept = new WeakMap<ReadIngress, Kept>();
+
+  /** @throws Refused for mistakes in declarations and settings */
+  constructor({ config, settings }: GlobalInput) {
+    this.#tables = new AnnotationTables(config.annotations, settings);
+    this.#readings = new Readings(this.#tables);
+    this.#isStrict = (config.owned['tenancy'] as { hosts?: string } | undefined)?.hosts === 'strict';
+  }
+
+  /** One result for each Ingress; undefined for those that no annotation affects. */
+  apply(ingresses: readonly PlainIngress[], view: GlobalInput['view']): readonly (Annotated | undefined)[] {
+    const read = this.#readings.readAll(ingresses, view);
+    const hosts = new Hosts(read, {
+      isStrict: this.#isStrict,
+      crossNamespace: this.#tables.settings.crossNamespace,
+    });
+    return read.map((ingress) => {
+      const isAffected = ingress.routes.some((route) => hosts.affects(route));
+      if (!isAffected && ingress.rules.every(({ effect }) => effect === NO_EFFECT)) return undefined;
+      let kept = this.#kept.get(ingress);
+      if (
+        kept?.isAffected !== isAffected ||
+        kept.answers.some(([question, answer]) => question(hosts) !== answer)
+      ) {
+        kept = build(ingress, hosts, isAffected, this.#tables);
+        this.#kept.set(ingress, kept);
+      }
+      return kept.annotated;
+    });
+  }
+}
+
+function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: AnnotationTables): Kept {
+  const answers: Kept['answers'][number][] = [];
+  const warnings = [...eventsOf(ingress)];
+  let current: Hosts | undefined = hosts;
+  const work: Work = {
+    ingress,
+    ask(question) {
+      const answer = question(current!);
+      answers.push([question, answer]);
+      return answer;
+    },
+    warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
+  };
+  const own = ingress.rules.flatMap((rule) => ruleRoutes(rule, isAffected, work));
+  const { model, closed } = ingress.rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
+  const further = furtherRoutes(own, model, !closed && !ingress.isQuarantined, work);
+  // The questions outlive this render, and must not keep all its Ingresses in memory.
+  current = undefined;
+  const routes = [...own, ...further].map((route) => Object.freeze(route));
+  return {
+    annotated: { routes, warnings, hostTls: hostTlsOf(ingress.rules, routes, tables) },
+    isAffected,
+    answers,
+  };
+}

@@ -1,0 +1,65 @@
+import { backendFeaturesProblem, featuresProblem } from '@haptic/routing';
+import type { Context } from './context.ts';
+import { evaluate, isOn, type Evaluated } from './evaluate.ts';
+import { merged, modelWith, type Model } from './model.ts';
+import { readers } from './readers/index.ts';
+import type { AnnotationTables } from './tables.ts';
+
+/** Builds the feature model from annotations of HAPTIC. A feature that the route compiler would refuse is left out. */
+export function assemble(
+  tables: AnnotationTables,
+  own: ReadonlyMap<string, { readonly value: string }>,
+  context: Context,
+): { readonly model: Model; readonly evaluated: readonly Evaluated<Model>[] } {
+  const defaults = tables.followers('').filter(({ content }) => content.feature !== undefined);
+  const evaluated = evaluate(tables, own, defaults, (row, value, sibling) => {
+    const { feature, syntax } = row.content;
+    if (feature === undefined) return {};
+    return modelWith(
+      feature,
+      syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context }),
+    );
+  });
+  let model = modelOf(evaluated);
+  if (problemOf(model) !== undefined) {
+    dropRefused(evaluated, model);
+    model = modelOf(evaluated);
+  }
+  if (model.tls?.passthrough) refuseBlindProtections(evaluated);
+  return { model, evaluated };
+}
+
+function modelOf(evaluated: readonly Evaluated<Model>[]): Model {
+  return evaluated.reduce<Model>((model, { result = {} }) => merged(model, result), {});
+}
+
+function problemOf({ route, backend }: Model): string | undefined {
+  return (route && featuresProblem(route)) ?? (backend && backendFeaturesProblem(backend));
+}
+
+/** Checks the features one by one, so that a mistake in one leaves the others in effect. */
+function dropRefused(evaluated: readonly Evaluated<Model>[], model: Model): void {
+  for (const part of ['route', 'backend'] as const) {
+    for (const [field, value] of Object.entries(model[part] ?? {})) {
+      const message = problemOf({ [part]: { [field]: value } });
+      if (message === undefined) continue;
+      for (const entry of evaluated.filter(({ result }) => Object.hasOwn(result?.[part] ?? {}, field))) {
+        entry.problem = { kind: 'invalid', message };
+        delete entry.result;
+      }
+    }
+  }
+}
+
+function refuseBlindProtections(evaluated: readonly Evaluated<Model>[]): void {
+  for (const entry of evaluated) {
+    const { allow, deny, basicAuth, externalAuth, rules } = entry.result?.route ?? {};
+    const protection =
+      allow ?? deny ?? basicAuth ?? externalAuth ?? rules ?? entry.result?.tls?.clientCertificates;
+    if (protection === undefined || !entry.row.content.security || !isOn(entry.value)) continue;
+    entry.problem = {
+      kind: 'unsupported',
+      message: 'HAProxy cannot check requests that it passes through encrypted',
+    };
+  }
+}

@@ -1,0 +1,63 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { quoted } from '@haptic/routing';
+import { BadValue } from './outcome.ts';
+import type { AnnotationSettings } from './settings.ts';
+
+export type NamedKind = 'Secret' | 'ConfigMap' | 'Service';
+
+/** The objects whose annotations are read together. */
+export interface Subject {
+  readonly ingress: KubeObject;
+  /** The Service of a rule. Its annotations win over those of the Ingress. */
+  readonly service?: KubeObject | undefined;
+  readonly find: (kind: NamedKind, namespace: string, name: string) => KubeObject | undefined;
+}
+
+/** Gives syntaxes and readers access to objects. A reading that used none holds for every Ingress with equal annotations. */
+export class Context {
+  readonly settings: AnnotationSettings;
+  readonly #subject: Subject;
+  isUsed = false;
+
+  constructor(subject: Subject, settings: AnnotationSettings) {
+    this.#subject = subject;
+    this.settings = settings;
+  }
+
+  get subject(): Subject {
+    this.isUsed = true;
+    return this.#subject;
+  }
+
+  get namespace(): string {
+    return this.subject.ingress.metadata.namespace ?? '';
+  }
+
+  /** The object that an annotation names as `name` or `namespace/name`. @throws BadValue */
+  named(kind: NamedKind, reference: string, anyNamespace = this.settings.crossNamespace): KubeObject {
+    const { namespace, name } = splitReference(reference, this.namespace);
+    if (namespace !== this.namespace && !anyNamespace) {
+      throw new BadValue(
+        `expected a ${kind} of namespace ${this.namespace}, got ${quoted(reference)}; others need settings.annotations.crossNamespace`,
+      );
+    }
+    const object = this.subject.find(kind, namespace, name);
+    if (object === undefined) throw new BadValue(`there is no ${kind} ${namespace}/${name}`, 'missing');
+    return object;
+  }
+}
+
+export function splitReference(reference: string, own: string): { namespace: string; name: string } {
+  const [name = '', namespace = own] = reference.split('/').toReversed();
+  return { namespace, name };
+}
+
+/** The texts of a Secret or ConfigMap, sorted by key. */
+export function dataOf({ kind, data }: KubeObject): ReadonlyMap<string, string> {
+  const entries = Object.entries(data ?? {}).filter(
+    (entry): entry is [string, string] => typeof entry[1] === 'string',
+  );
+  const decode = (text: string): string =>
+    kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
+  return new Map(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([key, text]) => [key, decode(text)]));
+}

@@ -1,0 +1,7 @@
+export type { NamedKind, Subject } from './context.ts';
+export type { Model } from './model.ts';
+export type { Outcome, OutcomeKind, Spelling } from './outcome.ts';
+export { isProblem, readAnnotations, type Reading } from './read.ts';
+export { OWN_PREFIX, targetsOf, type Row } from './row.ts';
+export { AnnotationTables, type Dialect } from './tables.ts';
+export { acceptedForms } from './value.ts';

@@ -1,0 +1,73 @@
+import type { BackendFeatures, Condition, Features, HostTls, Text } from '@haptic/routing';
+
+/** What annotations ask for. `feature` of a declaration is the path of a field in here. */
+export interface Model {
+  readonly route?: Features;
+  readonly backend?: BackendFeatures;
+  readonly tls?: Omit<HostTls, 'object' | 'age' | 'hosts' | 'passthrough'> & {
+    readonly passthrough?: boolean;
+  };
+  readonly rules?: RuleOptions;
+}
+
+/** Options that change which routes a rule has, or whose effect depends on its host or path. */
+export interface RuleOptions {
+  readonly pathType?: 'prefix' | 'exact' | 'begin' | 'regex' | 'host-regex';
+  readonly conditions?: readonly Condition[];
+  /** The new path, with groups of the rule's own. */
+  readonly rewrite?: Text;
+  /** Host names, or regular expressions after `~`. */
+  readonly aliases?: readonly string[];
+  readonly redirectFrom?: {
+    readonly hosts?: readonly string[];
+    readonly www?: boolean;
+    readonly code?: 301 | 302 | 303 | 307 | 308;
+  };
+  readonly redirect?: { readonly unknownPaths?: boolean };
+  readonly cookie?: { readonly pathOfRule?: boolean; readonly domainsOfRules?: boolean };
+  /** Rules whose path begins with one of these need no authentication. */
+  readonly openRules?: readonly string[];
+  /** The path of the rule whose Service answers the questions of external authentication. */
+  readonly authRule?: string;
+  readonly canary?: Canary;
+  readonly podGroups?: PodGroups;
+}
+
+export interface Canary {
+  readonly enabled: boolean;
+  readonly weight?: number;
+  readonly total?: number;
+  readonly header?: string;
+  readonly headerValue?: string;
+  readonly headerRegex?: string;
+  readonly cookie?: string;
+  readonly sticky?: boolean;
+}
+
+export interface PodGroups {
+  readonly groups: readonly { readonly label: string; readonly value: string; readonly weight: number }[];
+  readonly header?: string;
+  readonly cookie?: string;
+}
+
+/** Merges the fields of `added` into a copy of `base`. Lists add up, and a feature that is switched off stays off. */
+export function merged<T>(base: T, added: T): T {
+  if (base === false) return base;
+  if (Array.isArray(base) && Array.isArray(added)) return [...base, ...added] as T;
+  if (!isRecord(base) || !isRecord(added)) return added ?? base;
+  const result: Record<string, unknown> = { ...base };
+  for (const key of Object.keys(added))
+    result[key] = merged(Object.hasOwn(base, key) ? base[key] : undefined, added[key]);
+  return result as T;
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** A model with only this field. */
+export function modelWith(feature: string, value: unknown): Model {
+  return value === undefined
+    ? {}
+    : (feature.split('.').reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Model);
+}

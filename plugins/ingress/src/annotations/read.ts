@@ -1,0 +1,91 @@
+import { classOf } from '../ingress-class.ts';
+import { assemble } from './assemble.ts';
+import { Context, type Subject } from './context.ts';
+import type { Evaluated } from './evaluate.ts';
+import type { Model } from './model.ts';
+import type { Outcome, Spelling } from './outcome.ts';
+import { outcomeOf, respell, type Respelt } from './respell.ts';
+import { OWN_PREFIX } from './row.ts';
+import type { AnnotationTables, Dialect } from './tables.ts';
+import { choose, writtenOn, type Written } from './written.ts';
+
+/** What the annotations of an Ingress and of one of its Services mean. */
+export interface Reading {
+  /** The controller whose defaults apply. */
+  readonly dialect: string | undefined;
+  /** One for each annotation that concerns HAPTIC, and for each default with a problem; by name. */
+  readonly outcomes: readonly Outcome[];
+  /** Annotations of HAPTIC with the same effect as all valid ones together, with the defaults of the dialect. */
+  readonly spelling: Spelling;
+  readonly model: Model;
+  /** Whether the routes answer 503, because an annotation that protects them has a problem. */
+  readonly closed: boolean;
+}
+
+/** Reads annotations in two steps: into the annotations of HAPTIC, and from there into the feature model. Pure. */
+export function readAnnotations(tables: AnnotationTables, subject: Subject): Reading {
+  return readWritten(tables, inputOf(tables, subject), new Context(subject, tables.settings));
+}
+
+/** All that a reading depends on, besides its context. */
+export interface ReadInput {
+  readonly written: readonly Written[];
+  readonly dialect: Dialect | undefined;
+}
+
+export function inputOf(tables: AnnotationTables, { ingress, service }: Subject): ReadInput {
+  const own = writtenOn(tables, ingress, 'ingress');
+  const dialect = tables.dialectOf(
+    own.map(({ name }) => name),
+    classOf(ingress),
+  );
+  return { written: [...own, ...writtenOn(tables, service, 'service')], dialect };
+}
+
+export function readWritten(
+  tables: AnnotationTables,
+  { written, dialect }: ReadInput,
+  context: Context,
+): Reading {
+  const { chosen, others } = choose(tables, written, dialect);
+  const { own, outcomes: first } = respell(tables, chosen, dialect, context);
+  const { model, evaluated } = assemble(tables, own, context);
+  const revised = new Map(first.map((outcome) => [outcome, outcome]));
+  const spelling: Record<string, string> = {};
+  for (const entry of evaluated) {
+    const respelt = own.get(entry.row.name);
+    if (entry.problem) blame(tables, entry, respelt, revised);
+    // A Secret may be missing only from the objects at hand, and a protection must not get lost in a move.
+    const stays =
+      !entry.problem ||
+      entry.problem.kind === 'missing' ||
+      (entry.problem.kind !== 'inactive' && entry.row.content.security);
+    if (respelt && stays) spelling[entry.row.name.slice(OWN_PREFIX.length)] = respelt.value;
+  }
+  const outcomes = [...others, ...revised.values()]
+    .filter((outcome) => outcome.on !== 'default' || isProblem(outcome))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
+}
+
+export function isProblem({ kind }: Outcome): boolean {
+  return kind !== 'exact' && kind !== 'differs' && kind !== 'unneeded';
+}
+
+/** Reports the problem of an annotation of HAPTIC for the annotations that it was translated from. */
+function blame(
+  tables: AnnotationTables,
+  { row, problem }: Evaluated<Model>,
+  respelt: Respelt | undefined,
+  revised: Map<Outcome, Outcome>,
+): void {
+  const { kind, message } = problem!;
+  const sources = respelt?.sources.length ? respelt.sources : [outcomeOf({ row }, undefined)];
+  for (const source of sources) {
+    const isOwn = source.declared === row.name;
+    const protects = row.content.security || tables.rows.get(source.declared!)!.content.security;
+    if (kind === 'inactive' && (source.on === 'default' || Object.keys(source.spelling).length > 1)) continue;
+    const closes = protects && (kind !== 'inactive' || isOwn);
+    if (revised.get(source)?.closes !== true) revised.set(source, { ...source, kind, message, closes });
+  }
+}

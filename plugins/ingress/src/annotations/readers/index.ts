@@ -1,0 +1,120 @@
+import type { Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/routing';
+import { BadValue } from '../outcome.ts';
+import { headersOf, itemsOf, parseAs } from '../value.ts';
+import { objectReaders } from './objects.ts';
+import type { Reader } from './reader.ts';
+import { withVariables } from './variables.ts';
+
+/** Each further host repeats all routes of an Ingress. */
+const MOST_HOSTS = 100;
+/** A route has a limited number of targets. */
+const MOST_GROUPS = 16;
+
+const words = (text: string): string[] => text.split(/ +/);
+const numberOrWord = (text: string): number | string => (/^\d+$/.test(text) ? Number(text) : text);
+
+function headerEdits(kind: 'set' | 'add'): Reader {
+  return (headers, { context }): HeaderEdit[] =>
+    headersOf(headers).map(({ name, value }) => ({ kind, name, value: withVariables(value, context) }));
+}
+
+/** An optional status line, headers, an empty line and the body; or only a body. */
+function page(text: string): ErrorPage {
+  const lines = text.split(/\r?\n/);
+  const status = /^(?:HTTP\/1\.[01] )?([2-5]\d\d)(?: |$)/.exec(lines[0]!)?.[1];
+  if (status === undefined && !/^[\w-]+:/.test(text)) return { body: text };
+  const end = lines.includes('') ? lines.indexOf('') : lines.length;
+  const headers = lines
+    .slice(status === undefined ? 0 : 1, end)
+    .flatMap((line) => headersOf(parseAs('header-map', line)))
+    .filter(({ name }) => !/^(?:content-length|transfer-encoding|connection)$/i.test(name))
+    .map((header): HeaderEdit => ({ kind: 'set', ...header }));
+  return { ...(status && { status: Number(status) }), headers, body: lines.slice(end + 1).join('\n') };
+}
+
+/** The values of `syntax` in declarations with a `feature`. The declaration has checked the form of the value. */
+export const readers: Readonly<Record<string, Reader>> = {
+  ...objectReaders,
+  /** Switches on a feature whose fields come from other annotations. */
+  switch: ({ parsed }) => (parsed === true ? {} : undefined),
+  'switch-or-false': ({ parsed }) => parsed === true && {},
+  /** The reader of another annotation uses the value. */
+  none: () => undefined,
+  number: ({ text }) => numberOrWord(text),
+  numbers: (value) => itemsOf(value).map(numberOrWord),
+  'bool-or-word': ({ text }) => text === 'true' || (text !== 'false' && text),
+  'empty-if-off': ({ text }) => (text === 'off' ? '' : text),
+  'list-or-none': (value) => itemsOf(value).filter((item) => item !== '-'),
+  variables: ({ text }, { context }) => withVariables(text, context),
+  'set-headers': headerEdits('set'),
+  'add-headers': headerEdits('add'),
+  'remove-headers': (value) => itemsOf(value).map((name): HeaderEdit => ({ kind: 'remove', name })),
+  'host-header': ({ text }, { context }): HeaderEdit[] => [
+    { kind: 'set', name: 'Host', value: withVariables(text, context) },
+  ],
+  'renamed-headers': (headers) => headersOf(headers).map(({ name, value }) => ({ from: value, to: name })),
+  parameters: (headers, { context }) =>
+    Object.fromEntries(headersOf(headers).map(({ name, value }) => [name, withVariables(value, context)])),
+  'equal-headers': (headers) =>
+    headersOf(headers).map((header): Condition => ({ kind: 'header', match: 'exact', ...header })),
+  'matching-headers': (headers) =>
+    headersOf(headers).map(({ name, value }): Condition => {
+      return { kind: 'header', match: 'regex', name, value: `.*?(?:${parseAs('regex', value).text}).*` };
+    }),
+  hosts(value) {
+    if (itemsOf(value).length > MOST_HOSTS) throw new BadValue(`expected at most ${MOST_HOSTS} hosts`);
+    return [...new Set(itemsOf(value))].map((item) =>
+      item.startsWith('~') ? `~${parseAs('regex', item.slice(1)).text}` : parseAs('host', item).text,
+    );
+  },
+  'auth-url': ({ text }, { context }) =>
+    text === 'off' ? undefined : { to: { url: withVariables(text, context) } },
+  snippet({ text }, { context }) {
+    if (context.settings.snippets) return text;
+    throw new BadValue('lines of HAProxy need settings.features.snippets', 'unsupported');
+  },
+  sni: ({ text }) => (text === '$host' ? { from: 'host' } : text),
+  page: ({ text }) => page(text),
+  replacement({ text }, { context }) {
+    const [from, to = ''] = words(text);
+    return { from, to: withVariables(to, context) };
+  },
+  'prefix-rewrite': ({ text }): Rewrite[] => [{ kind: 'prefix', path: text }],
+  'regex-rewrites': (value, { context }) =>
+    itemsOf(value)
+      .map(words)
+      .map(([regex = '', path = '']): Rewrite => {
+        return { kind: 'regex', regex: parseAs('regex', regex).text, path: withVariables(path, context) };
+      }),
+  rates: (value) =>
+    itemsOf(value).map((item) => {
+      const [requests, period = '', , burst = Number(requests) - 1] = item.split(/[/ ]+/);
+      return {
+        requests: Number(requests),
+        period: parseAs('duration', period.replace(/^(?!\d)/, '1')).parsed,
+        burst: Number(burst),
+      };
+    }),
+  'durations-by-status': (value) =>
+    Object.fromEntries(
+      itemsOf(value)
+        .map(words)
+        .flatMap((parts) => {
+          const { parsed } = parseAs('duration', parts.pop()!);
+          return (parts.length > 0 ? parts : ['200']).map((status) => [status, parsed]);
+        }),
+    ),
+  mirror({ text }, { context, sibling }) {
+    const host = sibling('mirror-host');
+    const to = { url: withVariables(text, context), ...(host && { host }) };
+    return [
+      { to, share: Number(sibling('mirror-percent') ?? 100) / 100, body: sibling('mirror-body') !== 'false' },
+    ];
+  },
+  'pod-groups': (groups) =>
+    itemsOf(groups).map((item, index) => {
+      if (index === MOST_GROUPS) throw new BadValue(`expected at most ${MOST_GROUPS} groups`);
+      const [label, value, weight] = item.split('=');
+      return { label, value, weight: Number(weight) };
+    }),
+};

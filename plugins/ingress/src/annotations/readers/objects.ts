@@ -1,0 +1,85 @@
+import type { KubeObject } from '@haptic/core/contract';
+import {
+  isExternalName,
+  readAuthorities,
+  readKeyPair,
+  servicePort,
+  type BackendRef,
+  type BackendTls,
+  type BasicAuth,
+} from '@haptic/routing';
+import { dataOf } from '../context.ts';
+import { BadValue } from '../outcome.ts';
+import type { Reader } from './reader.ts';
+
+// Messages end up in Events, so they never quote the content of a Secret.
+function unusable({ kind, metadata }: KubeObject, why: string): BadValue {
+  return new BadValue(`${kind} ${metadata.namespace}/${metadata.name} cannot be used: ${why}`, 'missing');
+}
+
+/** Many Ingresses may name one Secret. */
+function oncePerSecret<T>(read: (secret: KubeObject) => T): (secret: KubeObject) => T {
+  const results = new WeakMap<KubeObject, T>();
+  return (secret) => results.get(secret) ?? results.set(secret, read(secret)).get(secret)!;
+}
+
+const usersOfFile = oncePerSecret((secret): BasicAuth['users'] => {
+  const lines = (dataOf(secret).get('auth') ?? '').split('\n').map((line) => line.trim());
+  return lines
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .map((line) => {
+      const [, name, plain, hash = `{PLAIN}${plain}`] = /^([^:]+):(?::(.+)|([^:]+))/.exec(line) ?? [];
+      if (name === undefined)
+        throw unusable(secret, 'a line of "auth" is neither user:hash nor user::password');
+      return { name, hash };
+    });
+});
+
+const usersOfKeys = oncePerSecret((secret): BasicAuth['users'] =>
+  Array.from(dataOf(secret), ([name, hash]) => ({ name, hash: hash.trim() })),
+);
+
+const authorities = oncePerSecret((secret): string => {
+  const data = dataOf(secret);
+  const read = readAuthorities(data.get('ca.crt') ?? data.get('tls.crt') ?? '');
+  if ('problem' in read) throw unusable(secret, `${read.problem} in "ca.crt"`);
+  return read.pem;
+});
+
+/** Readers of annotations that name Secrets and Services. */
+export const objectReaders: Readonly<Record<string, Reader>> = {
+  users({ text }, { context, sibling }) {
+    const secret = context.named('Secret', text);
+    const byKey = sibling('auth-secret-format') === 'keys';
+    const users = byKey ? usersOfKeys(secret) : usersOfFile(secret);
+    if (users.length === 0) throw unusable(secret, byKey ? 'it has no keys' : 'it has no users in "auth"');
+    return users;
+  },
+  authorities: ({ text }, { context }) => authorities(context.named('Secret', text)),
+  'client-authorities'({ text }, { context }) {
+    const secret = context.named('Secret', text);
+    const data = dataOf(secret);
+    // The chain in "tls.crt" may hold a public authority, which would admit all of its customers.
+    if (!data.has('ca.crt')) throw unusable(secret, 'it has no "ca.crt"');
+    return { ca: authorities(secret), ...(data.has('ca.crl') && { crl: data.get('ca.crl') }) };
+  },
+  'key-pair'({ text }, { context }): BackendTls['clientCertificate'] {
+    const secret = context.named('Secret', text);
+    const pair = readKeyPair(secret);
+    if ('problem' in pair) throw unusable(secret, pair.problem);
+    const data = dataOf(secret);
+    const pem = `${data.get('tls.crt')?.trim()}\n${data.get('tls.key')?.trim()}\n`.replaceAll('\r\n', '\n');
+    return { secret: `${secret.metadata.namespace}/${secret.metadata.name}`, pem };
+  },
+  service({ text }, { context }): BackendRef {
+    const [name = '', wanted] = text.split(':');
+    const service = context.named('Service', name);
+    if (isExternalName(service)) throw unusable(service, 'it has the type ExternalName');
+    const port =
+      wanted === undefined
+        ? (service['spec'] as { ports?: { port: number }[] } | undefined)?.ports?.[0]?.port
+        : servicePort(service, /^\d+$/.test(wanted) ? { number: Number(wanted) } : { name: wanted });
+    if (port === undefined) throw unusable(service, 'it has no such port');
+    return { namespace: context.namespace, service: name, port };
+  },
+};

@@ -1,0 +1,11 @@
+import type { Context } from '../context.ts';
+import type { Sibling } from '../evaluate.ts';
+import type { Value } from '../value.ts';
+
+export interface ReaderOptions {
+  readonly context: Context;
+  readonly sibling: Sibling;
+}
+
+/** Converts the value of an annotation of HAPTIC for its field of the model; undefined sets nothing. May throw BadValue. */
+export type Reader = (value: Value, options: ReaderOptions) => unknown;

@@ -1,0 +1,92 @@
+import type { Context } from './context.ts';
+import { evaluate, isOn, type Evaluated, type Problem, type Sibling } from './evaluate.ts';
+import { BadValue, type Outcome, type Spelling } from './outcome.ts';
+import { OWN_PREFIX, type Row } from './row.ts';
+import { syntaxes } from './syntaxes/index.ts';
+import type { AnnotationTables, Dialect } from './tables.ts';
+import type { Value } from './value.ts';
+import type { Written } from './written.ts';
+
+/** The text of an annotation of HAPTIC, and the annotations that it comes from. */
+export interface Respelt {
+  readonly value: string;
+  readonly sources: readonly Outcome[];
+}
+
+/**
+ * Translates annotations into those of HAPTIC, by their full names. Where several mean the same one, this order decides: HAPTIC's own,
+ * those of the dialect, other ones, defaults. Lines, such as headers, add up.
+ */
+export function respell(
+  tables: AnnotationTables,
+  chosen: ReadonlyMap<string, Written>,
+  dialect: Dialect | undefined,
+  context: Context,
+): { readonly own: ReadonlyMap<string, Respelt>; readonly outcomes: readonly Outcome[] } {
+  const isForeign = (row: Row): boolean => row.content.feature === undefined;
+  const isOfOther = ({ prefix }: Row): boolean =>
+    tables.dialects.some((one) => one !== dialect && one.prefixes[0] === prefix);
+  const foreign = new Map(chosen.entries().filter(([name]) => isForeign(tables.rows.get(name)!)));
+  const defaults = tables.followers('').filter((row) => isForeign(row) && !isOfOther(row));
+  const evaluated = evaluate(tables, foreign, defaults, (row, value, sibling) =>
+    spell(row, value, sibling, context),
+  );
+  const rank = ({ row, problem }: Evaluated<Spelling>): number =>
+    2 * Number(chosen.has(row.name) && !problem) + Number(!isOfOther(row));
+
+  const own = new Map<string, Respelt>();
+  const outcomes: Outcome[] = [];
+  for (const [name, value] of Object.entries(dialect?.implies ?? {}))
+    own.set(OWN_PREFIX + name, { value, sources: [] });
+  for (const entry of evaluated.toSorted((a, b) => rank(a) - rank(b))) {
+    const outcome = outcomeOf(entry, chosen.get(entry.row.name));
+    outcomes.push(outcome);
+    for (const [short, value] of Object.entries(entry.result ?? {})) {
+      const { name, content } = tables.rows.get(OWN_PREFIX + short)!;
+      const before = content.list === 'lines' || content.type === 'header-map' ? own.get(name) : undefined;
+      own.set(name, {
+        value: before ? `${before.value}\n${value}` : value,
+        sources: [...(before?.sources ?? []), outcome],
+      });
+    }
+  }
+  for (const [name, written] of chosen) {
+    if (foreign.has(name)) continue;
+    const result = { [name.slice(OWN_PREFIX.length)]: written.value };
+    const outcome = outcomeOf({ row: tables.rows.get(name)!, result }, written);
+    outcomes.push(outcome);
+    own.set(name, { value: written.value, sources: [outcome] });
+  }
+  return { own, outcomes };
+}
+
+function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Spelling {
+  const { means, values = {}, syntax, unsupported } = content;
+  const listed = Object.hasOwn(values, value.text) ? values[value.text] : undefined;
+  if (unsupported !== undefined && listed === undefined && isOn(value))
+    throw new BadValue(unsupported, 'unsupported');
+  const translated = syntax === undefined || listed ? value.text : syntaxes[syntax]!(value, sibling, context);
+  if (typeof translated !== 'string') return translated;
+  const spelling: Record<string, string> = {};
+  for (const [name, template] of Object.entries(listed ?? means ?? {})) {
+    spelling[name] = template.replace(/\$\(([\w.-]+)\)/g, (_, other: string) =>
+      other === 'value' ? translated : (sibling(other) ?? ''),
+    );
+  }
+  return spelling;
+}
+
+export function outcomeOf(
+  { row, problem, result = {} }: Evaluated<Spelling>,
+  written: Written | undefined,
+): Outcome {
+  const { name, value, on } = written ?? { name: row.name, value: row.default?.text ?? '', on: 'default' };
+  const { kind, message } = problem ?? classOf(row);
+  const closes = row.content.security && problem !== undefined && kind !== 'inactive';
+  return { name, declared: row.name, value, on, kind, message, closes, spelling: problem ? {} : result };
+}
+
+function classOf({ content: { differs, unneeded } }: Row): Problem {
+  if (unneeded !== undefined) return { kind: 'unneeded', message: unneeded };
+  return differs === undefined ? { kind: 'exact', message: '' } : { kind: 'differs', message: differs };
+}

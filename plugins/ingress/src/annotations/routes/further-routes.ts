@@ -1,0 +1,102 @@
+import {
+  anyHost,
+  parseHost,
+  quoted,
+  type Condition,
+  type Features,
+  type Route,
+  type Variable,
+} from '@haptic/routing';
+import type { Model } from '../model.ts';
+import { hostName } from './hosts.ts';
+import type { Work } from './work.ts';
+
+const EVERY_PATH = { kind: 'prefix', value: '/' } as const;
+
+/** Routes for hosts and paths that the spec does not name. */
+export function furtherRoutes(
+  routes: readonly Route[],
+  model: Model,
+  isOpen: boolean,
+  work: Work,
+): readonly Route[] {
+  const { aliases = [], redirectFrom, redirect } = model.rules ?? {};
+  if (aliases.length === 0 && !redirectFrom && !redirect && !model.route?.appRoot) return [];
+  const byHost = [
+    ...Map.groupBy(routes, ({ host, listener }) => `${listener.portKey}/${hostName(host)}`).values(),
+  ];
+  const roots = isOpen ? byHost.flatMap((ofHost) => rootRoutes(ofHost, model, work)) : [];
+  const isOfFirstHost = ({ host }: Route): boolean => hostName(host) === hostName(routes[0]!.host);
+  const copied = [...routes, ...roots].filter(isOfFirstHost);
+  const redirects = byHost.flatMap(([route]) => redirectRoutes(route!, isOfFirstHost(route!), model, work));
+  const names = aliases.filter((name) => {
+    const isUnchecked = name.startsWith('~') && model.tls?.clientCertificates !== undefined;
+    if (isUnchecked)
+      work.warn(
+        'AnnotationIgnored',
+        `alias ${quoted(name)} is left out: client certificates need names of hosts`,
+      );
+    return !isUnchecked && isFree(name, work);
+  });
+  return [...roots, ...redirects, ...names.flatMap((name) => copied.map((route) => onHost(route, name)))];
+}
+
+/** `app-root` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */
+function rootRoutes(
+  routes: readonly Route[],
+  { route: features = {}, rules }: Model,
+  { ask }: Work,
+): readonly Route[] {
+  if (routes.some(({ path }) => path.value === '/')) return [];
+  const first = routes[0]!;
+  const { appRoot, redirect } = features;
+  const spills = redirect && rules?.redirect?.unknownPaths && !ask((hosts) => hosts.hasCatchAll(first));
+  return [
+    ...(appRoot ? [answering(first, { kind: 'exact', value: '/' }, { appRoot })] : []),
+    ...(spills ? [answering(first, EVERY_PATH, { redirect })] : []),
+  ];
+}
+
+function redirectRoutes(route: Route, isFirst: boolean, { rules }: Model, work: Work): readonly Route[] {
+  if (route.host.kind !== 'exact' || rules?.redirectFrom === undefined) return [];
+  const { hosts = [], www, code = 308 } = rules.redirectFrom;
+  const { name: host } = route.host;
+  const redirecting = (name: string, start: readonly Variable[], slashes: string): Route[] => {
+    const location = [...start, slashes + host, { from: 'uri' } as const];
+    return isFree(name, work)
+      ? [onHost(answering(route, EVERY_PATH, { redirect: { status: code, location } }), name)]
+      : [];
+  };
+  const twin = host.startsWith('www.') ? host.slice(4) : `www.${host}`;
+  return [
+    ...(isFirst ? hosts : []).flatMap((name) => redirecting(name, [], '//')),
+    ...(www ? redirecting(twin, [{ from: 'scheme' }], '://') : []),
+  ];
+}
+
+/** A route whose features answer every request. */
+function answering(beside: Route, path: Route['path'], features: Features): Route {
+  return {
+    ...beside,
+    path,
+    conditions: [],
+    features,
+    targets: [{ to: { kind: 'status', status: 404 }, weight: 1 }],
+  };
+}
+
+function isFree(name: string, { ask, warn }: Work): boolean {
+  const isTaken = ask((hosts) => hosts.isTaken(name));
+  if (isTaken)
+    warn('AnnotationIgnored', `the further name ${quoted(name)} is left out: an Ingress has rules for it`);
+  return !isTaken;
+}
+
+/** A regular expression becomes a condition of a rule without a host, so hosts with rules of their own come first. */
+function onHost(route: Route, name: string): Route {
+  if (!name.startsWith('~'))
+    return { ...route, host: parseHost(name, 'one-label') ?? { kind: 'exact', name } };
+  const value = `(?i).*?(?:${name.slice(1).replace(/(?<!\\)\$$/, () => '(?::\\d+)?$')}).*`;
+  const condition: Condition = { kind: 'header', name: 'host', match: 'regex', value };
+  return { ...route, host: anyHost, conditions: [...route.conditions, condition] };
+}

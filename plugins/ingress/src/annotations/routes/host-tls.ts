@@ -1,0 +1,46 @@
+import type { BackendRef, HostTls, Route } from '@haptic/routing';
+import type { ReadRule } from '../readings.ts';
+import type { AnnotationTables } from '../tables.ts';
+import { hostName, isCanary } from './hosts.ts';
+
+/** What the annotations ask of the handshakes, for each host by the rule for `/` or else the first one. */
+export function hostTlsOf(
+  rules: readonly ReadRule[],
+  routes: readonly Route[],
+  tables: AnnotationTables,
+): readonly HostTls[] {
+  if (!rules.some(({ effect }) => effect.model.tls ?? effect.closed)) return [];
+  const hasAnyHost = rules.some(({ route }) => route.host.kind === 'any');
+  const served = routes.filter(({ host }) => hasAnyHost || host.kind !== 'any');
+  return [...Map.groupBy(served, ({ host }) => hostName(host))].flatMap(([host, ofHost]) => {
+    const { origin, age, targets } =
+      ofHost.find(
+        ({ path, conditions }) => path.kind === 'prefix' && path.value === '/' && conditions.length === 0,
+      ) ?? ofHost[0]!;
+    const { model, outcomes } = rules.find((rule) => rule.route.origin === origin && !isCanary(rule))!.effect;
+    // Client certificates also protect the paths of other Ingresses on the host, which a 503 of these routes leaves open.
+    const refusesAll = outcomes.some(
+      (outcome) => outcome.closes && tables.featureOf(outcome) === 'clientCertificates',
+    );
+    const { passthrough, ...options } = model.tls ?? {};
+    if (!passthrough && !refusesAll && Object.keys(options).length === 0) return [];
+    const to = targets[0]?.to;
+    return Object.freeze({
+      object: origin.object,
+      hosts: [host],
+      ...(age !== undefined && { age }),
+      ...options,
+      ...(refusesAll && { clientCertificates: { ca: '', verify: 'required' as const } }),
+      ...(passthrough && {
+        passthrough: to?.kind === 'backend' ? { backend: forConnections(to.backend) } : {},
+      }),
+    });
+  });
+}
+
+/** Without the features that concern requests, and without a second layer of TLS. */
+function forConnections({ features, ...backend }: BackendRef): BackendRef {
+  return features?.proxyProtocol
+    ? { ...backend, features: { proxyProtocol: features.proxyProtocol } }
+    : backend;
+}

@@ -1,0 +1,95 @@
+import {
+  quoted,
+  type BackendFeatures,
+  type Features,
+  type PathPattern,
+  type Rewrite,
+  type Target,
+} from '@haptic/routing';
+import type { ReadRule } from '../readings.ts';
+import { escapeRegex } from '../value.ts';
+import type { Work } from './work.ts';
+
+/** The features of a route. Without options that depend on the rule, all routes share the object of the model. */
+export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Features | undefined {
+  const { route: shared, rules: { openRules, authRule } = {} } = rule.effect.model;
+  const rewrites = rewritesOf(rule, path);
+  const features = rewrites === undefined ? shared : { ...shared, rewrites };
+  if (!features?.basicAuth && !features?.externalAuth) return features;
+  if (openRules?.some((start) => rule.route.path.value.startsWith(start))) {
+    const { basicAuth: _, externalAuth: __, ...rest } = features;
+    return rest;
+  }
+  return authRule === undefined ? features : askingRule(features, authRule, rule, work);
+}
+
+function rewritesOf(
+  { route, effect: { model } }: ReadRule,
+  path: PathPattern,
+): readonly Rewrite[] | undefined {
+  const { rewrite, pathType } = model.rules ?? {};
+  const others = model.route?.rewrites ?? [];
+  const regex = `^(?:${path.kind === 'regex' ? path.value : escapeRegex(path.value)})`;
+  if (rewrite !== undefined && !(pathType === 'host-regex' && rewrite === route.path.value)) {
+    return [
+      typeof rewrite === 'string' ? { kind: 'full', path: rewrite } : { kind: 'regex', regex, path: rewrite },
+      ...others,
+    ];
+  }
+  if (path.kind !== 'regex' || !others.some(({ kind }) => kind === 'prefix')) return undefined;
+  // The route has no segments that a prefix could replace.
+  const start = escapeRegex(route.path.value.replace(/\/$/, ''));
+  return others.map((one) => {
+    if (one.kind !== 'prefix') return one;
+    return {
+      kind: 'regex',
+      regex: `^${start}${one.path.endsWith('/') ? '/?' : ''}(.*)`,
+      path: [one.path, { from: 'group', index: 1 }],
+    };
+  });
+}
+
+function askingRule(features: Features, path: string, { route }: ReadRule, { ask, warn }: Work): Features {
+  const { externalAuth } = features;
+  if (externalAuth === undefined || !('url' in externalAuth.to)) return features;
+  const to = ask((hosts) => hosts.routeAt(route, path))?.targets[0]?.to;
+  if (to?.kind !== 'backend') {
+    const closed = `authentication needs a rule with the path ${quoted(path)} and a Service, on the same host and in the same namespace`;
+    warn('AnnotationObjectMissing', `${closed}; the route answers 503`);
+    return { closed };
+  }
+  const [start, ...rest] = [externalAuth.to.url].flat();
+  const uri = [typeof start === 'string' ? start.replace(/^\w+:\/\/[^/]*/, '') : '', ...rest];
+  return { ...features, externalAuth: { ...externalAuth, to: { backend: to.backend, uri } } };
+}
+
+export function backendFeaturesOf(
+  { route, effect: { model } }: ReadRule,
+  { ingress }: Work,
+): BackendFeatures | undefined {
+  const { backend, rules: { cookie: options } = {} } = model;
+  if (backend?.cookie === undefined || options === undefined) return backend;
+  // Of a regular expression, the segments before its first special character.
+  const path = route.path.value.replace(/\/[^/]*?(?:[^\w/.~-]|\.[*+]).*$/s, '') || '/';
+  const domains = options.domainsOfRules
+    ? [...new Set(ingress.routes.flatMap(({ host }) => (host.kind === 'exact' ? host.name : [])))]
+    : [];
+  const cookie = {
+    ...(options.pathOfRule && path !== '/' && { path }),
+    ...(domains.length > 0 && { domains }),
+    ...backend.cookie,
+  };
+  return { ...backend, cookie };
+}
+
+export function withBackendFeatures(target: Target, features: BackendFeatures | undefined): Target {
+  if (features === undefined || target.to.kind !== 'backend') return target;
+  const { backend } = target.to;
+  return {
+    ...target,
+    to: {
+      kind: 'backend',
+      backend: { ...backend, features: backend.features ? { ...backend.features, ...features } : features },
+    },
+  };
+}

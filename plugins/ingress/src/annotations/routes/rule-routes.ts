@@ -1,0 +1,60 @@
+import { ANNOTATION_INVALID } from '@haptic/core/contract';
+import { prepareRoute, quoted, type Route, type Target } from '@haptic/routing';
+import type { ReadRule } from '../readings.ts';
+import { isCanary } from './hosts.ts';
+import { pathOf } from './paths.ts';
+import { backendFeaturesOf, featuresOf, withBackendFeatures } from './rule-features.ts';
+import { withCanary, withPodGroups } from './split.ts';
+import type { Work } from './work.ts';
+
+const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, weight: 1 }];
+
+/** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
+export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
+  const routes = wantedRoutes(rule, isAffected, work);
+  const refused = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
+  if (refused === undefined || 'problem' in prepareRoute(rule.route)) return routes;
+  // The compiler would drop the route, and its requests would reach a wider rule without its protections.
+  work.warn(ANNOTATION_INVALID, `path ${quoted(rule.route.path.value)} answers 503: ${refused.problem}`);
+  return [{ ...rule.route, targets: UNAVAILABLE, security: true }];
+}
+
+function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
+  if (isCanary(rule)) {
+    checkCanary(rule, work);
+    return [];
+  }
+  const { route: plain, effect } = rule;
+  const { conditions = plain.conditions, podGroups } = effect.model.rules ?? {};
+  const path = pathOf(rule, isAffected && work.ask((hosts) => hosts.hasRegexes(plain)), work);
+  if (work.ingress.isQuarantined) return [{ ...plain, path, conditions }];
+  if (effect.closed) return [{ ...plain, path, conditions, targets: UNAVAILABLE, security: true }];
+  const features = featuresOf(rule, path, work);
+  const backend = backendFeaturesOf(rule, work);
+  const targets = backend
+    ? plain.targets.map((target) => withBackendFeatures(target, backend))
+    : plain.targets;
+  const route = { ...plain, path, conditions, targets, ...(features && { features }) };
+  const canary = isAffected ? work.ask((hosts) => hosts.canaryOf(plain)) : undefined;
+  const target = canary?.route.targets[0];
+  if (canary === undefined || target?.to.kind !== 'backend')
+    return podGroups ? withPodGroups(route, podGroups) : [route];
+  const { cookie, balance } = backendFeaturesOf(canary, work) ?? {};
+  const own =
+    cookie || balance ? { ...backend, ...(cookie && { cookie }), ...(balance && { balance }) } : backend;
+  return withCanary(route, withBackendFeatures(target, own), canary.effect.model.rules!.canary!);
+}
+
+function checkCanary(rule: ReadRule, { ask, warn }: Work): void {
+  const { route, effect } = rule;
+  const ignore = (why: string): void =>
+    warn('AnnotationIgnored', `the canary for path ${quoted(route.path.value)} ${why}`);
+  const { allow, deny, basicAuth, externalAuth } = effect.model.route ?? {};
+  if (effect.closed) return;
+  if (!ask((hosts) => hosts.hasMain(route)))
+    ignore('gets no traffic: no Ingress of its namespace has the same host, path and path type');
+  else if (ask((hosts) => hosts.canaryOf(route)) !== rule)
+    ignore('gets no traffic: there is an older canary');
+  else if (allow ?? deny ?? basicAuth ?? externalAuth)
+    ignore('has the access rules of the main Ingress, not its own');
+}

@@ -1,0 +1,49 @@
+import type { AnnotationContent } from '@haptic/core/contract';
+import { valueParser, type Value } from './value.ts';
+
+export const OWN_PREFIX = 'haproxy-haptic.org/';
+
+/** A declaration, prepared for reading. */
+export interface Row {
+  readonly name: string;
+  /** With its slash. */
+  readonly prefix: string;
+  readonly content: AnnotationContent;
+  /** Full names. */
+  readonly needs: readonly string[];
+  readonly unless: readonly string[];
+  /** From the settings, else from the declaration. */
+  readonly default: Value | undefined;
+  /** @throws BadValue */
+  readonly parse: (text: string) => Value;
+}
+
+export function prefixOf(name: string): string {
+  return name.slice(0, name.indexOf('/') + 1);
+}
+
+/** @throws Error for an invalid pattern or default */
+export function rowOf(name: string, content: AnnotationContent, configured: string | undefined): Row {
+  const prefix = prefixOf(name);
+  const full = (names: readonly string[] = []): string[] => names.map((short) => prefix + short);
+  const parse = valueParser(content);
+  // Templates may read annotations themselves, with defaults of any form.
+  const isRead = content.feature ?? content.means ?? content.values ?? content.syntax ?? content.needs;
+  const declared =
+    isRead === undefined || typeof content.default === 'object' ? undefined : content.default?.toString();
+  const text = configured ?? declared ?? '';
+  return {
+    name,
+    prefix,
+    content,
+    needs: full(content.needs),
+    unless: full(content.unless),
+    parse,
+    default: text === '' ? undefined : parse(text),
+  };
+}
+
+/** The annotations of HAPTIC that a declaration names, without the prefix. */
+export function targetsOf({ means, values = {} }: AnnotationContent): readonly string[] {
+  return [...new Set([means ?? {}, ...Object.values(values)].flatMap(Object.keys))];
+}

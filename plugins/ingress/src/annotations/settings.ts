@@ -1,0 +1,45 @@
+import { Refused, type JsonObject } from '@haptic/core/contract';
+import { z } from 'zod';
+
+const texts = z
+  .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
+  .default({});
+
+const schema = z
+  .strictObject({
+    dialects: z
+      .record(
+        z.string(),
+        z.strictObject({
+          prefixes: z.array(z.string().endsWith('/')).min(1),
+          classes: z.array(z.string()).default([]),
+          implies: texts,
+        }),
+      )
+      .default({}),
+    assume: z.string().default(''),
+    required: z.array(z.string()).default([]),
+    defaults: texts,
+    crossNamespace: z.boolean().default(false),
+    patternFiles: z.string().default(''),
+  })
+  .prefault({});
+
+/** `settings.annotations`, which chart/libraries/annotations.yaml describes, and `settings.features.snippets`. */
+export type AnnotationSettings = z.output<typeof schema> & { readonly snippets: boolean };
+
+/** @throws Refused */
+export function annotationSettings(settings: JsonObject): AnnotationSettings {
+  const parsed = schema.safeParse(settings['annotations']);
+  if (parsed.success)
+    return {
+      ...parsed.data,
+      snippets: (settings['features'] as JsonObject | undefined)?.['snippets'] === true,
+    };
+  throw new Refused(
+    parsed.error.issues.map(({ path, message }) => ({
+      where: ['settings.annotations', ...path].join('.'),
+      message,
+    })),
+  );
+}

@@ -1,0 +1,94 @@
+import { quoted } from '@haptic/routing';
+import { BadValue } from '../outcome.ts';
+import { headersOf, parseAs } from '../value.ts';
+import type { Syntax } from './syntax.ts';
+
+const SAMPLES = new Map(
+  Object.entries({
+    src: 'remote_addr',
+    ci: 'remote_addr',
+    dst_port: 'server_port',
+    fp: 'server_port',
+    method: 'request_method',
+    HM: 'request_method',
+    path: 'uri',
+    pathq: 'request_uri',
+    url: 'request_uri',
+    'capture.req.uri': 'request_uri',
+    'pathq,url_enc': 'escaped_request_uri',
+    query: 'args',
+    'unique-id': 'request_id',
+    ID: 'request_id',
+    'uuid()': 'request_id',
+    'ssl_fc,iif(https,http)': 'scheme',
+    'var(req.host)': 'host',
+    'var(req.path)': 'uri',
+    service: 'service_name',
+    namespace: 'namespace',
+  }),
+);
+
+const NAMED_SAMPLES = [
+  [/^(?:req\.)?f?hdr\(([\w-]+)\)$/, 'http'],
+  [/^(?:req\.)?cook\(([\w.-]+)\)$/, 'cookie'],
+  [/^(?:urlp|url_param)\(([\w.-]+)\)$/, 'arg'],
+] as const;
+
+/** The variable for a sample expression of HAProxy. Other expressions could read the memory or the environment of the proxy. */
+function variableOf(sample: string): string {
+  if (SAMPLES.has(sample)) return `\${${SAMPLES.get(sample)}}`;
+  for (const [pattern, kind] of NAMED_SAMPLES) {
+    const name = pattern.exec(sample)?.[1];
+    if (name !== undefined) return `\${${kind}_${name}}`;
+  }
+  throw new BadValue(
+    `expected an expression of hdr(NAME), cook(NAME), urlp(NAME), src, method, path, pathq, query or unique-id, got ${quoted(sample)}`,
+    'unsupported',
+  );
+}
+
+/** Text in HAProxy's log format as text with variables. */
+export function fromLogFormat(text: string): string {
+  return text.replace(
+    /\$|%%|%\[([^\]]{0,200})\]|%(ci|fp|HM|ID)\b/g,
+    (found, sample?: string, alias?: string) => {
+      if (found === '$') return '$$';
+      return found === '%%' ? '%' : variableOf(sample ?? alias!);
+    },
+  );
+}
+
+/** The same with the groups `\1` to `\9`. */
+export function fromReplacement(text: string): string {
+  return fromLogFormat(text).replace(/\\(\d)/g, '$$$1');
+}
+
+/** A number without a unit counts milliseconds. */
+export function fromTime(text: string): string {
+  return parseAs('duration', /^\d+$/.test(text) ? `${text}ms` : text).text;
+}
+
+const HASHED = new Map([
+  ['source', 'src'],
+  ['uri', 'path'],
+  ['uri path-only', 'path'],
+  ['uri whole', 'pathq'],
+]);
+
+/** Parts of HAProxy's own syntax, which both of its controllers pass on. */
+export const haproxySyntaxes: Readonly<Record<string, Syntax>> = {
+  'haproxy-time': ({ text }) => fromTime(text),
+  'haproxy-time-in-seconds': ({ text }) =>
+    String(Math.floor(Number(parseAs('duration', fromTime(text)).parsed) / 1000)),
+  'haproxy-format': ({ text }) => fromLogFormat(text),
+  'haproxy-headers': (headers) =>
+    headersOf(headers)
+      .map(({ name, value }) => `${name}: ${fromLogFormat(value.replace(/^(["'])(.*)\1$/, '$2'))}`)
+      .join('\n'),
+  'haproxy-balance'({ text }) {
+    const plain = text.replace('static-rr', 'roundrobin').replace(/^random\(\d+\)$/, 'random');
+    if (/^(?:roundrobin|leastconn|first|random)$/.test(plain)) return plain;
+    const sample = HASHED.get(text) ?? text.replace(/^url_param (\S+)$/, 'urlp($1)').replace(/^hash /, '');
+    return { 'balance-hash': variableOf(sample) };
+  },
+};

@@ -1,0 +1,83 @@
+import { dataOf, splitReference } from '../context.ts';
+import { BadValue } from '../outcome.ts';
+import { itemsOf } from '../value.ts';
+import type { Syntax } from './syntax.ts';
+
+/** HAProxy's timers end at 24 days; users of nginx write far more for "never". */
+const LONGEST_SECONDS = 24 * 86_400;
+
+const RETRY_WORDS: Readonly<Record<string, string>> = { error: 'connect, reset', invalid_header: 'invalid' };
+
+function rate(unit: string): Syntax {
+  return ({ text }, sibling) =>
+    `${text}/${unit} burst ${Number(text) * Number(sibling('limit-burst-multiplier') ?? 5)}`;
+}
+
+export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
+  'nginx-rate-per-second': rate('s'),
+  'nginx-rate-per-minute': rate('m'),
+  'nginx-read-timeout': ({ text }, sibling) =>
+    `${Math.min(LONGEST_SECONDS, Math.max(Number(text), Number(sibling('proxy-send-timeout') ?? 0)))}s`,
+  'nginx-weight-total': ({ text }) => String(Math.max(100, Number(text))),
+  'nginx-tries'({ text }, sibling) {
+    if (sibling('proxy-next-upstream')?.includes('off')) return {};
+    return String(text === '0' ? 10 : Math.min(10, Number(text) - 1));
+  },
+  'nginx-next-upstream'(value) {
+    const words = itemsOf(value);
+    if (words.includes('off')) return { retries: '0' };
+    const on = words
+      .filter((word) => word !== 'non_idempotent')
+      .map((word) => RETRY_WORDS[word] ?? word.replace('http_', ''));
+    return {
+      'retry-on': on.join(', ') || 'connect',
+      'retry-non-idempotent': String(on.length < words.length),
+    };
+  },
+  'nginx-sign-in'({ text }, sibling) {
+    const name = sibling('auth-signin-redirect-param') ?? 'rd';
+    if (text.includes(`?${name}=`) || text.includes(`&${name}=`)) return text;
+    return `${text}${text.includes('?') ? '&' : '?'}${name}=$scheme://$http_host$escaped_request_uri`;
+  },
+  /** `$remote_user` is a part of the header Authorization, so the whole header separates at least as many clients. */
+  'nginx-cache-key': ({ text }) =>
+    text.replace(/\$remote_user\b|\$\{remote_user\}/g, () => '${http_authorization}'),
+  /** False ends the external authentication of `settings.annotations.defaults`, not the Ingress's own. */
+  'nginx-global-auth'({ parsed }, _, { subject }) {
+    const own = Object.entries(subject.ingress.metadata.annotations ?? {}).some(
+      ([name, text]) => name.endsWith('/auth-url') && text.trim() !== '',
+    );
+    return parsed === true || own ? {} : 'off';
+  },
+  'nginx-app-root': ({ text }, sibling) =>
+    sibling('relative-redirects') === 'true' ? text : `$scheme://$http_host${text}`,
+  'nginx-protocols'(value) {
+    const versions = itemsOf(value)
+      .map((word) => (word === 'TLSv1' ? 'TLSv1.0' : word))
+      .toSorted();
+    return { 'backend-tls-min-version': versions[0]!, 'backend-tls-max-version': versions.at(-1)! };
+  },
+  /** The Secret may hold only the authorities. */
+  'nginx-proxy-secret'({ text }, _, context) {
+    const { namespace, name } = splitReference(text, context.namespace);
+    const secret = context.subject.find('Secret', namespace, name);
+    return secret && !dataOf(secret).has('tls.key') ? {} : text;
+  },
+  'config-map-lines'({ text }, _, context) {
+    const lines = Array.from(
+      dataOf(context.named('ConfigMap', text)),
+      ([name, value]) => `${name}: ${value.trim()}`,
+    );
+    if (lines.some((line) => line.includes('\n')))
+      throw new BadValue(`a value of ConfigMap ${text} has several lines`, 'missing');
+    return lines.length === 0 ? {} : lines.join('\n');
+  },
+  'nginx-ssl-redirect'({ parsed }, sibling) {
+    if (sibling('force-ssl-redirect') === 'true') return {};
+    return parsed === true ? 'certificate' : 'never';
+  },
+  'nginx-ssl-name': ({ text }, sibling) =>
+    sibling('proxy-ssl-server-name') === 'on' ? { 'backend-tls-sni': text } : text,
+  'client-secret': ({ text }, sibling) => (sibling('auth-tls-verify-client') === 'off' ? {} : text),
+  lines: (value) => itemsOf(value).join('\n'),
+};

@@ -1,0 +1,75 @@
+import { nearest, type KubeObject } from '@haptic/core/contract';
+import type { Outcome } from './outcome.ts';
+import { OWN_PREFIX, prefixOf, type Row } from './row.ts';
+import type { AnnotationTables, Dialect } from './tables.ts';
+
+/** An annotation as it stands on an object. */
+export type Written = Pick<Outcome, 'name' | 'value' | 'on'>;
+
+/** A search for a similar name compares with all declarations, and an object may have thousands of annotations. */
+const MOST_SUGGESTIONS = 20;
+
+/** The annotations of an object that concern HAPTIC, by name. */
+export function writtenOn(
+  tables: AnnotationTables,
+  object: KubeObject | undefined,
+  on: Written['on'],
+): Written[] {
+  const annotations = object?.metadata.annotations ?? {};
+  return Object.keys(annotations)
+    .filter((name) => tables.concerns(name))
+    .toSorted()
+    .map((name) => ({ name, value: annotations[name] ?? '', on }));
+}
+
+/** Finds the declarations. Of several annotations for one declaration one is chosen; all others have their outcome. */
+export function choose(
+  tables: AnnotationTables,
+  written: readonly Written[],
+  dialect: Dialect | undefined,
+): { readonly chosen: ReadonlyMap<string, Written>; readonly others: readonly Outcome[] } {
+  const chosen = new Map<string, Written>();
+  const others: Outcome[] = [];
+  for (const one of written) {
+    const row = tables.find(one.name, dialect);
+    if (row === undefined) others.push(unknown(tables, one, others.length < MOST_SUGGESTIONS));
+    else if (!row.content.appliesTo.some((kind) => kind.toLowerCase() === one.on)) {
+      const closes = row.content.security && row.content.feature !== undefined;
+      others.push({
+        ...inactive(one, row, `it is read on ${row.content.appliesTo.join(' and ')} objects only`),
+        closes,
+      });
+    } else {
+      const rival = chosen.get(row.name);
+      const [winner, loser] = rival && rank(rival, row) >= rank(one, row) ? [rival, one] : [one, rival];
+      chosen.set(row.name, winner);
+      if (loser) others.push(inactive(loser, row, `${winner.name} of the ${winner.on} wins`));
+    }
+  }
+  return { chosen, others };
+}
+
+function rank({ name, value, on }: Written, row: Row): number {
+  return value.trim() === '' ? 0 : 1 + Number(name === row.name) + 2 * Number(on === 'service');
+}
+
+function inactive(written: Written, row: Row, message: string): Outcome {
+  return { ...written, declared: row.name, kind: 'inactive', message, closes: false, spelling: {} };
+}
+
+/** A misspelt protection of HAPTIC closes the routes. One of another controller does not: there it had no effect either. */
+function unknown(tables: AnnotationTables, written: Written, suggests: boolean): Outcome {
+  const outcome = { ...written, kind: 'unknown', closes: false, spelling: {} } as const;
+  const library = tables.missingDialect(written.name);
+  if (library !== undefined)
+    return { ...outcome, message: `the annotations of ${library} are not switched on` };
+  const prefix = prefixOf(written.name);
+  const names = tables.rows
+    .keys()
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => name.slice(prefix.length));
+  const near = suggests ? nearest(written.name.slice(prefix.length), names) : undefined;
+  if (near === undefined) return { ...outcome, message: 'there is no such annotation' };
+  const closes = prefix === OWN_PREFIX && tables.rows.get(prefix + near)!.content.security;
+  return { ...outcome, closes, message: `there is no such annotation (did you mean "${near}"?)` };
+}

@@ -1,0 +1,105 @@
+import { describe, expect, test } from 'vitest';
+import { nginx, own, read, tablesWith, type Annotations } from './world.ts';
+
+const withSettings = (annotations: object) => tablesWith({ settings: { annotations } });
+
+test.each<[Annotations, string, RegExp, boolean]>([
+  [own({ 'timeout-server': '30' }), 'invalid', /such as 500ms, 30s/, false],
+  [own({ 'allow-list': '' }), 'invalid', /empty/, true],
+  [own({ 'allow-list': ',' }), 'invalid', /10.0.0.0\/8/, true],
+  [own({ 'allow-list': '10.0.0.0/33' }), 'invalid', /10.0.0.0\/8/, true],
+  [own({ alowlist: '10.0.0.1' }), 'unknown', /did you mean "allow-list"/, true],
+  [own({ 'timeout-sever': '1s' }), 'unknown', /did you mean "timeout-server"/, false],
+  [own({ 'client-subject': 'CN=a' }), 'inactive', /needs .*client-ca-secret/, true],
+  [own({ 'auth-secret': 'gone' }), 'missing', /no Secret shop\/gone/, true],
+  [own({ 'auth-secret': 'pair' }), 'missing', /no users/, true],
+  [own({ 'auth-secret': 'other/users' }), 'invalid', /crossNamespace/, true],
+  [own({ 'client-ca-secret': 'users' }), 'missing', /no "ca.crt"/, true],
+  [own({ redirect: 'https://$hots/' }), 'invalid', /did you mean "host"/, false],
+  [own({ 'allow-list': '10.0.0.1', 'ssl-passthrough': 'true' }), 'unsupported', /encrypted/, true],
+  [nginx({ 'auth-type': 'basic' }), 'invalid', /required with/, true],
+  [nginx({ 'auth-type': 'digest' }), 'unsupported', /digest/, true],
+  [nginx({ 'auth-secret': 'users' }), 'inactive', /needs .*auth-type/, false],
+  [nginx({ 'whitelist-source-range': '' }), 'inactive', /empty/, false],
+  [nginx({ 'enable-modsecurity': 'true' }), 'unsupported', /firewall/, true],
+  [nginx({ 'enable-modsecurity': 'false' }), 'exact', /^$/, false],
+  [{ 'haproxy.org/request-set-header': 'X-A %[env(HOME)]' }, 'unsupported', /hdr\(NAME\)/, false],
+])('%o is %s', (annotations, kind, message, closed) => {
+  const reading = read(annotations);
+  expect({ ...reading.outcomes[0], closed: reading.closed }).toMatchObject({
+    kind,
+    message: expect.stringMatching(message),
+    closed,
+  });
+});
+
+test('a wrong annotation leaves the others in effect', () => {
+  const { model } = read(nginx({ 'proxy-body-size': 'unlimited', 'proxy-read-timeout': '5' }));
+  expect(model.route).toMatchObject({ maxBody: { bytes: 1024 * 1024 }, timeouts: { server: 5000 } });
+});
+
+describe('precedence', () => {
+  const tech = (text: string): Annotations => ({ 'haproxy.org/timeout-server': text });
+  test.each<[string, Annotations, Annotations]>([
+    ['HAPTIC over another controller', { ...tech('1s'), ...own({ 'timeout-server': '2s' }) }, {}],
+    ['the Service over the Ingress', tech('1s'), tech('2s')],
+    ['the first prefix over others', { ...tech('2s'), 'haproxy.com/timeout-server': '1s' }, {}],
+    ['a value over a default', { ...tech('2s'), ...nginx({ 'use-regex': 'true' }) }, {}],
+  ])('%s', (_, annotations, ofService) => {
+    expect(read(annotations, ofService).model.route?.timeouts?.server).toBe(2000);
+  });
+
+  test.each([
+    ['haproxy-ingress', 'users'],
+    ['haproxytech', 'user-keys'],
+  ])('the class gives the shared prefix to %s', (name, secret) => {
+    const annotations = {
+      'ingress.kubernetes.io/auth-type': 'basic-auth',
+      'ingress.kubernetes.io/auth-secret': secret,
+    };
+    const reading = read(annotations, {}, withSettings({ dialects: { [name]: { classes: ['haptic'] } } }));
+    expect([reading.dialect, reading.model.route?.basicAuth?.users[0]?.name]).toEqual([name, 'jane']);
+  });
+});
+
+describe('an operator', () => {
+  test('sets and removes defaults', () => {
+    const url = 'http://app.shop.svc/';
+    const tables = withSettings({
+      assume: 'ingress-nginx',
+      defaults: nginx({ 'auth-url': url, 'proxy-body-size': '' }),
+    });
+    const { externalAuth, maxBody } = read({}, {}, tables).model.route!;
+    expect([externalAuth?.to, maxBody]).toEqual([{ url }, undefined]);
+    const exempt = read(nginx({ 'enable-global-auth': 'false' }), {}, tables);
+    expect([exempt.closed, exempt.model.route?.externalAuth]).toEqual([false, undefined]);
+  });
+
+  test('allows other namespaces', () => {
+    expect(
+      read(own({ 'auth-secret': 'shop/users' }), {}, withSettings({ crossNamespace: true }), 'other').closed,
+    ).toBe(false);
+  });
+
+  const declare = (fields: object) =>
+    tablesWith({ annotations: { 'example.org/wait': { type: 'int', doc: 'Waits.', ...fields } } });
+
+  test('adds a spelling with one line', () => {
+    const tables = declare({ max: 600, means: { 'timeout-server': '$(value)s' } });
+    expect(read({ 'example.org/wait': '9' }, {}, tables).model).toEqual({
+      route: { timeouts: { server: 9000 } },
+    });
+    expect(read({ 'example.org/wait': '601' }, {}, tables).outcomes[0]?.message).toContain('at most 600');
+  });
+
+  test.each([
+    [{ means: { 'timeout-sever': '1s' } }, 'did you mean "timeout-server"'],
+    [{ needs: ['nothing'] }, 'there is no annotation'],
+    [{ syntax: 'constructor' }, 'there is no syntax'],
+    [{ pattern: '(' }, 'pattern or default'],
+    [{ means: { retries: '$(value)' }, default: 'many' }, 'a whole number'],
+    [{ feature: 'route.bandwidth' }, 'others use "means"'],
+  ])('is told of the mistake in %o', (fields, message) => {
+    expect(() => declare(fields)).toThrow(message);
+  });
+});
