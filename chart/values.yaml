@@ -21,6 +21,8 @@ libraries:
   ingress: true
   # Serves https with the certificates that Ingresses name, and redirects to it (docs/tls.md).
   ssl: true
+  # Whose annotations are read: haptic, ingress-nginx, haproxy-ingress, haproxytech. Each includes haptic (docs/annotations.md).
+  annotations: [haptic]
 
 # Merged into the spec of the HAProxyTemplateConfig: settings, templateSnippets, maps, controller and others (docs/settings.md).
 # Changes take effect without a restart.

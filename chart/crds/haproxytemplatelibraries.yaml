@@ -191,6 +191,7 @@ spec:
                           - service-ref
                           - size
                           - string
+                          - switch
                           - text
                           - url
                       enum:
@@ -268,7 +269,7 @@ spec:
                         minLength: 1
                       means:
                         type: object
-                        description: The annotations of HAPTIC that it stands for, without the prefix. `$value` is its value.
+                        description: The annotations of HAPTIC that it stands for, without the prefix. `$(value)` is its value.
                         maxProperties: 1000
                         additionalProperties:
                           type: string

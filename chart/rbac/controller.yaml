@@ -123,3 +123,15 @@ libraries:
     # The controller asks only for Secrets of the type kubernetes.io/tls. RBAC cannot limit rights to a type.
     cluster:
       - { apiGroups: [''], resources: [secrets], verbs: [list, watch] }
+  annotations:
+    cluster:
+      - { apiGroups: [''], resources: [secrets], verbs: [list, watch] }
+  annotations-ingress-nginx:
+    cluster:
+      - { apiGroups: [''], resources: [configmaps], verbs: [list, watch] }
+  annotations-haproxy-ingress:
+    cluster:
+      - { apiGroups: [''], resources: [pods], verbs: [list, watch] }
+  annotations-haproxytech:
+    cluster:
+      - { apiGroups: [''], resources: [configmaps], verbs: [list, watch] }

@@ -36,6 +36,7 @@ const commands = [
   'validate',
   'lint',
   'docs',
+  'docs annotations',
   'docs templates',
   'docs schema',
   'routes',

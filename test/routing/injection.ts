@@ -99,7 +99,7 @@ interface Line {
   readonly shape: string;
 }
 
-function linesOf({ files }: Rendered): readonly Line[] {
+export function linesOf({ files }: Rendered): readonly Line[] {
   return files.entries.flatMap(({ path }) => {
     const file = { text: path, shape: `a file in ${dirname(path)}` };
     if (!/^(?:haproxy\.cfg$|maps\/|crt-lists\/)/.test(path)) return [file];

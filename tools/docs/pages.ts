@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
+import { annotationPages } from './annotations.ts';
 import { configurationPage } from './configuration.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
@@ -9,6 +10,7 @@ const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
 /** The generated pages by their paths. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
   const texts = {
+    ...(await annotationPages()),
     'configuration.md': configurationPage(),
     'values.md': valuesPage(),
     'template-reference.md': await templateReferencePage(),

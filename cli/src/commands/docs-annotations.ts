@@ -12,8 +12,8 @@ interface DocsFlags extends TablesChoice {
   readonly output: 'text' | 'markdown' | 'json';
 }
 
-export function docsCommand(terminal: Terminal): Command {
-  const annotations = new Command('annotations')
+export function annotationsDocsCommand(terminal: Terminal): Command {
+  return new Command('annotations')
     .description(
       'Describe the annotations that the libraries declare; without flags, those of all shipped ones.',
     )
@@ -30,10 +30,6 @@ export function docsCommand(terminal: Terminal): Command {
       ]),
     )
     .action((text: string | undefined, flags: DocsFlags) => describe(text ?? '', flags, terminal));
-  return new Command('docs')
-    .description('Print reference pages from the libraries.')
-    .addHelpText('after', examples(['haptic docs annotations']))
-    .addCommand(annotations);
 }
 
 async function describe(text: string, flags: DocsFlags, terminal: Terminal): Promise<void> {

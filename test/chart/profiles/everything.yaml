@@ -1,5 +1,5 @@
 # Every library and every optional object: the largest release.
-libraries: { ingress: true }
+libraries: { ingress: true, annotations: [ingress-nginx, haproxy-ingress, haproxytech] }
 webhook: { enabled: true }
 ingressClass: { create: true, default: true }
 haproxy:
