@@ -1,4 +1,4 @@
-# Features that protect a route: source lists, limits, external and basic auth. Part of the library features.
+# Features that protect a route: source lists, limits, the firewall, external and basic auth. Part of the library features.
 
 maps:
   # <route id>|<list>|<user> -> hash of the password
@@ -21,7 +21,62 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
+  # The agent's action is "deny", "drop" or "redirect"; all three refuse the request.
+  features-waf:
+    template: |
+      {% if settings.features.waf.agent %}
+          filter spoe engine waf config {{ path("file", "features-waf.conf") }}
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if inspected !grpc-stream
+          http-request set-var(txn.waf_application) str({{ settings.features.waf.application | arg }}) if inspected
+          {# A frame for the agent holds one buffer. #}
+          http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
+          http-request send-spoe-group waf request if inspected
+          http-request deny status 503 if waf-denies { var(txn.waf.error) -m found }
+          http-request deny status 403 if waf-denies { var(txn.waf.action) -m str deny drop redirect }
+      {% else %}
+          http-request deny status 503 if waf-denies
+      {% endif %}
+
+  named-defaults-features-waf:
+    template: |
+      {% if settings.features.waf.agent %}
+      {% section "defaults waf" %}
+      defaults waf
+          mode tcp
+          timeout connect {{ settings.timeouts.connect | haproxyTime }}
+          timeout server 3m
+      {% endsection %}
+      {% endif %}
+
+  section-features-waf:
+    template: |
+      {% if settings.features.waf.agent %}
+      {% section "backend _waf" %}
+      backend _waf from waf
+        server agent {{ settings.features.waf.agent }} init-addr libc,none{% if settings.externalNames %} resolvers system{% endif %}
+      {% endsection %}
+      {% endif %}
+
 files:
+  features-waf.conf:
+    template: |
+      [waf]
+      spoe-agent waf
+          groups request
+          option var-prefix waf
+          option set-on-error error
+          timeout processing {{ settings.features.waf.timeout | haproxyTime }}
+          use-backend _waf
+          {% if !isVersion(haproxy.version || "3.0", "3.1") %}
+          timeout hello 2s
+          timeout idle 2m
+          {% endif %}
+      spoe-message coraza-req
+          args app=var(txn.waf_application) src-ip=src src-port=src_port dst-ip=dst dst-port=dst_port
+          args method=method path=path query=query version=req.ver headers=req.hdrs body=var(txn.waf_body)
+      spoe-group request
+          messages coraza-req
+
   features-access.lua:
     template: |
       {% verbatim %}

@@ -81,6 +81,11 @@ templateSnippets:
           http-request set-var(txn.https) bool(true) if { req.hdr(X-Forwarded-Proto) -m str https }
           http-after-response replace-header Set-Cookie {{ "^(" + regex(cookie.name) + "=.*)" }} '\1; Secure' if { var(txn.https) -m found }
           {% endif %}
+          {% if cookie.asHeader %}
+          http-request add-header Cookie {{ cookie.name | word }}=%[req.hdr({{ cookie.name | word }})] if { req.hdr({{ cookie.name | word }}) -m found }
+          http-after-response set-header {{ cookie.name | word }} %[res.cook({{ cookie.name | word }})] if { res.cook({{ cookie.name | word }}) -m found }
+          http-after-response del-header Set-Cookie if { res.cook({{ cookie.name | word }}) -m found } { res.fhdr_cnt(Set-Cookie) eq 1 }
+          {% endif %}
           {% if cookie.changeOnFailure === false %}
           option redispatch 0
           {% endif %}
@@ -191,6 +196,8 @@ files:
       -- An answer has to fit into one buffer of HAProxy, with its headers.
       local LARGEST_BODY = 12288
       local MOST_COPIES = 64
+      -- A URL may lead back to its own route. The header Haptic-Calls counts the calls that have led to a request.
+      local DEEPEST_CALL = 3
       local OF_CONNECTION = {
         connection = true, ["content-length"] = true, expect = true, host = true, ["keep-alive"] = true, te = true,
         ["transfer-encoding"] = true, upgrade = true,
@@ -240,9 +247,12 @@ files:
       -- The bytes of a request for the frontend _internal, or nil if the route may not send it.
       function F.message(r, to, method, edits, body)
         if to.namespace and not OTHER_NAMESPACES and not F.starts(r.object, to.namespace .. "/") then return nil end
+        local depth = #(F.header(r, "haptic-calls") or "")
+        if depth >= DEEPEST_CALL then return nil end
         local lines, headers = { method .. " " .. F.uri(F.expand(r, to.uri)) .. " HTTP/1.1" }, {}
         local function line(name, value) lines[#lines + 1] = name .. ": " .. F.header_value(value) end
         F.apply_edits(edits, headers, remove, add)
+        headers["haptic-calls"] = { [0] = ("i"):rep(depth + 1) }
         line("host", headers.host and headers.host[0] or F.expand(r, to.host))
         for _, edit in ipairs(F.edits_of(headers)) do
           if not F.starts(edit.name, "x-haptic-") then line(edit.name, edit.value) end

@@ -86,7 +86,7 @@ files:
           -- A group that begins inside a segment can form ".." and leave the new prefix.
           if (r.new_path .. "/"):find("/../", 1, true) then return F.refusal(400) end
           if r.new_query ~= r.query then http:req_set_query(r.new_query) end
-          if r.new_query == "" and r.query ~= "" then http:req_set_uri(fetch:url():match("^[^?]*")) end
+          if r.new_query == "" and r.query ~= "" then r.txn:set_var("txn.drops_query", 1) end
           fits = http:req_set_path(r.new_path)
         end
         F.apply_edits(edits, http, http.req_del_header, function(_, name, value)
@@ -229,10 +229,17 @@ files:
         F.plan_edits(r, error_headers(r, 503), r.request_edits)
       end
 
+      local function capture(r, wanted)
+        local texts = {}
+        for index, text in ipairs(wanted.texts) do texts[index] = expand(r, text):sub(1, wanted.length or 128) end
+        r.txn:set_var("txn.capture", table.concat(texts, "|"):sub(1, 2048))
+      end
+
       -- The order of features
 
       F.stages.early = {
         { "sourceHeader", F.read_source },
+        { "capture", capture },
         { "cors", plan_cors },
         { true, plan_response },
         { "appRoot", function(r, location) return r.path == "/" and F.redirect(302, expand(r, location)) end },

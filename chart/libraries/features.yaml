@@ -13,6 +13,8 @@ settings:
     limitedClients: 200k
     # Salts the values of affinity cookies, which are hashes of the servers' addresses.
     cookieKey: haptic
+    # The web application firewall: "HOST:PORT" of a Coraza SPOA, and the name of the application in its configuration.
+    waf: { agent: '', application: haptic, timeout: 1s }
 
 maps:
   features: { match: str, value: str, layer: leaf }
@@ -38,7 +40,7 @@ templateSnippets:
           http-request allow if !featured !{ var(txn.secure) -m str yes }
           {% for letter, name in {
             A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
-            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", Z: "edits-response"
+            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response"
           } %}
           acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
           {% endfor %}
@@ -66,10 +68,12 @@ templateSnippets:
           {% include "features-stage" %}
           http-request sc-set-gpt(0,3) var(txn.bucket0) if limited { var(txn.bucket0) -m found }
           http-request sc-set-gpt(1,3) var(txn.bucket1) if limited { var(txn.bucket1) -m found }
+          {% include "features-waf" %}
           {% include "features-proxy-headers" %}
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if needs-body !grpc-stream
           http-request set-var(txn.stage) str(request) if edits-request
           {% include "features-stage" %}
+          http-request set-pathq %[path] if edits-request { var(txn.drops_query) -m found }
           {% include "features-timeouts" %}
           http-request set-var(txn.t) var(txn.target)
           http-request set-var(txn.t) str(_relay) if relayed
@@ -174,16 +178,22 @@ files:
         return parsed.put(id, parse(text, 1), 6 * #text)
       end
 
-      -- The groups of a match, the whole match first, or nil. An invalid pattern is an error, which closes the route.
+      local function compile(pattern)
+        local ok, regex = Regex.new("(*LIMIT_MATCH=200000)(?:)" .. pattern, true)
+        return ok and regex or error(regex)
+      end
+
+      -- The groups of a match, the whole match first, or nil. An invalid pattern is an error, which closes the route. So is a search
+      -- that reaches its limit: HAProxy reports that as a mismatch, which would let a long request pass a rule that denies.
       local regexes = F.cache(8 << 20)
       function F.match(pattern, subject)
-        local regex = regexes.values[pattern]
-        if not regex then
-          local ok, compiled = Regex.new("(*LIMIT_MATCH=50000)(?:)" .. pattern, true)
-          assert(ok, compiled)
-          regex = regexes.put(pattern, compiled, 2000 + 20 * #pattern)
-        end
-        local found, groups = regex:match(subject)
+        -- With an anchor, the limit holds for all start positions together. A pattern that compiles alone cannot leave its group.
+        local regex = regexes.values[pattern] or compile(pattern) and regexes.put(pattern, {
+          found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
+          absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
+        }, 4000 + 40 * #pattern)
+        local found, groups = regex.found:match(subject)
+        assert(found or regex.absent:exec(subject), "a regular expression takes too long")
         return found and groups or nil
       end
 

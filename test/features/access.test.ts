@@ -4,6 +4,7 @@ import { dnsServer } from '../haproxy/dns-server.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { from, routesOf, testRows, type Row, type Rows } from './row.ts';
 import { backend, echoPort, featureSite, route, siteOptions, to, type FeatureSite } from './site.ts';
+import { wafAgent } from './waf-agent.ts';
 
 const password = 'sécret:with more than thirty-two bytes';
 /** Made by OpenSSL, crypt(3) and Python's hashlib. */
@@ -173,7 +174,13 @@ const rows: Rows = {
           status: 402,
           server: 'auth',
           headers: { 'x-why': '1' },
-          got: { 'x-a': '1', 'x-b': undefined, 'content-length': '4', 'x-original-method': 'PUT' },
+          got: {
+            'x-a': '1',
+            'x-b': undefined,
+            'content-length': '4',
+            'x-original-method': 'PUT',
+            'haptic-calls': 'i',
+          },
         },
       ],
       [{ method: 'HEAD' }, {}],
@@ -196,6 +203,18 @@ const rows: Rows = {
     features: auth({ to: { url: `http://127.0.0.1:${authPort}?status=403` } }),
     asks: [['/', { status: 403 }]],
   },
+  'call-in-a-loop': { features: auth(), asks: [[steer('', { 'haptic-calls': 'iii' }), { status: 503 }]] },
+  firewall: {
+    features: { waf: 'deny' },
+    asks: [
+      ['/', {}],
+      ['/?attack', { status: 403 }],
+      [{ method: 'POST', body: 'x'.repeat(100_000) }, {}],
+      [{ method: 'POST', body: 'attack'.padEnd(100_000) }, { status: 403 }],
+      ['/?crash', { status: 503 }],
+    ],
+  },
+  'detecting-firewall': { features: { waf: 'detect' }, asks: [['/?attack', {}]] },
   'missing-service': {
     features: auth({ to: { url: 'http://gone.shop.svc/' } }),
     asks: [['/', { status: 503 }]],
@@ -254,7 +273,10 @@ forEachVersion((haproxy) => {
     site = await featureSite(
       haproxy,
       { ...options, config: { templateSnippets } },
-      { externalNames: true, features: { otherNamespaces: false } },
+      {
+        externalNames: true,
+        features: { otherNamespaces: false, waf: { agent: `127.0.0.1:${await wafAgent()}` } },
+      },
     );
   });
   const statusOf = async (name: string, question = {}): Promise<number> =>

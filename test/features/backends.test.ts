@@ -162,6 +162,16 @@ const rows: Rows = {
     { cookie: { name: 'id', value: 'name', maxIdle: 60_000, changeOnFailure: false } },
     cookieLike(/^id=app-\d-pod\|/),
   ),
+  'header-affinity': {
+    route: to('app', { cookie: { name: 'x-session', asHeader: true, value: 'name' } }),
+    asks: [
+      ['/', { headers: { 'x-session': expect.stringMatching(/^app-\d-pod$/), 'set-cookie': undefined } }],
+      ...[1, 2].map(
+        () =>
+          [{ headers: { 'x-session': 'app-1-pod' } }, { server: 'two', got: { cookie: undefined } }] as const,
+      ),
+    ],
+  },
   'prefix-cookie': {
     route: to('app', { cookie: { name: 'id', mode: 'prefix' } }),
     asks: [['/?h.set-cookie=id=1', cookieLike(/^id=\w{16}~1$/)]],

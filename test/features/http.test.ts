@@ -1,11 +1,17 @@
+import { createServer } from 'node:http';
+import { connect } from 'node:http2';
+import { json } from 'node:stream/consumers';
 import type { Features } from '@haptic/routing';
 import { beforeAll, expect, test } from 'vitest';
 import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { echoWebSockets, openWebSocket } from '../routing/web-socket.ts';
 import { from, routesOf, set, testRows, type Rows } from './row.ts';
 import {
   backend,
+  echo,
   echoPort,
+  listening,
   featureSite,
   route,
   siteOptions,
@@ -219,10 +225,30 @@ const rows: Rows = {
     features: { rules: [{ when: [{ text: 'a', regex: '(' }], action: { kind: 'respond', status: 403 } }] },
     asks: [['/', { status: 503 }]],
   },
+  'regex-at-its-limit': {
+    features: {
+      rules: [
+        {
+          when: [{ text: [{ from: 'path' }], regex: '(a+)+$|secret' }],
+          action: { kind: 'respond', status: 403 },
+        },
+      ],
+    },
+    asks: [
+      [`/${'a'.repeat(50)}/secret`, { status: 503 }],
+      ['/secret', { status: 403 }],
+      [`/${'b'.repeat(8000)}`, {}],
+    ],
+  },
   invalid: {
     features: { requestHeaders: [set('X', 'a\r\nb')] },
     asks: [['/', { status: 503 }]],
     warning: 'requestHeaders.0.value: expected no control',
+  },
+  'no-firewall': {
+    features: { waf: 'deny' },
+    asks: [['/', { status: 503 }]],
+    warning: 'settings.features.waf.agent',
   },
   responses: {
     features: {
@@ -239,7 +265,7 @@ const rows: Rows = {
   },
   timeout: { features: { timeouts: { server: 50 } }, asks: [['/?sleep=2000', { status: 504 }]] },
   'no-timeout': {
-    features: { timeouts: { request: 0, tunnel: 0 }, bufferRequest: true, accessLog: false },
+    features: { timeouts: { request: 0, tunnel: 0 }, bufferRequest: true },
     asks: [['/?sleep=20', {}]],
   },
   'timeout-of-all-attempts': {
@@ -296,12 +322,17 @@ const mirrored = route('mirror', {
   ],
 });
 
+const logged = [
+  route('quiet', { accessLog: false }),
+  route('capture', { capture: { texts: [[{ from: 'header', name: 'x-a' }], 'b'], length: 3 }, allow: [] }),
+];
+
 forEachVersion((haproxy) => {
   let site: FeatureSite;
   const copies: Seen[] = [];
   beforeAll(async () => {
     const services = {
-      app: [await echoPort('app')],
+      app: [await listening(echoWebSockets(createServer(echo('app'))))],
       other: [await echoPort('other')],
       copy: [await echoPort('copy', copies)],
       dead: [await freePort()],
@@ -309,7 +340,8 @@ forEachVersion((haproxy) => {
     };
     site = await featureSite(
       haproxy,
-      siteOptions([...routesOf(rows), mirrored, route('slow', { bandwidth: 100_000 })], services),
+      siteOptions([...routesOf(rows), mirrored, ...logged, route('slow', { bandwidth: 100_000 })], services),
+      { accessLog: 'json' },
     );
   });
 
@@ -331,6 +363,29 @@ forEachVersion((haproxy) => {
         'PATCH,mirror.test,/new?b,b,text',
         'POST,copy.shop.svc,/large,b,',
       ]);
+  });
+
+  test.each(['headers', 'error-service', 'no-timeout'])('a WebSocket passes %s', async (name) => {
+    const send = await openWebSocket(`ws://127.0.0.1:${site.port}`, `${name}.test`);
+    expect(await send('hello')).toBe('hello');
+  });
+
+  test.each([
+    ['headers', '/a', { url: '/a', headers: { host: 'inner.test' } }],
+    ['regex', '/q/1?b', { url: '/?q=1&b' }],
+    ['regex', '/drop?a', { url: '/x' }],
+    ['error-service', '/?status=404', { server: 'other' }],
+  ])('HTTP/2: %s %s', async (name, path, seen) => {
+    const session = connect(`http://127.0.0.1:${site.port}`);
+    const answer = json(session.request({ ':authority': `${name}.test`, ':path': path }));
+    expect(await answer.finally(() => session.close())).toMatchObject(seen);
+  });
+
+  test('the access log has captures and refusals, and no quiet route', async () => {
+    await site.ask('quiet');
+    await site.ask('capture', { headers: { 'x-a': 'long' } });
+    await expect.poll(() => site.haproxy.output()).toMatch(/"status": 403,.*"capture": "lon\|b"/);
+    expect(site.haproxy.output()).not.toContain('quiet.test');
   });
 
   test('bandwidth', async () => {

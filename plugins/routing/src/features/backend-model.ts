@@ -70,6 +70,8 @@ export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 /** Keeps a client on its server. */
 export interface AffinityCookie {
   readonly name: string;
+  /** The value travels in a header of this name, which clients have to repeat, instead of a cookie. */
+  readonly asHeader?: boolean;
   /** The default is `insert`; the others change a cookie of the application. */
   readonly mode?: 'insert' | 'prefix' | 'rewrite';
   /** A hash of the server's address, the default, or the name of its pod. */

@@ -5,6 +5,7 @@ import type { BackendFeatures } from './backend-model.ts';
 import {
   duration,
   flag,
+  headerName,
   line,
   list,
   page,
@@ -60,6 +61,7 @@ const cookie = z
     domains: list(hostName, 16),
     maxAgeSeconds: z.int(),
     sameSite: z.enum(['None', 'Lax', 'Strict']),
+    asHeader: flag,
     httpOnly: flag,
     secure: z.literal([true, false, 'tls']),
     options: list(z.enum(['indirect', 'nocache', 'postonly', 'preserve']), 4),
@@ -68,7 +70,11 @@ const cookie = z
     changeOnFailure: flag,
   })
   .partial()
-  .extend({ name: z.string().regex(/^[\w.~:/-]{1,128}$/, 'expected letters, digits and - . _ ~ : /') });
+  .extend({ name: z.string().regex(/^[\w.~:/-]{1,128}$/, 'expected letters, digits and - . _ ~ : /') })
+  .refine(
+    ({ name, asHeader }) => !asHeader || (/^\w[\w.-]*$/.test(name) && headerName.safeParse(name).success),
+    'expected the name of a header',
+  );
 
 const healthCheck = z
   .strictObject({

@@ -36,7 +36,7 @@ const editsResponses = has(
   'cookiePath',
 );
 const replacesErrors = has('errorService', 'errorPages');
-const answersEarly = has('sourceHeader', 'appRoot', 'redirect');
+const answersEarly = has('sourceHeader', 'appRoot', 'redirect', 'capture');
 
 /** Whether the host of the route has to refuse ambiguous paths. */
 export const protects = (features: Features): boolean =>
@@ -48,6 +48,7 @@ const restricts = has('closed', 'limits', 'deny', 'allow', 'externalAuth', 'basi
 const flags = Object.entries<(features: Features) => boolean>({
   A: (features) => answersEarly(features) || editsResponses(features) || replacesErrors(features),
   B: needsBody,
+  D: ({ waf }) => waf === 'deny',
   E: replacesErrors,
   L: has('limits'),
   M: measuresBody,
@@ -67,6 +68,7 @@ const flags = Object.entries<(features: Features) => boolean>({
   ),
   S: has('httpsRedirect'),
   T: ({ httpsRedirect }) => httpsRedirect?.when === 'always',
+  W: has('waf'),
   Z: (features) => editsResponses(features) || features.externalAuth?.cookies !== undefined,
 });
 

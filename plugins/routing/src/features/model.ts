@@ -23,6 +23,8 @@ export interface Features {
   /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
   readonly fallback?: BackendRef;
   readonly limits?: Limits;
+  /** Asks the agent of `settings.features.waf`. With `deny`, its objection is 403, and no agent or no answer is 503. */
+  readonly waf?: 'deny' | 'detect';
   /** These clients get 403. */
   readonly deny?: Networks;
   /** All other clients get 403. */
@@ -61,6 +63,8 @@ export interface Features {
   readonly bandwidth?: number;
   /** False keeps the requests out of the access log. */
   readonly accessLog?: boolean;
+  /** The field `capture` of the JSON access log: these texts, each cut to `length` bytes (128), joined by `|`. */
+  readonly capture?: { readonly texts: readonly Text[]; readonly length?: number };
 }
 
 /** Literal text, or parts of which some come from the request. */

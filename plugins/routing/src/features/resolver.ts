@@ -21,7 +21,14 @@ export interface RoutingFeatures extends FeatureEntries {
 
 const settingsSchema = z.object({
   features: z
-    .object({ snippets: z.boolean(), otherNamespaces: z.boolean(), callTimeout: positiveDuration })
+    .object({
+      snippets: z.boolean(),
+      otherNamespaces: z.boolean(),
+      callTimeout: positiveDuration,
+      waf: z
+        .object({ agent: z.string().regex(/^(?:[\w.:[\]-]+:\d+)?$/, 'expected HOST:PORT') })
+        .transform(({ agent }) => agent !== ''),
+    })
     .optional(),
   ssl: z.object({ redirect: z.object({ port: z.coerce.number() }) }).catch({ redirect: { port: 443 } }),
 });

@@ -102,8 +102,15 @@ export function featuredValue(
     fields,
     ...[attempt, tunnel, request].map((time) => (time === undefined ? '' : timeout(time))),
     replacesPrefix(features) ? segmentCount(route.path.value) : '',
-    isCounted ? `${namespace}/${kind}/${name}` : '',
+    isCounted ? `${namespace}/${kind}/${name}${ratesKey(features)}` : '',
   ].join('|');
+}
+
+/** Rules of one object with different rates must not share their buckets. */
+function ratesKey({ limits }: Features): string {
+  return (limits?.rates ?? [])
+    .map(({ requests, period, burst }) => `/${requests}-${period}-${burst}`)
+    .join('');
 }
 
 function timeout(milliseconds: number): number {

@@ -7,6 +7,7 @@ import { usersProblem } from './passwords.ts';
 import {
   duration,
   flag,
+  headerName,
   line,
   list,
   networks,
@@ -22,11 +23,6 @@ import {
   without,
 } from './value-schemas.ts';
 
-/** With another length than HAProxy's, a server would read a part of the body as the next request. */
-const headerName = token.refine(
-  (name) => !/^(?:content-length|transfer-encoding)$/i.test(name),
-  'the length of a body cannot be changed',
-);
 const headerEdits = list(
   z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.enum(['set', 'add']), name: headerName, value: text }),
@@ -149,6 +145,7 @@ export const featuresSchema = z
     limits: z
       .strictObject({ rates: list(rate, 2), concurrent: z.int().min(1), exempt: networks, status })
       .partial(),
+    waf: z.enum(['deny', 'detect']),
     deny: networks,
     allow: networks,
     externalAuth,
@@ -177,6 +174,7 @@ export const featuresSchema = z
     hsts: line.max(256),
     bandwidth: whole(1, 2 ** 31 - 1),
     accessLog: flag,
+    capture: z.strictObject({ texts: list(text, 16), length: whole(1, 1024).optional() }),
   } satisfies Record<keyof Features, z.ZodType>)
   .partial();
 

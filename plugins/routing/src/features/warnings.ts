@@ -7,13 +7,13 @@ import { describeRoute } from '../shadow.ts';
 import type { Call } from './callee.ts';
 
 /** The settings that allow features. The library enforces them. */
-type Permissions = Readonly<Record<'snippets' | 'otherNamespaces' | 'externalNames', boolean>>;
+type Permissions = Readonly<Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf', boolean>>;
 
 /** False for most routes, whose features depend on no setting and no further object. */
 export function mayWarn({ features, backends }: PreparedRoute): boolean {
   return (
     features?.problem !== undefined ||
-    features?.compiled.some((one) => one && one.calls.length > 0) === true ||
+    features?.compiled.some((one) => one && (one.calls.length > 0 || one.features.waf)) === true ||
     backends.some(({ ref }) => ref.features?.snippet ?? ref.features?.podLabels)
   );
 }
@@ -33,7 +33,13 @@ export function warningsOf(
   if (permissions === undefined)
     return warning('FeatureUnavailable', 'cannot have features', 'the library "features" is not loaded');
   const calls = (features?.compiled ?? []).flatMap((one) => one?.calls ?? []);
+  const waf = permissions.waf ? undefined : features?.compiled.find((one) => one?.features.waf)?.features.waf;
   return [
+    ...warning(
+      'FeatureUnavailable',
+      waf === 'deny' ? 'answers 503' : 'is not inspected',
+      waf && 'its firewall needs settings.features.waf.agent',
+    ),
     ...warning('FeatureInvalid', 'answers 503', features?.problem),
     ...backends.flatMap(({ ref }) =>
       warning('FeatureUnavailable', 'answers 503', whyRefused(ref, permissions, view)),
