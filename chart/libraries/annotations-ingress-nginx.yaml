@@ -171,9 +171,9 @@ annotations:
   nginx.ingress.kubernetes.io/opentelemetry-operation-name: { type: string, invalidThere: ingress-ignored, doc: Name of the span., unsupported: HAProxy exports no spans }
 
   # Snippets and ModSecurity
-  nginx.ingress.kubernetes.io/configuration-snippet: { type: text, security: true, invalidThere: ingress-ignored, doc: nginx lines in the location block., unsupported: lines of nginx cannot run }
-  nginx.ingress.kubernetes.io/server-snippet: { type: text, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., unsupported: lines of nginx cannot run }
-  nginx.ingress.kubernetes.io/auth-snippet: { type: text, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., unsupported: lines of nginx cannot run }
+  nginx.ingress.kubernetes.io/configuration-snippet: { type: text, syntax: nginx-location-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the location block., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
+  nginx.ingress.kubernetes.io/server-snippet: { type: text, syntax: nginx-server-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
+  nginx.ingress.kubernetes.io/auth-snippet: { type: text, syntax: nginx-auth-snippet, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/stream-snippet: { type: text, invalidThere: ingress-ignored, doc: nginx lines for TCP and UDP., unsupported: lines of nginx cannot run; use a TCPRoute }
   nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, security: true, invalidThere: default, doc: Switches ModSecurity on or off for the route., unsupported: HAPTIC has no web application firewall }
   nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, security: true, invalidThere: default, doc: Loads the OWASP rule set., unsupported: HAPTIC has no web application firewall }

@@ -45,6 +45,10 @@ annotations:
   haproxy-haptic.org/https-redirect-port: { feature: route.httpsRedirect.port, type: string, pattern: 'request|[1-9]\d{0,4}', accepts: a port or "request", syntax: number, needs: [https-redirect], doc: 'The port in the redirect to https. `request` keeps that of the header Host.' }
   haproxy-haptic.org/https-redirect-drop-slash: { feature: route.httpsRedirect.dropSlash, type: bool, needs: [https-redirect], doc: Drops a slash at the end of the location. }
 
+  # Rules
+  haproxy-haptic.org/rules: { feature: route.rules, type: text, list: lines, syntax: rules, accepts: 'ACTION [if TEST [and TEST]…]', security: true, doc: 'Answers, redirects, rewrites and headers under conditions, such as "respond 403 if $uri ~ ^/admin" (docs/nginx-snippets.md).' }
+  haproxy-haptic.org/host-rules: { feature: rules.hostRules, type: text, list: lines, syntax: rules, accepts: 'ACTION [if TEST [and TEST]…]', security: true, doc: 'As rules, for all Ingresses of the host in this namespace.' }
+
   # Access
   haproxy-haptic.org/allow-list: { feature: route.allow, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'All other clients get 403. `!` before a network excludes it.' }
   haproxy-haptic.org/deny-list: { feature: route.deny, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'These clients get 403. `!` before a network excludes it.' }

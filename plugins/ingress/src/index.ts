@@ -14,7 +14,9 @@ import { ingressInterest, reachableIngresses } from './ingress-class.ts';
 import { IngressReader } from './model.ts';
 
 export * from './annotations/index.ts';
-export type { IngressModel } from './model.ts';
+export { classOf } from './ingress-class.ts';
+export { readIngress, type IngressSpec } from './ingress-object.ts';
+export { IngressReader, type IngressModel } from './model.ts';
 
 /** Translates Ingresses (networking.k8s.io/v1) into routes. */
 export default definePlugin({

@@ -91,3 +91,9 @@
       errorService: { backend: { service: app }, statuses: [404, 503] }
       accessLog: false
       requestHeaders: [{ kind: remove, name: traceparent }, { kind: remove, name: tracestate }]
+- given: { configuration-snippet: 'add_header X-A "a b"; deny 10.0.0.0/8;', server-snippet: 'location = /a { return 200 "text"; }' }
+  model:
+    route: { rules: [{ action: { response: [{ name: X-A, value: a b }] } }, { when: [{ source: [10.0.0.0/8] }], action: { status: 403 } }] }
+    rules: { hostRules: [{ when: [{ equals: /a }], action: { status: 200, body: text } }] }
+- given: { auth-url: 'http://app.shop.svc/check', auth-snippet: 'proxy_set_header X-Site $host;' }
+  model: { route: { externalAuth: { setHeaders: [{ name: X-Site, value: [{ from: host }] }] } } }

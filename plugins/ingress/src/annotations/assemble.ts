@@ -55,7 +55,13 @@ function refuseBlindProtections(evaluated: readonly Evaluated<Model>[]): void {
   for (const entry of evaluated) {
     const { allow, deny, basicAuth, externalAuth, rules } = entry.result?.route ?? {};
     const protection =
-      allow ?? deny ?? basicAuth ?? externalAuth ?? rules ?? entry.result?.tls?.clientCertificates;
+      allow ??
+      deny ??
+      basicAuth ??
+      externalAuth ??
+      rules ??
+      entry.result?.rules?.hostRules ??
+      entry.result?.tls?.clientCertificates;
     if (protection === undefined || !entry.row.content.security || !isOn(entry.value)) continue;
     entry.problem = {
       kind: 'unsupported',

@@ -13,6 +13,8 @@ export interface Model {
 /** Options that change which routes a rule has, or whose effect depends on its host or path. */
 export interface RuleOptions {
   readonly pathType?: 'prefix' | 'exact' | 'begin' | 'regex' | 'host-regex';
+  /** For all routes of the host. */
+  readonly hostRules?: Features['rules'];
   readonly conditions?: readonly Condition[];
   /** The new path, with groups of the rule's own. */
   readonly rewrite?: Text;

@@ -1,3 +1,5 @@
+import type { SnippetLine } from '../nginx-snippets/line.ts';
+
 /** Annotations of HAPTIC by their names without the prefix. */
 export type Spelling = Readonly<Record<string, string>>;
 
@@ -32,6 +34,8 @@ export interface Outcome {
   readonly closes: boolean;
   /** The annotations of HAPTIC that it stands for. */
   readonly spelling: Spelling;
+  /** Of a snippet of nginx. */
+  readonly lines?: readonly SnippetLine[];
 }
 
 /** Thrown by parsers of values. The message states what was expected. */

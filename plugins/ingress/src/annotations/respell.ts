@@ -1,8 +1,9 @@
 import type { Context } from './context.ts';
 import { evaluate, isOn, type Evaluated, type Problem, type Sibling } from './evaluate.ts';
-import { BadValue, type Outcome, type Spelling } from './outcome.ts';
+import { BadValue, type Outcome } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import { syntaxes } from './syntaxes/index.ts';
+import { Translated } from './syntaxes/syntax.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
 import type { Value } from './value.ts';
 import type { Written } from './written.ts';
@@ -31,7 +32,7 @@ export function respell(
   const evaluated = evaluate(tables, foreign, defaults, (row, value, sibling) =>
     spell(row, value, sibling, context),
   );
-  const rank = ({ row, problem }: Evaluated<Spelling>): number =>
+  const rank = ({ row, problem }: Evaluated<Translated>): number =>
     2 * Number(chosen.has(row.name) && !problem) + Number(!isOfOther(row));
 
   const own = new Map<string, Respelt>();
@@ -41,49 +42,57 @@ export function respell(
   for (const entry of evaluated.toSorted((a, b) => rank(a) - rank(b))) {
     const outcome = outcomeOf(entry, chosen.get(entry.row.name));
     outcomes.push(outcome);
-    for (const [short, value] of Object.entries(entry.result ?? {})) {
+    for (const [short, value] of Object.entries(entry.result?.spelling ?? {})) {
       const { name, content } = tables.rows.get(OWN_PREFIX + short)!;
       const before = content.list === 'lines' || content.type === 'header-map' ? own.get(name) : undefined;
-      own.set(name, {
-        value: before ? `${before.value}\n${value}` : value,
-        sources: [...(before?.sources ?? []), outcome],
-      });
+      own.set(name, joined(before, value, outcome));
     }
   }
   for (const [name, written] of chosen) {
     if (foreign.has(name)) continue;
-    const result = { [name.slice(OWN_PREFIX.length)]: written.value };
+    const result = new Translated({ [name.slice(OWN_PREFIX.length)]: written.value });
     const outcome = outcomeOf({ row: tables.rows.get(name)!, result }, written);
     outcomes.push(outcome);
-    own.set(name, { value: written.value, sources: [outcome] });
+    // Rules of a snippet may be access checks, so they are not replaced.
+    const before = tables.rows.get(name)!.content.syntax === 'rules' ? own.get(name) : undefined;
+    own.set(name, joined(before, written.value, outcome));
   }
   return { own, outcomes };
 }
 
-function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Spelling {
+function joined(before: Respelt | undefined, value: string, source: Outcome): Respelt {
+  return {
+    value: before ? `${before.value}\n${value}` : value,
+    sources: [...(before?.sources ?? []), source],
+  };
+}
+
+function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Translated {
   const { means, values = {}, syntax, unsupported } = content;
   const listed = Object.hasOwn(values, value.text) ? values[value.text] : undefined;
   if (unsupported !== undefined && listed === undefined && isOn(value))
     throw new BadValue(unsupported, 'unsupported');
   const translated = syntax === undefined || listed ? value.text : syntaxes[syntax]!(value, sibling, context);
-  if (typeof translated !== 'string') return translated;
+  if (translated instanceof Translated) return translated;
+  if (typeof translated !== 'string') return new Translated(translated);
   const spelling: Record<string, string> = {};
   for (const [name, template] of Object.entries(listed ?? means ?? {})) {
     spelling[name] = template.replace(/\$\(([\w.-]+)\)/g, (_, other: string) =>
       other === 'value' ? translated : (sibling(other) ?? ''),
     );
   }
-  return spelling;
+  return new Translated(spelling);
 }
 
 export function outcomeOf(
-  { row, problem, result = {} }: Evaluated<Spelling>,
+  { row, problem, result }: Evaluated<Translated>,
   written: Written | undefined,
 ): Outcome {
   const { name, value, on } = written ?? { name: row.name, value: row.default?.text ?? '', on: 'default' };
   const { kind, message } = problem ?? classOf(row);
   const closes = row.content.security && problem !== undefined && kind !== 'inactive';
-  return { name, declared: row.name, value, on, kind, message, closes, spelling: problem ? {} : result };
+  const { spelling = {}, verdict } = (problem ? undefined : result) ?? {};
+  return { name, declared: row.name, value, on, kind, message, closes, spelling, ...verdict };
 }
 
 function classOf({ content: { differs, unneeded } }: Row): Problem {

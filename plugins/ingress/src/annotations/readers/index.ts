@@ -3,6 +3,7 @@ import { BadValue } from '../outcome.ts';
 import { headersOf, itemsOf, parseAs } from '../value.ts';
 import { objectReaders } from './objects.ts';
 import type { Reader } from './reader.ts';
+import { readRules } from './rules.ts';
 import { withVariables } from './variables.ts';
 
 /** Each further host repeats all routes of an Ingress. */
@@ -35,6 +36,7 @@ function page(text: string): ErrorPage {
 /** The values of `syntax` in declarations with a `feature`. The declaration has checked the form of the value. */
 export const readers: Readonly<Record<string, Reader>> = {
   ...objectReaders,
+  rules: readRules,
   /** Switches on a feature whose fields come from other annotations. */
   switch: ({ parsed }) => (parsed === true ? {} : undefined),
   'switch-or-false': ({ parsed }) => parsed === true && {},

@@ -11,6 +11,7 @@ const VARIABLES = new Map<string, Variable | ((context: Context) => string)>([
   ['server_name', { from: 'host' }],
   ['best_http_host', { from: 'header', name: 'host' }],
   ['server_port', { from: 'port' }],
+  ['pass_port', { from: 'port' }],
   ['request_method', { from: 'method' }],
   ['request_uri', { from: 'uri' }],
   ['escaped_request_uri', { from: 'uri', escape: true }],
@@ -41,13 +42,38 @@ export function withVariables(text: string, context: Context): Text {
 }
 
 function variable(word: string, context: Context): string | Variable {
-  const known = VARIABLES.get(word);
+  const known = VARIABLES.get(word) ?? requestVariable(word);
   if (known !== undefined) return typeof known === 'function' ? known(context) : known;
-  if (/^\d$/.test(word)) return { from: 'group', index: Number(word) };
-  const [, kind, name = ''] = /^(http|cookie|arg)_(.+)$/.exec(word) ?? [];
-  if (kind === 'http') return { from: 'header', name: name.replaceAll('_', '-').toLowerCase() };
-  if (kind !== undefined) return { from: kind === 'arg' ? 'parameter' : 'cookie', name };
   throw new BadValue(
     `expected a variable such as $host, $request_uri or $http_NAME, got ${quoted(`$${word}`)}${didYouMean(word, VARIABLES.keys())}`,
   );
+}
+
+/** The part of a request that a name without its `$` stands for. */
+export function requestVariable(word: string): Variable | undefined {
+  const known = VARIABLES.get(word);
+  if (typeof known === 'object') return known;
+  if (/^\d$/.test(word)) return { from: 'group', index: Number(word) };
+  const [, kind, name = ''] = /^(http|cookie|arg)_(.+)$/.exec(word) ?? [];
+  if (kind === 'http') return { from: 'header', name: name.replaceAll('_', '-').toLowerCase() };
+  return kind === undefined ? undefined : { from: kind === 'arg' ? 'parameter' : 'cookie', name };
+}
+
+/** The reverse of `withVariables`. */
+export function writeVariables(text: Text): string {
+  return [text].flat().reduceRight<string>((rest, part) => {
+    if (typeof part === 'string') return part.replaceAll('$', () => '$$') + rest;
+    const name = nameOf(part);
+    const needsBraces = part.from !== 'search' && (/\W/.test(name) || /^\w/.test(rest));
+    return `$${needsBraces ? `{${name}}` : name}${rest}`;
+  }, '');
+}
+
+function nameOf(part: Variable): string {
+  if (part.from === 'group') return String(part.index);
+  if (part.from === 'header') return `http_${part.name.replaceAll('-', '_')}`;
+  if ('name' in part) return `${part.from === 'cookie' ? 'cookie' : 'arg'}_${part.name}`;
+  return VARIABLES.entries().find(
+    ([, known]) => typeof known === 'object' && known.from === part.from && known.escape === part.escape,
+  )![0];
 }

@@ -20,8 +20,8 @@ export function furtherRoutes(
   isOpen: boolean,
   work: Work,
 ): readonly Route[] {
-  const { aliases = [], redirectFrom, redirect } = model.rules ?? {};
-  if (aliases.length === 0 && !redirectFrom && !redirect && !model.route?.appRoot) return [];
+  const { aliases = [], redirectFrom, redirect, hostRules } = model.rules ?? {};
+  if (aliases.length === 0 && !redirectFrom && !redirect && !hostRules && !model.route?.appRoot) return [];
   const byHost = [
     ...Map.groupBy(routes, ({ host, listener }) => `${listener.portKey}/${hostName(host)}`).values(),
   ];
@@ -41,7 +41,7 @@ export function furtherRoutes(
   return [...roots, ...redirects, ...names.flatMap((name) => copied.map((route) => onHost(route, name)))];
 }
 
-/** `app-root` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */
+/** `app-root`, `host-rules` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */
 function rootRoutes(
   routes: readonly Route[],
   { route: features = {}, rules }: Model,
@@ -50,10 +50,16 @@ function rootRoutes(
   if (routes.some(({ path }) => path.value === '/')) return [];
   const first = routes[0]!;
   const { appRoot, redirect } = features;
-  const spills = redirect && rules?.redirect?.unknownPaths && !ask((hosts) => hosts.hasCatchAll(first));
+  const spilt = {
+    ...(redirect && rules?.redirect?.unknownPaths && { redirect }),
+    ...(rules?.hostRules?.some(({ action }) => 'status' in action && action.status < 400) && {
+      rules: rules.hostRules,
+    }),
+  };
+  const spills = Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
   return [
     ...(appRoot ? [answering(first, { kind: 'exact', value: '/' }, { appRoot })] : []),
-    ...(spills ? [answering(first, EVERY_PATH, { redirect })] : []),
+    ...(spills ? [answering(first, EVERY_PATH, spilt)] : []),
   ];
 }
 

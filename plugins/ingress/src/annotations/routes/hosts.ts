@@ -1,4 +1,4 @@
-import type { HostPattern, Route } from '@haptic/routing';
+import type { HostPattern, Route, Rule } from '@haptic/routing';
 import type { ReadIngress, ReadRule } from '../readings.ts';
 
 export function hostName(host: HostPattern): string {
@@ -11,6 +11,17 @@ const namespaceOf = ({ origin }: Route): string => origin.object.namespace;
 const samePath = (a: Route, b: Route): boolean =>
   a.listener === b.listener && a.path.kind === b.path.kind && a.path.value === b.path.value;
 
+const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGER;
+
+const CLOSED: readonly Rule[] = [{ when: [], action: { kind: 'respond', status: 503 } }];
+
+/** Invalid rules for a host close it. */
+export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly Rule[] | undefined {
+  const areInvalid =
+    closed && outcomes.some(({ closes, name }) => closes && /\/(host-rules|server-snippet)$/.test(name));
+  return areInvalid ? CLOSED : model.rules?.hostRules;
+}
+
 export interface HostOptions {
   /** `tenancy.hosts: strict`: no namespace affects the rules of another one. */
   readonly isStrict: boolean;
@@ -22,13 +33,15 @@ interface Host {
   readonly rules: Map<string, ReadRule[]>;
   /** Namespaces with a rule that turns all paths into regular expressions. */
   regexes?: Set<string>;
+  /** The oldest rule with `host-rules`, by the namespace that they reach; by the empty name if they reach all. */
+  ruling?: Map<string, ReadRule>;
 }
 
 /** Answers what annotations need to know of the other Ingresses. */
 export class Hosts {
   readonly #ingresses: readonly ReadIngress[];
   readonly #options: HostOptions;
-  /** Canaries and rules with `host-regex`, which affect others. Most clusters have few. */
+  /** Canaries and rules with `host-regex` or `host-rules`, which affect others. Most clusters have few. */
   readonly #affecting = new Map<string, Host>();
   #all: Map<string, Host> | undefined;
 
@@ -37,6 +50,7 @@ export class Hosts {
     this.#options = options;
     for (const { rules, isQuarantined } of ingresses) {
       for (const rule of rules) {
+        if (!isCanary(rule) && hostRulesOf(rule)) this.#addRuling(rule);
         if (isCanary(rule)) {
           if (!isQuarantined && !rule.effect.closed) add(this.#affecting, rule);
         } else if (rule.effect.model.rules?.pathType === 'host-regex') {
@@ -53,6 +67,15 @@ export class Hosts {
   hasRegexes(route: Route): boolean {
     const namespaces = this.#affecting.get(hostName(route.host))?.regexes;
     return namespaces !== undefined && (!this.#options.isStrict || namespaces.has(namespaceOf(route)));
+  }
+
+  hasHostRules({ host }: Route): boolean {
+    return this.#affecting.get(hostName(host))?.ruling !== undefined;
+  }
+
+  hostRules(route: Route): readonly Rule[] | undefined {
+    const oldest = this.#affecting.get(hostName(route.host))?.ruling?.get(this.#reach(route));
+    return oldest && hostRulesOf(oldest);
   }
 
   /** The oldest canary with the host and path of a route. */
@@ -85,9 +108,18 @@ export class Hosts {
     return candidates.find(({ route }) => namespaceOf(route) === namespaceOf(beside))?.route;
   }
 
+  #addRuling(rule: ReadRule): void {
+    const ruling = (hostOf(this.#affecting, rule).ruling ??= new Map<string, ReadRule>());
+    const other = ruling.get(this.#reach(rule.route));
+    if (other === undefined || age(rule) < age(other)) ruling.set(this.#reach(rule.route), rule);
+  }
+
+  #reach(route: Route): string {
+    return this.#options.crossNamespace && !this.#options.isStrict ? '' : namespaceOf(route);
+  }
+
   #partner(hosts: ReadonlyMap<string, Host>, own: Route): ReadRule | undefined {
     const { crossNamespace, isStrict } = this.#options;
-    const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGER;
     return hosts
       .get(hostName(own.host))
       ?.rules.get(own.path.value)

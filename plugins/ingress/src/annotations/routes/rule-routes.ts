@@ -1,6 +1,7 @@
 import { ANNOTATION_INVALID } from '@haptic/core/contract';
 import { prepareRoute, quoted, type Route, type Target } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
+import { withHostRules } from './host-rules.ts';
 import { isCanary } from './hosts.ts';
 import { pathOf } from './paths.ts';
 import { backendFeaturesOf, featuresOf, withBackendFeatures } from './rule-features.ts';
@@ -29,7 +30,8 @@ function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly
   const path = pathOf(rule, isAffected && work.ask((hosts) => hosts.hasRegexes(plain)), work);
   if (work.ingress.isQuarantined) return [{ ...plain, path, conditions }];
   if (effect.closed) return [{ ...plain, path, conditions, targets: UNAVAILABLE, security: true }];
-  const features = featuresOf(rule, path, work);
+  const ofRule = featuresOf(rule, path, work);
+  const features = isAffected ? withHostRules(ofRule, rule, work) : ofRule;
   const backend = backendFeaturesOf(rule, work);
   const targets = backend
     ? plain.targets.map((target) => withBackendFeatures(target, backend))

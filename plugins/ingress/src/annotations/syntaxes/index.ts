@@ -1,12 +1,14 @@
 import { haproxyIngressSyntaxes } from './haproxy-ingress.ts';
 import { haproxySyntaxes } from './haproxy.ts';
 import { haproxytechSyntaxes } from './haproxytech.ts';
+import { snippetSyntaxes } from './nginx-snippets.ts';
 import { nginxSyntaxes } from './nginx.ts';
 import type { Syntax } from './syntax.ts';
 
 /** The values of `syntax` in declarations without a `feature`. */
 export const syntaxes: Readonly<Record<string, Syntax>> = {
   ...nginxSyntaxes,
+  ...snippetSyntaxes,
   ...haproxySyntaxes,
   ...haproxyIngressSyntaxes,
   ...haproxytechSyntaxes,

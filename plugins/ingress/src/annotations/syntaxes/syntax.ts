@@ -1,7 +1,19 @@
 import type { Context } from '../context.ts';
 import type { Sibling } from '../evaluate.ts';
-import type { Spelling } from '../outcome.ts';
+import type { Outcome, Spelling } from '../outcome.ts';
 import type { Value } from '../value.ts';
 
 /** Translates a value of another controller: into the `$(value)` of `means`, or into annotations of HAPTIC. May throw BadValue. */
-export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling;
+export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling | Translated;
+
+/** A spelling. With a verdict if that depends on the value rather than on the declaration. */
+export class Translated {
+  readonly spelling: Spelling;
+  readonly verdict: Verdict | undefined;
+
+  constructor(spelling: Spelling, verdict?: Verdict) {
+    this.spelling = spelling;
+    this.verdict = verdict;
+  }
+}
+export type Verdict = Pick<Outcome, 'kind' | 'message' | 'closes' | 'lines'>;

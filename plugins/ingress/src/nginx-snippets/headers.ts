@@ -1,0 +1,122 @@
+import type { HeaderEdit } from '@haptic/routing';
+import { Untranslatable } from './needs.ts';
+import { argumentsOf, secondsOf, type Remark, type Scope, type Translator } from './scope.ts';
+import { hasGroup } from './variables.ts';
+
+type Side = 'request' | 'response';
+
+const NAME = /^\w[\w.-]*$/;
+const FRAMING = /^(connection|upgrade|content-length|transfer-encoding)$/i;
+const ON_ERRORS = { differs: 'error responses get the header too' };
+
+function editOf(scope: Scope, kind: 'set' | 'add', name: string, written: string): HeaderEdit {
+  if (!NAME.test(name)) throw new Untranslatable('needs whole header names, without wildcards or options');
+  // Long policies are often wrapped.
+  const value = scope.variables.text(
+    written
+      .split(/[\r\n]/)
+      .map((line) => line.trim())
+      .join(' ')
+      .trim(),
+  );
+  if (hasGroup(value) && scope.when.length === 0)
+    throw new Untranslatable('needs an "if" with the regular expression of the group');
+  return value === '' ? { kind: 'remove', name } : { kind, name, value };
+}
+
+/** A request header that is left out could be forged by the client, so only response headers are dispensable. */
+function edit(
+  scope: Scope,
+  side: Side,
+  kind: 'set' | 'add',
+  headers: readonly (readonly string[])[],
+): Remark | void {
+  const wanted = headers.filter(([name = '']) => !FRAMING.test(name));
+  if (wanted.length === 0) return { unneeded: 'HAProxy frames messages and passes WebSockets by itself' };
+  try {
+    const edits = wanted.map(([name = '', value = '']) => editOf(scope, kind, name, value));
+    scope.phases.headers.push({ when: scope.when, action: { kind: 'headers', [side]: edits } });
+  } catch (error) {
+    throw error instanceof Untranslatable ? new Untranslatable(error.message, side === 'request') : error;
+  }
+}
+
+const moreSet =
+  (side: Side): Translator =>
+  (directive, scope) =>
+    edit(
+      scope,
+      side,
+      'set',
+      argumentsOf(directive, 1, 100).map((header) => header.split(/ ?:(.*)/s)),
+    );
+
+const clear =
+  (side: Side, most = 100): Translator =>
+  (directive, scope) =>
+    edit(
+      scope,
+      side,
+      'set',
+      argumentsOf(directive, 1, most).map((name) => [name.replace(/: ?$/, '')]),
+    );
+
+const setForPod: Translator = (directive, scope) => {
+  const [name, value = ''] = argumentsOf(directive, 2);
+  if (scope.place === 'server' && scope.within.length === 0)
+    return { unneeded: 'it has no effect in ingress-nginx, whose locations set their own headers' };
+  if (/^x-forwarded-for$/i.test(name) && /^\$(proxy_add_x_forwarded_for|remote_addr)$/.test(value))
+    return { unneeded: "HAProxy adds the client's address by itself" };
+  const answered = scope.siblings.find(
+    (other) => other.name === 'auth_request_set' && other.args[0] === value,
+  );
+  const from = /^\$upstream_http_(\w+)$/.exec(answered?.args[1] ?? '')?.[1];
+  if (from === undefined || scope.within.length > 0 || !NAME.test(name))
+    return edit(scope, 'request', 'set', [[name, value]]);
+  const before = scope.spelling['auth-rename-headers'] ?? '';
+  scope.spelling['auth-rename-headers'] = `${before}\n${name}: ${from.replaceAll('_', '-')}`.trim();
+  return undefined;
+};
+
+/** In nginx, the `add_header` of a block replace those around it. */
+function isAddedOutside(name: string, { parent }: Scope): boolean {
+  if (parent === undefined) return false;
+  const added = parent.siblings.filter((other) => other.name === 'add_header');
+  return (
+    added.some(({ args }) => args[0]?.toLowerCase() === name.toLowerCase()) || isAddedOutside(name, parent)
+  );
+}
+
+export const headerTranslators: Readonly<Record<string, Translator>> = {
+  more_set_headers: moreSet('response'),
+  more_set_input_headers: moreSet('request'),
+  more_clear_headers: clear('response'),
+  more_clear_input_headers: clear('request'),
+  proxy_set_header: setForPod,
+  grpc_set_header: setForPod,
+  proxy_hide_header(directive, scope) {
+    // It hides the pod's header, and none that the snippet adds.
+    const hidden: Scope['phases'] = { headers: [], flow: [], access: [] };
+    const remark = clear('response', 1)(directive, { ...scope, phases: hidden });
+    scope.phases.headers.unshift(...hidden.headers);
+    return remark;
+  },
+  add_header(directive, scope) {
+    const [name, value = '', always] = argumentsOf(directive, 2, directive.args[2] === 'always' ? 3 : 2);
+    if (value === '') return { unneeded: 'nginx adds no empty header' };
+    const kind = /^content-type$/i.test(name) || isAddedOutside(name, scope) ? 'set' : 'add';
+    return edit(scope, 'response', kind, [[name, value]]) ?? (always === undefined ? ON_ERRORS : undefined);
+  },
+  expires(directive, scope) {
+    const time = argumentsOf(directive, 1, 2).join(' ');
+    if (time === 'off') return { unneeded: 'it is the default' };
+    const value = /^(epoch$|-)/.test(time)
+      ? 'no-cache'
+      : `max-age=${secondsOf(time === 'max' ? '10y' : time)}`;
+    scope.phases.headers.unshift({
+      when: scope.when,
+      action: { kind: 'headers', response: [{ kind: 'set', name: 'Cache-Control', value }] },
+    });
+    return { differs: 'sets Cache-Control without Expires, on error responses too' };
+  },
+};
