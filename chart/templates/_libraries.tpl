@@ -16,9 +16,16 @@
   {{- dict "names" $names | toJson }}
 {{- end }}
 
+{{/* The text of a library: (root, name). The class in its fixtures must belong to this installation, or its tests find no routes. */}}
+{{- define "haptic.library" }}
+  {{- $ := index . 0 }}
+  {{- $text := $.Files.Get (printf "libraries/%s.yaml" (index . 1)) }}
+  {{- $text | replace "haproxy-haptic.org/ingress-controller" $.Values.ingressClass.controllerName }}
+{{- end }}
+
 {{/* The revision of a library: (root, name). The config refers to it, so that the controller never mixes two versions of a change. */}}
 {{- define "haptic.revision" }}
   {{- $name := index . 1 }}
-  {{- $text := (index . 0).Files.Get (printf "libraries/%s.yaml" $name) }}
+  {{- $text := include "haptic.library" . }}
   {{- printf "%s-%s" $name ($text | sha256sum | trunc 16) }}
 {{- end }}

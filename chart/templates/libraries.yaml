@@ -9,5 +9,5 @@ metadata:
     {{- include "haptic.labels" $ | nindent 4 }}
 spec:
   revision: {{ include "haptic.revision" (list $ .) }}
-{{ $.Files.Get (printf "libraries/%s.yaml" .) | indent 2 }}
+{{ include "haptic.library" (list $ .) | indent 2 }}
 {{- end }}
