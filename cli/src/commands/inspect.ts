@@ -45,6 +45,7 @@ export function certsCommand(terminal: Terminal): Command {
 interface WhyFlags extends TargetFlags {
   readonly request?: string;
   readonly header?: readonly string[];
+  readonly clientCertificate?: true;
   readonly sni?: string;
   readonly listener?: string;
 }
@@ -66,6 +67,7 @@ export function whyCommand(terminal: Terminal): Command {
     .argument('<url...>', 'a URL, or a curl command after all options')
     .option('-X, --request <method>', 'the method (default: GET)')
     .option('-H, --header <header>', '"Name: value"; may be repeated', repeated)
+    .option('--client-certificate', 'the client shows a valid certificate')
     .option('--sni <name>', "the server name of the TLS handshake (default: the URL's host)")
     .option(
       '--listener <key>',

@@ -101,7 +101,7 @@ function byKey(
     return entries.flatMap(([key, value], index) =>
       // A match in a redacted part would reveal it letter by letter.
       key.includes(wanted) && redact(key).includes(wanted)
-        ? { key, file, line: index + 1, text: `${key} ${value}` }
+        ? { key, file, line: index + 1, text: `${key} ${isShown(file) ? value : HIDDEN}` }
         : [],
     );
   });

@@ -1,35 +1,23 @@
 import { describeRef } from '@haptic/core/contract';
-import { backendName, servedRoute, type Condition, type Route, type Target } from '@haptic/routing';
+import {
+  backendName,
+  describeFeatures,
+  servedRoute,
+  type Condition,
+  type Route,
+  type Target,
+} from '@haptic/routing';
+import type { RouteRow, TargetRow } from './route-row.ts';
 import type { Served } from './served.ts';
+import { streamRows } from './streams.ts';
 import { compareText } from './wording.ts';
-
-export interface TargetRow {
-  /** `default/shop:80`, `503` or `301 redirect`. */
-  readonly to: string;
-  readonly percent: number;
-  /** Its name in HAProxy. */
-  readonly backend?: string;
-  /** The number of endpoints that take new requests. Absent if the target needs none. */
-  readonly ready?: number;
-}
-
-export interface RouteRow {
-  readonly listener: string;
-  readonly host: string;
-  readonly path: string;
-  readonly conditions: readonly string[];
-  readonly targets: readonly TargetRow[];
-  /** Only names: `why` has the values. */
-  readonly features: readonly string[];
-  readonly object: string;
-  readonly rule: number;
-}
 
 /** The routes that can get traffic, by host and path. `search` is a part of a host with its path, of a Service or of an object. */
 export function routes(served: Served, search: string): { readonly routes: readonly RouteRow[] } {
   const wanted = search.toLowerCase();
   const rows = routesInForce(served)
     .map((route) => routeRow(served, route))
+    .concat(streamRows(served))
     .filter(({ host, path, object, targets }) =>
       [host + path, object, ...targets.map(({ to }) => to)].some((text) =>
         text.toLowerCase().includes(wanted),
@@ -51,9 +39,9 @@ export function routeRow(served: Served, route: Route): RouteRow {
     path,
     conditions: route.conditions.map(conditionText),
     targets: targetsOf(route).map((target) => targetRow(served, route, target)),
-    features: Object.entries(route.features ?? {}).flatMap(([name, value]) =>
-      value === undefined ? [] : name,
-    ),
+    features: [
+      ...new Set(route.targets.flatMap((target) => describeFeatures(route, target).map(({ name }) => name))),
+    ],
     object: describeRef(route.origin.object),
     rule: route.origin.rule,
   };
@@ -71,12 +59,7 @@ export function targetRow(served: Served, route: Route, target: Target): TargetR
     to: servedRoute({ ...route, targets: [target] }).to,
     percent: Math.round((1000 * target.weight) / total) / 10,
   };
-  if (target.to.kind !== 'backend') return row;
-  const name = backendName(target.to.backend);
-  const backend = served.backend(name);
-  if (backend === undefined && served.isExternal(name)) return { ...row, backend: name };
-  const ready = backend?.servers.filter(({ state }) => state === 'ready').length ?? 0;
-  return { ...row, backend: backend?.name ?? name, ready };
+  return target.to.kind === 'backend' ? { ...row, ...served.readiness(backendName(target.to.backend)) } : row;
 }
 
 /** `shop.test/cart* if method GET`. */

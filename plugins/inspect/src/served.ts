@@ -67,6 +67,16 @@ export class Served {
     return backend && { name, servers: backend.servers };
   }
 
+  /** The name of a backend in HAProxy, and the number of its endpoints that take new requests. */
+  readiness(name: string): { readonly backend: string; readonly ready?: number } {
+    const backend = this.backend(name);
+    if (backend === undefined && this.isExternal(name)) return { backend: name };
+    return {
+      backend: backend?.name ?? name,
+      ready: backend?.servers.filter(({ state }) => state === 'ready').length ?? 0,
+    };
+  }
+
   /** Whether HAProxy finds the server of this backend by DNS. */
   isExternal(backend: string): boolean {
     return this.plan.sections.some(({ name }) => name === `backend ${backend}`);

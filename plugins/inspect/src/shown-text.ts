@@ -1,4 +1,5 @@
 import {
+  filePath,
   isJsonObject,
   MAIN_CONFIG,
   mainSections,
@@ -13,9 +14,11 @@ export const HIDDEN = '[secret]';
 const SHORTEST_WORD = 8;
 const decoder = new TextDecoder();
 
-/** Other files cannot be marked as secret, so any of them may be. */
-export function isShown({ kind, secret }: FileEntry): boolean {
-  return secret !== true && ['config', 'map', 'crt-list'].includes(kind);
+/** Other files cannot be marked as secret, so any of them may be. Features hold values of headers, such as tokens. */
+export function isShown({ path, kind, secret }: FileEntry): boolean {
+  return (
+    secret !== true && path !== filePath('map', 'features') && ['config', 'map', 'crt-list'].includes(kind)
+  );
 }
 
 /** The text of a file that `isShown`, with each line of a secret section replaced. Lines to print must pass `redactor` too. */

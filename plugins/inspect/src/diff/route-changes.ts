@@ -3,6 +3,7 @@ import { describeRef } from '@haptic/core/contract';
 import { backendName, servedRoute, type Route } from '@haptic/routing';
 import { matchText, routesInForce, targetsOf } from '../routes.ts';
 import type { Served } from '../served.ts';
+import { streamRows } from '../streams.ts';
 import { compareText, listed } from '../wording.ts';
 import { changeOf, type FileChange } from './text.ts';
 
@@ -33,7 +34,7 @@ export function routeChanges(before: Served, after: Served): readonly RouteChang
       details,
     };
   });
-  return changes.sort((a, b) => compareText(a.match, b.match));
+  return [...changes, ...streamChanges(before, after)].sort((a, b) => compareText(a.match, b.match));
 }
 
 function byMatch(served: Served): ReadonlyMap<string, Route> {
@@ -81,4 +82,27 @@ function* ofBackends(route: Route, before: Served, after: Served): Generator<str
     if (old.profile !== next.profile || old.directives !== next.directives)
       yield `the directives of ${to.backend.service} change`;
   }
+}
+
+function streamChanges(before: Served, after: Served): readonly RouteChange[] {
+  const [old, next] = [streamsByMatch(before), streamsByMatch(after)];
+  return [...new Map([...old, ...next])].flatMap(([key, { to: _to, ...route }]) => {
+    const [from, to] = [old.get(key)?.to, next.get(key)?.to];
+    return from === to
+      ? []
+      : {
+          ...route,
+          change: changeOf(from, to),
+          details: [from && to ? `${from} → ${to}` : `to ${from ?? to}`],
+        };
+  });
+}
+
+function streamsByMatch(served: Served) {
+  return new Map(
+    streamRows(served).map(({ listener, host, path, object, targets }) => {
+      const to = targets.map((target) => `${target.to} (${target.percent} %)`).join(', ');
+      return [`${listener} ${host} ${path}`, { listener, match: `${host} ${path}`, object, to }];
+    }),
+  );
 }

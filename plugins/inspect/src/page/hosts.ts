@@ -1,7 +1,8 @@
 import type { Server, ServerReading } from '@haptic/core/contract';
 import { html, type Html, type HtmlValue } from '@haptic/core/tools';
 import { serving } from '../answers.ts';
-import { routes, type RouteRow, type TargetRow } from '../routes.ts';
+import type { RouteRow, TargetRow } from '../route-row.ts';
+import { routes } from '../routes.ts';
 import type { Served } from '../served.ts';
 import type { Subject } from '../subject.ts';
 import { counted } from '../wording.ts';

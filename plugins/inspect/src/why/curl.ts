@@ -4,11 +4,13 @@ import { Refused } from '@haptic/core/contract';
 export interface Written {
   readonly url: string;
   readonly method?: string | undefined;
+  readonly clientCertificate?: boolean | undefined;
   /** `Name: value` each. */
   readonly headers: readonly string[];
 }
 
 const LONG_NAMES: Readonly<Record<string, string>> = {
+  E: 'cert',
   X: 'request',
   H: 'header',
   A: 'user-agent',
@@ -56,6 +58,7 @@ export function readCurl(args: readonly string[]): Written {
   return {
     url: query === '' ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`,
     method: all(/^request$/).at(-1) ?? implied,
+    clientCertificate: has(/^cert$/),
     // `Name:` removes a header, and `Name;` sends an empty one.
     headers: [
       ...defaults.map(([name, value]) => `${name}: ${value}`),

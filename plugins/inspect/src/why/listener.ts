@@ -1,14 +1,14 @@
 import { didYouMean, isJsonObject, Refused, type JsonObject } from '@haptic/core/contract';
+import { coveringTables, type SourcePort } from '@haptic/routing';
 import type { Served } from '../served.ts';
+import { listed } from '../wording.ts';
 import type { Trace } from './trace.ts';
 
 /** Where requests of one scheme arrive. */
-export interface Entrance {
-  readonly portKey: string;
-  readonly port: number;
+export interface Entrance extends Pick<SourcePort, 'portKey' | 'numbers' | 'crtList'> {
   readonly text: string;
-  /** The crt-list, if it speaks TLS. */
-  readonly list?: string;
+  /** Absent for a listener of the settings. */
+  readonly source?: SourcePort;
 }
 
 /** A group of settings such as `ssl.redirect`; empty if the configuration lacks it. */
@@ -16,30 +16,68 @@ export function settingsAt({ input }: Served, ...path: readonly string[]): JsonO
   return path.reduce((group, key) => (isJsonObject(group[key]) ? group[key] : {}), input.config.settings);
 }
 
-/**
- * The listener for the scheme and port of a request. A Service or load balancer may change the port, so without such a listener the
- * first one of the scheme is taken.
- */
-export function entranceOf({ served, request, isSecure }: Trace): Entrance | undefined {
-  const all = Object.entries(settingsAt(served, ...(isSecure ? ['ssl'] : []), 'listeners')).map(
+/** A Service leads the usual port of the scheme to these listeners, whatever they bind. */
+export function listenersOf(served: Served, isSecure: boolean): readonly Entrance[] {
+  return Object.entries(settingsAt(served, ...(isSecure ? ['ssl'] : []), 'listeners')).map(
     ([name, listener]) => {
       const bind = isJsonObject(listener) && typeof listener['bind'] === 'string' ? listener['bind'] : '';
+      const numbers = [Number(bind.split(':').at(-1)), isSecure ? 443 : 80];
       return {
         portKey: name.split('-')[0]!,
-        port: Number(bind.split(':').at(-1)),
+        numbers,
         text: `${name} (${bind})`,
-        ...(isSecure && { list: 'https' }),
+        ...(isSecure && { crtList: 'https' }),
       };
     },
   );
-  const { listener, port, scheme } = request;
-  if (listener === undefined) return all.find((entrance) => entrance.port === port) ?? all[0];
-  const named = all.find(({ portKey }) => portKey === listener);
-  if (named !== undefined) return named;
-  throw new Refused(
-    `no listener "${listener}" speaks ${scheme}${didYouMean(
-      listener,
-      all.map(({ portKey }) => portKey),
-    )}`,
+}
+
+/** The listener of a request. DNS decides between listeners with the same port, so the one that knows the host best is taken. */
+export function entranceOf(trace: Trace): Entrance | undefined {
+  const { served, isSecure } = trace;
+  const { listener, port, scheme } = trace.request;
+  const ofSources = served.ports
+    .filter(({ transport }) => transport === 'tcp' || transport === (isSecure ? 'tls' : 'http'))
+    .map((source) => ({ ...source, source, text: `${source.portKey} (port ${source.numbers[0]})` }));
+  const all: readonly Entrance[] = [...listenersOf(served, isSecure), ...ofSources];
+  if (listener !== undefined) {
+    const named = all.find(({ portKey }) => portKey === listener);
+    if (named !== undefined) return named;
+    throw new Refused(
+      `no listener "${listener}" speaks ${scheme}${didYouMean(
+        listener,
+        all.map(({ portKey }) => portKey),
+      )}`,
+    );
+  }
+  const onPort = all.filter(({ numbers }) => numbers.includes(port));
+  const best = nearestToHost(
+    trace,
+    onPort.length > 0 ? onPort : all.filter(({ source }) => source?.transport !== 'tcp'),
   );
+  if (best !== undefined && onPort.length === 0)
+    trace.doubts.add(
+      `no listener for ${scheme} has the port ${port}; this assumes that it is forwarded to ${best.text}`,
+    );
+  return best;
+}
+
+function nearestToHost({ served, host, hints }: Trace, entrances: readonly Entrance[]): Entrance | undefined {
+  if (entrances.length < 2) return entrances[0];
+  const known = new Set([
+    ...(served.map('hosts')?.entries ?? []).filter(([, value]) => value !== '-').map(([key]) => key),
+    ...served.ports.flatMap(({ portKey, streams }) =>
+      streams.map((stream) => coveringTables(portKey, stream.host)[0]),
+    ),
+  ]);
+  for (const pattern of coveringTables('', { kind: 'exact', name: host })) {
+    const [first, ...others] = entrances.filter(({ portKey }) => known.has(portKey + pattern));
+    const keys = others.map(({ portKey }) => portKey).filter((key) => key !== first?.portKey);
+    if (keys.length > 0)
+      hints.push(
+        `other listeners serve this host too; --listener chooses one: ${listed([...new Set(keys)])}`,
+      );
+    if (first !== undefined) return first;
+  }
+  return entrances[0];
 }

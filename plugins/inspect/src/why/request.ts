@@ -26,6 +26,8 @@ export const requestSchema = z.object({
     .max(200),
   /** A port key, where scheme and port leave a choice. */
   listener: name.optional(),
+  /** Whether the client shows a valid certificate. */
+  clientCertificate: z.boolean().optional(),
 });
 export type HttpRequest = z.output<typeof requestSchema>;
 
@@ -57,6 +59,7 @@ export function parseRequest(args: readonly string[], options: RequestOptions = 
       .replaceAll(/[^\x21-\x7e]/gu, encodeURIComponent),
     headers: headers.filter(([header]) => header !== 'host'),
     listener: options.listener,
+    clientCertificate: options.clientCertificate ?? written.clientCertificate,
   };
 }
 

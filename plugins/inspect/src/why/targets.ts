@@ -3,16 +3,31 @@ import {
   backendName,
   canonicalPath,
   forwardedPath,
+  type Features,
   type Redirect,
   type Route,
   type Target,
 } from '@haptic/routing';
 import { targetRow } from '../routes.ts';
 import { counted, listed } from '../wording.ts';
+import { earlyAnswer, missingPassword, noteFeatures } from './features.ts';
+import { httpsRedirect } from './https-redirect.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
 export function endingOf(trace: Trace, route: Route, target: Target): Ending {
-  return { ...atTarget(trace, route, target), percent: targetRow(trace.served, route, target).percent };
+  const features = noteFeatures(trace, route, target);
+  const ending =
+    earlyAnswer(trace, features) ??
+    httpsRedirect(trace, route.listener.portKey, features.httpsRedirect) ??
+    missingPassword(trace, features) ??
+    withFallback(trace, route, target, features);
+  return { ...ending, percent: targetRow(trace.served, route, target).percent };
+}
+
+function withFallback(trace: Trace, route: Route, target: Target, { closed, fallback }: Features): Ending {
+  if (closed !== undefined) return answer(503, `the route is closed: ${closed}`);
+  const ending = atTarget(trace, route, target);
+  return ending.status === 503 && fallback ? atBackend(trace, backendName(fallback)) : ending;
 }
 
 function atTarget(trace: Trace, route: Route, { to }: Target): Ending {

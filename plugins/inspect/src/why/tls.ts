@@ -1,7 +1,7 @@
 import { filePath } from '@haptic/core/contract';
 import { forwardedPath } from '@haptic/routing';
 import { lineFor, readCertificate, wildcardOf } from '../certs.ts';
-import { settingsAt } from './listener.ts';
+import { redirects, toHttps } from './https-redirect.ts';
 import { hostEntry } from './tables.ts';
 import { answer, type Ending, type Entry, type Trace } from './trace.ts';
 
@@ -33,24 +33,56 @@ export function misdirected(trace: Trace, portKey: string, host: Entry | undefin
   const named = hostEntry(trace, portKey, trace.sni);
   const [ofName, ofHost] = [named, host].map((entry) => entry?.value.split(/[|!]/)[0] ?? '-');
   if (ofName === ofHost) return undefined;
-  trace.step('server name', `${trace.sni || 'none'}: other TLS settings than those of ${trace.host}`, named);
-  trace.hints.push(
-    `open the connection for ${trace.host}: curl --resolve instead of -H Host; a proxy in front must send the host as SNI`,
+  trace.step('server name', `${trace.sni || 'none'} belongs to another listener than ${trace.host}`, named);
+  return wrongConnection(trace);
+}
+
+function wrongConnection({ sni, host, hints }: Trace): Ending {
+  hints.push(
+    `open the connection for ${host}: curl --resolve instead of -H Host; a proxy in front must send the host as SNI`,
   );
   return answer(
     421,
-    `the TLS connection was made for ${trace.sni || 'no name'}, but the request is for ${trace.host}`,
+    `the TLS connection was made for ${sni || 'no name'}, but ${host} needs a connection of its own`,
   );
 }
 
-export function httpsRedirect(trace: Trace): Ending | undefined {
-  const { served, host, query } = trace;
-  const path = forwardedPath(trace.path);
-  if (trace.isSecure || path.startsWith('/.well-known/acme-challenge/')) return undefined;
-  const entry = trace.lookup('secure-hosts', host) ?? trace.lookup('secure-hosts', wildcardOf(host));
-  if (entry?.value !== 'yes') return undefined;
-  const { code, port } = settingsAt(served, 'ssl', 'redirect');
-  const location = `https://${host}${port === 443 ? '' : `:${Number(port)}`}${path}${query && `?${query}`}`;
-  trace.step('https', `${host} has a certificate (settings.ssl.redirect)`, entry);
-  return { ...answer(Number(code), `redirects to ${location}`), location };
+/** The entry of a host with a handshake of its own. A host with rules does not get that of its wildcard. */
+export function tlsEntry(trace: Trace, portKey: string, name: string): Entry | undefined {
+  const own = trace.lookup('tls-hosts', name);
+  if (trace.served.lookup('hosts', `${portKey}/${name}`) !== undefined) return own;
+  return trace.lookup('tls-hosts', wildcardOf(name).replace('*', '~')) ?? own;
+}
+
+/** The rules of the library `ssl` for hosts that are passed through, or that check the certificates of clients. */
+export function hostTls(trace: Trace, portKey: string): Ending | undefined {
+  const { isSecure, host } = trace;
+  const entry = tlsEntry(trace, portKey, host);
+  const [mode = '', flags = '', subject, ...page] = entry?.value.split('|') ?? [];
+  if (!['passthrough', 'required', 'optional', 'any', 'closed'].includes(mode)) return undefined;
+  if (!isSecure && /^\/\.well-known\/acme-challenge\/[\w-]+$/.test(forwardedPath(trace.path)))
+    return undefined;
+  trace.step(
+    'host tls',
+    mode === 'passthrough'
+      ? `TLS of ${host} is passed through`
+      : `${host} checks client certificates: ${mode}`,
+    entry,
+  );
+  if (isSecure && (mode === 'passthrough' || trace.sni !== host)) return wrongConnection(trace);
+  if (['passthrough', 'required'].includes(mode) && redirects(trace, portKey)) return toHttps(trace);
+  if (mode === 'closed')
+    return answer(403, 'the authorities for client certificates are missing or invalid; see `haptic doctor`');
+  if (mode !== 'required' && !subject) return undefined;
+  if (isSecure && trace.request.clientCertificate) {
+    trace.doubts.add('the client certificate is taken as valid');
+    return undefined;
+  }
+  trace.hints.push('--client-certificate shows the way of a client that has one');
+  if (mode !== 'required') return answer(403, 'the subject of a client certificate must match');
+  const location = page.join('|');
+  const text = 'a client certificate is required';
+  return location === ''
+    ? answer(400, text)
+    : { ...answer(flags.includes('see-other') ? 303 : 302, text), location };
 }

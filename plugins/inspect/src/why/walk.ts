@@ -1,10 +1,12 @@
 import { canonicalPath, forwardedPath } from '@haptic/routing';
 import { targetsOf } from '../routes.ts';
+import { connection } from './connection.ts';
+import { httpsRedirect } from './https-redirect.ts';
 import { entranceOf } from './listener.ts';
 import { notFound } from './not-found.ts';
 import { findRoute, hostEntry, hostsOf } from './tables.ts';
 import { endingOf } from './targets.ts';
-import { handshake, httpsRedirect, misdirected } from './tls.ts';
+import { hostTls, misdirected } from './tls.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
 /** The ACL `ambiguous` of the base library. */
@@ -15,13 +17,23 @@ export function walk(trace: Trace): readonly Ending[] {
   const { request } = trace;
   const entrance = entranceOf(trace);
   if (entrance === undefined) return [{ percent: 100, text: `no listener speaks ${request.scheme}` }];
-  const { portKey, list } = entrance;
-  trace.step('listener', entrance.text);
-  if (list !== undefined) handshake(trace, list);
+  const { portKey, source } = entrance;
+  trace.step('listener', entrance.text, undefined, source && trace.served.describe(source.object));
+  const whole = connection(trace, entrance);
+  if (whole !== undefined) return whole;
   if (request.method === 'CONNECT') return [answer(405, 'CONNECT is not served')];
   const path = canonicalPath(trace.path);
   if (path !== trace.path) trace.step('normalise', `${trace.path} is matched as ${path}`);
 
+  // While any route has features, the redirect waits for the routing decision.
+  const waits = trace.served.lookup('secure-hosts', '/features') !== undefined;
+  const refusal =
+    (waits ? undefined : httpsRedirect(trace, portKey)) ?? (source ? undefined : hostTls(trace, portKey));
+  if (refusal !== undefined) return [refusal];
+  return routed(trace, portKey, path);
+}
+
+function routed(trace: Trace, portKey: string, path: string): readonly Ending[] {
   const host = hostEntry(trace, portKey, trace.host);
   const [context = '', ...tables] = host?.value.split('|') ?? [];
   trace.step(
@@ -39,11 +51,11 @@ export function walk(trace: Trace): readonly Ending[] {
       ),
     ];
   }
-  const early = misdirected(trace, portKey, host) ?? httpsRedirect(trace);
+  const early = misdirected(trace, portKey, host);
   if (early !== undefined) return [early];
 
   const route = findRoute(trace, tables, path);
-  if (route === undefined) return [notFound(trace, portKey, tables)];
+  if (route === undefined) return [httpsRedirect(trace, portKey) ?? notFound(trace, portKey, tables)];
   trace.objects.push(route.origin.object);
   return targetsOf(route).map((target) => endingOf(trace, route, target));
 }

@@ -1,0 +1,21 @@
+export interface TargetRow {
+  /** `default/shop:80`, `503` or `301 redirect`. */
+  readonly to: string;
+  readonly percent: number;
+  /** Its name in HAProxy. */
+  readonly backend?: string;
+  /** The number of endpoints that take new requests. Absent if the target needs none. */
+  readonly ready?: number;
+}
+
+export interface RouteRow {
+  readonly listener: string;
+  readonly host: string;
+  readonly path: string;
+  readonly conditions: readonly string[];
+  readonly targets: readonly TargetRow[];
+  /** Only names: `why` has the values. */
+  readonly features: readonly string[];
+  readonly object: string;
+  readonly rule: number;
+}

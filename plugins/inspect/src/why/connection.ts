@@ -1,0 +1,52 @@
+import { coveringTables, type SourcePort } from '@haptic/routing';
+import type { RouteRow } from '../route-row.ts';
+import { streamRow, streamRows } from '../streams.ts';
+import type { Entrance } from './listener.ts';
+import { handshake, tlsEntry } from './tls.ts';
+import type { Ending, Trace } from './trace.ts';
+
+const closed = (text: string): readonly Ending[] => [{ percent: 100, text }];
+
+/** What happens before HAProxy reads a request. Undefined if it goes on to read one. */
+export function connection(
+  trace: Trace,
+  { portKey, source, crtList }: Entrance,
+): readonly Ending[] | undefined {
+  const row = source ? streamOf(trace, source) : passedThrough(trace, portKey);
+  if (row !== undefined)
+    return row.targets.length === 0
+      ? closed('the route has no backend')
+      : row.targets.map(({ to, percent, backend, ready }) =>
+          backend === undefined || ready === 0
+            ? { percent, text: `the route has no ready endpoint (${to})` }
+            : { percent, backend, text: `the whole connection goes to Service ${to}` },
+        );
+  if (source !== undefined && source.transport !== 'http' && crtList === undefined)
+    return closed('no route of this port takes the connection');
+  if (crtList !== undefined) handshake(trace, crtList);
+  if (source?.needsClientCertificate)
+    trace.doubts.add('the handshake fails without a valid client certificate');
+  return undefined;
+}
+
+function streamOf(trace: Trace, port: SourcePort): RouteRow | undefined {
+  const { served, sni } = trace;
+  for (const key of coveringTables(port.portKey, { kind: 'exact', name: sni })) {
+    const stream = port.streams.find(({ host }) => coveringTables(port.portKey, host)[0] === key);
+    if (stream !== undefined) {
+      const row = streamRow(served, port, stream);
+      trace.objects.push(stream.object);
+      trace.step('rule', `${row.host} ${row.path}`, undefined, served.describe(stream.object));
+      return row;
+    }
+    if (served.lookup('hosts', key) !== undefined) break;
+  }
+  return undefined;
+}
+
+function passedThrough(trace: Trace, portKey: string): RouteRow | undefined {
+  const entry = trace.isSecure ? tlsEntry(trace, portKey, trace.sni) : undefined;
+  if (!entry?.value.startsWith('passthrough|')) return undefined;
+  trace.step('tls', `connections for ${trace.sni} are passed through without being decrypted`, entry);
+  return streamRows(trace.served).findLast(({ host }) => host === entry.key.replace('~', '*'));
+}

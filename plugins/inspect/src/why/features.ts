@@ -1,0 +1,84 @@
+import { redactText } from '@haptic/core/contract';
+import {
+  describeFeatures,
+  forwardedPath,
+  type Features,
+  type Route,
+  type Target,
+  type Text,
+} from '@haptic/routing';
+import { answer, type Ending, type Trace } from './trace.ts';
+
+const LONGEST_VALUE = 200;
+
+/** Features whose answer depends on more than the request. */
+const UNDECIDED: Partial<Record<keyof Features, string>> = {
+  rules: 'one of the rules of the route may answer first',
+  limits: 'a client above the limits is refused',
+  deny: 'clients of the networks in "deny" get 403',
+  allow: 'clients outside the networks in "allow" get 403',
+  externalAuth: 'the auth service may refuse the request',
+};
+
+/** Adds a step for each feature. Returns the features; `closed` is also set for invalid ones. */
+export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
+  const described = describeFeatures(route, target);
+  for (const { name, value } of described) {
+    // Values of headers, and those that they are compared with, are often credentials.
+    const shown = redactText(value.replaceAll(/"(value|equals)":"(?:[^"\\]|\\.)*"/g, '"$1":"…"'));
+    const text = `${name} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
+    if (!trace.steps.some((step) => step.text === text)) trace.step('feature', text);
+    const doubt = UNDECIDED[name as keyof Features];
+    if (doubt !== undefined) trace.doubts.add(doubt);
+  }
+  return described[0]?.name === 'closed'
+    ? { closed: redactText(described[0].value) }
+    : { ...route.features, ...target.features };
+}
+
+/** The answers that come before the redirect to https. */
+export function earlyAnswer(
+  trace: Trace,
+  { appRoot, maxBody, cors, redirect }: Features,
+): Ending | undefined {
+  if (appRoot !== undefined && /^\/+$/.test(forwardedPath(trace.path)))
+    return redirected(trace, 302, appRoot);
+  if (maxBody?.bytes && Number(trace.header('content-length')) > maxBody.bytes)
+    return answer(413, `the body is larger than ${maxBody.bytes} bytes`);
+  if (cors !== undefined && trace.request.method === 'OPTIONS') {
+    const { preflight = 'standard' } = cors;
+    const isStandard = trace.header('origin') && trace.header('access-control-request-method');
+    if (preflight === 'all' || (preflight === 'standard' && isStandard))
+      return answer(204, 'HAProxy answers the preflight of CORS');
+    if (preflight === 'allowed') trace.doubts.add('an origin that "cors" allows gets 204');
+  }
+  return redirect && redirected(trace, redirect.status, redirect.location);
+}
+
+/** Never checks a password, which would let readers guess one. */
+export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features): Ending | undefined {
+  if (basicAuth === undefined) return undefined;
+  if (trace.header('authorization') === undefined && satisfy !== 'any')
+    return answer(401, 'the route needs a password');
+  trace.doubts.add('a wrong password gets 401');
+  return undefined;
+}
+
+/** Parts that the request does not determine stay as `{name}`. */
+function redirected({ request, host, path, query }: Trace, status: number, text: Text): Ending {
+  const search = query && `?${query}`;
+  const known: Readonly<Record<string, string>> = {
+    scheme: request.scheme,
+    host,
+    query,
+    search,
+    uri: forwardedPath(path) + search,
+  };
+  const parts = typeof text === 'string' ? [text] : text;
+  const location = parts
+    .map((part) =>
+      typeof part === 'string' ? part : ((part.escape ? undefined : known[part.from]) ?? `{${part.from}}`),
+    )
+    .join('');
+  return { ...answer(status, `redirects to ${location}`), location };
+}

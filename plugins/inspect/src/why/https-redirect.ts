@@ -1,0 +1,51 @@
+import { forwardedPath, type HttpsRedirect } from '@haptic/routing';
+import { wildcardOf } from '../certs.ts';
+import { listenersOf, settingsAt } from './listener.ts';
+import { answer, type Ending, type Trace } from './trace.ts';
+
+/** The redirect of a route, or else that of the settings. */
+export function httpsRedirect(trace: Trace, portKey: string, own?: HttpsRedirect): Ending | undefined {
+  const { host } = trace;
+  if (trace.isSecure || forwardedPath(trace.path).startsWith('/.well-known/acme-challenge/'))
+    return undefined;
+  if (own?.when === 'always') return toHttps(trace, own);
+  if (!(own ? own.when === 'certificate' && isPaired(trace, portKey) : redirects(trace, portKey)))
+    return undefined;
+  const entry = trace.lookup('secure-hosts', host) ?? trace.lookup('secure-hosts', wildcardOf(host));
+  if (entry?.value !== 'yes') return undefined;
+  trace.step('https', `${host} has a certificate`, entry);
+  return toHttps(trace, own);
+}
+
+/** Whether the settings redirect requests of this listener. */
+export function redirects(trace: Trace, portKey: string): boolean {
+  return (
+    !trace.isSecure &&
+    Boolean(settingsAt(trace.served, 'ssl', 'redirect')['enabled']) &&
+    isPaired(trace, portKey)
+  );
+}
+
+/** Plain listeners redirect if a TLS listener has their name, or if none has one. */
+function isPaired({ served }: Trace, portKey: string): boolean {
+  const [plain = [], secure = []] = [false, true].map((tls) =>
+    listenersOf(served, tls).map((listener) => listener.portKey),
+  );
+  return (plain.some((key) => secure.includes(key)) ? secure : plain).includes(portKey);
+}
+
+export function toHttps(trace: Trace, own?: HttpsRedirect): Ending {
+  const { served, request, host, path, query } = trace;
+  const { code, port: usual = 443 } = settingsAt(served, 'ssl', 'redirect');
+  const port =
+    own?.port === 'request'
+      ? /:(\d+)$/.exec(request.host)?.[1]
+      : (own?.port ?? (usual !== 443 && Number(usual)));
+  const uri = `${forwardedPath(path)}${query && `?${query}`}`;
+  const location = `https://${host}${port ? `:${port}` : ''}${own?.dropSlash ? uri.replace(/\/$/, '') : uri}`;
+  if (trace.header('x-forwarded-proto') === 'https')
+    trace.doubts.add(
+      'a proxy of settings.trustedProxies that says X-Forwarded-Proto: https is not redirected',
+    );
+  return { ...answer(own ? (own.status ?? 308) : Number(code), `redirects to ${location}`), location };
+}
