@@ -1,3 +1,4 @@
+import { chromiumBinary } from './chromium/index.ts';
 import { haproxyBinary, HaproxyUnavailable, supportedVersions } from './haproxy/index.ts';
 import { recordUnavailable } from './haproxy/unavailable-record.ts';
 import { ImageUnavailable, testImage } from './image/index.ts';
@@ -8,12 +9,17 @@ import { installLeftOut } from './platform-packages.ts';
 const log = (line: string): void => console.error(line);
 
 /**
- * Gets the programs that tests need: HAProxy, Kubernetes, Helm and containerd. If one cannot be had, the reason is recorded and its tests are
+ * Gets the programs that tests need: HAProxy, Kubernetes, Helm, containerd and Chromium. If one cannot be had, the reason is recorded and its tests are
  * skipped; in CI the run fails at once.
  */
 async function prepare(): Promise<number> {
   await installLeftOut({ log, signal: undefined });
-  const missing = [...(await prepareHaproxy()), ...(await prepareKubernetes()), ...(await prepareImage())];
+  const missing = [
+    ...(await prepareHaproxy()),
+    ...(await prepareKubernetes()),
+    ...(await prepareChromium()),
+    ...(await prepareImage()),
+  ];
   for (const reason of missing) console.error(reason);
   return missing.length > 0 && process.env['CI'] === 'true' ? 1 : 0;
 }
@@ -39,6 +45,15 @@ async function getHaproxy(minor: string): Promise<{ readonly binary?: string; re
   } catch (error) {
     if (error instanceof HaproxyUnavailable) return { reason: error.message };
     throw error;
+  }
+}
+
+async function prepareChromium(): Promise<readonly string[]> {
+  try {
+    console.log(`Chromium: ${await chromiumBinary(log)}`);
+    return [];
+  } catch (error) {
+    return [`no Chromium: ${(error as Error).message}`];
   }
 }
 

@@ -34,8 +34,13 @@ export interface RenderOptions {
   readonly haproxyVersion?: string | undefined;
 }
 
+/** Only `doctor` needs a HAProxy, and says so itself. */
 export function logOf({ terminal }: Run): Log {
-  return createLogger({ level: 'warn', destination: logLines(terminal), pretty: false });
+  return createLogger({
+    level: 'warn',
+    destination: logLines(terminal, ({ msg }) => msg.startsWith('no HAProxy')),
+    pretty: false,
+  });
 }
 
 /** Renders in this process. Both sides of a comparison need the same controller, since each makes its own self-signed certificate. */

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { describeRef, type CrtListLine, type FileEntry, type ObjectRef } from '@haptic/core/contract';
+import { readKeyPair } from '@haptic/routing';
 import type { Served } from './served.ts';
 import type { Serving } from './subject.ts';
 import { compareText } from './wording.ts';
@@ -7,15 +8,12 @@ import { compareText } from './wording.ts';
 const DAY_MS = 86_400_000;
 
 /** The public part of a certificate. */
-interface Leaf {
+export interface Certificate {
   readonly serial: string;
   readonly issuer: string;
   /** RFC 3339. */
   readonly expires: string;
   readonly names: readonly string[];
-}
-
-export interface Certificate extends Leaf {
   /** Absent for a certificate that no Secret holds, such as the self-signed one. */
   readonly secret?: ObjectRef;
   readonly file: string;
@@ -72,30 +70,35 @@ export function wildcardOf(name: string): string {
   return name.replace(/^[^.]*\./, '*.');
 }
 
-/** The entry of an unchanged file is the same object in each render. */
-const leaves = new WeakMap<FileEntry, Leaf | undefined>();
-
-export function readCertificate({ rendered }: Served, file: FileEntry | undefined): Certificate | undefined {
+export function readCertificate(served: Served, file: FileEntry | undefined): Certificate | undefined {
   if (file === undefined) return undefined;
-  if (!leaves.has(file)) leaves.set(file, readLeaf(rendered.files.read(file.path)));
-  const leaf = leaves.get(file);
-  const secret = rendered.locate(file.path, 1)?.objects.find(({ kind }) => kind === 'Secret');
-  return leaf && { ...(secret && { secret }), ...leaf, file: file.path };
+  const secret = served.rendered.locate(file.path, 1)?.objects.find(({ kind }) => kind === 'Secret');
+  const object = secret && served.object(secret);
+  // The render has read most Secrets already, and thousands of certificates take seconds to parse.
+  const pair = object && readKeyPair(object);
+  const leaf = pair && !('problem' in pair) ? pair : readLeaf(served.rendered.files.read(file.path));
+  if (leaf === undefined) return undefined;
+  const { serial, issuer = '', expires, names } = leaf;
+  return {
+    ...(secret && { secret }),
+    serial,
+    issuer: issuer.replaceAll('\n', ', '),
+    expires: new Date(expires).toISOString(),
+    names,
+    file: file.path,
+  };
 }
 
 /** Undefined for an invalid file, which `haproxy -c` reports. */
-function readLeaf(pem: Uint8Array): Leaf | undefined {
+function readLeaf(pem: Uint8Array) {
   try {
-    const { serialNumber, issuer, validToDate, subjectAltName = '' } = new X509Certificate(pem);
-    return {
-      serial: serialNumber,
-      issuer: issuer?.replaceAll('\n', ', ') ?? '',
-      expires: validToDate.toISOString(),
-      names: subjectAltName
-        .split(', ')
-        .filter((name) => name.startsWith('DNS:'))
-        .map((name) => name.slice(4).toLowerCase()),
-    };
+    const {
+      serialNumber: serial,
+      issuer,
+      validToDate: expires,
+      subjectAltName = '',
+    } = new X509Certificate(pem);
+    return { serial, issuer, expires, names: subjectAltName.toLowerCase().match(/(?<=dns:)[^,]+/g) ?? [] };
   } catch {
     return undefined;
   }

@@ -1,6 +1,7 @@
 import {
   describeRef,
   filePath,
+  type KubeObject,
   type MapFile,
   type Backend,
   type ObjectFiles,
@@ -80,6 +81,18 @@ export class Served {
   /** Whether HAProxy finds the server of this backend by DNS. */
   isExternal(backend: string): boolean {
     return this.plan.sections.some(({ name }) => name === `backend ${backend}`);
+  }
+
+  object({ kind, namespace, name }: ObjectRef): KubeObject | undefined {
+    const { view } = this.input;
+    return view.watches
+      .values()
+      .map((watch) => view.watch(watch).get(namespace, name))
+      .find((object) => object?.kind === kind);
+  }
+
+  get isOfFolders(): boolean {
+    return this.#files !== undefined;
   }
 
   /** `Ingress default/shop`, and for an object of a folder `(shop.yaml:12)`. */

@@ -1,3 +1,4 @@
+import { mergeJson, type JsonObject } from '@haptic/core/contract';
 import type { KubeApi, Resource } from '@haptic/kube';
 import { collectionPath, createObject } from '@haptic/kube';
 import { CertificateAuthority } from '../../cluster/certificates.ts';
@@ -40,12 +41,14 @@ export interface Sites {
   readonly address: string;
   readonly port: number;
   readonly certificates: boolean;
+  /** Services without an address, which cost kube-proxy nothing. */
+  readonly headless?: boolean;
 }
 
 /** Sites of one host each, with a Service and an EndpointSlice, and a certificate of its own where that is asked for. */
 export async function createSites(
   api: KubeApi,
-  { namespace, count, address, port, certificates }: Sites,
+  { namespace, count, address, port, certificates, headless }: Sites,
 ): Promise<void> {
   const authority = await CertificateAuthority.create('sites');
   const create = (resource: Resource, object: object): Promise<unknown> => {
@@ -59,7 +62,10 @@ export async function createSites(
       await create(resources.secrets, secret(name, 'kubernetes.io/tls', { 'tls.crt': cert, 'tls.key': key }));
     }
     const tls = certificates ? { tls: [{ hosts: [host], secretName: name }] } : {};
-    await create(resources.services, service(name));
+    await create(
+      resources.services,
+      mergeJson(service(name) as JsonObject, headless ? { spec: { clusterIP: 'None' } } : {}),
+    );
     await create(resources.slices, slice(name, [address], port));
     await create(resources.ingresses, ingress(name, host, name, tls));
   });

@@ -16,5 +16,6 @@ export function reasonText(reason: string): string {
   if (sentence !== undefined) return sentence(name);
   const [, part, change] = /^(.+)_(added|changed|removed)$/.exec(code) ?? [];
   if (part === undefined) return reason;
+  if (['map', 'crt-list', 'file'].includes(part)) return `${name} is ${change}`;
   return `${part === 'core' ? `section "${name}"` : `${part} ${name}`} is ${change}`;
 }

@@ -15,7 +15,7 @@ const secret = (object: ObjectRef): string =>
 const ADVICE = new Map<string, Advice>([
   [
     'ServiceMissing',
-    ['error', (object) => `create the Service, or name one of: ${kubectl(object)} get services`],
+    ['error', (object) => `create the Service, or name one that exists: ${kubectl(object)} get services`],
   ],
   ['PortMissing', ['error', (object) => `name a port that the Service has: ${kubectl(object)} get services`]],
   [
@@ -23,7 +23,7 @@ const ADVICE = new Map<string, Advice>([
     [
       'error',
       (object) =>
-        `check that the selector matches ready pods: ${kubectl(object)} describe service ${shellWord(object.name)}`,
+        `give the Service a ready endpoint; in a cluster, its selector must match ready pods: ${kubectl(object)} describe service ${shellWord(object.name)}`,
     ],
   ],
   ['BackendUnsupported', ['error', (object) => `name a Service with endpoints: ${edit(object)}`]],
@@ -32,7 +32,7 @@ const ADVICE = new Map<string, Advice>([
   ['ClassMissing', ['error', (object) => `set the class that the message names: ${edit(object)}`]],
   [
     'SecretMissing',
-    ['error', (object) => `create the Secret, or name one of: ${kubectl(object)} get secrets`],
+    ['error', (object) => `create the Secret, or name one that exists: ${kubectl(object)} get secrets`],
   ],
   ['CertificateInvalid', ['error', secret]],
   ['CertificateMismatch', ['error', secret]],
@@ -58,7 +58,7 @@ export function ofEvent(served: Served, { object, reason, message }: PlannedEven
     reason,
     subject: served.describe(object),
     message: redactText(message),
-    next: next(object),
+    next: nextStep(served, next(object)),
   };
 }
 
@@ -74,6 +74,11 @@ export function ofQuarantined(served: Served, { object, reason, instead }: Quara
     reason: 'Quarantined',
     subject: served.describe(object),
     message: `it was refused, so ${INSTEAD[instead]}: ${redactText(reason)}`,
-    next: `correct it; it is tried again at once: ${edit(object)}`,
+    next: nextStep(served, `correct it; it is tried again at once: ${edit(object)}`),
   };
+}
+
+/** Objects of folders are named with their file, and kubectl does not know them. */
+function nextStep({ isOfFolders }: Served, advice: string): string {
+  return isOfFolders ? advice.replace(/: kubectl .*/s, '') : advice;
 }

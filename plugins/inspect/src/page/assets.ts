@@ -46,6 +46,7 @@ th, td { text-align: left; vertical-align: top; padding: 0.4rem 1rem 0.4rem 0 }
 th { color: var(--quiet); font-weight: 500; white-space: nowrap }
 tbody tr { border-top: 1px solid var(--line) }
 td { min-width: 7rem }
+td a { white-space: nowrap }
 @media (max-width: 44rem) {
   header label { width: 100% }
   .route, .target { grid-template-columns: 1fr }

@@ -29,12 +29,9 @@ export function notFound(trace: Trace, portKey: string, tables: readonly string[
 
 /** Finds objects of any kind that name the host and have a warning, such as an Ingress of an unknown class. */
 function addObjectsOfHost({ served, host, objects }: Trace): boolean {
-  const { view } = served.input;
   const names = [host, wildcardOf(host)].map((name) => JSON.stringify(name));
   const found = served.plan.events
-    .flatMap(({ object }) =>
-      view.watches.flatMap((watch) => view.watch(watch).get(object.namespace, object.name) ?? []),
-    )
+    .flatMap(({ object }) => served.object(object) ?? [])
     .filter(({ spec = {} }) => names.some((name) => JSON.stringify(spec).includes(name)));
   objects.push(...found.map(refOf));
   return found.length > 0;

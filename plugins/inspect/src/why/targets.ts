@@ -19,15 +19,16 @@ export function endingOf(trace: Trace, route: Route, target: Target): Ending {
   const ending =
     earlyAnswer(trace, features) ??
     httpsRedirect(trace, route.listener.portKey, features.httpsRedirect) ??
-    missingPassword(trace, features) ??
-    withFallback(trace, route, target, features);
+    guarded(trace, route, target, features);
   return { ...ending, percent: targetRow(trace.served, route, target).percent };
 }
 
-function withFallback(trace: Trace, route: Route, target: Target, { closed, fallback }: Features): Ending {
+function guarded(trace: Trace, route: Route, target: Target, features: Features): Ending {
+  const { closed, fallback } = features;
   if (closed !== undefined) return answer(503, `the route is closed: ${closed}`);
-  const ending = atTarget(trace, route, target);
-  return ending.status === 503 && fallback ? atBackend(trace, backendName(fallback)) : ending;
+  const own = atTarget(trace, route, target);
+  const ending = own.status === 503 && fallback ? atBackend(trace, backendName(fallback)) : own;
+  return ending.status === 503 ? ending : (missingPassword(trace, features) ?? ending);
 }
 
 function atTarget(trace: Trace, route: Route, { to }: Target): Ending {

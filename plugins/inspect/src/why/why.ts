@@ -9,6 +9,8 @@ import { answer, Trace, type Ending, type Step } from './trace.ts';
 import { walk } from './walk.ts';
 
 const MOST_PROBLEMS = 10;
+/** If the request has a backend, these Events are about other paths of its object. */
+const OF_ONE_BACKEND = new Set(['ServiceMissing', 'PortMissing', 'BackendUnsupported', 'BackendNotFound']);
 
 export interface WhyReport {
   /** Method and URL. Headers are not repeated, because pasted ones hold credentials. */
@@ -47,7 +49,7 @@ export async function why(subject: Serving, request: HttpRequest): Promise<WhyRe
     request: `${request.method} ${request.scheme}://${request.host}${request.target}`,
     endings,
     steps,
-    problems: problemsOf(subject, trace.objects),
+    problems: problemsOf(subject, trace.objects, endings),
     hints,
     doubts: [...trace.doubts, ...ownRules(subject)],
     pods,
@@ -57,20 +59,22 @@ export async function why(subject: Serving, request: HttpRequest): Promise<WhyRe
 function problemsOf(
   { served, quarantine = [] }: Serving,
   objects: readonly ObjectRef[],
+  endings: readonly Ending[],
 ): readonly Diagnosis[] {
+  const lacksBackend = endings.some(({ status = 0, backend }) => status >= 500 && backend === undefined);
   const names = new Set(objects.map(describeRef));
   const isOnWay = ({ object }: { readonly object: ObjectRef }): boolean => names.has(describeRef(object));
   return [
     ...quarantine.filter(isOnWay).map((held) => ofQuarantined(served, held)),
     ...served.plan.events
-      .filter(isOnWay)
+      .filter((event) => isOnWay(event) && (lacksBackend || !OF_ONE_BACKEND.has(event.reason)))
       .slice(0, MOST_PROBLEMS)
       .map((event) => ofEvent(served, event)),
   ];
 }
 
 /** The libraries whose rules `walk` knows. A chart puts the name of its release before them. */
-const KNOWN_LIBRARY = /(?:^|-)(?:base|ingress|ssl|gateway|features)(?:-[\w-]+)?$/;
+const KNOWN_LIBRARY = /(?:^|-)(?:base|ingress|ssl|gateway|features|annotations)(?:-[\w-]+)?$/;
 
 function ownRules({ served }: Serving): readonly string[] {
   const names = Object.entries(served.input.config.templateSnippets)

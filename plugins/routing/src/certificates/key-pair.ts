@@ -11,6 +11,8 @@ export interface KeyPair {
   readonly names: readonly string[];
   /** Milliseconds since the epoch. */
   readonly expires: number;
+  readonly serial: string;
+  readonly issuer: string | undefined;
   readonly responder: Responder | undefined;
 }
 
@@ -83,6 +85,8 @@ function pairOf(chain: readonly X509Certificate[], pem: string, file: string): R
     keyType: key.asymmetricKeyType ?? '',
     names: namesOf(certificate),
     expires: Date.parse(certificate.validTo),
+    serial: certificate.serialNumber,
+    issuer: certificate.issuer,
     responder: responderOf(chain),
   };
 }
