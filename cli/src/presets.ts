@@ -77,16 +77,23 @@ function haproxyOptions(haproxy: string | undefined, optional: boolean): Readonl
  * Routing and validation, which every preset has.
  *
  * @param serveWithoutClasses For folders of objects: most applications bring no IngressClass, which belongs to a cluster.
+ * @param dialects Other controllers whose usual classes are served, too.
  */
 function common(
   { haproxy, haproxyOptional = false, skipValidators = [] }: JudgeChoice,
   serveWithoutClasses: boolean,
+  dialects: readonly string[] = [],
 ): Entries {
+  const adoptClasses = dialects.flatMap((name) => [name, name === 'ingress-nginx' ? 'nginx' : 'haproxy']);
   return [
     // Before the plugins that add names for templates.
     { use: '@haptic/renderer', plugin: renderer },
     { use: '@haptic/routing', plugin: routing },
-    { use: '@haptic/ingress', plugin: ingress, options: { serveWithoutClasses } },
+    {
+      use: '@haptic/ingress',
+      plugin: ingress,
+      options: { serveWithoutClasses, ...(dialects.length > 0 && { adoptClasses }) },
+    },
     {
       use: '@haptic/validator-haproxy',
       plugin: validatorHaproxy,
@@ -191,7 +198,7 @@ export function localPreset(judge: JudgeChoice, choice: FolderChoice): Preset<Ho
     plugins: [
       measuring(onFreePort),
       ...folders(choice),
-      ...common(judge, true),
+      ...common(judge, true, choice.annotations),
       {
         use: '@haptic/deploy-agent',
         plugin: deployAgent,
@@ -212,6 +219,10 @@ export function onceOnlyPreset(
   watch = false,
 ): Preset<Hooks> {
   const hasObjects = choice.resources !== undefined;
-  const plugins = [...folders({ ...choice, watch, strict: true }), ...common(judge, hasObjects), contents];
+  const plugins = [
+    ...folders({ ...choice, watch, strict: true }),
+    ...common(judge, hasObjects, choice.annotations),
+    contents,
+  ];
   return { version: packageVersion, plugins };
 }

@@ -9,6 +9,7 @@ const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>
   run: async () => (await import('./commands/run.ts')).runCommand(),
   render: async (terminal) => (await import('./commands/render.ts')).renderCommand(terminal),
   validate: async (terminal) => (await import('./commands/validate.ts')).validateCommand(terminal),
+  migrate: async (terminal) => (await import('./commands/migrate.ts')).migrateCommand(terminal),
   lint: async (terminal) => (await import('./commands/lint.ts')).lintCommand(terminal),
   docs: async (terminal) => (await import('./commands/docs.ts')).docsCommand(terminal),
   routes: async (terminal) => (await import('./commands/inspect.ts')).routesCommand(terminal),

@@ -34,6 +34,7 @@ const commands = [
   'run',
   'render',
   'validate',
+  'migrate',
   'lint',
   'docs',
   'docs annotations',

@@ -22,11 +22,20 @@ import { startNameServer } from './name-server.ts';
 import { objectsOf } from './objects.ts';
 import { Pods } from './pods.ts';
 
+export interface SiteContent {
+  readonly objects: readonly object[];
+  readonly settings: JsonObject;
+  /** Dialects whose libraries are on. */
+  readonly annotations: readonly string[];
+}
+
 export interface SiteOptions {
   /** The HAProxy program. By default `haproxy` from the PATH. */
   readonly haproxy?: string | undefined;
   readonly log: Log;
   readonly signal: AbortSignal;
+  /** Changes what is served, to test a translation of the objects. */
+  readonly translate?: (content: SiteContent, ports: Site['ports']) => Promise<SiteContent>;
   /** Gets the files before HAProxy does. */
   readonly onRendered?: (rendered: Rendered, cases: readonly Case[]) => void;
 }
@@ -47,11 +56,17 @@ export async function openSite(cases: readonly Case[], options: SiteOptions): Pr
   const names = stack.use(await startNameServer(() => '127.0.0.1'));
   const { host } = stack.use(await controllerOf(options, {}));
   const haproxy = stack.use(await host.use(JUDGE_BINARY).probe!.open(2, options.signal));
-  const config = configOf(cases[0]!.settings, haproxy, names.address().port);
-  const rendered = await render(cases[0]!, config, await objectsOf(cases, pods, authority), haproxy, options);
+  const [http = 0, https = 0] = haproxy.binds.map((bind) => Number(bind.split(':')[1]));
+  const { controller, settings } = cases[0]!;
+  const written = {
+    objects: await objectsOf(cases, pods, authority),
+    settings: settingsOf(settings, haproxy),
+    annotations: controller === 'haptic' ? [] : [controller],
+  };
+  const content = (await options.translate?.(written, { http, https })) ?? written;
+  const rendered = await render(content, configOf(content.settings, names.address().port), haproxy, options);
   options.onRendered?.(rendered, cases);
   await haproxy.start(rendered, options.signal);
-  const [http = 0, https = 0] = haproxy.binds.map((bind) => Number(bind.split(':')[1]));
   const open = stack.move();
   return {
     ports: { http, https },
@@ -62,11 +77,15 @@ export async function openSite(cases: readonly Case[], options: SiteOptions): Pr
   };
 }
 
-function configOf(settings: JsonObject, { binds }: ProbeSite, namePort: number): object {
+function settingsOf(settings: JsonObject, { binds }: ProbeSite): JsonObject {
   const listeners = {
     listeners: { i80: { bind: binds[0] } },
     ssl: { listeners: { 'i80-tls': { bind: binds[1] } } },
   };
+  return mergeJson({ externalNames: true, ...settings }, listeners);
+}
+
+function configOf(settings: JsonObject, namePort: number): object {
   // HAProxy's HTTP client asks the section "default" unless it is told another.
   const template = ['system', 'default']
     .map(
@@ -79,16 +98,15 @@ function configOf(settings: JsonObject, { binds }: ProbeSite, namePort: number):
     kind: 'HAProxyTemplateConfig',
     metadata: { name: 'cases' },
     spec: {
-      settings: mergeJson({ externalNames: true, ...settings }, listeners),
+      settings,
       templateSnippets: { 'section-resolvers': { template } },
     },
   };
 }
 
 async function render(
-  { controller }: Case,
+  { objects, annotations }: SiteContent,
   config: object,
-  objects: readonly object[],
   haproxy: ProbeSite,
   options: SiteOptions,
 ): Promise<Rendered> {
@@ -102,7 +120,7 @@ async function render(
   const choice = {
     config: await write('config', [config]),
     resources: [await write('objects', objects)],
-    annotations: controller === 'haptic' ? [] : [controller],
+    annotations,
   };
   await using renderer = await controllerOf(options, choice, pathsOf(haproxy));
   return (await renderer.renderOnce(options.signal, { judge: false })).rendered;

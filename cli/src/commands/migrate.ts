@@ -1,0 +1,118 @@
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
+import { Negative } from '../exit.ts';
+import { examples, shared } from '../flags.ts';
+import { assertUnused, toYaml, writeFolder } from '../migrate/files.ts';
+import { planMigration, type Migration, type MigrationOptions } from '../migrate/migration.ts';
+import { reportPage } from '../migrate/report-page.ts';
+import { reportText } from '../migrate/report-text.ts';
+import { VERDICTS, type Named, type Report, type Verdict } from '../migrate/report.ts';
+import { DIALECTS } from '../shipped-libraries.ts';
+import type { Terminal } from '../terminal.ts';
+import { logLines } from '../up/log-lines.ts';
+
+const FORMATS = {
+  text: ({ report }: Migration, { style }: Terminal) => reportText(report, style),
+  json: ({ report }: Migration) => JSON.stringify(report),
+  html: ({ report }: Migration) => reportPage(report),
+  yaml: ({ objects }: Migration) => toYaml(...objects),
+};
+
+interface MigrateFlags extends Omit<MigrationOptions, 'log' | 'signal' | 'progress'> {
+  readonly out?: string;
+  readonly output: keyof typeof FORMATS;
+  readonly failOn: Verdict | 'never';
+  readonly logLevel: LogLevel;
+}
+
+export function migrateCommand(terminal: Terminal): Command {
+  return new Command('migrate')
+    .summary('Report what carries over from another ingress controller.')
+    .description(
+      'Report what carries over from another ingress controller, and translate its Ingresses. Reads folders, or else the cluster, and changes neither.',
+    )
+    .addOption(shared.resources())
+    .addOption(shared.kubeconfig())
+    .addOption(shared.context())
+    .option('--namespace <name>', 'only the Ingresses of this namespace')
+    .option('--class <name>', 'only the Ingresses of this class')
+    .addOption(
+      new Option('--from <controller>', 'their controller (default: by class and annotations)').choices(
+        DIALECTS,
+      ),
+    )
+    .option('--controller-config <ns/name>', "its ConfigMap (default: by its chart's label)")
+    .addOption(
+      new Option('--to <api>', 'the objects to write').choices(['ingress', 'gateway']).default('ingress'),
+    )
+    .option('--to-class <name>', 'their IngressClass or GatewayClass', 'haptic')
+    .addOption(
+      new Option('--gateway <ns/name>', 'the Gateway to write')
+        .argParser(named)
+        .default(named('haptic/main'), 'haptic/main'),
+    )
+    .option('--out <dir>', 'a new folder for the objects, values of the chart and the report')
+    .addOption(shared.output(Object.keys(FORMATS)))
+    .addOption(
+      new Option('--fail-on <verdict>', 'the mildest verdict that gives exit code 1')
+        .choices([...VERDICTS.slice(1), 'never'])
+        .default('incomplete'),
+    )
+    .option('--no-requests', 'send no sample requests through a local HAProxy')
+    .addOption(shared.haproxy())
+    .addOption(shared.config())
+    .addOption(shared.logLevel('error'))
+    .addHelpText(
+      'after',
+      examples([
+        'haptic migrate --out ./move',
+        'haptic migrate --resources ./kubernetes --fail-on blocked --output json',
+        'haptic migrate --namespace shop --output html > report.html',
+        'haptic migrate --to gateway --output yaml > gateway.yaml',
+      ]),
+    )
+    .action((flags: MigrateFlags) => migrate(flags, terminal));
+}
+
+async function migrate(flags: MigrateFlags, terminal: Terminal): Promise<void> {
+  using stop = stopSignal();
+  const { out, output } = flags;
+  if (out !== undefined) await assertUnused(out);
+  const log = createLogger({ level: flags.logLevel, destination: logLines(terminal) });
+  const progress = (text?: string): void => terminal.progress?.(text);
+  const migration = await planMigration({ ...flags, log, signal: stop.signal, progress }).finally(progress);
+  const files = out === undefined ? {} : filesOf(migration);
+  if (out !== undefined) await writeFolder(out, files);
+  terminal.out(FORMATS[output](migration, terminal));
+  // Objects alone do not say what they lack.
+  if (output === 'yaml') terminal.err(FORMATS.text(migration, terminal));
+  if (out !== undefined) terminal.err(`\nwrote ${Object.keys(files).join(', ')} to ${out}`);
+  else if (output === 'text')
+    terminal.err('\n--out DIR writes the translated objects, values of the chart and this report as a page');
+  if (fails(migration.report, flags.failOn)) throw new Negative();
+}
+
+function filesOf(migration: Migration): Record<string, string> {
+  return {
+    'report.html': FORMATS.html(migration),
+    'report.json': FORMATS.json(migration),
+    'values.yaml': toYaml(migration.report.values),
+    [`objects/${migration.report.to}.yaml`]: FORMATS.yaml(migration),
+  };
+}
+
+function fails({ ingresses, configMaps, requests }: Report, mildest: MigrateFlags['failOn']): boolean {
+  if (mildest === 'never') return false;
+  const failing = VERDICTS.slice(VERDICTS.indexOf(mildest));
+  return (
+    [...ingresses, ...configMaps].some(({ verdict }) => failing.includes(verdict)) ||
+    requests.some(({ outcome }) => outcome === 'failed')
+  );
+}
+
+function named(text: string): Named {
+  if (!/^[a-z\d][a-z\d-]*\/[a-z\d][a-z\d.-]*$/.test(text))
+    throw new InvalidArgumentError('expected namespace/name');
+  const [namespace = '', name = ''] = text.split('/');
+  return { namespace, name };
+}

@@ -1,0 +1,87 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { classOf, readIngress, type AnnotationTables, type IngressSpec } from '@haptic/ingress';
+import type { Inventory } from './inventory.ts';
+import type { Named, Report } from './report.ts';
+
+/** An Ingress of a controller whose annotations HAPTIC reads. */
+export interface Candidate extends Named {
+  readonly object: KubeObject;
+  readonly spec: IngressSpec;
+  /** Empty if it names none. */
+  readonly className: string;
+  readonly controller: string;
+}
+
+export interface Selection {
+  readonly namespace?: string;
+  readonly class?: string;
+  /** The controller of all selected Ingresses. */
+  readonly from?: string;
+}
+
+/** The start of `spec.controller` in the IngressClasses of each controller. */
+const CONTROLLERS = {
+  'ingress-nginx': /^k8s\.io\/.*ingress-nginx/,
+  'haproxy-ingress': /^haproxy-ingress\.github\.io\//,
+  haproxytech: /^haproxy\.org\//,
+};
+
+/** Finds the controller of each Ingress: by `from`, by its IngressClass, by its annotations, by the name of its class. */
+export function candidatesOf(
+  inventory: Inventory,
+  tables: AnnotationTables,
+  selection: Selection,
+): Pick<Report, 'skipped'> & { readonly candidates: readonly Candidate[] } {
+  const owners = ownersOf(inventory);
+  const candidates: Candidate[] = [];
+  const skipped: Report['skipped'][number][] = [];
+  for (const object of inventory.list('Ingress')) {
+    const { namespace = '', name, annotations } = object.metadata;
+    const named = classOf(object);
+    const className = typeof named === 'string' ? named : '';
+    if ((selection.namespace ?? namespace) !== namespace || (selection.class ?? className) !== className)
+      continue;
+    const owner = owners.get(className);
+    const controller =
+      selection.from ??
+      (owner === undefined
+        ? tables.dialectOf(Object.keys(annotations ?? {}), className)?.name
+        : Object.entries(CONTROLLERS).find(([, pattern]) => pattern.test(owner))?.[0]);
+    const { spec, problem } = object.apiVersion.endsWith('/v1')
+      ? readIngress(object)
+      : { problem: `Kubernetes has removed ${object.apiVersion}; convert it to networking.k8s.io/v1` };
+    const why =
+      owner === undefined
+        ? 'neither its class nor its annotations show its controller; name it with --from'
+        : `its class belongs to ${owner}`;
+    if (spec === undefined || controller === undefined)
+      skipped.push({ namespace, name, reason: problem ?? why });
+    else candidates.push({ namespace, name, object, spec, className, controller });
+  }
+  return { candidates, skipped };
+}
+
+/** `spec.controller` by the name of the class; that of the default class also by the empty name. */
+function ownersOf(inventory: Inventory): ReadonlyMap<string, string | undefined> {
+  const owners = new Map<string, string | undefined>();
+  for (const { metadata, spec } of inventory.list('IngressClass')) {
+    const { controller } = (spec ?? {}) as { readonly controller?: string };
+    owners.set(metadata.name, controller);
+    if (metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true')
+      owners.set('', controller);
+  }
+  return owners;
+}
+
+/** The Ingress with a class that has the name of its controller, so that it is read in that dialect. */
+export function asRead({ object, spec, controller }: Candidate): KubeObject {
+  return { ...object, spec: { ...spec, ingressClassName: controller } };
+}
+
+/** The Services and ports that an Ingress names; undefined for a backend that is no Service. */
+export function backendsOf({ rules, defaultBackend }: IngressSpec) {
+  const paths = (rules ?? []).flatMap(({ http }) => http?.paths ?? []);
+  return [...paths.map(({ backend }) => backend), ...(defaultBackend ? [defaultBackend] : [])].map(
+    ({ service }) => service ?? undefined,
+  );
+}

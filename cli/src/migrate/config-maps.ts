@@ -1,0 +1,110 @@
+import { mergeJson, Refused, type JsonObject, type KubeObject } from '@haptic/core/contract';
+import type { AnnotationTables } from '@haptic/ingress';
+import { CHART_NAMES, NAME_LABEL, type Inventory } from './inventory.ts';
+import { judged, verdictOf, type Item, type ObjectReport } from './report.ts';
+
+interface Carried extends Pick<Item, 'kind' | 'message'> {
+  readonly settings?: JsonObject;
+}
+
+const UNNEEDED =
+  /^(allow-snippet-annotations|annotations-risk-level|strict-validate-path-type|server-tokens|(max-)?worker-.*|.*-hash-(max|bucket)-size|nbthread|cpu-map)$/;
+
+/** Keys that need a decision of the operator, and where it goes. */
+const BY_HAND: readonly (readonly [RegExp, string])[] = [
+  [/forwarded|real-ip/, 'the networks of your proxies in settings.trustedProxies'],
+  [/proxy-protocol/, 'the networks of your load balancer in the value service.proxyProtocol'],
+  [/^hsts/, 'settings.ssl.hsts'],
+  [/^ssl-|ocsp/, 'settings.ssl'],
+  [/log/, 'settings.accessLog'],
+  [/timeout|^keep-alive/, 'settings.timeouts'],
+  [/header-buffer|^http2-max/, 'settings.limits.headerBytes'],
+  [/gzip|brotli/, 'haproxy-haptic.org/compress in settings.annotations.defaults'],
+  [/^block-|-headers$/, 'haproxy-haptic.org/rules in settings.annotations.defaults'],
+  [/^\d+$/, 'a TCPRoute or UDPRoute'],
+];
+
+/** The ConfigMaps of the controllers: the named one, else those that their charts have labelled. @throws Refused */
+export async function readConfigMaps(
+  inventory: Inventory,
+  tables: AnnotationTables,
+  controllers: readonly string[],
+  named: string | undefined,
+): Promise<{ readonly reports: readonly ObjectReport[]; readonly settings: JsonObject }> {
+  const found =
+    named === undefined ? inventory.list('ConfigMap') : [await findNamed(inventory, named, controllers)];
+  const reports: ObjectReport[] = [];
+  let settings: JsonObject = {};
+  for (const {
+    metadata: { namespace = '', name, labels },
+    data,
+  } of found) {
+    const controller = named === undefined ? CHART_NAMES.get(labels?.[NAME_LABEL]) : controllers[0];
+    if (controller === undefined || !controllers.includes(controller)) continue;
+    if (reports.some((other) => other.controller === controller && other.namespace !== namespace))
+      throw new Refused(
+        `${controller} is installed several times; choose one with --class and --controller-config`,
+      );
+    const items = Object.entries(data ?? {}).map(([key, written]): Item => {
+      const value = String(written);
+      const { settings: more = {}, kind, message } = carry(key, value, controller, tables);
+      settings = mergeJson(settings, more);
+      // Some keys hold passwords and keys.
+      const shown = /key$|^stats-auth$|^authorization$/i.test(key) ? '(hidden)' : value;
+      return {
+        name: key,
+        value: shown,
+        feature: key,
+        kind,
+        message,
+        verdict: verdictOf({ kind, closes: false }),
+        spelling: {},
+      };
+    });
+    reports.push({ namespace, name, controller, ...judged(items) });
+  }
+  return { reports, settings };
+}
+
+async function findNamed(
+  inventory: Inventory,
+  named: string,
+  controllers: readonly string[],
+): Promise<KubeObject> {
+  if (controllers.length > 1)
+    throw new Refused('--controller-config needs the Ingresses of one controller; choose them with --class');
+  const [namespace = '', name] = named.split('/');
+  const found = name && (await inventory.settle(() => inventory.find('ConfigMap', namespace, name)));
+  if (found) return found;
+  throw new Refused(`--controller-config: cannot read the ConfigMap "${named}"; expected namespace/name`);
+}
+
+/** Most keys are defaults of the annotation with the same name. */
+function carry(key: string, value: string, controller: string, tables: AnnotationTables): Carried {
+  const prefix = tables.dialects.find(({ name }) => name === controller)!.prefixes[0]!;
+  // A snippet of the ConfigMap adds to that of an Ingress, which a default would not.
+  const row = key.endsWith('-snippet')
+    ? undefined
+    : tables.find(prefix + key.replace(/^global-auth-/, 'auth-'));
+  const { unneeded, unsupported, differs } = row?.content ?? {};
+  if (unneeded !== undefined || UNNEEDED.test(key))
+    return { kind: 'unneeded', message: unneeded ?? 'it concerns that controller itself' };
+  if (row === undefined) {
+    const need =
+      BY_HAND.find(([keys]) => keys.test(key))?.[1] ?? 'a setting or a template snippet, if it still matters';
+    return { kind: 'unsupported', message: `needs ${need}` };
+  }
+  try {
+    if (value !== '') row.parse(value.trim());
+  } catch (error) {
+    return { kind: 'invalid', message: (error as Error).message };
+  }
+  const settings = { annotations: { defaults: { [row.name]: value.trim() } } };
+  if (unsupported !== undefined && value !== 'false')
+    return { kind: 'unsupported', message: unsupported, settings };
+  return {
+    kind: differs === undefined ? 'exact' : 'differs',
+    message: differs ?? 'becomes a default in the values',
+    settings,
+  };
+}

@@ -1,0 +1,60 @@
+import type { KubeObject } from '@haptic/core/contract';
+import type { Spelling } from '@haptic/ingress';
+import { remark, type Item, type Named } from '../report.ts';
+
+export const GROUP = 'gateway.networking.k8s.io';
+
+export function gatewayObject(kind: string, { namespace, name }: Named, spec: object): KubeObject {
+  return { apiVersion: `${GROUP}/v1`, kind, metadata: { name, namespace }, spec };
+}
+
+/** The API limits the length of most lists. */
+export function chunks<T>(all: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(all.length / size) }, (_, index) =>
+    all.slice(index * size, (index + 1) * size),
+  );
+}
+
+/** What is written for one Ingress, and what is to be said about it. */
+export class Draft {
+  readonly ingress: Named;
+  readonly objects: KubeObject[] = [];
+  readonly items: Item[] = [];
+
+  constructor(ingress: Named) {
+    this.ingress = ingress;
+  }
+
+  differs(feature: string, how: string): void {
+    this.items.push(remark(feature, 'differs', `in Gateway API: ${how}`));
+  }
+
+  leaveOut(feature: string, why = 'it is left out'): void {
+    this.items.push(remark(feature, 'incomplete', `no equal in Gateway API: ${why}`));
+  }
+}
+
+/** One rule of an HTTPRoute while its features are translated. */
+export class RuleDraft {
+  readonly of: Draft;
+  readonly spelling: Spelling;
+  /** By the name of the filter's field. */
+  readonly filters: Record<string, object> = {};
+  readonly fields: Record<string, object> = {};
+  /** The spec of its HAProxyRoutePolicy. */
+  readonly policy: { backend?: object; [feature: string]: unknown } = {};
+  isClosed = false;
+
+  constructor(of: Draft, spelling: Spelling) {
+    this.of = of;
+    this.spelling = spelling;
+  }
+
+  /** The rule keeps its match and gets no backend, so that no wider rule serves its requests unprotected. */
+  close(feature: string, why: string): void {
+    this.isClosed = true;
+    this.of.items.push(
+      remark(feature, 'blocked', `no equal in Gateway API: ${why}; the rule has no backend and answers 500`),
+    );
+  }
+}

@@ -1,0 +1,96 @@
+import type { KubeObject } from '@haptic/core/contract';
+import type { Named } from '../report.ts';
+import { chunks, gatewayObject, GROUP } from './draft.ts';
+
+const MOST_LISTENERS = 64;
+const MOST_GRANTS = 16;
+
+interface Secure {
+  readonly name: string;
+  /** Its position among all listeners, after the plain one. */
+  readonly index: number;
+  /** Undefined for passthrough. */
+  readonly secret: Named | undefined;
+}
+
+/** One Gateway for all Ingresses, as they had one controller. Listeners beyond its limit go into ListenerSets. */
+export class Listeners {
+  readonly #gateway: Named;
+  readonly #secure = new Map<string, Secure>();
+
+  constructor(gateway: Named) {
+    this.#gateway = gateway;
+  }
+
+  /** The first certificate of a host wins. */
+  add(host: string, secret: Named | undefined): void {
+    const name = host.startsWith('*') ? `any${host.slice(1)}` : `tls.${host}`;
+    if (!this.#secure.has(host)) this.#secure.set(host, { name, secret, index: this.#secure.size + 1 });
+  }
+
+  get plain(): object {
+    return { ...this.#gateway, sectionName: 'http' };
+  }
+
+  /** The parentRef for TLS connections to a host, if they are of this kind. */
+  secure(host: string, kind: 'terminate' | 'passthrough'): object | undefined {
+    const found = this.#secure.get(host) ?? this.#secure.get(host.replace(/^[^.]+/, '*'));
+    if (found === undefined || (found.secret === undefined) !== (kind === 'passthrough')) return undefined;
+    const set = Math.floor(found.index / MOST_LISTENERS);
+    return {
+      ...(set === 0 ? this.#gateway : { kind: 'ListenerSet', ...this.#part(set) }),
+      sectionName: found.name,
+    };
+  }
+
+  objects(gatewayClassName: string): KubeObject[] {
+    const secure = [...this.#secure].map(([hostname, { name, secret }]) => ({
+      name,
+      hostname,
+      port: 443,
+      protocol: secret ? 'HTTPS' : 'TLS',
+      tls: secret ? { certificateRefs: [secret] } : { mode: 'Passthrough' },
+    }));
+    const all = [{ name: 'http', port: 80, protocol: 'HTTP' }, ...secure].map((listener) => ({
+      ...listener,
+      allowedRoutes: { namespaces: { from: 'All' } },
+    }));
+    const [own, ...sets] = chunks(all, MOST_LISTENERS);
+    const allowed = sets.length > 0 && { allowedListeners: { namespaces: { from: 'Same' } } };
+    return [
+      gatewayObject('Gateway', this.#gateway, { gatewayClassName, ...allowed, listeners: own }),
+      ...sets.map((listeners, index) =>
+        gatewayObject('ListenerSet', this.#part(index + 1), {
+          parentRef: { name: this.#gateway.name },
+          listeners,
+        }),
+      ),
+      ...this.#grants(allowed ? ['Gateway', 'ListenerSet'] : ['Gateway']),
+    ];
+  }
+
+  #part(number: number): Named {
+    return { ...this.#gateway, name: `${this.#gateway.name}-${number}` };
+  }
+
+  #grants(kinds: readonly string[]): KubeObject[] {
+    const from = kinds.map((kind) => ({ group: GROUP, kind, namespace: this.#gateway.namespace }));
+    const foreign = this.#secure
+      .values()
+      .flatMap(({ secret }) => (secret && secret.namespace !== this.#gateway.namespace ? [secret] : []));
+    return [...Map.groupBy(foreign, ({ namespace }) => namespace)].flatMap(([namespace, secrets]) => {
+      const all = [...new Set(secrets.map(({ name }) => name))].map((name) => ({
+        group: '',
+        kind: 'Secret',
+        name,
+      }));
+      return chunks(all, MOST_GRANTS).map((to, index) =>
+        gatewayObject(
+          'ReferenceGrant',
+          { namespace, name: `${this.#gateway.name}-certificates-${index + 1}` },
+          { from, to },
+        ),
+      );
+    });
+  }
+}

@@ -1,0 +1,105 @@
+import { hostName } from '@haptic/ingress';
+import type { Route } from '@haptic/routing';
+import type { Read } from '../assess.ts';
+import { derivedName } from '../respell.ts';
+import { chunks, gatewayObject, RuleDraft, type Draft } from './draft.ts';
+import type { Listeners } from './listeners.ts';
+import { withPrefixRewrite } from './matches.ts';
+import { backendRefsOf, httpsRuleOf, ruleOf } from './rules.ts';
+
+const MOST_RULES = 16;
+
+/** What all Ingresses together say about their hosts. */
+export interface Hosts {
+  readonly listeners: Listeners;
+  readonly routes: ReadonlyMap<string, readonly Route[]>;
+  readonly withClientCertificates: ReadonlySet<string>;
+}
+
+/** Writes the routes of one Ingress for one host. */
+export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, draft: Draft): void {
+  const host = hostName(own[0]!.host);
+  const { plain } = hosts.listeners;
+  const [secure, passthrough] = [
+    hosts.listeners.secure(host, 'terminate'),
+    hosts.listeners.secure(host, 'passthrough'),
+  ];
+  const start = (route: Route): RuleDraft => {
+    const to = route.targets[0]?.to;
+    const reading =
+      (to?.kind === 'backend' && ingress.readings.get(to.backend.service)) ||
+      [...ingress.readings.values()][0]!;
+    const rule = new RuleDraft(draft, reading.spelling);
+    if ([host, host.replace(/^[^.]+/, '*')].some((name) => hosts.withClientCertificates.has(name)))
+      rule.close('clientCertificates', 'a Gateway checks clients by port, so this host needs one of its own');
+    if (!secure && !passthrough && route.features?.httpsRedirect?.when === 'always')
+      rule.close('httpsRedirect', 'a listener for HTTPS needs a certificate of the host');
+    return rule;
+  };
+  if (host.startsWith('*.')) draft.differs('host', `${host} also matches names with more labels`);
+  if (passthrough) {
+    const root = own.find(({ path }) => path.value === '/');
+    if (own.length > 1 || !root) draft.leaveOut('passthrough', 'only the path / of a host is passed through');
+    if (root) writePassthrough(root, start(root), passthrough);
+    draft.differs('passthrough', 'all plain requests are redirected to HTTPS');
+    return write(draft, 'HTTPRoute', host, [plain], own.map(httpsRuleOf));
+  }
+  const routes = withAppRoot(own).map((route) => withPrefixRewrite(route, hosts.routes.get(host)!, draft));
+  const rules = routes.map((route) => ruleOf(route, start(route)));
+  if (!secure || !routes.some(wantsHttps))
+    return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
+  write(draft, 'HTTPRoute', host, [secure], rules);
+  write(
+    draft,
+    'HTTPRoute',
+    host,
+    [plain],
+    routes.map((route, index) => (wantsHttps(route) ? httpsRuleOf(route) : rules[index]!)),
+  );
+}
+
+function wantsHttps({ features }: Route): boolean {
+  return features?.httpsRedirect?.when !== 'never' && features?.redirect === undefined;
+}
+
+function withAppRoot(routes: readonly Route[]): readonly Route[] {
+  const root = routes.find(({ path, features }) => path.value === '/' && features?.appRoot);
+  if (root === undefined) return routes;
+  const features = { redirect: { status: 302, location: root.features!.appRoot! } };
+  const others = routes.filter(({ path }) => path.kind !== 'exact' || path.value !== '/');
+  return [{ ...root, path: { kind: 'exact', value: '/' }, conditions: [], targets: [], features }, ...others];
+}
+
+function writePassthrough(route: Route, rule: RuleDraft, parent: object): void {
+  // Features of HTTP have no effect on an encrypted connection.
+  const targets = route.targets.map(({ to, weight }) => ({
+    weight,
+    to: to.kind === 'backend' ? { ...to, backend: { ...to.backend, features: {} } } : to,
+  }));
+  const backendRefs = backendRefsOf({ ...route, targets }, rule);
+  if (!rule.isClosed && backendRefs.length > 0)
+    write(rule.of, 'TLSRoute', hostName(route.host), [parent], [{ backendRefs }]);
+}
+
+/** The first route has the name of the Ingress. */
+function write(
+  { ingress, objects }: Draft,
+  kind: string,
+  host: string,
+  parentRefs: readonly object[],
+  all: readonly object[],
+): void {
+  for (const [index, rules] of chunks(all, MOST_RULES).entries()) {
+    const isFirst = !objects.some((object) => object.kind === kind);
+    const name = isFirst
+      ? ingress.name
+      : `${derivedName(ingress.name, JSON.stringify([host, parentRefs]))}${index > 0 ? `-${index}` : ''}`;
+    objects.push(
+      gatewayObject(
+        kind,
+        { ...ingress, name },
+        { parentRefs, ...(host !== '*' && { hostnames: [host] }), rules },
+      ),
+    );
+  }
+}
