@@ -23,6 +23,8 @@ libraries:
   ssl: true
   # Whose annotations are read: haptic, ingress-nginx, haproxy-ingress, haproxytech. Each includes haptic (docs/annotations.md).
   annotations: [haptic]
+  # Serves Gateway API, whose definitions must be installed. The controller may then create Services (docs/gateway.md).
+  gateway: false
 
 # Merged into the spec of the HAProxyTemplateConfig: settings, templateSnippets, maps, controller and others (docs/settings.md).
 # Changes take effect without a restart.
@@ -48,6 +50,15 @@ ingressClass:
   shadow: []
   # Classes of other controllers to serve in their place, with status and admission.
   adopt: []
+
+# The class that Gateways name in gatewayClassName, with libraries.gateway.
+gatewayClass:
+  # Create the GatewayClass.
+  create: true
+  # The name of the class.
+  name: haptic
+  # Ties classes to this installation. A second installation in the cluster needs another one.
+  controllerName: haproxy-haptic.org/gateway-controller
 
 # How clients reach HAProxy: ports 80 and 443.
 service:

@@ -19,6 +19,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/renderer': ['@haptic/core/fakes'],
   'plugins/metrics': ['@haptic/prometheus'],
   'plugins/deploy-agent': ['@haptic/core/tls', '@haptic/agent/protocol'],
+  'plugins/gateway': ['@haptic/routing', '@haptic/publish'],
   'plugins/ingress': ['@haptic/routing'],
   'plugins/inspect': ['@haptic/routing'],
   'plugins/kube-connection': ['@haptic/kube'],

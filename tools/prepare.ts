@@ -1,4 +1,5 @@
 import { chromiumBinary } from './chromium/index.ts';
+import { conformanceSuite, SuiteUnavailable } from './conformance/index.ts';
 import { haproxyBinary, HaproxyUnavailable, supportedVersions } from './haproxy/index.ts';
 import { recordUnavailable } from './haproxy/unavailable-record.ts';
 import { ImageUnavailable, testImage } from './image/index.ts';
@@ -64,12 +65,18 @@ async function prepareKubernetes(): Promise<readonly string[]> {
     ...kubeMinors.map((minor) => async () => (await kubePrograms(minor, { log }))['kube-apiserver']),
     () => helmBinary({ log }),
     async () => (await nodePrograms({ log })).bin,
+    async () => (await conformanceSuite({ log })).program,
   ];
   for (const get of wanted) {
     try {
       console.log(`Kubernetes: ${await get()}`);
     } catch (error) {
-      if (!(error instanceof ToolUnavailable || error instanceof NodesUnavailable)) throw error;
+      if (!(
+        error instanceof ToolUnavailable ||
+        error instanceof NodesUnavailable ||
+        error instanceof SuiteUnavailable
+      ))
+        throw error;
       missing.push(error.message);
     }
   }

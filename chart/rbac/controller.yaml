@@ -67,6 +67,43 @@ plugins:
     cluster:
       - { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [get] }
       - { apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [patch] }
+  # Only with the library "gateway".
+  gateway:
+    # For the addresses of the HAProxy pods.
+    namespace:
+      - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch] }
+    cluster:
+      - apiGroups: [gateway.networking.k8s.io]
+        resources:
+          [
+            gatewayclasses,
+            gateways,
+            listenersets,
+            httproutes,
+            grpcroutes,
+            tlsroutes,
+            tcproutes,
+            udproutes,
+            backendtlspolicies,
+          ]
+        verbs: [get]
+      - apiGroups: [gateway.networking.k8s.io]
+        resources:
+          [
+            gatewayclasses/status,
+            gateways/status,
+            listenersets/status,
+            httproutes/status,
+            grpcroutes/status,
+            tlsroutes/status,
+            tcproutes/status,
+            udproutes/status,
+            backendtlspolicies/status,
+          ]
+        verbs: [patch]
+      # Each Gateway has a Service in its own namespace.
+      - { apiGroups: [''], resources: [services], verbs: [get, create, patch, delete] }
+      - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, create, patch, delete] }
   # Only with @haptic/certificates and `issuer: self`.
   certificates:
     namespace:
@@ -119,6 +156,26 @@ libraries:
   ingress:
     cluster:
       - { apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses], verbs: [list, watch] }
+  gateway:
+    cluster:
+      - apiGroups: [gateway.networking.k8s.io]
+        resources:
+          [
+            gatewayclasses,
+            gateways,
+            listenersets,
+            httproutes,
+            grpcroutes,
+            tlsroutes,
+            tcproutes,
+            udproutes,
+            backendtlspolicies,
+            referencegrants,
+          ]
+        verbs: [list, watch]
+      - { apiGroups: [haproxy-haptic.org], resources: [haproxyroutepolicies], verbs: [list, watch] }
+      - { apiGroups: [''], resources: [namespaces, configmaps, secrets], verbs: [list, watch] }
+      - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch] }
   ssl:
     # The controller asks only for Secrets of the type kubernetes.io/tls. RBAC cannot limit rights to a type.
     cluster:

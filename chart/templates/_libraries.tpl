@@ -1,7 +1,7 @@
 {{/* The enabled libraries in merge order, as {"names": […]}. */}}
 {{- define "haptic.libraries" }}
   {{- $names := list "base" "features" "features-access" "features-backends" "features-http" }}
-  {{- range list "ingress" "ssl" }}
+  {{- range list "ingress" "ssl" "gateway" }}
     {{- if index $.Values.libraries . }}
       {{- $names = append $names . }}
     {{- end }}

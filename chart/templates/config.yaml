@@ -41,6 +41,9 @@
   {{- end }}
   {{- $_ := set $spec "watchedResources" $watches }}
 {{- end }}
+{{- if .Values.libraries.gateway }}
+  {{- $spec = mustMergeOverwrite $spec (include "haptic.gatewayConfig" . | fromYaml) }}
+{{- end }}
 {{- $own := deepCopy .Values.config }}
 {{- range .Values.controller.validators }}
 {{- $socket := dict "socketPath" (printf "/var/run/haptic-validators/%s.sock" .name) }}

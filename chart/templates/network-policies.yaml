@@ -58,6 +58,12 @@ spec:
         {{- range $values.trafficPorts }}
         - { port: {{ . }} }
         {{- end }}
+        {{- if .Values.libraries.gateway }}
+        {{- $ports := dig "settings" "gateway" "services" (dict) .Values.config }}
+        {{- range list "TCP" "UDP" }}
+        - { protocol: {{ . }}, port: {{ $ports.firstPort | default 20000 }}, endPort: {{ $ports.lastPort | default 23999 }} }
+        {{- end }}
+        {{- end }}
         {{- if .Values.service.http3 }}
         - { port: 8443, protocol: UDP }
         {{- end }}

@@ -3,6 +3,7 @@ import certificates from '@haptic/certificates';
 import { mergeJson, type Hooks, type JsonObject } from '@haptic/core/contract';
 import type { Preset, PresetEntry } from '@haptic/core/host';
 import deployAgent from '@haptic/deploy-agent';
+import gateway from '@haptic/gateway';
 import httpStore from '@haptic/http-store';
 import health from '@haptic/health';
 import ingress from '@haptic/ingress';
@@ -94,6 +95,7 @@ function common(
       plugin: ingress,
       options: { serveWithoutClasses, ...(dialects.length > 0 && { adoptClasses }) },
     },
+    { use: '@haptic/gateway', plugin: gateway, options: { serveWithoutClasses } },
     {
       use: '@haptic/validator-haproxy',
       plugin: validatorHaproxy,

@@ -12,6 +12,7 @@ export const shippedLibraries: readonly string[] = [
   'features-http',
   'ingress',
   'ssl',
+  'gateway',
   'annotations',
 ].map(pathOf);
 

@@ -28,14 +28,16 @@ const libraries = shippedLibraries.map((path) => ({
 }));
 
 describe('libraries', () => {
+  const all = { values: { libraries: { gateway: true } } };
+
   test.each(libraries)('$name is embedded byte for byte, comments included', async ({ name, text }) => {
-    const rendered = await renderText();
+    const rendered = await renderText(all);
     expect(rendered.includes(`\n  revision: ${name}-`)).toBe(true);
     expect(rendered.includes(`\n${text.replaceAll(/^/gm, '  ')}\n`)).toBe(true);
   });
 
   test('the config refers to the revision of each, which is a digest of its text', async () => {
-    const objects = await render();
+    const objects = await render(all);
     const refs = libraries.map(({ name, text }) => {
       const digest = createHash('sha256').update(`${text}\n`).digest('hex').slice(0, 16);
       return { name: `haptic-${name}`, revision: `${name}-${digest}` };

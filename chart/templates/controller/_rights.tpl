@@ -21,6 +21,9 @@ two are for the namespaces of watched objects.
   {{- if or (has "certificates" $disabled) (not $options.certificates.https) }}
     {{- $disabled = append $disabled "certificates-https" }}
   {{- end }}
+  {{- if not .Values.libraries.gateway }}
+    {{- $disabled = append $disabled "gateway" }}
+  {{- end }}
   {{- if not .Values.webhook.enabled }}
     {{- $disabled = append $disabled "admission" }}
   {{- end }}
@@ -60,7 +63,7 @@ two are for the namespaces of watched objects.
 
 {{/* Kinds without a namespace, which a Role cannot grant. */}}
 {{- define "haptic.clusterScoped" }}
-  {{- list "ingressclasses" "gatewayclasses" "namespaces" "validatingwebhookconfigurations" | toJson }}
+  {{- list "ingressclasses" "gatewayclasses" "gatewayclasses/status" "namespaces" "validatingwebhookconfigurations" | toJson }}
 {{- end }}
 
 {{/* Rules for the kinds with or without a namespace: (rules, "namespaced" | "cluster"). As {"rules": […]}. */}}

@@ -86,6 +86,7 @@ async function up(flags: UpFlags, terminal: Terminal): Promise<void> {
   const host = isIP(flags.httpAddress) === 6 ? `[${flags.httpAddress}]` : flags.httpAddress;
   const settings = {
     listeners: { i80: { bind: `${host}:${flags.httpPort}` } },
+    gateway: { addresses: [flags.httpAddress], lowPortOffset: 10_000 },
     ssl: {
       listeners: httpsPort === undefined ? {} : { 'i80-tls': { bind: `${host}:${httpsPort}` } },
       redirect: { port: httpsPort ?? 443 },

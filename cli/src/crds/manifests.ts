@@ -4,9 +4,10 @@ import { customResourceDefinition, kindGroup, type KindDefinition } from '@hapti
 import { stringify } from 'yaml';
 import { ownedKeys } from '../owned-keys.ts';
 import { configKind, libraryKind, publishedKind } from './config-kinds.ts';
+import { routePolicyKind } from './route-policy-kind.ts';
 
 export function configurationKinds(preset: Preset<Hooks>): readonly KindDefinition[] {
-  return [configKind(ownedKeys(preset)), libraryKind, publishedKind];
+  return [configKind(ownedKeys(preset)), libraryKind, publishedKind, routePolicyKind];
 }
 
 /** The CustomResourceDefinitions by the names of their files, as the chart ships them. */

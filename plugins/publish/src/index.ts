@@ -12,6 +12,7 @@ import {
 } from '@haptic/core/contract';
 import { FIELD_MANAGER, KUBE } from '@haptic/kube';
 import { options, PUBLISH_KEY, publishSettings } from './options.ts';
+import { PUBLICATIONS, type Publication } from './publications/publication.ts';
 import { Publisher } from './publisher.ts';
 
 export {
@@ -22,6 +23,9 @@ export {
   serviceRules,
   watchedRules,
 } from './access-rules.ts';
+export type { DeclaredCondition } from './conditions/declared-conditions.ts';
+export { mergeConditions } from './conditions/merge-conditions.ts';
+export * from './publications/publication.ts';
 export { haproxyCfgSpec, haproxyCfgStatus } from './haproxy-cfg/schema.ts';
 
 /** Writes statuses, Events, the HAProxyCfg and declared resources. Only the leader writes, in the background. */
@@ -36,6 +40,8 @@ export default definePlugin({
     const terms = context.tryUse(TERM);
     const kinds: ReachableKind[] = [];
     context.provide(REACHABLE_KINDS, { add: (kind) => void kinds.push(kind) });
+    const publications: Publication[] = [];
+    context.provide(PUBLICATIONS, { add: (publication) => void publications.push(publication) });
     const publisher = new Publisher({
       kube: context.use(KUBE),
       term: () => terms?.current() ?? ALWAYS_LEADER,
@@ -43,6 +49,7 @@ export default definePlugin({
       controller: context.use(CONTROLLER),
       fleet: () => context.tryUse(FLEET),
       kinds,
+      publications,
       addresses,
       service,
       reporter: {

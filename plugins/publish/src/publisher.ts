@@ -10,12 +10,19 @@ import type {
   ReachableKind,
   Rejection,
   Rendered,
+  RenderInput,
   StateStore,
   Term,
   z,
   PluginContext,
 } from '@haptic/core/contract';
-import { configResource, refusalProblem, type KubeConnection, type Reporter } from '@haptic/kube';
+import {
+  configResource,
+  refusalProblem,
+  type KubeConnection,
+  type Occurrence,
+  type Reporter,
+} from '@haptic/kube';
 import { type Address, NOTHING_PUBLISHED, publishedAddresses } from './addresses/address.ts';
 import { AddressWriter, type DesiredAddresses } from './addresses/address-writer.ts';
 import { ignoredFields } from './addresses/as-accepted.ts';
@@ -29,6 +36,8 @@ import { HAProxyCfg, type DesiredCfg } from './haproxy-cfg/haproxy-cfg.ts';
 import { appliedResources, NOTHING_APPLIED } from './resources/applied-resources.ts';
 import { ResourceWriter, type DesiredResources } from './resources/resource-writer.ts';
 import { PUBLISH_KEY, type PublishSettings } from './options.ts';
+import type { Publication } from './publications/publication.ts';
+import { pluginResources, pluginStatuses } from './publications/publication-writers.ts';
 import { Inventory } from './writing/inventory.ts';
 import { Writer, type WriterOptions } from './writing/writer.ts';
 
@@ -36,10 +45,11 @@ export interface PublisherOptions extends Pick<PluginContext, 'clock' | 'log' | 
   readonly kube: KubeConnection;
   readonly term: () => Term;
   readonly store: StateStore | undefined;
-  readonly controller: Pick<ControllerAccess, 'status'>;
+  readonly controller: Pick<ControllerAccess, 'status' | 'served'>;
   /** Undefined before the set-up of the plugin that provides it. */
   readonly fleet: () => Fleet | undefined;
   readonly kinds: readonly ReachableKind[];
+  readonly publications: readonly Publication[];
   readonly addresses: readonly Address[];
   readonly service: { readonly namespace: string; readonly name: string } | undefined;
   readonly reporter: Reporter;
@@ -61,6 +71,9 @@ export class Publisher {
   readonly #resources: Writer<DesiredResources>;
   readonly #cfg: Writer<DesiredCfg>;
   readonly #told: Writer<readonly string[]>;
+  readonly #pluginStatuses: Writer<RenderInput>;
+  readonly #pluginResources: Writer<ConfigVersion>;
+  readonly #problems = new Map<'templates' | 'plugins', readonly Occurrence[]>();
   readonly #haproxyCfg: HAProxyCfg;
   readonly #service: ServiceAddresses | undefined;
   #version: ConfigVersion | undefined;
@@ -124,7 +137,7 @@ export class Publisher {
     const resourceWriter = new ResourceWriter({
       kube,
       inventory: this.#inventory('declared-resources', appliedResources, NOTHING_APPLIED),
-      problems: (all) => this.#events.problems(all),
+      problems: (all) => this.#report('templates', all),
       log,
     });
     this.#resources = this.#writer({
@@ -132,6 +145,9 @@ export class Publisher {
       ofTerm: true,
       write: (desired, pass) => resourceWriter.write(desired, pass),
     });
+    const ofPlugins = { ...parts, problems: (all: readonly Occurrence[]) => this.#report('plugins', all) };
+    this.#pluginStatuses = pluginStatuses(ofPlugins);
+    this.#pluginResources = pluginResources(ofPlugins);
     this.#cfg = this.#writer({
       what: 'the HAProxyCfg',
       ofTerm: true,
@@ -156,11 +172,13 @@ export class Publisher {
     this.#follow();
     const { plan } = rendered;
     this.#events.released(plan.events.map((event) => this.#located(event)));
-    const view = this.#options.controller.status().input?.view;
-    if (view !== undefined) {
+    const { input } = this.#options.controller.status();
+    if (input !== undefined) {
+      this.#pluginStatuses.want(input);
+      this.#pluginResources.touch();
       const kinds = this.#options.kinds.map((kind) => ({
         ...kind,
-        ...kind.served(view),
+        ...kind.served(input.view),
         ignored: ignoredFields(kind, watchedResources),
       }));
       this.#addresses.want(kinds);
@@ -169,6 +187,11 @@ export class Publisher {
     this.#released = { rendered, ...(owned[PUBLISH_KEY] as PublishSettings) };
     if (this.#version === undefined) this.#events.problems([]);
     else this.#wantOwned(this.#released, this.#version);
+  }
+
+  #report(source: 'templates' | 'plugins', problems: readonly Occurrence[]): void {
+    this.#problems.set(source, problems);
+    if (this.#problems.has('templates')) this.#events.problems([...this.#problems.values()].flat());
   }
 
   /** Renders do not know in which namespace their config and libraries are. */
@@ -192,12 +215,15 @@ export class Publisher {
 
   /** Missing rights and wrong credentials, for the health check. */
   get problem(): string | undefined {
-    return refusalProblem(this.#writers.flatMap(({ refusal }) => refusal ?? []));
+    // Quotas and policies of tenants refuse resources too.
+    const writers = this.#writers.filter((writer) => writer !== this.#pluginResources);
+    return refusalProblem(writers.flatMap(({ refusal }) => refusal ?? []));
   }
 
   termChanged(): void {
     const term = this.#options.term();
     this.#released = undefined;
+    this.#problems.clear();
     this.#events.termChanged(term);
     for (const writer of this.#writers) writer.termChanged();
     if (!term.leader) return;
@@ -216,7 +242,16 @@ export class Publisher {
   }
 
   get #writers(): readonly Pick<Writer<unknown>, 'run' | 'termChanged' | 'refusal'>[] {
-    return [this.#config, this.#addresses, this.#conditions, this.#resources, this.#cfg, this.#told];
+    return [
+      this.#config,
+      this.#addresses,
+      this.#conditions,
+      this.#resources,
+      this.#cfg,
+      this.#told,
+      this.#pluginStatuses,
+      this.#pluginResources,
+    ];
   }
 
   get #currentAddresses(): readonly Address[] {
@@ -230,6 +265,7 @@ export class Publisher {
   #useVersion(version: ConfigVersion): void {
     const isAnother = version.uid !== this.#version?.uid;
     this.#version = version;
+    this.#pluginResources.want(version);
     if (isAnother && this.#released !== undefined) this.#wantOwned(this.#released, version);
   }
 

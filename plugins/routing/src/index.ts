@@ -22,6 +22,8 @@ export { backendFeaturesProblem, backendFeaturesSchema } from './features/backen
 export { describeFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
 export { featuresProblem, featuresSchema } from './features/schema.ts';
+export { tlsKeywords } from './features/server-keywords.ts';
+export { tlsFiles } from './features/tls-files.ts';
 export type { Routing } from './global.ts';
 export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';

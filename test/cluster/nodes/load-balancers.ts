@@ -4,7 +4,7 @@ import type { AddressBlock } from './address-block.ts';
 
 interface Service {
   readonly metadata: { readonly name: string; readonly namespace: string };
-  readonly spec: { readonly type: string };
+  readonly spec: { readonly type: string; readonly loadBalancerIP?: string };
   readonly status: { readonly loadBalancer?: { readonly ingress?: readonly unknown[] } };
 }
 
@@ -42,12 +42,14 @@ export class LoadBalancers {
     const list = (await this.#api.json({ path: '/api/v1/services' })) as { items: readonly Service[] };
     for (const { metadata, spec, status } of list.items) {
       if (spec.type !== 'LoadBalancer' || (status.loadBalancer?.ingress ?? []).length > 0) continue;
-      this.#given += 1;
+      const ip = spec.loadBalancerIP ?? this.#block.loadBalancer(++this.#given);
+      // A Service that asks for an address of another network gets none.
+      if (ip.replace(/\d+$/, '0') !== this.#block.loadBalancer(0)) continue;
       await this.#api.json({
         method: 'PATCH',
         path: `/api/v1/namespaces/${metadata.namespace}/services/${metadata.name}/status`,
         contentType: 'application/merge-patch+json',
-        body: { status: { loadBalancer: { ingress: [{ ip: this.#block.loadBalancer(this.#given) }] } } },
+        body: { status: { loadBalancer: { ingress: [{ ip }] } } },
       });
     }
   }

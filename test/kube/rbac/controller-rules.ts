@@ -29,7 +29,13 @@ export interface ControllerRules {
 }
 
 /** Rules of plugins that are disabled by default. */
-const OPTIONAL = ['certificates', 'certificates-external', 'certificates-https', 'admission'] as const;
+const OPTIONAL = [
+  'certificates',
+  'certificates-external',
+  'certificates-https',
+  'admission',
+  'gateway',
+] as const;
 
 export interface InstallationNames {
   /** Of the config. */
@@ -44,7 +50,7 @@ export interface InstallationNames {
 
 /** The rights that the chart gives a controller with these libraries. */
 export function controllerRules(
-  libraries: readonly string[] = Object.keys(shippedRules.libraries),
+  libraries: readonly string[] = Object.keys(shippedRules.libraries).filter((name) => name !== 'gateway'),
   { config = 'haptic', lease = `${config}-leader`, also = [], webhook = config }: InstallationNames = {},
 ): ControllerRules {
   const left = OPTIONAL.filter((plugin) => !also.includes(plugin)) as readonly string[];

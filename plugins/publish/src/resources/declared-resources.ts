@@ -9,6 +9,7 @@ export interface DeclaredResource {
   readonly fields: JsonObject;
   /** Whether the object is deleted together with the config. */
   readonly isOwned: boolean;
+  readonly liveVersion?: string | undefined;
 }
 
 const Declared = z.looseObject({

@@ -13,6 +13,8 @@ import { applyOwn, deleteOwn, Foreign } from './own-resource.ts';
 export interface DesiredResources {
   readonly declared: readonly JsonObject[];
   readonly config: ConfigVersion;
+  /** The versions of live objects, where a watch knows them. An object is applied again when its version changes. */
+  readonly versions?: ReadonlyMap<JsonObject, string | undefined>;
 }
 
 export interface ResourceWriterOptions {
@@ -49,14 +51,15 @@ export class ResourceWriter {
   }
 
   /** @throws Later if objects remain to be written */
-  async write({ declared, config }: DesiredResources, pass: Pass): Promise<void> {
+  async write(desired: DesiredResources, pass: Pass): Promise<void> {
+    const { config } = desired;
     const { inventory } = this.#options;
     const { signal, term, thorough } = pass;
     if (thorough) this.#right.clear();
     this.#config = config;
     this.#problems = new Map();
     const { objects: known } = await inventory.read(term);
-    const { resources, unknown } = await this.#read(declared, config);
+    const { resources, unknown } = await this.#read(desired);
     const wanted = new Map(resources.map((resource) => [resourceKey(resource.place), resource]));
     const all = new Map<string, AppliedResource>();
     for (const place of [...known, ...resources.map(({ place }) => place)])
@@ -82,15 +85,22 @@ export class ResourceWriter {
     this.#attempts.end();
   }
 
-  async #read(
-    declared: readonly JsonObject[],
-    config: ConfigVersion,
-  ): Promise<{ readonly resources: readonly DeclaredResource[]; readonly unknown: number }> {
+  async #read({
+    declared,
+    config,
+    versions,
+  }: DesiredResources): Promise<{
+    readonly resources: readonly DeclaredResource[];
+    readonly unknown: number;
+  }> {
     const { discovery } = this.#options.kube;
     const resources: DeclaredResource[] = [];
     for (const [index, object] of declared.entries()) {
       await this.#attempts.make(`declared resource ${index + 1}`, async () => {
-        resources.push(declaredResource(object, config, discovery));
+        resources.push({
+          ...declaredResource(object, config, discovery),
+          liveVersion: versions?.get(object),
+        });
       });
     }
     return { resources, unknown: declared.length - resources.length };
@@ -102,7 +112,7 @@ export class ResourceWriter {
     config: ConfigVersion,
     signal: AbortSignal,
   ): Promise<void> {
-    const text = JSON.stringify([config.uid, resource.fields]);
+    const text = JSON.stringify([config.uid, resource.fields, resource.liveVersion]);
     if (this.#right.get(key) === text) return;
     const { api } = this.#options.kube;
     if (resource.isOwned && !(await canOwn(api, config, signal))) return;

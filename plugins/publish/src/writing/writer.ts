@@ -27,6 +27,8 @@ export interface WriterOptions<T> {
   readonly write: (desired: T, pass: Pass) => Promise<void>;
   /** Shortest time between two passes. Milliseconds. */
   readonly pace?: (desired: T) => number;
+  /** Longest pause after failed passes. Milliseconds. */
+  readonly longestRetry?: number;
   /** Whether the desired state is dropped at the end of a term. */
   readonly ofTerm: boolean;
 }
@@ -46,11 +48,7 @@ const FOREVER_MS = 2 ** 31 - 1;
 export class Writer<T> {
   readonly #options: WriterOptions<T>;
   readonly #complaints: Complaints;
-  readonly #backoff = new Backoff({
-    first: FIRST_RETRY_MS,
-    most: LONGEST_RETRY_MS,
-    random: Math.random,
-  });
+  readonly #backoff: Backoff;
   #desired: { readonly value: T } | undefined;
   /** Refusal in the last pass that a user must resolve. */
   #refusal: string | undefined;
@@ -65,6 +63,11 @@ export class Writer<T> {
 
   constructor(parts: WriterOptions<T>) {
     this.#options = parts;
+    this.#backoff = new Backoff({
+      first: FIRST_RETRY_MS,
+      most: parts.longestRetry ?? LONGEST_RETRY_MS,
+      random: Math.random,
+    });
     this.#complaints = new Complaints(parts.log);
     this.#lateUntil = parts.clock.now() + LATE_MS;
   }

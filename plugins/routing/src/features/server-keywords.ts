@@ -68,7 +68,7 @@ function protocolKeywords({ protocol, tls }: BackendFeatures, ofService: Words):
   ];
 }
 
-function tlsKeywords(tls: BackendTls): Words {
+export function tlsKeywords(tls: BackendTls): Words {
   const { ca, sni, clientCertificate } = tls;
   return [
     'ssl',

@@ -1,0 +1,71 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { parseHost } from '@haptic/routing';
+import { z } from 'zod';
+
+export const GROUP = 'gateway.networking.k8s.io';
+
+// The schemas of this folder apply the defaults of the API server, which objects in folders lack.
+
+export const port = z.int().min(1).max(65_535);
+
+export const hostname = z.string().transform((text, context) => {
+  const host = parseHost(text, 'suffix');
+  if (host === undefined) context.addIssue('expected a DNS name, which may begin with "*."');
+  return host ?? z.NEVER;
+});
+
+export const list = <T extends z.ZodType>(item: T) => z.array(item).default([]);
+
+export const reference = (kind: string, group = '') =>
+  z.object({
+    group: z.string().default(group),
+    kind: z.string().default(kind),
+    namespace: z.string().optional(),
+    name: z.string(),
+  });
+export type Reference = z.output<ReturnType<typeof reference>>;
+
+/** The reason and message of a condition that reports a fault. */
+export class Fault {
+  readonly reason: string;
+  readonly message: string;
+
+  constructor(reason: string, message: string) {
+    this.reason = reason;
+    this.message = message;
+  }
+}
+
+export const isFault = (value: unknown): value is Fault => value instanceof Fault;
+
+export function withoutFaults<T>(values: readonly (T | Fault)[]): T[] {
+  return values.filter((value): value is T => !isFault(value));
+}
+
+/** Returns a function that parses the `spec` of each object once. */
+export function specReader<T>(spec: z.ZodType<T>): (object: KubeObject) => T | Fault {
+  const known = new WeakMap<KubeObject, T | Fault>();
+  return (object) => {
+    if (!known.has(object)) {
+      const parsed = spec.safeParse(object['spec']);
+      known.set(object, parsed.success ? parsed.data : faultOf(parsed.error.issues[0]!));
+    }
+    return known.get(object)!;
+  };
+}
+
+function faultOf({ path, message }: z.core.$ZodIssue): Fault {
+  return new Fault('Invalid', `${['spec', ...path].join('.')}: ${message}`);
+}
+
+export const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? '';
+
+/** Milliseconds since 1970. An object that is not stored yet is the youngest. */
+export function ageOf({ metadata }: KubeObject): number {
+  return Date.parse(metadata.creationTimestamp ?? '') || Number.MAX_SAFE_INTEGER;
+}
+
+/** Watches list by namespace and name, which decide between objects of one age. */
+export function oldestFirst(objects: readonly KubeObject[]): KubeObject[] {
+  return objects.toSorted((a, b) => ageOf(a) - ageOf(b));
+}

@@ -1,0 +1,33 @@
+import type { KubeObject, SecurityFields } from '@haptic/core/contract';
+import { POLICY_KIND } from '../policies/route-policy.ts';
+import { API_VERSIONS } from './checks.ts';
+import { isFault } from './common.ts';
+import { readGateway } from './gateway.ts';
+import { readRoute } from './route.ts';
+
+const wholeSpec = ({ spec }: KubeObject): unknown => spec;
+
+function guardedRules(route: KubeObject): unknown {
+  const spec = readRoute(route);
+  if (isFault(spec)) return wholeSpec(route);
+  return spec.rules.filter((rule) =>
+    [rule, ...rule.backendRefs].some(({ filters }) =>
+      filters.some(({ externalAuth, extensionRef }) => externalAuth ?? extensionRef),
+    ),
+  );
+}
+
+function clientChecks(gateway: KubeObject): unknown {
+  const spec = readGateway(gateway);
+  return isFault(spec) ? wholeSpec(gateway) : spec.tls.frontend;
+}
+
+const byKind = { HTTPRoute: guardedRules, GRPCRoute: guardedRules, Gateway: clientChecks };
+
+/** When a change of these fields is refused, the former revision is not served, because it may allow more. */
+export const securityFields: readonly SecurityFields[] = [
+  ...API_VERSIONS.flatMap((apiVersion) =>
+    Object.entries(byKind).map(([kind, fields]) => ({ apiVersion, kind, fields })),
+  ),
+  { ...POLICY_KIND, fields: wholeSpec },
+];

@@ -1,0 +1,114 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { quoted } from '@haptic/routing';
+import { Fault, GROUP, isFault, withoutFaults } from '../api/common.ts';
+import type { GatewaySpec, ListenerSpec } from '../api/gateway.ts';
+import { authoritiesOf, certificateOf, type Certificate } from '../reading/certificates.ts';
+import type { Lookups } from '../reading/lookups.ts';
+
+/** What arrives at a port. Listeners of one transport can share it. */
+export type Transport = 'http' | 'tls' | 'tcp' | 'udp';
+
+const PROTOCOLS = new Map<string, { readonly transport: Transport; readonly kinds: readonly string[] }>([
+  ['HTTP', { transport: 'http', kinds: ['HTTPRoute', 'GRPCRoute'] }],
+  ['HTTPS', { transport: 'tls', kinds: ['HTTPRoute', 'GRPCRoute'] }],
+  ['TLS', { transport: 'tls', kinds: ['TLSRoute'] }],
+  ['TCP', { transport: 'tcp', kinds: ['TCPRoute'] }],
+  ['UDP', { transport: 'udp', kinds: ['UDPRoute'] }],
+]);
+
+/** A listener of a Gateway or ListenerSet, with its references resolved. */
+export interface GatewayListener extends ListenerSpec {
+  readonly owner: KubeObject;
+  readonly transport: Transport | undefined;
+  /** The kinds of routes that may attach. */
+  readonly kinds: readonly string[];
+  readonly certificates: readonly Certificate[];
+  readonly clients: { readonly pem: string; readonly isOptional: boolean } | undefined;
+  /** Why it is not accepted. */
+  readonly refusal: Fault | undefined;
+  readonly unresolved: Fault | undefined;
+}
+
+export function terminatesTls({ protocol, tls }: ListenerSpec): boolean {
+  return protocol === 'HTTPS' || (protocol === 'TLS' && tls.mode === 'Terminate');
+}
+
+/** A listener that waits for its certificate is accepted and owns its hosts, but serves no route. */
+export function isUsable(listener: GatewayListener): boolean {
+  return listener.refusal === undefined && (!terminatesTls(listener) || listener.certificates.length > 0);
+}
+
+interface Parent {
+  readonly object: KubeObject;
+  readonly spec: GatewaySpec;
+}
+
+export function resolveListener(
+  spec: ListenerSpec,
+  owner: KubeObject,
+  gateway: Parent,
+  lookups: Lookups,
+): GatewayListener {
+  const { transport, kinds: possible = [] } = PROTOCOLS.get(spec.protocol) ?? {};
+  const { kinds, fault } = kindsOf(spec, possible);
+  const certificates = certificatesOf(spec, owner, lookups);
+  const clients = clientsOf(spec, gateway, lookups);
+  const noAuthority =
+    clients?.pem === ''
+      ? new Fault('NoValidCACertificate', 'no authority for client certificates is valid')
+      : undefined;
+  return {
+    ...spec,
+    owner,
+    transport,
+    kinds,
+    clients,
+    certificates: withoutFaults(certificates),
+    refusal: unsupported(spec) ?? noAuthority,
+    unresolved: fault ?? certificates.find(isFault) ?? clients?.fault,
+  };
+}
+
+function unsupported({ protocol, filters, tls }: ListenerSpec): Fault | undefined {
+  if (!PROTOCOLS.has(protocol)) {
+    return new Fault(
+      'UnsupportedProtocol',
+      `the protocol is ${quoted(protocol)}, expected one of ${[...PROTOCOLS.keys()].join(', ')}`,
+    );
+  }
+  if (protocol === 'HTTPS' && tls.mode === 'Passthrough')
+    return new Fault('UnsupportedValue', 'Passthrough needs the protocol TLS');
+  if (filters.requests.length === 0) return undefined;
+  return new Fault('UnsupportedValue', 'filters of listeners are not supported; put them on the routes');
+}
+
+function kindsOf({ allowedRoutes, protocol }: ListenerSpec, possible: readonly string[]) {
+  if (allowedRoutes.kinds.length === 0) return { kinds: possible };
+  const wanted = allowedRoutes.kinds.map(({ group, kind }) => (group === GROUP ? kind : `${group}/${kind}`));
+  const kinds = possible.filter((kind) => wanted.includes(kind));
+  const wrong = wanted.find((kind) => !possible.includes(kind));
+  if (wrong === undefined) return { kinds };
+  return { kinds, fault: new Fault('InvalidRouteKinds', `the protocol ${protocol} takes no ${wrong}`) };
+}
+
+function certificatesOf(
+  spec: ListenerSpec,
+  owner: KubeObject,
+  lookups: Lookups,
+): readonly (Certificate | Fault)[] {
+  if (!terminatesTls(spec)) return [];
+  const { certificateRefs } = spec.tls;
+  if (certificateRefs.length === 0)
+    return [new Fault('InvalidCertificateRef', 'tls.certificateRefs is empty')];
+  return certificateRefs.map((ref) => certificateOf(owner, ref, 'InvalidCertificateRef', lookups));
+}
+
+function clientsOf(listener: ListenerSpec, { object, spec }: Parent, lookups: Lookups) {
+  const { frontend } = spec.tls;
+  const { validation } = frontend.perPort.find(({ port }) => port === listener.port)?.tls ?? frontend.default;
+  if (listener.protocol !== 'HTTPS' || validation === undefined) return undefined;
+  return {
+    ...authoritiesOf(object, validation.caCertificateRefs, 'InvalidCACertificateKind', lookups),
+    isOptional: validation.mode === 'AllowInsecureFallback',
+  };
+}

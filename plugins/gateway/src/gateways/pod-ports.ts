@@ -1,0 +1,82 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { sha256 } from '@haptic/core/tools';
+import { Fault, namespaceOf } from '../api/common.ts';
+import { watchOf, type Cluster } from '../reading/cluster.ts';
+import type { Settings } from '../settings.ts';
+import type { Gateway, Port } from './gateway.ts';
+import { serviceName, sliceName } from './service.ts';
+import type { Socket, Sockets } from './sockets.ts';
+
+/**
+ * Gives each port of each Gateway a port of the HAProxy pods. The Gateway's EndpointSlice records the choice, so it survives restarts
+ * and changes of other Gateways. Its Service would not do: tenants may edit Services, and could claim the port of another Gateway.
+ */
+export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sockets {
+  const { settings } = cluster;
+  // The port of a deleted Gateway stays taken while traffic may arrive at it.
+  const taken = new Set(
+    watchOf(cluster, 'gatewaySlices')
+      .list()
+      .flatMap(portsOf)
+      .map(({ port }) => port),
+  );
+  const given = new Set<number>();
+  const place = (gateway: Gateway, port: Port): Socket | Fault => {
+    const ranges = rangesFor(port, settings);
+    const recorded = recordedPort(gateway, port, cluster) ?? 0;
+    const stays = !given.has(recorded) && ranges.some(([first, end]) => recorded >= first && recorded < end);
+    const number = stays
+      ? recorded
+      : freePort(
+          `${namespaceOf(gateway.object)}/${gateway.object.metadata.name}/${port.name}`,
+          ranges,
+          taken,
+        );
+    if (number === undefined)
+      return new Fault('PortUnavailable', 'all ports up to settings.gateway.services.lastPort are in use');
+    given.add(number);
+    taken.add(number);
+    return socketAt(number, settings);
+  };
+  return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
+}
+
+/** The ports for HTTP, which are bound before a Gateway needs them. */
+export function httpPool(settings: Settings): readonly Socket[] {
+  const { enabled, firstPort, httpPorts } = settings.gateway.services;
+  return Array.from({ length: enabled ? httpPorts : 0 }, (_, index) => socketAt(firstPort + index, settings));
+}
+
+export function recordedPort({ object }: Gateway, port: Port, cluster: Cluster): number | undefined {
+  const name = sliceName(serviceName(object, cluster.settings), 'IPv4');
+  const slice = watchOf(cluster, 'gatewaySlices').get(namespaceOf(object), name);
+  return slice && portsOf(slice).find((recorded) => recorded.name === port.name)?.port;
+}
+
+type Range = readonly [first: number, end: number];
+
+function rangesFor({ transport }: Port, { gateway }: Settings): readonly Range[] {
+  const { firstPort, httpPorts, lastPort } = gateway.services;
+  const rest: Range = [firstPort + httpPorts, lastPort + 1];
+  return transport === 'http' ? [[firstPort, firstPort + httpPorts], rest] : [rest];
+}
+
+/** The search begins at a digest of the name, so that a port is rarely used again soon after its release. */
+function freePort(name: string, ranges: readonly Range[], taken: ReadonlySet<number>): number | undefined {
+  const start = Number.parseInt(sha256(name).slice(0, 8), 16);
+  for (const [first, end] of ranges) {
+    for (let step = 0; step < end - first; step += 1) {
+      const port = first + ((start + step) % (end - first));
+      if (!taken.has(port)) return port;
+    }
+  }
+  return undefined;
+}
+
+function socketAt(port: number, { gateway }: Settings): Socket {
+  return { key: `g${port}`, addresses: gateway.addresses, port };
+}
+
+function portsOf({ ports }: KubeObject): readonly { readonly name?: string; readonly port: number }[] {
+  return Array.isArray(ports) ? ports : [];
+}

@@ -1,0 +1,108 @@
+import type { JsonObject, KubeObject } from '@haptic/core/contract';
+import { sha256 } from '@haptic/core/tools';
+import type { PluginResource } from '@haptic/publish';
+import { GROUP, isFault, namespaceOf } from '../api/common.ts';
+import { watchOf, type Cluster } from '../reading/cluster.ts';
+import type { Settings } from '../settings.ts';
+import { wantedAddresses, type Gateway } from './gateway.ts';
+import type { Sockets } from './sockets.ts';
+
+const LONGEST_LABEL = 63;
+
+export function serviceName({ metadata: { name } }: KubeObject, { gateway }: Settings): string {
+  const digest = sha256(`${gateway.controllerName} ${name}`).slice(0, 8);
+  return `haptic-${name.replaceAll('.', '-').slice(0, 40)}-${digest}`;
+}
+
+export const sliceName = (service: string, family: string): string => `${service}-${family.toLowerCase()}`;
+
+export function liveService({ object }: Gateway, cluster: Cluster): KubeObject | undefined {
+  return watchOf(cluster, 'services').get(namespaceOf(object), serviceName(object, cluster.settings));
+}
+
+/**
+ * The Service that gives a Gateway its address, and its EndpointSlices. A selector cannot find the HAProxy pods, which are in another
+ * namespace.
+ */
+export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster): readonly PluginResource[] {
+  const ports = gateway.ports.flatMap((port) => {
+    const socket = sockets.get(port);
+    if (socket === undefined || isFault(socket)) return [];
+    return [
+      {
+        name: port.name,
+        protocol: port.transport === 'udp' ? 'UDP' : 'TCP',
+        port: port.number,
+        targetPort: socket.port,
+      },
+    ];
+  });
+  const live = liveService(gateway, cluster);
+  // A mistake in a Gateway must not cost its address, so the Service keeps its last ports, without endpoints.
+  const servicePorts =
+    ports.length > 0 ? ports : (live?.['spec'] as { ports?: JsonObject[] } | undefined)?.ports;
+  if (servicePorts === undefined) return [];
+  const slicePorts = ports.map(({ targetPort, ...port }) => ({ ...port, port: targetPort }));
+  const families = cluster.settings.gateway.addresses.includes('::') ? ['IPv4', 'IPv6'] : ['IPv4'];
+  return [
+    { object: serviceOf(gateway, servicePorts, cluster.settings), live },
+    ...families.map((family) => sliceOf(gateway, family, slicePorts, cluster)),
+  ];
+}
+
+function serviceOf(gateway: Gateway, ports: readonly JsonObject[], settings: Settings): JsonObject {
+  const { object, spec } = gateway;
+  const { services } = settings.gateway;
+  const { name } = object.metadata;
+  // Not externalIPs, with which the owner of a Gateway could intercept the cluster's traffic to any address.
+  const [loadBalancerIP] = wantedAddresses(gateway);
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: {
+      ...ownedBy(object),
+      name: serviceName(object, settings),
+      labels: {
+        ...spec.infrastructure.labels,
+        ...(name.length <= LONGEST_LABEL && { [`${GROUP}/gateway-name`]: name }),
+      },
+      annotations: { ...spec.infrastructure.annotations, ...services.annotations },
+    },
+    spec: { loadBalancerIP, ...services.spec, ports },
+  };
+}
+
+function sliceOf(
+  { object: gateway }: Gateway,
+  addressType: string,
+  ports: readonly JsonObject[],
+  cluster: Cluster,
+): PluginResource {
+  const service = serviceName(gateway, cluster.settings);
+  const name = sliceName(service, addressType);
+  const labels = {
+    'kubernetes.io/service-name': service,
+    'endpointslice.kubernetes.io/managed-by': 'gateway.haproxy-haptic.org',
+  };
+  const endpoints = watchOf(cluster, 'gatewayPods')
+    .list()
+    .filter((slice) => slice['addressType'] === addressType)
+    .flatMap((slice) => (slice['endpoints'] ?? []) as readonly JsonObject[])
+    .map(({ addresses, conditions, nodeName, zone }) => ({ addresses, conditions, nodeName, zone }));
+  const metadata = { ...ownedBy(gateway), name, labels };
+  return {
+    object: {
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata,
+      addressType,
+      ports,
+      endpoints,
+    },
+    live: watchOf(cluster, 'gatewaySlices').get(namespaceOf(gateway), name),
+  };
+}
+
+function ownedBy({ apiVersion, kind, metadata: { namespace, name, uid } }: KubeObject): JsonObject {
+  return { namespace, ownerReferences: [{ apiVersion, kind, name, uid }] };
+}

@@ -1,0 +1,62 @@
+import { sha256 } from '@haptic/core/tools';
+import { Fault } from '../api/common.ts';
+import type { Settings } from '../settings.ts';
+import { wantedAddresses, type Gateway, type Port } from './gateway.ts';
+
+/** Where HAProxy listens for a port of a Gateway. */
+export interface Socket {
+  /** The port key of its routes. */
+  readonly key: string;
+  /** An empty address is every IPv4 address. */
+  readonly addresses: readonly string[];
+  readonly port: number;
+  /** A listener of `settings.listeners`, whose tables also have the routes of Ingresses. */
+  readonly isShared?: boolean;
+}
+
+export type Sockets = ReadonlyMap<Port, Socket | Fault>;
+
+const FIRST_UNPRIVILEGED = 1024;
+const EVERY_ADDRESS = new Set(['', '*', '0.0.0.0', '::']);
+
+export function bindsOf({ addresses, port }: Socket): readonly string[] {
+  return addresses.map((address) => `${address.includes(':') ? `[${address}]` : address}:${port}`);
+}
+
+/** Without Services, HAProxy binds the ports of Gateways itself. The oldest Gateway gets an address and port. */
+export function directSockets(gateways: readonly Gateway[], settings: Settings): Sockets {
+  const plain = configured(settings.listeners);
+  const taken = { tcp: [...plain, ...configured(settings.ssl.listeners)], udp: [] as Socket[] };
+  const place = (gateway: Gateway, port: Port): Socket | Fault => {
+    const wanted = wantedAddresses(gateway);
+    const shared = plain.find((socket) => socket.port === port.number || socket.key === `i${port.number}`);
+    if (shared && port.transport === 'http' && wanted.length === 0) return shared;
+    const addresses = wanted.length > 0 ? wanted : settings.gateway.addresses;
+    const number = port.number + (port.number < FIRST_UNPRIVILEGED ? settings.gateway.lowPortOffset : 0);
+    const socket = { key: `g${number}x${sha256(addresses.join()).slice(0, 12)}`, addresses, port: number };
+    const others = taken[port.transport === 'udp' ? 'udp' : 'tcp'];
+    if (others.some((other) => overlap(socket, other))) {
+      return new Fault(
+        'PortUnavailable',
+        `an older Gateway or the Ingresses use port ${number}; choose another one, or set spec.addresses`,
+      );
+    }
+    others.push(socket);
+    return socket;
+  };
+  return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
+}
+
+function configured(listeners: Settings['listeners']): readonly Socket[] {
+  return Object.entries(listeners).map(([name, { bind }]) => {
+    const [, address = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(bind) ?? [];
+    return { key: name.split('-')[0]!, addresses: [address], port: Number(port), isShared: true };
+  });
+}
+
+function overlap(a: Socket, b: Socket): boolean {
+  const all = [...a.addresses, ...b.addresses];
+  return (
+    a.port === b.port && (all.some((address) => EVERY_ADDRESS.has(address)) || new Set(all).size < all.length)
+  );
+}

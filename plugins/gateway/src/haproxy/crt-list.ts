@@ -1,0 +1,56 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { sha256 } from '@haptic/core/tools';
+import { hostKey, parseHost } from '@haptic/routing';
+import { namespaceOf } from '../api/common.ts';
+import type { Port } from '../gateways/gateway.ts';
+import { listenerFor } from '../gateways/hosts.ts';
+import { isUsable, type GatewayListener } from '../gateways/listener.ts';
+import type { Certificate } from '../reading/certificates.ts';
+
+export interface CrtLine {
+  readonly name: string;
+  readonly secret: KubeObject;
+  readonly filters: readonly string[];
+}
+
+/** The certificates of the listeners of one protocol. The listener of a server name decides, not the names in other certificates. */
+export function crtList(port: Port, protocol: 'HTTPS' | 'TLS'): readonly CrtLine[] {
+  const listeners = [...port.listeners.values()].filter(
+    (listener) => listener.protocol === protocol && isUsable(listener),
+  );
+  // The first line also answers for unknown names.
+  const isNamed = ({ hostname }: GatewayListener): number => Number(hostname.kind !== 'any');
+  return listeners.toSorted((a, b) => isNamed(a) - isNamed(b)).flatMap((listener) => linesOf(listener, port));
+}
+
+function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
+  const taken = new Set<string>();
+  return listener.certificates.flatMap((certificate) => {
+    const { secret, keyType } = certificate;
+    // Two lines for one name and key type would make each renewal a reload.
+    const names = namesOf(certificate, listener, port).filter((name) => !taken.has(`${keyType} ${name}`));
+    for (const name of names) taken.add(`${keyType} ${name}`);
+    const name = `_gateway_${namespaceOf(secret)}_${sha256(secret.metadata.name).slice(0, 16)}`;
+    return names.length === 0
+      ? []
+      : [{ name, secret, filters: [...names, ...exceptions(names, keyType, port)] }];
+  });
+}
+
+/** A wildcard of a crt-list is one label and that of a listener several, so the certificate's own names are added. */
+function namesOf({ names }: Certificate, listener: GatewayListener, port: Port): readonly string[] {
+  const own = names.filter((name) => {
+    const host = parseHost(name, 'suffix');
+    return host && listenerFor(port, host) === listener;
+  });
+  return [...new Set([hostKey(listener.hostname), ...own])];
+}
+
+/** HAProxy may prefer a wildcard with another type of key to an exact name. */
+function exceptions(names: readonly string[], keyType: string, { listeners }: Port): readonly string[] {
+  if (!names.some((name) => name.startsWith('*.'))) return [];
+  return [...listeners]
+    .filter(([key, { hostname }]) => hostname.kind === 'exact' && names.includes(key.replace(/^[^.]+/, '*')))
+    .filter(([, { certificates }]) => certificates.some((certificate) => certificate.keyType !== keyType))
+    .map(([key]) => `!${key}`);
+}

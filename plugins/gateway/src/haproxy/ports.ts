@@ -1,0 +1,68 @@
+import type { ObjectRef } from '@haptic/core/contract';
+import { objectRef } from '@haptic/routing';
+import { isFault } from '../api/common.ts';
+import type { Port } from '../gateways/gateway.ts';
+import type { GatewayListener } from '../gateways/listener.ts';
+import { httpPool } from '../gateways/pod-ports.ts';
+import { bindsOf, type Socket } from '../gateways/sockets.ts';
+import type { Topology } from '../gateways/topology.ts';
+import { crtList, type CrtLine } from './crt-list.ts';
+
+export interface BoundPort {
+  readonly key: string;
+  readonly binds: readonly string[];
+}
+
+/** A port with listeners for HTTPS, TLS or TCP. */
+export interface ConnectionPort extends BoundPort {
+  /** Whether connections are routed before, or instead of, their requests. */
+  readonly isStream: boolean;
+  readonly isTls: boolean;
+  readonly https: readonly CrtLine[];
+  /** The certificates of TLS listeners. */
+  readonly terminated: readonly CrtLine[];
+  readonly clients: GatewayListener['clients'];
+  readonly objects: readonly ObjectRef[];
+}
+
+/** The sockets that only Gateways use. */
+export function ownSockets({ sockets }: Topology): readonly (readonly [Port, Socket])[] {
+  return [...sockets].flatMap(([port, socket]) =>
+    isFault(socket) || socket.isShared ? [] : [[port, socket] as const],
+  );
+}
+
+export function plainPorts(topology: Topology): readonly BoundPort[] {
+  const pool = topology.classes.size > 0 ? httpPool(topology.settings) : [];
+  const used = ownSockets(topology).flatMap(([{ transport }, socket]) =>
+    transport === 'http' ? [socket] : [],
+  );
+  const byKey = new Map([...pool, ...used].map((socket) => [socket.key, bindsOf(socket)]));
+  return Array.from(byKey, ([key, binds]) => ({ key, binds }));
+}
+
+const known = new WeakMap<Port, Omit<ConnectionPort, keyof BoundPort>>();
+
+export function connectionPorts(topology: Topology): readonly ConnectionPort[] {
+  return ownSockets(topology).flatMap(([port, socket]) => {
+    if (port.transport !== 'tls' && port.transport !== 'tcp') return [];
+    if (!known.has(port)) known.set(port, describe(port));
+    return [{ ...known.get(port)!, key: socket.key, binds: bindsOf(socket) }];
+  });
+}
+
+export function isStream({ listeners }: Port): boolean {
+  return listeners.values().some(({ protocol }) => protocol === 'TLS' || protocol === 'TCP');
+}
+
+function describe(port: Port): Omit<ConnectionPort, keyof BoundPort> {
+  const listeners = [...port.listeners.values()];
+  return {
+    isStream: isStream(port),
+    isTls: port.transport === 'tls',
+    https: crtList(port, 'HTTPS'),
+    terminated: crtList(port, 'TLS'),
+    clients: listeners.find(({ clients }) => clients)?.clients,
+    objects: [...new Set(listeners.map(({ owner }) => objectRef(owner)))],
+  };
+}

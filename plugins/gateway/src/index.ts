@@ -1,0 +1,55 @@
+import {
+  definePlugin,
+  OBJECT_CHECKS,
+  OBJECT_INTERESTS,
+  SECURITY_FIELDS,
+  TEMPLATE_NAMES,
+} from '@haptic/core/contract';
+import { PUBLICATIONS } from '@haptic/publish';
+import { ROUTES } from '@haptic/routing';
+import { z } from 'zod';
+import { objectChecks } from './api/checks.ts';
+import { securityFields } from './api/security-fields.ts';
+import { resourcesOf } from './gateways/service.ts';
+import { gatewayGlobal } from './haproxy/global.ts';
+import { ModelReader } from './model.ts';
+import { policyInterest } from './policies/route-policy.ts';
+import { statusesOf } from './status/statuses.ts';
+
+export { POLICY_KIND, routePolicySpec } from './policies/route-policy.ts';
+
+/** Translates the objects of Gateway API into routes, listeners, Services and statuses. It is idle without the library "gateway". */
+export default definePlugin({
+  name: 'gateway',
+  apiVersion: 1,
+  options: z.strictObject({
+    /** Serve Gateways of the class `haptic` where there is no such GatewayClass: for folders, which often have none. */
+    serveWithoutClasses: z.boolean().default(false),
+  }),
+  after: ['routing'],
+  setup(context, { serveWithoutClasses }) {
+    const reader = new ModelReader(serveWithoutClasses ? 'haptic' : undefined);
+    context.use(ROUTES).add({
+      name: 'gateway',
+      routes(input) {
+        const { routes = [], listeners = [], warnings = [] } = reader.read(input) ?? {};
+        return { routes, listeners, warnings };
+      },
+    });
+    context.use(TEMPLATE_NAMES).global(gatewayGlobal(reader));
+    for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
+    for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
+    context.tryUse(OBJECT_INTERESTS)?.add(policyInterest);
+    context.tryUse(PUBLICATIONS)?.add({
+      statuses(input) {
+        const model = reader.read(input);
+        return model ? statusesOf(model) : [];
+      },
+      resources(input) {
+        const topology = reader.topology(input);
+        if (!topology?.settings.gateway.services.enabled) return undefined;
+        return topology.gateways.flatMap((gateway) => resourcesOf(gateway, topology.sockets, topology));
+      },
+    });
+  },
+});

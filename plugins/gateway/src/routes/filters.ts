@@ -1,0 +1,134 @@
+import { quoted, type BackendFeatures, type Features, type HeaderEdit } from '@haptic/routing';
+import type { Filter, FilterFields } from '../api/route.ts';
+import type { References } from './references.ts';
+
+/** What filters and other fields of a rule ask for. */
+export interface Effect {
+  readonly features?: Features;
+  readonly backend?: BackendFeatures;
+  readonly redirect?: FilterFields['requestRedirect'];
+  /** A value that HAPTIC does not support. */
+  readonly problem?: string;
+  /** A reference is invalid, and requests must not pass without it. */
+  readonly isClosed?: boolean;
+}
+
+/** Copies of these could smuggle requests. */
+const CONTROL_HEADER =
+  /\*|^(?:content-length|transfer-encoding|te|(?:proxy-)?connection|keep-alive|upgrade|trailer|http2-settings|expect|host)$/i;
+
+const LISTS = new Set(['requestHeaders', 'responseHeaders', 'rewrites', 'mirrors', 'deny']);
+
+/** Lists add up. Any other feature may be set once, because a second value would switch the first one off. */
+export function combine(effects: readonly Effect[]): Effect {
+  const features: Record<string, unknown> = {};
+  let all: Effect = {};
+  for (const { features: more = {}, backend, ...rest } of effects) {
+    all = { ...rest, ...all, backend: { ...all.backend, ...backend } };
+    for (const [name, value] of Object.entries(more)) {
+      if (!(name in features)) features[name] = value;
+      else if (LISTS.has(name)) features[name] = [features[name], value].flat();
+      else all = { ...all, problem: `two filters set ${name}` };
+    }
+  }
+  return Object.keys(features).length > 0 ? { ...all, features } : all;
+}
+
+export function effectOf(filter: Filter, references: References): Effect {
+  return (
+    knownEffect(filter, references) ?? {
+      problem: `the filter ${quoted(filter.type)} is unknown or lacks its field`,
+    }
+  );
+}
+
+function knownEffect(filter: Filter, references: References): Effect | undefined {
+  const { requestHeaderModifier: request, responseHeaderModifier: response } = filter;
+  switch (filter.type) {
+    case 'RequestHeaderModifier':
+      return request && { features: { requestHeaders: headerEdits(request) } };
+    case 'ResponseHeaderModifier':
+      return response && { features: { responseHeaders: headerEdits(response) } };
+    case 'RequestRedirect':
+      return filter.requestRedirect && { redirect: filter.requestRedirect };
+    case 'URLRewrite':
+      return filter.urlRewrite && { features: rewrite(filter.urlRewrite) };
+    case 'CORS':
+      return filter.cors && { features: cors(filter.cors) };
+    case 'RequestMirror':
+      return filter.requestMirror && mirror(filter.requestMirror, references);
+    case 'ExternalAuth':
+      return filter.externalAuth && externalAuth(filter.externalAuth, references);
+    case 'ExtensionRef':
+      return filter.extensionRef && (references.policy(filter.extensionRef) ?? { isClosed: true });
+    default:
+      return undefined;
+  }
+}
+
+function headerEdits({ set, add, remove }: FilterFields['requestHeaderModifier']): readonly HeaderEdit[] {
+  return [
+    ...remove.map((name) => ({ kind: 'remove' as const, name })),
+    ...set.map((header) => ({ kind: 'set' as const, ...header })),
+    ...add.map((header) => ({ kind: 'add' as const, ...header })),
+  ];
+}
+
+function rewrite({ hostname, path }: FilterFields['urlRewrite']): Features {
+  return {
+    ...(hostname !== undefined && { requestHeaders: [{ kind: 'set', name: 'host', value: hostname }] }),
+    ...(path && { rewrites: [{ kind: path.kind, path: path.value }] }),
+  };
+}
+
+function cors(filter: FilterFields['cors']): Features {
+  return {
+    cors: {
+      // A wildcard of the API stands for any number of labels. Browsers leave out the usual port.
+      origins: filter.allowOrigins.map((origin) =>
+        origin.replace('://*', '://**').replace(/^(http:.*):80$|^(https:.*):443$/, '$1$2'),
+      ),
+      methods: filter.allowMethods,
+      headers: filter.allowHeaders,
+      expose: filter.exposeHeaders,
+      credentials: filter.allowCredentials,
+      maxAgeSeconds: filter.maxAge,
+    },
+  };
+}
+
+function mirror(
+  { backendRef, percent, fraction }: FilterFields['requestMirror'],
+  references: References,
+): Effect {
+  const backend = references.backend(
+    backendRef,
+    references.route.kind === 'GRPCRoute' ? { protocol: 'http2' } : {},
+  );
+  const share = fraction ? fraction.numerator / fraction.denominator : percent / 100;
+  return backend && share > 0 ? { features: { mirrors: [{ to: { backend }, share }] } } : {};
+}
+
+function externalAuth(
+  { protocol, backendRef, http, forwardBody }: FilterFields['externalAuth'],
+  references: References,
+): Effect {
+  if (protocol !== 'HTTP')
+    return { problem: `ExternalAuth has the protocol ${quoted(protocol)}, expected HTTP` };
+  const control = http.allowedResponseHeaders.find((name) => CONTROL_HEADER.test(name));
+  if (control) return { problem: `ExternalAuth must not copy the header ${quoted(control)}` };
+  const backend = references.backend(backendRef);
+  if (backend === undefined) return { isClosed: true };
+  return {
+    features: {
+      externalAuth: {
+        to: { backend, uri: [http.path.replace(/\/$/, ''), { from: 'uri' }] },
+        method: '*',
+        sendHeaders: ['authorization', ...http.allowedHeaders],
+        copyHeaders: http.allowedResponseHeaders,
+        refusalHeaders: ['*'],
+        ...(forwardBody.maxSize > 0 && { maxBody: forwardBody.maxSize }),
+      },
+    },
+  };
+}

@@ -1,0 +1,132 @@
+import {
+  anyHost,
+  backendFeaturesProblem,
+  featuresProblem,
+  objectRef,
+  prepareRoute,
+  type Destination,
+  type Features,
+  type Listener,
+  type Route,
+  type Target,
+} from '@haptic/routing';
+import { ageOf } from '../api/common.ts';
+import type { FilterFields, RuleSpec } from '../api/route.ts';
+import type { GatewayListener } from '../gateways/listener.ts';
+import type { Place } from './attachment.ts';
+import { combine, effectOf, type Effect } from './filters.ts';
+import { matchOf } from './matches.ts';
+import type { References } from './references.ts';
+import { optionsOf } from './rule-options.ts';
+
+const USUAL_PORTS = { http: 80, https: 443 };
+const INVALID: Destination = { kind: 'status', status: 500 };
+
+export interface HttpRule {
+  readonly routes: readonly Route[];
+  readonly problem: string | undefined;
+}
+
+/** An unsupported rule answers 500. Without it, its requests would fall to another rule, which may lack its checks. */
+export function httpRule(
+  rule: RuleSpec,
+  position: number,
+  places: readonly Place[],
+  references: References,
+): HttpRule {
+  const { route: object } = references;
+  const effect = combine([
+    ...rule.filters.map((filter) => effectOf(filter, references)),
+    ...optionsOf(rule, position, object),
+  ]);
+  const shares = rule.backendRefs.map((ref) => shareOf(ref, effect, references));
+  const problem = problemOf(effect) ?? shares.find((share) => share.problem)?.problem;
+  const { redirect, features } = effect;
+  const action = (place: Place): Pick<Route, 'targets' | 'features'> => {
+    if (problem !== undefined || effect.isClosed) return { targets: [] };
+    const targets = redirect
+      ? [{ to: redirectTo(redirect, place), weight: 1 }]
+      : shares.map(({ target }) => target);
+    // Features such as CORS apply only to routes with a target.
+    if (targets.length === 0) targets.push({ to: INVALID, weight: 1 });
+    return { targets, ...(features && { features }) };
+  };
+  const routes = places.flatMap((place) =>
+    rule.matches.map((match, index): Route =>
+      Object.freeze({
+        origin: { object: objectRef(object), rule: position, index },
+        age: ageOf(object),
+        listener: routeListener(place.listener, place.portKey, place.isShared),
+        host: place.host,
+        ...(place.declared !== place.host && !place.isShared && { declaredHost: place.declared }),
+        ...matchOf(match),
+        ...action(place),
+      }),
+    ),
+  );
+  return {
+    routes,
+    problem: problem ?? routes.map(prepareRoute).find((prepared) => 'problem' in prepared)?.problem,
+  };
+}
+
+const listeners = new WeakMap<GatewayListener, Listener>();
+
+/** On a listener of the Ingresses, routes follow their rules, so that a Gateway cannot take hosts from them. */
+export function routeListener(listener: GatewayListener, portKey: string, isShared = false): Listener {
+  if (listeners.get(listener)?.portKey !== portKey) {
+    listeners.set(
+      listener,
+      isShared
+        ? { portKey, host: anyHost, fallThrough: 'namespace' }
+        : { portKey, host: listener.hostname, fallThrough: 'listener', ownsConnections: true },
+    );
+  }
+  return listeners.get(listener)!;
+}
+
+function shareOf(
+  ref: RuleSpec['backendRefs'][number],
+  rule: Effect,
+  references: References,
+): { readonly target: Target; readonly problem: string | undefined } {
+  const own = combine([
+    { backend: rule.backend ?? {} },
+    ...ref.filters.map((filter) => effectOf(filter, references)),
+  ]);
+  const backend = references.backend(ref, own.backend);
+  const { features } = own;
+  const to: Destination = backend && !own.isClosed ? { kind: 'backend', backend } : INVALID;
+  const problem = own.redirect
+    ? 'RequestRedirect must be a filter of the rule, not of a backendRef'
+    : (problemOf(own) ?? replacedCheck(rule.features, features));
+  return { target: { to, weight: ref.weight, ...(features && { features }) }, problem };
+}
+
+function problemOf({ problem, features, backend }: Effect): string | undefined {
+  return problem ?? (features && featuresProblem(features)) ?? (backend && backendFeaturesProblem(backend));
+}
+
+/** Features of a backendRef replace those of its rule, which must not happen to a check. */
+function replacedCheck(rule: Features = {}, share: Features = {}): string | undefined {
+  const twice = ['allow', 'deny', 'basicAuth', 'externalAuth', 'limits'].find(
+    (name) => name in rule && name in share,
+  );
+  return twice && `the rule and a backendRef both set ${twice}`;
+}
+
+function redirectTo(filter: FilterFields['requestRedirect'], { listener, publicPort }: Place): Destination {
+  const { statusCode: code, scheme, hostname: host, path } = filter;
+  const port = filter.port ?? (scheme ? USUAL_PORTS[scheme] : publicPort);
+  const isUsual = port === USUAL_PORTS[scheme ?? (listener.protocol === 'HTTPS' ? 'https' : 'http')];
+  return {
+    kind: 'redirect',
+    redirect: {
+      code,
+      ...(scheme && { scheme }),
+      ...(host !== undefined && { host }),
+      ...(path && { path }),
+      ...(!isUsual && { port }),
+    },
+  };
+}

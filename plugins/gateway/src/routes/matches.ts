@@ -1,0 +1,38 @@
+import type { Condition, PathPattern, Route } from '@haptic/routing';
+import type { Match } from '../api/route.ts';
+
+export function matchOf({ path, method, headers, queryParams }: Match): Pick<Route, 'path' | 'conditions'> {
+  return {
+    path: typeof method === 'object' ? grpcPath(method) : httpPath(path),
+    conditions: [
+      ...(typeof method === 'string' ? [{ kind: 'method' as const, value: method }] : []),
+      ...conditionsOf(
+        'header',
+        headers.map((header) => ({ ...header, name: header.name.toLowerCase() })),
+      ),
+      ...conditionsOf('query', queryParams),
+    ],
+  };
+}
+
+function httpPath({ type, value }: Match['path']): PathPattern {
+  if (type === 'RegularExpression') return { kind: 'regex', value: `(?:${value})$` };
+  return { kind: type === 'Exact' ? 'exact' : 'prefix', value };
+}
+
+function grpcPath({ type, service, method }: Extract<Match['method'], object>): PathPattern {
+  if (type === 'RegularExpression' || (service === '' && method !== '')) {
+    const [first, second] = [service, method].map((part) => part.replace(/^\^|\$$/g, '') || '[^/]+');
+    return { kind: 'regex', value: `/(?:${first})/(?:${second})$` };
+  }
+  return method === ''
+    ? { kind: 'prefix', value: `/${service}` }
+    : { kind: 'exact', value: `/${service}/${method}` };
+}
+
+/** Of several matches with one name, only the first counts. */
+function conditionsOf(kind: 'header' | 'query', matches: Match['headers']): readonly Condition[] {
+  return matches
+    .filter((match) => matches.find(({ name }) => name === match.name) === match)
+    .map(({ name, type, value }) => ({ kind, name, value, match: type === 'Exact' ? 'exact' : 'regex' }));
+}

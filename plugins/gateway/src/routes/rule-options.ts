@@ -1,0 +1,44 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { sha256 } from '@haptic/core/tools';
+import { namespaceOf } from '../api/common.ts';
+import type { RuleSpec } from '../api/route.ts';
+import type { Effect } from './filters.ts';
+
+/** The fields of a rule beside its matches, filters and backends. */
+export function optionsOf(rule: RuleSpec, index: number, route: KubeObject): readonly Effect[] {
+  return [
+    timeoutsOf(rule),
+    retryOf(rule),
+    persistenceOf(rule, `${route.kind}/${namespaceOf(route)}/${route.metadata.name}/${index}`),
+    route.kind === 'GRPCRoute' ? { backend: { protocol: 'http2' } } : {},
+  ];
+}
+
+function timeoutsOf({ timeouts: { request, backendRequest } = {}, retry }: RuleSpec): Effect {
+  const server = backendRequest || (request ?? backendRequest);
+  if (server === undefined) return {};
+  return { features: { timeouts: retry && request ? { server, request } : { server } } };
+}
+
+function retryOf({ retry, timeouts }: RuleSpec): Effect {
+  if (retry === undefined) return {};
+  if (retry.backoff) return { problem: 'retry.backoff is not supported: HAProxy retries at once' };
+  const slow = timeouts?.backendRequest ? (['timeout'] as const) : [];
+  return {
+    backend: { retry: { retries: retry.attempts, on: ['connect', 'reset', ...slow, ...retry.codes] } },
+  };
+}
+
+function persistenceOf({ sessionPersistence }: RuleSpec, ruleName: string): Effect {
+  if (sessionPersistence === undefined) return {};
+  const { type, cookie, header, absoluteTimeout: maxLife } = sessionPersistence;
+  if (type === 'Header' && header)
+    return { backend: { cookie: { name: header.name, asHeader: true, ...(maxLife ? { maxLife } : {}) } } };
+  if (type !== 'Cookie')
+    return { problem: 'sessionPersistence: expected the type Cookie, or Header with header.name' };
+  const { name = `session-${sha256(ruleName).slice(0, 8)}`, path, lifetimeType } = cookie;
+  const lifetime = maxLife
+    ? { maxLife, ...(lifetimeType === 'Permanent' && { maxAgeSeconds: Math.ceil(maxLife / 1000) }) }
+    : {};
+  return { backend: { cookie: { name, path, httpOnly: true, secure: 'tls', ...lifetime } } };
+}

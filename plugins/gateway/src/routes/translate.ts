@@ -1,0 +1,138 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
+import { Fault, GROUP, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
+import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
+import type { Gateway, Parent } from '../gateways/gateway.ts';
+import type { GatewayListener } from '../gateways/listener.ts';
+import { parentKey, type Topology } from '../gateways/topology.ts';
+import type { TlsPolicy } from '../policies/backend-tls.ts';
+import type { Lookups } from '../reading/lookups.ts';
+import { attach, hostsOf, placesOn } from './attachment.ts';
+import { httpRule } from './http-rule.ts';
+import { isHttp, References } from './references.ts';
+import { streamsOf, type Stream } from './stream-rule.ts';
+
+/** The outcome for one parentRef. */
+export interface Attachment {
+  readonly ref: ParentRef;
+  readonly gateway: Gateway;
+  readonly refusal: Fault | undefined;
+  readonly unresolved?: Fault | undefined;
+  /** Some rules are invalid. */
+  readonly partial?: Fault | undefined;
+  readonly tlsPolicies: readonly TlsPolicy[];
+}
+
+export interface TranslatedRoute {
+  readonly object: KubeObject;
+  /** Only for parents of this controller. */
+  readonly attachments: readonly Attachment[];
+  /** Those that count the route as attached. */
+  readonly listeners: readonly GatewayListener[];
+  readonly routes: readonly Route[];
+  readonly streams: readonly Stream[];
+  readonly warnings: readonly RouteWarning[];
+}
+
+interface OwnParent {
+  readonly ref: ParentRef;
+  readonly gateway: Gateway;
+  readonly parent: Parent;
+}
+
+type Part = Omit<TranslatedRoute, 'object' | 'warnings'>;
+
+export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): TranslatedRoute {
+  const byGateway = Map.groupBy(ownParents(object, lookups), ({ gateway }) => gateway);
+  const parts = Array.from(byGateway.values(), (parents) => {
+    const spec = readRoute(object);
+    return isFault(spec) ? refused(parents, spec) : onGateway(object, spec, parents, lookups);
+  });
+  const attachments = parts.flatMap((part) => part.attachments);
+  return {
+    object,
+    attachments,
+    listeners: parts.flatMap(({ listeners }) => listeners),
+    routes: parts.flatMap(({ routes }) => routes),
+    streams: parts.flatMap(({ streams }) => streams),
+    warnings: attachments.flatMap(({ refusal, unresolved, partial, tlsPolicies }) => [
+      ...warningsOf(object, [refusal, unresolved, partial]),
+      ...tlsPolicies.flatMap((policy) => warningsOf(policy.object, [policy.unresolved ?? policy.tls])),
+    ]),
+  };
+}
+
+/** A route in quarantine keeps its hosts and paths, and answers 503. */
+export function translateUnavailable(object: KubeObject, lookups: Lookups<Topology>): TranslatedRoute {
+  const { routes, streams, attachments } = translateRoute(object, lookups);
+  const refusal = new Fault('UnsupportedValue', 'the route is in quarantine; its Events have the reason');
+  const targets = [{ to: { kind: 'status', status: 503 }, weight: 1 }] as const;
+  return {
+    object,
+    ...refused(attachments, refusal),
+    routes: routes.map(({ features: _features, ...route }) => ({ ...route, targets })),
+    streams: streams.map((stream) => ({ ...stream, targets: [] })),
+    warnings: [],
+  };
+}
+
+export function warningsOf(
+  object: KubeObject,
+  outcomes: readonly unknown[],
+  prefix = '',
+): readonly RouteWarning[] {
+  return outcomes
+    .filter(isFault)
+    .map(({ reason, message }) => ({ object: objectRef(object), reason, message: prefix + message }));
+}
+
+function ownParents(object: KubeObject, lookups: Lookups<Topology>): readonly OwnParent[] {
+  const spec = readParents(object);
+  return (isFault(spec) ? [] : spec.parentRefs).flatMap((ref) => {
+    const key = parentKey(ref.kind, ref.namespace ?? namespaceOf(object), ref.name);
+    const found = ref.group === GROUP ? lookups.ask(({ parents }) => parents.get(key)) : undefined;
+    return found ? [{ ref, gateway: found[0], parent: found[1] }] : [];
+  });
+}
+
+function refused(parents: readonly Omit<OwnParent, 'parent'>[], { message }: Fault): Part {
+  const refusal = new Fault('UnsupportedValue', message);
+  const attachments = parents.map(({ ref, gateway }) => ({ ref, gateway, refusal, tlsPolicies: [] }));
+  return { attachments, listeners: [], routes: [], streams: [] };
+}
+
+function onGateway(
+  object: KubeObject,
+  spec: RouteSpec,
+  parents: readonly OwnParent[],
+  lookups: Lookups<Topology>,
+): Part {
+  const { gateway } = parents[0]!;
+  const hosts = hostsOf(spec);
+  const outcomes = parents.map(({ ref, parent }) => attach(object, hosts, ref, parent, lookups));
+  const listeners = [...new Set(withoutFaults(outcomes).flat())];
+  const places = listeners.flatMap((listener) => placesOn(gateway, listener, hosts, lookups));
+  const references = new References(object, gateway, lookups);
+  const rules = isHttp(object)
+    ? spec.rules.map((rule, index) => httpRule(rule, index, places, references))
+    : [];
+  const streams = isHttp(object) ? [] : streamsOf(spec, places, references);
+  const problems = rules.flatMap(({ problem }, index) =>
+    problem === undefined ? [] : [`Dropped Rule ${index}: ${problem}`],
+  );
+  const invalid = problems.length > 0 ? new Fault('UnsupportedValue', problems.join('; ')) : undefined;
+  const unusable = problems.length === rules.length ? invalid : undefined;
+  const attachments = parents.map(({ ref }, index): Attachment => {
+    const refusal = [outcomes[index], unusable].find(isFault);
+    const common = { ref, gateway, refusal, unresolved: references.faults[0] };
+    return refusal
+      ? { ...common, tlsPolicies: [] }
+      : { ...common, partial: invalid, tlsPolicies: references.tlsPolicies };
+  });
+  return {
+    attachments,
+    streams,
+    listeners: unusable ? [] : listeners,
+    routes: rules.flatMap(({ routes }) => routes),
+  };
+}

@@ -1,0 +1,47 @@
+import { Refused, type JsonObject } from '@haptic/core/contract';
+import { z } from 'zod';
+import { port } from './api/common.ts';
+
+const listeners = z.record(z.string(), z.object({ bind: z.string() })).default({});
+
+/** The settings that the plugin reads. chart/libraries/gateway.yaml describes its own. */
+const schema = z.object({
+  gateway: z.object({
+    controllerName: z.string().min(1),
+    addresses: z.array(z.string()).min(1),
+    lowPortOffset: z.int().min(0).max(64_000),
+    services: z
+      .strictObject({
+        enabled: z.boolean(),
+        firstPort: port,
+        lastPort: port,
+        httpPorts: z.int().min(0).max(2000),
+        annotations: z.record(z.string(), z.string()),
+        spec: z.record(z.string(), z.json()),
+      })
+      .refine(
+        ({ firstPort, lastPort, httpPorts }) => firstPort + httpPorts <= lastPort,
+        'expected more than httpPorts ports from firstPort to lastPort',
+      ),
+  }),
+  listeners,
+  ssl: z.object({ listeners }).prefault({}),
+  externalNames: z.boolean().default(false),
+  serverKeywords: z.string().default(''),
+});
+export type Settings = z.output<typeof schema>;
+
+const known = new WeakMap<JsonObject, Settings>();
+
+/** @throws Refused */
+export function readSettings(settings: JsonObject): Settings {
+  if (!known.has(settings)) {
+    const { data, error } = schema.safeParse(settings);
+    if (error)
+      throw new Refused(
+        error.issues.map(({ path, message }) => ({ where: ['settings', ...path].join('.'), message })),
+      );
+    known.set(settings, data);
+  }
+  return known.get(settings)!;
+}

@@ -1,0 +1,75 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject } from '@haptic/core/contract';
+import {
+  mergeConditions,
+  type DeclaredCondition,
+  type PluginStatus,
+  type StatusStamp,
+} from '@haptic/publish';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A status, or an entry in one of its lists. */
+export interface Part extends Fields {
+  readonly conditions: readonly DeclaredCondition[];
+}
+
+/** The types that are removed when they do not apply. */
+const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode', 'OverlappingTLSConfig']);
+
+const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
+
+/** Conditions of other types stay as they are. */
+function merged(own: Part, live: Fields | undefined, { generation, time }: StatusStamp): Fields {
+  const before = listOf(live?.['conditions']);
+  const wanted = own.conditions.map((one) => ({ ...one, observedGeneration: generation }));
+  return { ...own, conditions: mergeConditions(before, wanted, OCCASIONAL, time) ?? before };
+}
+
+/** The status of an object that belongs to this controller. */
+export function ownStatus(object: KubeObject, status: Part, listeners?: readonly Part[]): PluginStatus {
+  return {
+    object,
+    content: JSON.stringify([status, listeners]),
+    fields: (live, stamp) => ({
+      ...merged(status, live, stamp),
+      ...(listeners && {
+        listeners: listeners.map((own) =>
+          merged(
+            own,
+            listOf(live['listeners']).find(({ name }) => name === own['name']),
+            stamp,
+          ),
+        ),
+      }),
+    }),
+  };
+}
+
+/** A list in which each controller has its entries, with the API's limit. */
+const LISTS = { parents: { key: 'parentRef', most: 32 }, ancestors: { key: 'ancestorRef', most: 16 } };
+
+/** Entries keep their places, so that two controllers never undo each other's order. */
+export function sharedStatus(
+  object: KubeObject,
+  list: keyof typeof LISTS,
+  controllerName: string,
+  entries: readonly Part[],
+): PluginStatus {
+  const { key, most } = LISTS[list];
+  return {
+    object,
+    content: entries.length === 0 ? '' : JSON.stringify([controllerName, entries]),
+    fields(live, stamp) {
+      const missing = new Set(entries.map((entry): Part => ({ ...entry, controllerName })));
+      const kept = listOf(live[list]).flatMap((before) => {
+        if (before['controllerName'] !== controllerName) return [before];
+        const own = missing.values().find((entry) => isDeepStrictEqual(entry[key], before[key]));
+        return own && missing.delete(own) ? [merged(own, before, stamp)] : [];
+      });
+      return {
+        [list]: [...kept, ...missing.values().map((own) => merged(own, undefined, stamp))].slice(0, most),
+      };
+    },
+  };
+}

@@ -1,0 +1,73 @@
+import type { ConfigVersion, ControllerAccess, RenderInput, StateStore } from '@haptic/core/contract';
+import { appliedResources, NOTHING_APPLIED } from '../resources/applied-resources.ts';
+import { ResourceWriter, type ResourceWriterOptions } from '../resources/resource-writer.ts';
+import { Inventory } from '../writing/inventory.ts';
+import { Writer, type WriterOptions } from '../writing/writer.ts';
+import type { Publication } from './publication.ts';
+import { StatusWriter } from './status-writer.ts';
+
+interface Options
+  extends Omit<ResourceWriterOptions, 'inventory'>, Pick<WriterOptions<unknown>, 'term' | 'clock'> {
+  readonly publications: readonly Publication[];
+  readonly controller: Pick<ControllerAccess, 'served'>;
+  readonly store: StateStore | undefined;
+}
+
+/** Milliseconds, like the following. */
+const PACE_MS = 100;
+/** Resources carry traffic, so they follow the live objects without waiting for a release. */
+const FOLLOW_MS = 1_000;
+/** An object that cannot be written, as under a tenant's quota, delays the others no longer. */
+const LONGEST_RETRY_MS = 3_000;
+
+export function pluginStatuses(options: Options): Writer<RenderInput> {
+  const writer = new StatusWriter(options);
+  let term: AbortSignal | undefined;
+  return new Writer({
+    ...options,
+    what: 'the statuses of plugins',
+    ofTerm: true,
+    pace: () => PACE_MS,
+    longestRetry: LONGEST_RETRY_MS,
+    write(input, pass) {
+      if (term !== pass.term) writer.termChanged();
+      term = pass.term;
+      return writer.write(
+        options.publications.flatMap((one) => one.statuses(input)),
+        pass,
+      );
+    },
+  });
+}
+
+export function pluginResources(options: Options): Writer<ConfigVersion> {
+  const { publications, controller, clock } = options;
+  const inventory = new Inventory({
+    ...options,
+    document: 'plugin-resources',
+    schema: appliedResources,
+    empty: NOTHING_APPLIED,
+  });
+  const writer = new ResourceWriter({ ...options, inventory });
+  return new Writer({
+    ...options,
+    what: 'the resources of plugins',
+    ofTerm: false,
+    pace: () => PACE_MS,
+    longestRetry: LONGEST_RETRY_MS,
+    async write(config, pass) {
+      if (publications.length === 0) return;
+      const input = controller.served();
+      const lists = publications
+        .map((one) => input && one.resources(input))
+        .filter((list) => list !== undefined);
+      if (input === undefined || lists.length > 0) pass.lookAgainAt(clock.now() + FOLLOW_MS);
+      // The rights to delete them have gone with their library.
+      if (lists.length === 0) return;
+      const versions = new Map(
+        lists.flat().map(({ object, live }) => [object, live?.metadata.resourceVersion]),
+      );
+      await writer.write({ declared: [...versions.keys()], versions, config }, pass);
+    },
+  });
+}

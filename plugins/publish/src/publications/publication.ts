@@ -1,0 +1,43 @@
+import {
+  serviceKey,
+  type JsonObject,
+  type KubeObject,
+  type RenderInput,
+  type ServiceKey,
+} from '@haptic/core/contract';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface StatusStamp {
+  /** The generation that the status describes. */
+  readonly generation: number;
+  /** For conditions that change. */
+  readonly time: string;
+}
+
+/** A plugin's part of the status of an object. */
+export interface PluginStatus {
+  readonly object: KubeObject;
+  /** The status is written when this text or the generation changes. Empty if the plugin only removes its former entries. */
+  readonly content: string;
+  /** The fields to replace in the live status. Pure. */
+  fields(live: Fields, stamp: StatusStamp): Fields;
+}
+
+/** An object that a plugin needs in the cluster. */
+export interface PluginResource {
+  readonly object: JsonObject;
+  /** The object as a watch has it. When another client changes or deletes it, it is applied again. */
+  readonly live: KubeObject | undefined;
+}
+
+/** What a plugin writes to the cluster. Both functions are pure. */
+export interface Publication {
+  /** @param input Of the last render that all judges passed. */
+  statuses(input: RenderInput): readonly PluginStatus[];
+  /** Undefined if the configuration has no use for them. @param input The live objects, also while renders are refused. */
+  resources(input: RenderInput): readonly PluginResource[] | undefined;
+}
+
+/** Plugins add their publication during `setup`. */
+export const PUBLICATIONS: ServiceKey<{ add(publication: Publication): void }> = serviceKey('publications');

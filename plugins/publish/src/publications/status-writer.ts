@@ -1,0 +1,156 @@
+import { isDeepStrictEqual } from 'node:util';
+import { describeRef, refOf, Refused, type KubeObject, type PluginContext } from '@haptic/core/contract';
+import {
+  collectionPath,
+  getObject,
+  isApiError,
+  listAll,
+  type KubeConnection,
+  type ObjectKey,
+} from '@haptic/kube';
+import { timestamp } from '../conditions/merge-conditions.ts';
+import { Attempts } from '../writing/attempts.ts';
+import { writeStatus } from '../writing/write-status.ts';
+import type { Pass } from '../writing/writer.ts';
+import type { PluginStatus } from './publication.ts';
+
+const PARALLEL_WRITES = 8;
+/** A pass ends after this many objects, so that the next one works with newer statuses. */
+const BATCH = 500;
+/** From this number of objects of one kind on, a list replaces single requests. */
+const WORTH_A_LIST = 20;
+const MOST_CONFLICTS = 3;
+
+export interface StatusWriterOptions extends Pick<PluginContext, 'clock' | 'log'> {
+  readonly kube: Pick<KubeConnection, 'api' | 'discovery'>;
+}
+
+const uidOf = ({ object }: PluginStatus): string => object.metadata.uid ?? '';
+
+/** Writes the statuses of plugins. Between complete checks, only objects whose status has changed cause requests. */
+export class StatusWriter {
+  readonly #options: StatusWriterOptions;
+  readonly #attempts: Attempts;
+  /** The status that each object is known to have, by uid. */
+  readonly #written = new Map<string, PluginStatus>();
+  readonly #failed = new Set<string>();
+  #isCheckUnfinished = false;
+
+  constructor(options: StatusWriterOptions) {
+    this.#options = options;
+    this.#attempts = new Attempts({
+      log: options.log,
+      sentence: 'the status of an object could not be written',
+    });
+  }
+
+  /** @throws Later if objects could not be written */
+  async write(statuses: readonly PluginStatus[], { signal, thorough, lookAgainAt }: Pass): Promise<void> {
+    // A failed complete check is repeated. It then continues, so that one object does not cause lists of all others.
+    if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
+    const due = statuses.filter((status) => !isSame(this.#written.get(uidOf(status)), status));
+    const hasFailed = (status: PluginStatus): number => Number(this.#failed.has(uidOf(status)));
+    const batch = due
+      .toSorted((a, b) => hasFailed(a) - hasFailed(b))
+      .slice(0, BATCH)
+      .values();
+    const ends = await Promise.allSettled(
+      Array.from({ length: PARALLEL_WRITES }, () => this.#drain(batch, signal)),
+    );
+    this.#isCheckUnfinished = thorough && !signal.aborted;
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    if (due.length > BATCH) lookAgainAt(this.#options.clock.now());
+    this.#attempts.end();
+    this.#isCheckUnfinished = false;
+  }
+
+  /** Another process may have written since. */
+  termChanged(): void {
+    this.#isCheckUnfinished = false;
+  }
+
+  async #drain(batch: Iterable<PluginStatus>, signal: AbortSignal): Promise<void> {
+    for (const status of batch) {
+      const uid = uidOf(status);
+      // A failed request may have been carried out.
+      this.#written.delete(uid);
+      this.#failed.add(uid);
+      if (!(await this.#attempts.make(describeRef(refOf(status.object)), () => this.#put(status, signal))))
+        continue;
+      this.#written.set(uid, status);
+      this.#failed.delete(uid);
+    }
+  }
+
+  async #compareAll(statuses: readonly PluginStatus[], signal: AbortSignal): Promise<void> {
+    this.#written.clear();
+    this.#failed.clear();
+    for (const ofKind of Map.groupBy(statuses, ({ object }) => object.kind).values()) {
+      if (await this.#compare(ofKind, undefined, signal)) continue;
+      for (const [namespace, some] of Map.groupBy(ofKind, ({ object }) => object.metadata.namespace)) {
+        await this.#compare(some, namespace, signal);
+      }
+    }
+  }
+
+  /** Notes which objects of one kind have their status. Returns false without the right to list them. */
+  async #compare(
+    statuses: readonly PluginStatus[],
+    namespace: string | undefined,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    if (statuses.length < WORTH_A_LIST) return true;
+    const byUid = new Map(statuses.map((status) => [uidOf(status), status]));
+    const note = (item: object): undefined => {
+      const live = item as KubeObject;
+      const status = byUid.get(live.metadata.uid ?? '');
+      if (status && this.#changes(status, live) === undefined) this.#written.set(uidOf(status), status);
+    };
+    const path = collectionPath(this.#keyOf(statuses[0]!).resource, namespace);
+    try {
+      await listAll(this.#options.kube.api, { path, pageSize: 500, timeout: 60_000 }, note, signal);
+      return true;
+    } catch (error) {
+      if (isApiError(error, 403)) return false;
+      throw error;
+    }
+  }
+
+  async #put(status: PluginStatus, signal: AbortSignal, conflicts = 0): Promise<void> {
+    const { api } = this.#options.kube;
+    const key = this.#keyOf(status);
+    const live = await getObject(api, key, { signal });
+    if (live?.metadata.uid !== uidOf(status)) return;
+    const fields = this.#changes(status, live);
+    try {
+      if (fields) await writeStatus(api, key, live, fields, signal);
+    } catch (error) {
+      if (!isApiError(error, 409) || conflicts >= MOST_CONFLICTS) throw error;
+      await this.#put(status, signal, conflicts + 1);
+    }
+  }
+
+  /** The fields to write; undefined if the object has them. */
+  #changes(status: PluginStatus, live: KubeObject): object | undefined {
+    // The store ignores a generation that restores the spec which it has.
+    const { generation = 0 } = (isDeepStrictEqual(live['spec'], status.object['spec']) ? live : status.object)
+      .metadata;
+    const before = (live['status'] ?? {}) as Readonly<Record<string, unknown>>;
+    const fields = status.fields(before, { generation, time: timestamp(this.#options.clock.wall()) });
+    const isThere = Object.entries(fields).every(([name, value]) =>
+      isDeepStrictEqual(before[name] ?? [], value),
+    );
+    return isThere ? undefined : fields;
+  }
+
+  #keyOf({ object: { apiVersion, kind, metadata } }: PluginStatus): ObjectKey {
+    const resource = this.#options.kube.discovery.findKind(apiVersion, kind);
+    if (resource === undefined) throw new Refused(`the cluster does not serve ${apiVersion} ${kind}`);
+    return { resource, namespace: metadata.namespace, name: metadata.name };
+  }
+}
+
+function isSame(written: PluginStatus | undefined, wanted: PluginStatus): boolean {
+  if (written?.content !== wanted.content) return false;
+  return wanted.content === '' || written.object.metadata.generation === wanted.object.metadata.generation;
+}

@@ -1,0 +1,134 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { expect, test } from 'vitest';
+import { backend, CONTROLLER, gateway, object, route, to } from './objects.ts';
+import { rig } from './rig.ts';
+
+const load = await rig();
+const main = gateway('main', [{ port: 8000 }]);
+const web = backend('web', 1);
+
+function statusOf(objects: readonly KubeObject[], live = {}) {
+  const { name } = objects[0]!.metadata;
+  return load(objects)
+    .statuses()
+    .find(({ object }) => object.metadata.name === name)!
+    .fields(live, { generation: 7, time: 'now' });
+}
+
+/** The conditions of the first object whose reason is not the usual one. */
+function faultsOf(...objects: readonly KubeObject[]): readonly string[] {
+  const all = JSON.stringify(statusOf(objects)).matchAll(/"type":"(\w+)","status":"(\w+)","reason":"(\w+)"/g);
+  return [...all]
+    .filter(([, type, , reason]) => reason !== type && reason !== 'NoConflicts')
+    .map((parts) => parts.slice(1).join(' '));
+}
+
+const policy = (name: string, kind = 'HAProxyRoutePolicy') => ({
+  type: 'ExtensionRef',
+  extensionRef: { group: 'haproxy-haptic.org', kind, name },
+});
+const auth = (more: object) => ({
+  type: 'ExternalAuth',
+  externalAuth: { protocol: 'HTTP', backendRef: { name: 'web', port: 80 }, ...more },
+});
+const policies = Object.entries({
+  office: { allow: ['10.0.0.0/8'] },
+  typo: { allow: ['10.0.0/8'] },
+  locked: { basicAuth: { secretName: 'gone' } },
+}).map(([name, spec]) => object('HAProxyRoutePolicy', name, spec));
+const DROPPED = 'PartiallyInvalid True UnsupportedValue';
+
+test.each([
+  [{ filters: [{ type: 'Unknown' }] }, DROPPED],
+  [{ retry: { backoff: '1s' } }, DROPPED],
+  [{ retry: { codes: [418] } }, DROPPED],
+  [{ sessionPersistence: { type: 'Header' } }, DROPPED],
+  [{ filters: [auth({ protocol: 'GRPC' })] }, DROPPED],
+  [{ filters: [auth({ http: { allowedResponseHeaders: ['Content-Length'] } })] }, DROPPED],
+  [{ filters: [auth({}), auth({})] }, DROPPED],
+  [{ filters: [policy('typo')] }, DROPPED],
+  [
+    {
+      filters: [
+        {
+          type: 'RequestHeaderModifier',
+          requestHeaderModifier: { set: [{ name: 'a', value: 'b\r\nc: d' }] },
+        },
+      ],
+    },
+    DROPPED,
+  ],
+  [
+    { filters: [policy('office')], backendRefs: [{ name: 'web', port: 80, filters: [policy('office')] }] },
+    DROPPED,
+  ],
+  [
+    { filters: [auth({ backendRef: { namespace: 'other', name: 'web', port: 80 } })] },
+    'ResolvedRefs False RefNotPermitted',
+  ],
+  [{ filters: [policy('gone')] }, 'ResolvedRefs False PolicyNotFound'],
+  [{ filters: [policy('locked')] }, 'ResolvedRefs False InvalidPolicy'],
+  [{ filters: [policy('office', 'Other')] }, 'ResolvedRefs False InvalidKind'],
+  [{ backendRefs: [{ name: 'web', port: 81 }] }, 'ResolvedRefs False BackendNotFound'],
+])('the rule %j answers 500 and reports %s', async (rule, fault) => {
+  const objects = [
+    route('app', [to('web'), { ...to('web'), matches: [{ path: { value: '/x' } }], ...rule }]),
+    main,
+    ...web,
+    ...policies,
+  ];
+  expect(faultsOf(...objects)).toEqual([fault]);
+  const paths = Buffer.from((await load(objects).render()).files.read('maps/paths.map')).toString();
+  expect(paths).toContain('/*/x/ _500');
+  expect(paths).toContain('/*/ default_web_80');
+});
+
+test('listeners of one Gateway that conflict are all refused', () => {
+  const conflict = ['Accepted False', 'Programmed False', 'Conflicted True'].map(
+    (start) => `${start} ProtocolConflict`,
+  );
+  expect(faultsOf(gateway('main', [{}, { protocol: 'TCP' }, { protocol: 'UDP' }]))).toEqual([
+    'Accepted True ListenersNotValid',
+    ...conflict,
+    ...conflict,
+  ]);
+});
+
+test('without Services, the older Gateway has a port', () => {
+  expect(faultsOf(gateway('late', [{ port: 8000 }], {}, 1), main)).toContain(
+    'Accepted False PortUnavailable',
+  );
+});
+
+test('a route that leaves its Gateway loses our entry, and keeps those of others', () => {
+  const foreign = { controllerName: 'other', parentRef: { name: 'main' } };
+  const live = statusOf([route('app', [to('web')]), main, ...web], { parents: [foreign] });
+  expect(live).toMatchObject({ parents: [foreign, { controllerName: CONTROLLER }] });
+  expect(statusOf([route('app', [], { parentRefs: [] }), main], live)).toEqual({ parents: [foreign] });
+});
+
+test('a conflict with an Ingress on a shared port is reported on both', async () => {
+  const http = {
+    paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }],
+  };
+  const apiVersion = 'networking.k8s.io/v1';
+  const { plan } = await load([
+    {
+      apiVersion,
+      kind: 'IngressClass',
+      metadata: { name: 'haptic' },
+      spec: { controller: 'haproxy-haptic.org/ingress-controller' },
+    },
+    {
+      ...object('Ingress', 'old', { ingressClassName: 'haptic', rules: [{ host: 'a.test', http }] }, -1),
+      apiVersion,
+    },
+    gateway('main', [{}]),
+    route('app', [to('web')], { hostnames: ['a.test'] }),
+    ...web,
+  ]).render();
+  expect(plan.events.map(({ object, reason }) => `${object.kind} ${reason}`).toSorted()).toEqual([
+    'HTTPRoute RouteShadowed',
+    'Ingress RouteContested',
+  ]);
+});
