@@ -66,7 +66,7 @@ async function messageOf(template: string, snippet = 'frontend-before-mine'): Pr
       .map(formatProblem)
       .join('\n')
       .replaceAll(/\bbackends:\d+/g, 'backends:N')
-      .replace(/it has [\w, ]+/, 'it has … ');
+      .replace(/it has [\w, ]*\w/, 'it has …');
   }
   return expect.fail(`accepted: ${template}`);
 }

@@ -66,7 +66,8 @@ test('a render error names the place, the expression and the objects', async () 
     }),
   );
   expect(error).toBeInstanceOf(RenderError);
-  expect(error.message).toBe(`haproxyConfig:3:30: "o.spec" is undefined and has no member "path"
+  expect(error.message)
+    .toBe(`haproxyConfig:3:30: "o.spec" is undefined and has no member "path"; write ?. where a value may be missing
       http-request set-path {{ o.spec.path }}
                                ^`);
   expect((error as RenderError).objects).toEqual([

@@ -48,7 +48,7 @@ export function globalPath(
     const advice = object.join('.') === 'resources' ? ' (kinds are declared under "watchedResources")' : '';
     context.problem(
       nameSpan,
-      `"${object.join('.')}" has no member "${name}"${didYouMean(name, known) || all}${advice}`,
+      `"${object.join('.')}" has no member "${name}"${didYouMean(name, known)}${all}${advice}`,
     );
   }
   return { name: [...object, name].join('.'), declared: known !== undefined };
