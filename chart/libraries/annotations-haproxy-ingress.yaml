@@ -160,8 +160,8 @@ annotations:
   haproxy-ingress.github.io/tcp-service-proxy-protocol: { type: bool, doc: Accepts the PROXY protocol on a TCP port., unsupported: an Ingress cannot open a port; use a TCPRoute }
   haproxy-ingress.github.io/tcp-service-log-format: { type: string, doc: The log line of a TCP port., unsupported: an Ingress cannot open a port; use a TCPRoute }
   haproxy-ingress.github.io/config-tcp-service: { type: text, doc: HAProxy lines for a TCP service., unsupported: an Ingress cannot open a port; use a TCPRoute }
-  haproxy-ingress.github.io/waf: { type: enum, enum: [modsecurity], security: true, appliesTo: [ingress, service], doc: Sends requests to the WAF agent., unsupported: HAPTIC has no web application firewall }
-  haproxy-ingress.github.io/waf-mode: { type: enum, enum: [deny, detect], appliesTo: [ingress, service], doc: Refuses or only logs., unsupported: HAPTIC has no web application firewall }
+  haproxy-ingress.github.io/waf: { type: enum, enum: [modsecurity], security: true, appliesTo: [ingress, service], doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
+  haproxy-ingress.github.io/waf-mode: { type: enum, enum: [deny, detect], default: deny, means: {waf: $(value)}, needs: [waf], security: true, appliesTo: [ingress, service], doc: Refuses or only logs. }
 
   # Errors and logs
   haproxy-ingress.github.io/var-namespace: { type: bool, doc: Namespace for log formats., unneeded: The log always has the namespace. }

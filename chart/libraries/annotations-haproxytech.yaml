@@ -51,8 +51,8 @@ annotations:
   haproxy.org/response-set-header: { type: header-map, accepts: '"Name value"', syntax: haproxy-headers, means: {response-headers: $(value)}, doc: Sets response headers. }
   haproxy.org/set-host: { type: string, syntax: haproxy-format, means: {upstream-host: $(value)}, doc: Host header to the pods. }
   haproxy.org/forwarded-for: { type: switch, means: {forwarded-for: $(value)}, appliesTo: [ingress, service], doc: Adds X-Forwarded-For., differs: A client's own header stays only if settings.trustedProxies has its address. }
-  haproxy.org/request-capture: { type: text, doc: More fields in the log., unsupported: the log has the same fields for all routes }
-  haproxy.org/request-capture-len: { type: int, doc: The length of captured fields., unsupported: the log has the same fields for all routes }
+  haproxy.org/request-capture: { type: string, list: lines, accepts: an expression such as hdr(NAME), syntax: haproxy-samples, means: {log-capture: $(value)}, doc: More fields in the log., differs: 'Only the JSON log has them, and only the common expressions are known.' }
+  haproxy.org/request-capture-len: { type: int, means: {log-capture-length: $(value)}, needs: [request-capture], doc: The length of captured fields. }
 
   # Backends
   haproxy.org/load-balance: { type: string, accepts: 'roundrobin, static-rr, leastconn, first, random, source, uri, url_param NAME or hdr(NAME)', syntax: haproxy-balance, means: {balance: $(value)}, appliesTo: [ingress, service], doc: How pods are chosen. }

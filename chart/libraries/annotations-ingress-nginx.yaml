@@ -83,7 +83,7 @@ annotations:
   # Headers
   nginx.ingress.kubernetes.io/upstream-vhost: { type: string, means: {upstream-host: $(value)}, invalidThere: ingress-ignored, doc: Host header to the pods. }
   nginx.ingress.kubernetes.io/custom-headers: { type: config-map-ref, syntax: config-map-lines, means: {response-headers: $(value)}, invalidThere: default, doc: ConfigMap of response headers. }
-  nginx.ingress.kubernetes.io/connection-proxy-header: { type: enum, enum: [close, keep-alive], values: {close: {keep-alive: 'false'}, keep-alive: {request-headers: 'Connection: keep-alive'}}, invalidThere: ingress-ignored, doc: Connection header to the pods., differs: 'With close, HAProxy ends the connection to the pod after each response.' }
+  nginx.ingress.kubernetes.io/connection-proxy-header: { type: enum, enum: [close, keep-alive], values: {close: {keep-alive: 'false'}}, invalidThere: ingress-ignored, doc: Connection header to the pods., differs: 'With close, HAProxy ends the connection to the pod after each response. keep-alive is the default of HTTP/1.1, for which it sends no header.' }
   nginx.ingress.kubernetes.io/proxy-cookie-domain: { type: string, values: {'off': {}}, means: {rewrite-cookie-domain: $(value)}, invalidThere: default, doc: Replaces Domain in Set-Cookie. }
   nginx.ingress.kubernetes.io/proxy-cookie-path: { type: string, values: {'off': {}}, means: {rewrite-cookie-path: $(value)}, invalidThere: default, doc: Replaces the start of Path in Set-Cookie. }
   nginx.ingress.kubernetes.io/proxy-redirect-from: { type: string, values: {'off': {}, default: {}}, means: {rewrite-location: $(value) $(proxy-redirect-to)}, invalidThere: default, doc: Start of Location that is replaced. }
@@ -175,10 +175,10 @@ annotations:
   nginx.ingress.kubernetes.io/server-snippet: { type: text, syntax: nginx-server-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/auth-snippet: { type: text, syntax: nginx-auth-snippet, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/stream-snippet: { type: text, invalidThere: ingress-ignored, doc: nginx lines for TCP and UDP., unsupported: lines of nginx cannot run; use a TCPRoute }
-  nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, security: true, invalidThere: default, doc: Switches ModSecurity on or off for the route., unsupported: HAPTIC has no web application firewall }
-  nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, security: true, invalidThere: default, doc: Loads the OWASP rule set., unsupported: HAPTIC has no web application firewall }
-  nginx.ingress.kubernetes.io/modsecurity-snippet: { type: text, security: true, invalidThere: ingress-ignored, doc: Own ModSecurity rules., unsupported: HAPTIC has no web application firewall }
-  nginx.ingress.kubernetes.io/modsecurity-transaction-id: { type: string, invalidThere: default, doc: Id of the WAF transaction., unsupported: HAPTIC has no web application firewall }
+  nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
+  nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Loads the OWASP rule set., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
+  nginx.ingress.kubernetes.io/modsecurity-snippet: { type: text, list: lines, syntax: modsecurity, means: {waf: $(value)}, security: true, invalidThere: ingress-ignored, doc: Own ModSecurity rules., differs: 'Only SecRuleEngine is read. Rules belong to the agent, and close the routes here.' }
+  nginx.ingress.kubernetes.io/modsecurity-transaction-id: { type: string, invalidThere: default, doc: Id of the WAF transaction., differs: The agent chooses the id. }
 
   # Removed from ingress-nginx, where they have no effect either
   nginx.ingress.kubernetes.io/secure-backends: { type: text, doc: An annotation of earlier releases., unsupported: 'ingress-nginx has removed it; use backend-protocol: HTTPS' }

@@ -52,7 +52,8 @@ annotations:
   # Access
   haproxy-haptic.org/allow-list: { feature: route.allow, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'All other clients get 403. `!` before a network excludes it.' }
   haproxy-haptic.org/deny-list: { feature: route.deny, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'These clients get 403. `!` before a network excludes it.' }
-  haproxy-haptic.org/source-header: { feature: route.sourceHeader, type: header-name, security: true, doc: "The header with the client's address, in requests from `settings.trustedProxies`." }
+  haproxy-haptic.org/source-header: { feature: route.sourceHeader, type: header-name, syntax: source-header, security: true, doc: "The header with the client's address, in requests from the networks that `settings.trustedProxies` must list." }
+  haproxy-haptic.org/waf: { feature: route.waf, type: enum, enum: [deny, detect, 'off'], syntax: waf, appliesTo: [ingress, service], security: true, doc: 'Asks the firewall of `settings.features.waf`. With `deny`, its objection is 403.' }
   haproxy-haptic.org/satisfy: { feature: route.satisfy, type: enum, enum: [all, any], doc: 'With `any`, one of allow list, password and external authentication is enough.' }
   haproxy-haptic.org/auth-secret: { feature: route.basicAuth.users, type: secret-ref, syntax: users, appliesTo: [ingress, service], security: true, doc: 'Asks for a password. The key `auth` has lines `user:hash`, as htpasswd writes them.' }
   haproxy-haptic.org/auth-secret-format: { feature: route.basicAuth, type: enum, enum: [htpasswd, keys], syntax: none, appliesTo: [ingress, service], security: true, doc: 'With `keys`, each key of the Secret is a user and its value the hash.' }
@@ -220,6 +221,8 @@ annotations:
 
   # Errors and logs
   haproxy-haptic.org/access-log: { feature: route.accessLog, type: bool, doc: False keeps the requests out of the access log. }
+  haproxy-haptic.org/log-capture: { feature: route.capture.texts, type: string, list: lines, syntax: lines-with-variables, doc: 'Texts for the field `capture` of the JSON log, such as `$http_user_agent`.' }
+  haproxy-haptic.org/log-capture-length: { feature: route.capture.length, type: int, min: 1, max: 1024, needs: [log-capture], doc: The most bytes of each such text; 128 without it. }
   haproxy-haptic.org/fallback-service: { feature: route.fallback, type: service-ref, syntax: service, doc: Gets the requests while the Service of a rule has no endpoints. }
   haproxy-haptic.org/error-service: { feature: route.errorService.backend, type: service-ref, syntax: service, doc: 'Its answer replaces responses with one of `error-statuses`.' }
   haproxy-haptic.org/error-statuses: { feature: route.errorService.statuses, type: int, min: 400, max: 599, list: commas, default: '502, 503, 504', needs: [error-service], doc: The statuses that the error service replaces. }

@@ -21,7 +21,8 @@ test.each<[Annotations, string, RegExp, boolean]>([
   [nginx({ 'auth-type': 'digest' }), 'unsupported', /digest/, true],
   [nginx({ 'auth-secret': 'users' }), 'inactive', /needs .*auth-type/, false],
   [nginx({ 'whitelist-source-range': '' }), 'inactive', /empty/, false],
-  [nginx({ 'enable-modsecurity': 'true' }), 'unsupported', /firewall/, true],
+  [nginx({ 'modsecurity-snippet': 'SecRule ARGS x deny' }), 'unsupported', /agent/, true],
+  [{ 'ingress.kubernetes.io/allow-list': '10.0.0.1' }, 'unknown', /another dialect/, true],
   [nginx({ 'enable-modsecurity': 'false' }), 'exact', /^$/, false],
   [{ 'haproxy.org/request-set-header': 'X-A %[env(HOME)]' }, 'unsupported', /hdr\(NAME\)/, false],
 ])('%o is %s', (annotations, kind, message, closed) => {

@@ -12,7 +12,8 @@ const names = ['annotations', ...DIALECTS.map((name) => `annotations-${name}`)];
 const libraries = await Promise.all(['base', ...names].map((name) => library(name)));
 const settings = {
   externalNames: true,
-  features: { snippets: true },
+  trustedProxies: ['127.0.0.1'],
+  features: { snippets: true, waf: { agent: '127.0.0.1:9000' } },
   ssl: { listeners: { 'i80-tls': { bind: '127.0.0.1:8443' } } },
   annotations: { assume: '', patternFiles: 'shop/patterns' },
 };

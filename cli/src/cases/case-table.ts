@@ -67,10 +67,17 @@ const oneCase = z.object({
 });
 export type Case = z.output<typeof oneCase>;
 
+/** A header with the client's address counts only from trusted proxies, so the client of such a case is one. */
+function behindProxy(one: Case): Case {
+  const names = one.objects.flatMap(({ annotations }) => Object.keys(annotations));
+  const hasHeader = names.some((name) => /(?:source|src-ip)-header$/.test(name));
+  return hasHeader ? { ...one, settings: { trustedProxies: ['127.0.0.0/8'], ...one.settings } } : one;
+}
+
 /** @throws Refused with every mistake in the table. */
 export function parseCases(name: string, table: unknown): readonly Case[] {
   const parsed = z.object({ cases: z.array(oneCase).min(1) }).safeParse(table);
-  if (parsed.success) return parsed.data.cases;
+  if (parsed.success) return parsed.data.cases.map(behindProxy);
   throw new Refused(
     parsed.error.issues.map(({ path, message }) => ({ where: `${name}: ${path.join('.')}`, message })),
   );

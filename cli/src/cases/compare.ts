@@ -51,6 +51,8 @@ function ofAnswer(
   // The table speaks of ports 80 and 443, the site listens on free ones.
   const port = arrival?.headers['x-forwarded-port'];
   const usual = { [ports.http]: '80', [ports.https]: '443' }[Number(port)] ?? port;
+  // In HTTP/1.1 no header Connection means keep-alive, and HAProxy never writes that.
+  const implied = arrival && expected.pod?.['connection'] ? { connection: 'keep-alive' } : {};
   return [
     ...unequal('Service', expected.to, arrival?.to),
     ...unequal('path at the pod', expected.path, arrival?.path),
@@ -58,7 +60,7 @@ function ofAnswer(
     ...ofHeaders('header', headers, expected.headers, [...(expected.without ?? []), ...unexpected]),
     ...ofHeaders(
       'at the pod,',
-      { ...arrival?.headers, 'x-forwarded-port': usual },
+      { ...implied, ...arrival?.headers, 'x-forwarded-port': usual },
       expected.pod,
       expected.podWithout,
     ),

@@ -70,3 +70,5 @@
 - { given: { http-response-501: Sorry }, model: { route: { errorPages: { 501: { body: Sorry } } } } }
 - { given: { http-response-502: Sorry }, model: { route: { errorPages: { 502: { body: Sorry } } } } }
 - { given: { http-response-504: Sorry }, model: { route: { errorPages: { 504: { body: Sorry } } } } }
+- given: { waf: modsecurity, waf-mode: detect }
+  model: { route: { waf: detect } }

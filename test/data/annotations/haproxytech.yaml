@@ -29,3 +29,5 @@
   model: { tls: { passthrough: true } }
 - given: { backend-config-snippet: http-request set-header X-A 1 }
   model: { backend: { snippet: http-request set-header X-A 1 } }
+- given: { request-capture: "hdr(X-A)\nsrc", request-capture-len: '20' }
+  model: { route: { capture: { texts: [[{ from: header, name: x-a }], [{ from: source }]], length: 20 } } }

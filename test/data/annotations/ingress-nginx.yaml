@@ -78,6 +78,14 @@
   model: { backend: { protocol: http2, tls: { ca: <pem>, clientCertificate: { secret: shop/pair }, sni: pod.test, ciphers: HIGH, minVersion: TLSv1.2, maxVersion: TLSv1.3 } } }
 - given: { backend-protocol: FCGI, fastcgi-index: index.php, fastcgi-params-configmap: headers }
   model: { backend: { protocol: fastcgi, fastcgi: { index: index.php, parameters: { TEAM: blue } } } }
+- given: { enable-modsecurity: 'true' }
+  inert: { modsecurity-transaction-id: $request_id }
+  model: { route: { waf: deny } }
+- given: { enable-owasp-core-rules: 'true' }
+  model: { route: { waf: deny } }
+- given: { modsecurity-snippet: "SecAuditEngine On\nSecRuleEngine DetectionOnly" }
+  inert: { enable-modsecurity: 'true' }
+  model: { route: { waf: detect } }
 - given: { ssl-passthrough: 'true' }
   model: { tls: { passthrough: true } }
 - given: { ssl-ciphers: HIGH, auth-tls-secret: shop/pair, auth-tls-verify-client: optional_no_ca, auth-tls-match-cn: CN=a, auth-tls-error-page: 'https://help.test/', auth-tls-pass-certificate-to-upstream: 'true' }

@@ -5,7 +5,7 @@ import type { Evaluated } from './evaluate.ts';
 import type { Model } from './model.ts';
 import type { Outcome, Spelling } from './outcome.ts';
 import { outcomeOf, respell, type Respelt } from './respell.ts';
-import { OWN_PREFIX } from './row.ts';
+import { OWN_PREFIX, targetsOf } from './row.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
 import { choose, writtenOn, type Written } from './written.ts';
 
@@ -81,11 +81,17 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = respelt?.sources.length ? respelt.sources : [outcomeOf({ row }, undefined)];
+  // Other controllers ignore a protection that lacks what it needs. If that is only misspelt, the protection was wanted.
+  const breaksNeed = (other: Outcome): boolean =>
+    other.kind === 'invalid' &&
+    targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>
+      row.needs.includes(OWN_PREFIX + name),
+    );
   for (const source of sources) {
     const isOwn = source.declared === row.name;
     const protects = row.content.security || tables.rows.get(source.declared!)!.content.security;
     if (kind === 'inactive' && (source.on === 'default' || Object.keys(source.spelling).length > 1)) continue;
-    const closes = protects && (kind !== 'inactive' || isOwn);
+    const closes = protects && (kind !== 'inactive' || isOwn || revised.values().some(breaksNeed));
     if (revised.get(source)?.closes !== true) revised.set(source, { ...source, kind, message, closes });
   }
 }

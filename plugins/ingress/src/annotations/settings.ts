@@ -25,17 +25,21 @@ const schema = z
   })
   .prefault({});
 
-/** `settings.annotations`, which chart/libraries/annotations.yaml describes, and `settings.features.snippets`. */
-export type AnnotationSettings = z.output<typeof schema> & { readonly snippets: boolean };
+/** `settings.annotations`, which chart/libraries/annotations.yaml describes, and the other settings that annotations need. */
+export type AnnotationSettings = z.output<typeof schema> & {
+  readonly has: Readonly<Record<'snippets' | 'firewall' | 'trustedProxies', boolean>>;
+};
 
 /** @throws Refused */
 export function annotationSettings(settings: JsonObject): AnnotationSettings {
   const parsed = schema.safeParse(settings['annotations']);
-  if (parsed.success)
-    return {
-      ...parsed.data,
-      snippets: (settings['features'] as JsonObject | undefined)?.['snippets'] === true,
-    };
+  const { snippets, waf } = (settings['features'] ?? {}) as { snippets?: unknown; waf?: { agent?: unknown } };
+  const has = {
+    snippets: snippets === true,
+    firewall: Boolean(waf?.agent),
+    trustedProxies: Array.isArray(settings['trustedProxies']),
+  };
+  if (parsed.success) return { ...parsed.data, has };
   throw new Refused(
     parsed.error.issues.map(({ path, message }) => ({
       where: ['settings.annotations', ...path].join('.'),

@@ -76,19 +76,17 @@ export class AnnotationTables {
     );
   }
 
-  /** The declaration of an annotation as written. A prefix that dialects share belongs to `dialect` first. */
+  /** The declaration of an annotation as written. A prefix that dialects share belongs to `dialect`. */
   find(name: string, dialect?: Dialect): Row | undefined {
-    return (
-      this.rows.get(name) ?? this.findAll(name, dialect ? [dialect, ...this.dialects] : this.dialects)[0]
-    );
+    if (this.rows.has(name)) return this.rows.get(name);
+    const prefix = prefixOf(name);
+    const owner = [dialect, ...this.dialects].find((one) => one?.prefixes.includes(prefix));
+    return owner && this.rows.get(owner.prefixes[0] + name.slice(prefix.length));
   }
 
-  /** Its declarations in all dialects with its prefix. */
-  findAll(name: string, dialects = this.dialects): readonly Row[] {
-    const prefix = prefixOf(name);
-    return dialects
-      .filter(({ prefixes }) => prefixes.includes(prefix))
-      .flatMap(({ prefixes }) => this.rows.get(prefixes[0] + name.slice(prefix.length)) ?? []);
+  /** Whether any dialect with its prefix reads an annotation as a protection. */
+  protectsElsewhere(name: string): boolean {
+    return this.dialects.some((dialect) => this.find(name, dialect)?.content.security);
   }
 
   /** The dialect that would read an annotation if its library were on. */

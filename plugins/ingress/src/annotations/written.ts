@@ -63,6 +63,13 @@ function unknown(tables: AnnotationTables, written: Written, suggests: boolean):
   const library = tables.missingDialect(written.name);
   if (library !== undefined)
     return { ...outcome, message: `the annotations of ${library} are not switched on` };
+  if (tables.protectsElsewhere(written.name)) {
+    return {
+      ...outcome,
+      closes: true,
+      message: 'it belongs to another dialect than this Ingress; write it with the first prefix of its own',
+    };
+  }
   const prefix = prefixOf(written.name);
   const names = tables.rows
     .keys()

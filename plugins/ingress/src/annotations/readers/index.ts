@@ -2,6 +2,7 @@ import type { Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/routing'
 import { BadValue } from '../outcome.ts';
 import { headersOf, itemsOf, parseAs } from '../value.ts';
 import { objectReaders } from './objects.ts';
+import { permittedReaders } from './permitted.ts';
 import type { Reader } from './reader.ts';
 import { readRules } from './rules.ts';
 import { withVariables } from './variables.ts';
@@ -36,6 +37,7 @@ function page(text: string): ErrorPage {
 /** The values of `syntax` in declarations with a `feature`. The declaration has checked the form of the value. */
 export const readers: Readonly<Record<string, Reader>> = {
   ...objectReaders,
+  ...permittedReaders,
   rules: readRules,
   /** Switches on a feature whose fields come from other annotations. */
   switch: ({ parsed }) => (parsed === true ? {} : undefined),
@@ -48,6 +50,7 @@ export const readers: Readonly<Record<string, Reader>> = {
   'empty-if-off': ({ text }) => (text === 'off' ? '' : text),
   'list-or-none': (value) => itemsOf(value).filter((item) => item !== '-'),
   variables: ({ text }, { context }) => withVariables(text, context),
+  'lines-with-variables': (value, { context }) => itemsOf(value).map((line) => withVariables(line, context)),
   'set-headers': headerEdits('set'),
   'add-headers': headerEdits('add'),
   'remove-headers': (value) => itemsOf(value).map((name): HeaderEdit => ({ kind: 'remove', name })),
@@ -71,10 +74,6 @@ export const readers: Readonly<Record<string, Reader>> = {
   },
   'auth-url': ({ text }, { context }) =>
     text === 'off' ? undefined : { to: { url: withVariables(text, context) } },
-  snippet({ text }, { context }) {
-    if (context.settings.snippets) return text;
-    throw new BadValue('lines of HAProxy need settings.features.snippets', 'unsupported');
-  },
   sni: ({ text }) => (text === '$host' ? { from: 'host' } : text),
   page: ({ text }) => page(text),
   replacement({ text }, { context }) {

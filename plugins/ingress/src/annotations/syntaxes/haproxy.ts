@@ -1,6 +1,6 @@
 import { quoted } from '@haptic/routing';
 import { BadValue } from '../outcome.ts';
-import { headersOf, parseAs } from '../value.ts';
+import { headersOf, itemsOf, parseAs } from '../value.ts';
 import type { Syntax } from './syntax.ts';
 
 const SAMPLES = new Map(
@@ -80,6 +80,7 @@ export const haproxySyntaxes: Readonly<Record<string, Syntax>> = {
   'haproxy-time': ({ text }) => fromTime(text),
   'haproxy-time-in-seconds': ({ text }) =>
     String(Math.floor(Number(parseAs('duration', fromTime(text)).parsed) / 1000)),
+  'haproxy-samples': (value) => itemsOf(value).map(variableOf).join('\n'),
   'haproxy-format': ({ text }) => fromLogFormat(text),
   'haproxy-headers': (headers) =>
     headersOf(headers)

@@ -8,6 +8,12 @@ const LONGEST_SECONDS = 24 * 86_400;
 
 const RETRY_WORDS: Readonly<Record<string, string>> = { error: 'connect, reset', invalid_header: 'invalid' };
 
+const ENGINE_MODES = new Map([
+  ['secruleengine on', 'deny'],
+  ['secruleengine detectiononly', 'detect'],
+  ['secruleengine off', 'off'],
+]);
+
 function rate(unit: string): Syntax {
   return ({ text }, sibling) =>
     `${text}/${unit} burst ${Number(text) * Number(sibling('limit-burst-multiplier') ?? 5)}`;
@@ -79,5 +85,12 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   'nginx-ssl-name': ({ text }, sibling) =>
     sibling('proxy-ssl-server-name') === 'on' ? { 'backend-tls-sni': text } : text,
   'client-secret': ({ text }, sibling) => (sibling('auth-tls-verify-client') === 'off' ? {} : text),
+  modsecurity(value) {
+    const lines = itemsOf(value).filter((line) => !/^(?:#|Sec(?:Audit|Debug|StatusEngine))/.test(line));
+    const modes = lines.map((line) => ENGINE_MODES.get(line.toLowerCase().replace(/\s+/, ' ')));
+    if (modes.includes(undefined))
+      throw new BadValue('rules belong to the configuration of the agent', 'unsupported');
+    return modes.at(-1) ?? {};
+  },
   lines: (value) => itemsOf(value).join('\n'),
 };

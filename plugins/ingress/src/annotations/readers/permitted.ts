@@ -1,0 +1,23 @@
+import { BadValue } from '../outcome.ts';
+import type { Reader } from './reader.ts';
+
+function needs(isSet: boolean, setting: string): void {
+  if (!isSet) throw new BadValue(`it needs ${setting}`, 'unsupported');
+}
+
+/** Readers of annotations that work only with a setting of the operator. */
+export const permittedReaders: Readonly<Record<string, Reader>> = {
+  snippet({ text }, { context }) {
+    needs(context.settings.has.snippets, 'settings.features.snippets');
+    return text;
+  },
+  waf({ text }, { context }) {
+    if (text === 'deny') needs(context.settings.has.firewall, 'a firewall in settings.features.waf.agent');
+    return text === 'off' ? undefined : text;
+  },
+  // Otherwise access lists would see the address of a load balancer.
+  'source-header'({ text }, { context }) {
+    needs(context.settings.has.trustedProxies, 'a list of networks in settings.trustedProxies');
+    return text;
+  },
+};
