@@ -34,6 +34,7 @@ annotations:
   haproxy-ingress.github.io/denylist-source-range: { type: cidr-list, means: {deny-list: $(value)}, security: true, appliesTo: [ingress, service], doc: '403 for these sources.' }
   haproxy-ingress.github.io/allowlist-source-header: { type: header-name, means: {source-header: $(value)}, security: true, appliesTo: [ingress, service], doc: Header that holds the source., differs: The header counts only in requests from settings.trustedProxies. }
   haproxy-ingress.github.io/auth-secret: { type: secret-ref, means: {auth-secret: $(value), auth-forward: 'true'}, security: true, appliesTo: [ingress, service], doc: Turns password checks on. }
+  haproxy-ingress.github.io/auth-type: { type: enum, enum: [basic], appliesTo: [ingress, service], doc: An annotation of earlier releases., unneeded: auth-secret is enough. }
   haproxy-ingress.github.io/auth-realm: { type: string, default: localhost, means: {auth-realm: $(value)}, needs: [auth-secret], appliesTo: [ingress, service], doc: Text of the password prompt. }
 
   # External authentication

@@ -178,10 +178,14 @@ templateSnippets:
           http-request set-dst var(txn.address)
           http-request set-dst-port var(txn.server),word(3,' ')
           use-server https if { var(txn.server) -m beg https }
-        server http 0.0.0.0:0
-        server https 0.0.0.0:0 weight 0 ssl verify required ca-file @system-ca sni var(txn.name) no-ssl-reuse
+        server http {% include "features-external-address" %}
+        server https {% include "features-external-address" %} weight 0 ssl verify required ca-file @system-ca sni var(txn.name) no-ssl-reuse
       {% endif %}
       {% endsection %}
+
+  # This address stands for the one that set-dst chose. With any other, all calls outside the cluster go there.
+  features-external-address:
+    template: 0.0.0.0:0
 
 files:
   features-calls.lua:

@@ -55,7 +55,7 @@ describe('precedence', () => {
     ['haproxytech', 'user-keys'],
   ])('the class gives the shared prefix to %s', (name, secret) => {
     const annotations = {
-      'ingress.kubernetes.io/auth-type': 'basic-auth',
+      ...(name === 'haproxytech' && { 'ingress.kubernetes.io/auth-type': 'basic-auth' }),
       'ingress.kubernetes.io/auth-secret': secret,
     };
     const reading = read(annotations, {}, withSettings({ dialects: { [name]: { classes: ['haptic'] } } }));

@@ -99,7 +99,11 @@ function configOf(settings: JsonObject, namePort: number): object {
     metadata: { name: 'cases' },
     spec: {
       settings,
-      templateSnippets: { 'section-resolvers': { template } },
+      templateSnippets: {
+        'section-resolvers': { template },
+        // The probe disables servers that could be on another machine.
+        'features-external-address': { template: '127.0.0.1' },
+      },
     },
   };
 }

@@ -16,6 +16,7 @@
   inert: { ssl-always-add-https: 'true' }
   model: { route: { httpsRedirect: { when: certificate }, hsts: max-age=5; includeSubDomains; preload } }
 - given: { allowlist-source-range: '10.0.0.0/8,!10.1.0.0/16', denylist-source-range: 10.0.0.1, allowlist-source-header: X-Client, auth-secret: users, auth-realm: Staff }
+  inert: { auth-type: basic }
   model: { route: { allow: [10.0.0.0/8, '!10.1.0.0/16'], deny: [10.0.0.1], sourceHeader: X-Client, basicAuth: { realm: Staff, users: [{ name: jane }, { name: bob, hash: '{PLAIN}a:b' }] } } }
 - given: { auth-url: 'svc://app:80/check', auth-method: '*', auth-signin: '/in?rd=%[path]', auth-headers-request: Cookie, auth-headers-succeed: X-*, auth-headers-fail: '-' }
   inert: { auth-external-placement: frontend }
