@@ -67,8 +67,12 @@ export function configObject(namespace: string, libraries: readonly Manifest[], 
 export type Watched = 'its own' | 'all';
 
 /** All libraries of the chart. */
-export function libraryObjects(namespace: string, watched: Watched = 'its own'): readonly Manifest[] {
-  return LIBRARIES.map((name) => {
+export function libraryObjects(
+  namespace: string,
+  watched: Watched = 'its own',
+  names: readonly string[] = LIBRARIES,
+): readonly Manifest[] {
+  return names.map((name) => {
     const library = libraryObject(namespace, name);
     return watched === 'all' ? library : libraryObject(namespace, name, onlyIn(namespace, library));
   });
