@@ -1,5 +1,6 @@
 import type { Fixtures } from '@haptic/core/contract';
 import { ingress, nginx, renderer, type Annotations } from '../test/annotations/world.ts';
+import { cleanUp } from '../test/haproxy/cleanup.ts';
 import { serviceObject, sliceObject } from '../test/routing/rules.ts';
 import { compared, type BenchResult } from './bench.ts';
 
@@ -77,6 +78,7 @@ export async function run([count = 3_000]: readonly number[] = []): Promise<read
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const { annotations, rounds } of kinds) rounds.push(await measure(count, annotations));
   }
+  await cleanUp();
   const [plain, ...annotated] = kinds;
   return annotated.flatMap(({ name, rounds }) =>
     MEASURES.map(([what, unit], index) => {

@@ -27,7 +27,7 @@ templateSnippets:
           {% if features.healthCheck && features.healthCheck.http %}
           {% set check = features.healthCheck.http %}
           option httpchk
-          http-check send meth {{ check.method ?? "GET" }} uri {{ check.uri }} ver HTTP/1.1 hdr host {{ check.host ?? "localhost" }}
+          http-check send meth {{ check.method ?? "GET" }} uri {{ check.uri | expr }} ver HTTP/1.1 hdr host {{ check.host ?? "localhost" }}
           {% endif %}
           {% if features.keepAlive === false %}
           option http-server-close

@@ -57,6 +57,8 @@ function injected(rendered: Rendered): readonly string[] {
     if (shape.startsWith('a file')) return text.includes('injected') ? text : [];
     if (!shape.startsWith('haproxy.cfg')) return /^(?:backend )?injected/.test(text) ? text : [];
     if (!/injected|HOME| \} \{ $/.test(text)) return [];
+    // In a list of parameters, a further line is a further parameter.
+    if (text.trim() === 'set-param backend injected') return [];
     const escapes = haproxyWords(text).some(
       (word) =>
         /^(?:injected|TRUE)$/.test(word) ||
