@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { main } from '@haptic/cli';
@@ -9,7 +10,7 @@ import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
 
-export const MARKUP = '<img src=x>\u001b[2J';
+const MARKUP = '<img src=x>\u001b[2J';
 
 /** Prints values of a Secret into a secret section, a secret map, a file, and carelessly into a plain map. */
 const CONFIG = `apiVersion: haproxy-haptic.org/v1alpha1
@@ -40,7 +41,13 @@ spec:
         {% endfor %}
 `;
 
-export function annotated(text: string, annotations: object): string {
+const GUARDED = [
+  ['staff', 'auth-secret', 'staff'],
+  ['vault', 'client-ca-secret', 'staff'],
+  ['tunnel', 'ssl-passthrough', 'true'],
+] as const;
+
+function annotated(text: string, annotations: object): string {
   return text.replace('spec:', `  annotations: ${JSON.stringify(annotations)}\nspec:`);
 }
 
@@ -69,9 +76,21 @@ export async function shop() {
       ingress('shop', 'shop.example', { '/cart': 'app', '/idle': 'idle', '/typo': 'ap', '/dead': 'dead' }),
     ),
   );
+  const hash = `{SHA}${createHash('sha1').update(random()).digest('base64')}`;
+  const stringData = { auth: `ann:${hash}`, 'ca.crt': authority.pair.cert };
+  await own.write(
+    'staff.json',
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'staff' }, stringData }),
+  );
+  for (const [name, key, value] of GUARDED) {
+    await own.write(
+      `${name}.yaml`,
+      annotated(ingress(name, `${name}.example`, { '/': 'app' }), { [`haproxy-haptic.org/${key}`]: value }),
+    );
+  }
   await own.write('dead.yaml', documents(service('dead'), endpoints('dead', await freePort())));
   await own.write('lost.yaml', ingress('lost', 'lost.example', { '/': 'app' }).replace('haptic', 'haptik'));
-  return { ...own, config, pair, secrets: { token, transformed: token.toUpperCase(), key: pair.key } };
+  return { ...own, config, pair, secrets: { token, hash, transformed: token.toUpperCase(), key: pair.key } };
 }
 
 export const REFUSED = annotated(ingress('refused', 'refused.example', { '/': 'app' }), { refuse: MARKUP });

@@ -13,7 +13,10 @@ import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { secureGet } from '../routing/tls-client.ts';
 import { command, REFUSED, shop } from './shop.ts';
+
+const httpsPort = await freePort();
 
 forEachVersion(({ binary }) => {
   let site: Awaited<ReturnType<typeof shop>>;
@@ -43,7 +46,7 @@ forEachVersion(({ binary }) => {
     run = await up({
       haproxy: binary,
       resources: [site.dir],
-      args: [`--config=${site.config}`, `--https-port=${await freePort()}`],
+      args: [`--config=${site.config}`, `--https-port=${httpsPort}`],
     });
     page = String(run.events().find(({ event }) => event === 'serving')!['page']);
     await until(
@@ -75,6 +78,7 @@ forEachVersion(({ binary }) => {
     ['shop.example', '/typo', 503, 'there is no Service "ap"'],
     ['shop.example', '/idle', 503, 'the Service has no EndpointSlice'],
     ['shop.example', '/dead', 503, 'check that the pods listen on the targetPort'],
+    ['staff.example', '/', 401, 'the route needs a password'],
     ['refused.example', '/', 503, 'Quarantined: Ingress default/refused'],
   ])('why finds the cause of %s%s: %i, %s', async (host, path, status, cause) => {
     expect(await answer(run.port, host, path)).toBe(status);
@@ -82,6 +86,27 @@ forEachVersion(({ binary }) => {
     expect(out).toContain(`→ ${status}: `);
     expect(out).toContain(cause);
     expect(out).not.toContain('\u001b');
+  });
+
+  test.each([
+    ['localhost', 'vault.example', 421, 'vault.example checks client certificates'],
+    ['localhost', 'tunnel.example', 421, 'TLS of tunnel.example is passed through'],
+    ['vault.example', 'vault.example', 400, 'a client certificate is required'],
+  ])(
+    'why finds the cause for a connection to %s and the host %s: %i',
+    async (servername, host, status, cause) => {
+      expect(await secureGet(httpsPort, host, { servername })).toMatchObject({ status });
+      const { out, code } = await ask('why', `curl -k https://${servername}:${httpsPort} -H 'Host: ${host}'`);
+      expect(out).toContain(`→ ${status}: `);
+      expect(out).toContain(cause);
+      expect(code).toBe(0);
+    },
+  );
+
+  test('why follows a connection that is passed through', async () => {
+    expect((await ask('why', 'https://tunnel.example')).out).toMatch(
+      /the whole connection goes to Service default\/app:80[^]*agrees/,
+    );
   });
 
   test('why notices a worker whose map differs from the plan', async () => {
@@ -103,6 +128,7 @@ forEachVersion(({ binary }) => {
     expect((await json('certs')).certificates).toMatchObject([
       { sni: 'secure.example', secret: { name: 'secure' }, serial, daysLeft: 3 },
       { sni: '*' },
+      { sni: 'vault.example' },
     ]);
   });
 
@@ -150,12 +176,21 @@ forEachVersion(({ binary }) => {
       'certificates',
       'pods',
       'why?q=https://secure.example',
+      'why?q=staff.example',
+      'explain?q=map:ann',
       'explain?q=map:S',
       'explain?q=tokens:S',
     ]) {
       texts.set(view, await (await fetch(page + view)).text());
     }
-    for (const name of ['config', 'diff', 'maps/tokens.map', 'maps/careless.map', 'files/token'])
+    for (const name of [
+      'config',
+      'diff',
+      'maps/users.map',
+      'maps/tokens.map',
+      'maps/careless.map',
+      'files/token',
+    ])
       expect(texts.get(name), name).toContain('[secret]');
     expect([...leaks(texts, site.secrets), ...leaks(texts, other.secrets)]).toEqual([]);
     expect((await ask('explain', `map:${site.secrets.token.slice(0, 9)}`)).err).toContain('no key');

@@ -36,7 +36,12 @@ function streamOf(trace: Trace, port: SourcePort): RouteRow | undefined {
     if (stream !== undefined) {
       const row = streamRow(served, port, stream);
       trace.objects.push(stream.object);
-      trace.step('rule', `${row.host} ${row.path}`, undefined, served.describe(stream.object));
+      trace.step(
+        'rule',
+        `${row.host} ${row.path}`,
+        trace.lookup('gateway-streams', key),
+        served.describe(stream.object),
+      );
       return row;
     }
     if (served.lookup('hosts', key) !== undefined) break;

@@ -24,8 +24,7 @@ const UNDECIDED: Partial<Record<keyof Features, string>> = {
 export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
   const described = describeFeatures(route, target);
   for (const { name, value } of described) {
-    // Values of headers, and those that they are compared with, are often credentials.
-    const shown = redactText(value.replaceAll(/"(value|equals)":"(?:[^"\\]|\\.)*"/g, '"$1":"…"'));
+    const shown = redactText(name === 'closed' ? value : JSON.stringify(JSON.parse(value, withoutValues)));
     const text = `${name} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
     if (!trace.steps.some((step) => step.text === text)) trace.step('feature', text);
     const doubt = UNDECIDED[name as keyof Features];
@@ -81,4 +80,9 @@ function redirected({ request, host, path, query }: Trace, status: number, text:
     )
     .join('');
   return { ...answer(status, `redirects to ${location}`), location };
+}
+
+/** Values of headers and parameters, and those that they are compared with, are often credentials. */
+function withoutValues(key: string, value: unknown): unknown {
+  return ['value', 'equals', 'parameters'].includes(key) ? '…' : value;
 }
