@@ -126,3 +126,11 @@ test('bash completes by the script', async () => {
   const script = `program=("$@"); haptic() { "\${program[@]}" "$@"; }\n${out}COMP_WORDS=(haptic why --output = j) COMP_CWORD=4; _haptic; echo "\${COMPREPLY[@]}"`;
   expect((await execa('bash', ['-c', script, 'bash', ...hapticCommand])).stdout).toBe('json');
 });
+
+test('doctor names each file that cannot be read', async () => {
+  const broken = await tempDir();
+  for (const name of ['a.yaml', 'b.yaml']) await writeFile(join(broken, name), 'kind: [');
+  expect((await command('doctor', `--resources=${broken}`)).out).toMatch(
+    /FileInvalid: \S+a\.yaml:1[^]*b\.yaml:1[^]*2 errors/,
+  );
+});

@@ -55,7 +55,7 @@ export class NoController extends Error {
 
 /** The leading controller, through the API server. Without a leader it is any controller that answers. */
 export async function inCluster(flags: TargetFlags, signal: AbortSignal): Promise<Remote> {
-  const api = connect(flags);
+  const api = apiOf(flags);
   try {
     const pods = await findControllers(api, flags, signal);
     const remotes = pods
@@ -73,6 +73,17 @@ export async function inCluster(flags: TargetFlags, signal: AbortSignal): Promis
   } catch (error) {
     await api.close();
     throw error;
+  }
+}
+
+function apiOf(flags: TargetFlags): KubeApi {
+  try {
+    return connect(flags);
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    throw new Refused(
+      `${error.message}\n  without a cluster, give --resources DIR, or --controller with the page of "haptic up"`,
+    );
   }
 }
 

@@ -61,7 +61,7 @@ async function configOf({ pipeline }: Controller, { signal }: Run): Promise<Conf
   if (!isJsonObject(ssl) || Object.keys(ssl['listeners'] ?? {}).length > 0) return set;
   const config = set.sources.at(-1)!;
   const spec = mergeJson(config.spec as JsonObject, {
-    settings: { ssl: { listeners: { 'i80-tls': { bind: ':443' } } } },
+    settings: { ssl: { listeners: { 'i80-tls': { bind: ':8443' } } } },
   });
   return { sources: set.sources.with(-1, { ...config, spec }) };
 }
@@ -72,13 +72,16 @@ async function judged(
   rendering: Promise<Served>,
   run: Run,
 ): Promise<Omit<Subject, 'now' | 'signal'>> {
+  const fileProblems = () => controller.host.tryUse(OBJECT_FILES)?.problems() ?? [];
   try {
     const served = await rendering;
-    const fileProblems = () => controller.host.tryUse(OBJECT_FILES)?.problems() ?? [];
+
     return { served, fileProblems, findings: await findingsOf(controller, served, run) };
   } catch (error) {
-    if (error instanceof Refused) return { served: undefined, problem: error };
-    throw error;
+    if (!(error instanceof Refused)) throw error;
+    return fileProblems().length > 0
+      ? { served: undefined, fileProblems }
+      : { served: undefined, problem: error };
   }
 }
 

@@ -12,6 +12,7 @@ import { objectChecks } from './api/checks.ts';
 import { securityFields } from './api/security-fields.ts';
 import { resourcesOf } from './gateways/service.ts';
 import { gatewayGlobal } from './haproxy/global.ts';
+import { sourcePorts } from './haproxy/source-ports.ts';
 import { ModelReader } from './model.ts';
 import { policyInterest } from './policies/route-policy.ts';
 import { statusesOf } from './status/statuses.ts';
@@ -31,6 +32,10 @@ export default definePlugin({
     const reader = new ModelReader(serveWithoutClasses ? 'haptic' : undefined);
     context.use(ROUTES).add({
       name: 'gateway',
+      ports(input) {
+        const model = reader.read(input);
+        return model ? sourcePorts(model) : [];
+      },
       routes(input) {
         const { routes = [], listeners = [], warnings = [] } = reader.read(input) ?? {};
         return { routes, listeners, warnings };

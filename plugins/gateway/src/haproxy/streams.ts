@@ -102,7 +102,7 @@ function nextHop(listener: GatewayListener, key: string): string {
     : NOWHERE;
 }
 
-function nameOf({ namespace, service, port, features }: BackendRef): string {
+export function nameOf({ namespace, service, port, features }: BackendRef): string {
   return `_stream_${namespace}_${service}_${port}${features ? `_${sha256(JSON.stringify(features)).slice(0, 16)}` : ''}`;
 }
 

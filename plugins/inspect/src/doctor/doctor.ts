@@ -42,7 +42,7 @@ function* ofController({ problem, served, live, gate, fileProblems }: Subject): 
       `${effect}: ${problem.message}`,
       'correct the place that the message names; `haptic validate` checks a folder',
     );
-  } else if (served === undefined) {
+  } else if (served === undefined && live !== undefined) {
     yield error(
       'NotServing',
       'controller',
