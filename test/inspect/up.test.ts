@@ -8,6 +8,7 @@ import { up, type Up } from '../e2e/haptic-process.ts';
 import { leaks } from '../e2e/leaks.ts';
 import { ingress } from '../e2e/objects.ts';
 import { answer } from '../e2e/site.ts';
+import { asYaml, gateway, route, to } from '../gateway/objects.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
@@ -16,7 +17,18 @@ import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { secureGet } from '../routing/tls-client.ts';
 import { command, REFUSED, shop } from './shop.ts';
 
-const httpsPort = await freePort();
+const [httpsPort, gatewayPort] = [await freePort(), await freePort()];
+
+const secure = { port: gatewayPort, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'secure' }] } };
+const GATEWAY = asYaml([
+  gateway('main', [
+    { ...secure, hostname: '*.gate.test' },
+    { ...secure, hostname: 'web.gate.test' },
+    { port: gatewayPort, protocol: 'TLS', hostname: 'raw.gate.test', tls: { mode: 'Passthrough' } },
+  ]),
+  route('web', [{ ...to('app'), matches: [{ headers: [{ name: 'x-canary', value: 'yes' }] }] }]),
+  route('raw', [to('app')], { hostnames: ['raw.gate.test'] }, 'TLSRoute'),
+]);
 
 forEachVersion(({ binary }) => {
   let site: Awaited<ReturnType<typeof shop>>;
@@ -42,6 +54,7 @@ forEachVersion(({ binary }) => {
   beforeAll(async () => {
     site = await shop();
     await site.write('refused.yaml', REFUSED);
+    await site.write('gateway.yaml', GATEWAY);
     await site.write('broken.yaml', 'kind: [');
     run = await up({
       haproxy: binary,
@@ -103,6 +116,37 @@ forEachVersion(({ binary }) => {
     },
   );
 
+  test.each([
+    [
+      'web.gate.test',
+      'yes',
+      200,
+      /→ served[^]*Gateway default\/main[^]*HTTPRoute default\/web rule 0[^]*agrees/,
+    ],
+    ['web.gate.test', 'no', 404, /→ 404[^]*no match +web\.gate\.test\/\* if header x-canary = "yes"/],
+    ['any.gate.test', 'yes', 421, /→ 421[^]*any\.gate\.test belongs to another listener/],
+    ['other.test', 'yes', undefined, /→ closed/],
+    ['raw.gate.test', 'yes', undefined, /whole connection[^]*TLSRoute default\/raw[^]*agrees/],
+  ])('why follows a Gateway for the name %s and the header %s', async (servername, value, status, text) => {
+    const wire = await secureGet(gatewayPort, 'web.gate.test', {
+      servername,
+      headers: { 'x-canary': value },
+    }).catch(() => undefined);
+    expect(wire?.status).toBe(status);
+    expect(
+      (
+        await ask(
+          'why',
+          `https://web.gate.test:${gatewayPort}`,
+          '--sni',
+          servername,
+          '-H',
+          `x-canary: ${value}`,
+        )
+      ).out,
+    ).toMatch(text);
+  });
+
   test('why follows a connection that is passed through', async () => {
     expect((await ask('why', 'https://tunnel.example')).out).toMatch(
       /the whole connection goes to Service default\/app:80[^]*agrees/,
@@ -124,10 +168,13 @@ forEachVersion(({ binary }) => {
     expect((await json('routes', 'shop.example/i')).routes).toMatchObject([
       { path: '/idle*', targets: [{ to: 'default/idle:80', ready: 0 }], object: 'Ingress default/shop' },
     ]);
+    expect((await ask('routes', 'TLSRoute')).out).toMatch(
+      /^raw\.gate\.test +\(tls \d+\) +default\/app:80 +1 /m,
+    );
     const { serialNumber: serial } = new X509Certificate(site.pair.cert);
-    expect((await json('certs')).certificates).toMatchObject([
+    expect((await json('certs', '.example')).certificates).toMatchObject([
       { sni: 'secure.example', secret: { name: 'secure' }, serial, daysLeft: 3 },
-      { sni: '*' },
+
       { sni: 'vault.example' },
     ]);
   });

@@ -126,15 +126,15 @@ function* ofServers(served: Served, readings: readonly PodReading[]): Generator<
 
 function* ofCertificates(served: Served, now: number): Generator<Diagnosis> {
   const ending = certificateRows(served, now).filter(({ daysLeft }) => daysLeft < EXPIRY_DAYS);
-  for (const [file, rows] of Map.groupBy(
+  for (const [subject, rows] of Map.groupBy(
     ending.sort((a, b) => a.daysLeft - b.daysLeft),
-    (row) => row.file,
+    ({ secret, file }) => (secret ? served.describe(secret) : file),
   )) {
-    const { secret, daysLeft, expires } = rows[0]!;
+    const { daysLeft, expires } = rows[0]!;
     yield {
       severity: daysLeft < 0 ? 'error' : 'warning',
       reason: daysLeft < 0 ? 'CertificateExpired' : 'CertificateExpiring',
-      subject: secret ? served.describe(secret) : file,
+      subject,
       message: `the certificate of ${listed(rows.map(({ sni }) => sni))} ${daysLeft < 0 ? 'expired' : 'expires'} at ${expires}`,
       next: 'renew it; with cert-manager, see why it has not: kubectl get certificates -A',
     };

@@ -46,18 +46,20 @@ export async function hostsView(subject: Subject, asked: Asked): Promise<Html> {
 }
 
 function route(
-  { host, path, conditions, features, object, targets }: RouteRow,
+  { listener, host, path, conditions, features, object, targets }: RouteRow,
   served: Served,
   traffic: Traffic,
 ): Html {
   const code = html`<code>${path}</code>`;
-  const scheme = served.lookup('secure-hosts', host)?.value === 'yes' ? 'https' : 'http';
-  const example = `${scheme}://${host.replace('*', 'any')}${path.replace(/\*$/, '')}`;
+  const port = served.ports.find(({ portKey }) => portKey === listener);
+  const isSecure = port ? port.transport === 'tls' : served.lookup('secure-hosts', host)?.value === 'yes';
+  const origin = `${isSecure ? 'https' : 'http'}://${host.replace('*', 'any')}${port ? `:${port.numbers[0]}` : ''}`;
+  const example = origin + path.replace(/\*$/, '');
   return html`<div class="route">
     <div>
       ${path.startsWith('/') ? link('why', example, code) : code}
       ${conditions.map((condition) => html`<small>if ${condition}</small>`)}
-      <small>${[object, ...features].join(' · ')}</small>
+      <small>${[object, ...(port ? [`port ${port.numbers[0]}`] : []), ...features].join(' · ')}</small>
     </div>
     <div>${targets.map((row) => target(row, served, traffic))}</div>
   </div>`;

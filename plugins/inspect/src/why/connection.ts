@@ -5,6 +5,8 @@ import type { Entrance } from './listener.ts';
 import { handshake, tlsEntry } from './tls.ts';
 import type { Ending, Trace } from './trace.ts';
 
+const STREAMS = 'gateway-streams';
+
 const closed = (text: string): readonly Ending[] => [{ percent: 100, text }];
 
 /** What happens before HAProxy reads a request. Undefined if it goes on to read one. */
@@ -21,12 +23,25 @@ export function connection(
             ? { percent, text: `the route has no ready endpoint (${to})` }
             : { percent, backend, text: `the whole connection goes to Service ${to}` },
         );
-  if (source !== undefined && source.transport !== 'http' && crtList === undefined)
+  if (
+    source !== undefined &&
+    source.transport !== 'http' &&
+    (crtList === undefined || isDropped(trace, portKey))
+  )
     return closed('no route of this port takes the connection');
   if (crtList !== undefined) handshake(trace, crtList);
   if (source?.needsClientCertificate)
     trace.doubts.add('the handshake fails without a valid client certificate');
   return undefined;
+}
+
+/** A port that reads the server name first closes connections for names without a listener. */
+function isDropped({ served, sni }: Trace, portKey: string): boolean {
+  if (!served.map(STREAMS)?.entries.some(([key]) => key.startsWith(`${portKey}/`))) return false;
+  const [next = '-'] = coveringTables(portKey, { kind: 'exact', name: sni }).flatMap(
+    (key) => served.lookup(STREAMS, key)?.value ?? [],
+  );
+  return !next.includes('-https=');
 }
 
 function streamOf(trace: Trace, port: SourcePort): RouteRow | undefined {
@@ -39,12 +54,12 @@ function streamOf(trace: Trace, port: SourcePort): RouteRow | undefined {
       trace.step(
         'rule',
         `${row.host} ${row.path}`,
-        trace.lookup('gateway-streams', key),
+        trace.lookup(STREAMS, key),
         served.describe(stream.object),
       );
       return row;
     }
-    if (served.lookup('hosts', key) !== undefined) break;
+    if (served.lookup(STREAMS, key) !== undefined) break;
   }
   return undefined;
 }
