@@ -2,12 +2,12 @@
 
 maps:
   # <route id>|<list>|<user> -> hash of the password
-  users: { match: str, value: str, layer: leaf, secret: true }
+  features-users: { match: str, value: str, layer: leaf, secret: true }
 
 templateSnippets:
   section-features-access:
     template: |
-      {% entries "users", routing.features.users %}
+      {% entries "features-users", routing.features.users %}
       {% section "backend _limits" %}
       backend _limits from base
           stick-table type binary len 20 size {{ settings.features.limitedClients | word }} expire 1d store gpt(2),conn_cur
@@ -82,7 +82,7 @@ files:
       {% verbatim %}
       local F = features
       local each, set = F.each, F.set
-      local users = Map.new("maps/users.map", Map._str)
+      local users = Map.new("maps/features-users.map", Map._str)
 
       -- Sources
 

@@ -30,7 +30,7 @@ export function usersProblem(users: BasicAuth['users']): string | undefined {
   return 'the bcrypt hashes are too slow together, expected at most 32 of cost 10 or 1024 of cost 5';
 }
 
-/** Names a list of users in `users.map`. The name is public, so it leaves out hashes that could be guessed from it. */
+/** Names a list of users in `features-users.map`. The name is public, so it leaves out hashes that could be guessed from it. */
 export function usersId(users: BasicAuth['users']): string {
   return digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(
     0,
@@ -38,7 +38,7 @@ export function usersId(users: BasicAuth['users']): string {
   );
 }
 
-/** Keys and values of `users.map` for a route, and of the userlist. The value `@name` refers to a user of the userlist. */
+/** Keys and values of `features-users.map` for a route, and of the userlist. The value `@name` refers to a user of the userlist. */
 export function userEntries(
   routeId: string,
   users: BasicAuth['users'],

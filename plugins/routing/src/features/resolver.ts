@@ -37,13 +37,15 @@ const settingsSchema = z.object({
 export function resolveFeatures(
   tables: readonly Table[],
   backends: readonly RoutedBackend[],
-  { settings, view }: GlobalInput,
+  { config, settings, view }: GlobalInput,
 ): {
   readonly features: RoutingFeatures;
   readonly backends: readonly RoutedBackend[];
   readonly warnings: readonly RouteWarning[];
 } {
-  const { data, error } = settingsSchema.safeParse(settings);
+  // Without the library, `settings.features` is the operator's own.
+  const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
+  const { data, error } = settingsSchema.safeParse(hasLibrary ? settings : {});
   if (error)
     throw new Refused(
       error.issues.map(({ path, message }) => ({ where: `settings.${path.join('.')}`, message })),

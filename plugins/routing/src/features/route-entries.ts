@@ -3,7 +3,7 @@ import type { PreparedRoute } from '../prepared-route.ts';
 import { userEntries } from './passwords.ts';
 import { tlsFiles } from './tls-files.ts';
 
-/** `features.map`, `users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
+/** `features.map`, `features-users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
 export const entryKinds = ['programs', 'users', 'userlist', 'authorities', 'certificates'] as const;
 export type FeatureEntries = Readonly<Record<(typeof entryKinds)[number], readonly MapEntry[]>>;
 
