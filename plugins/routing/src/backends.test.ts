@@ -1,4 +1,10 @@
-import type { JsonObject, KubeObject, StoreView, WatchView } from '@haptic/core/contract';
+import {
+  Refused,
+  type JsonObject,
+  type KubeObject,
+  type StoreView,
+  type WatchView,
+} from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { BackendResolver } from './backends.ts';
 import type { UsedBackend } from './used-backend.ts';
@@ -23,7 +29,9 @@ function watch(objects: readonly KubeObject[]): WatchView {
     served: true,
     list: () => objects,
     get: (_namespace, name) => objects.find(({ metadata }) => metadata.name === name),
-    by: () => [],
+    by: () => {
+      throw new Refused('no index');
+    },
     unavailable: () => [],
   };
 }

@@ -1,4 +1,4 @@
-import type { KubeObject, ObjectRef, Server, StoreView, WatchView } from '@haptic/core/contract';
+import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/contract';
 import { featuredServers, profileFeatures, type ProfileFeatures } from './features/profile.ts';
 import { featureKeywords } from './features/server-keywords.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from './kube-objects.ts';
@@ -7,12 +7,12 @@ import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from './quoted.ts';
 import type { BackendRef } from './route.ts';
 import { portOf, type ServicePort } from './service-port.ts';
+import { changedServices, serviceLabel, sliceFinder, type ServiceWatches } from './service-slices.ts';
 import { isSticky, trafficKeywords } from './service-traffic.ts';
 import type { RouteWarning } from './service.ts';
 import type { UsedBackend } from './used-backend.ts';
 import { slicesByZone } from './zones.ts';
 
-const serviceLabel = 'kubernetes.io/service-name';
 const hostName = /^(?=.{1,253}$)[A-Za-z0-9][A-Za-z0-9-]{0,62}(?:\.[A-Za-z0-9-]{1,63})*$/;
 
 /** A backend in the template global `routing`. */
@@ -54,74 +54,45 @@ interface Resolved {
  */
 export class BackendResolver {
   #before = new Map<string, Resolved>();
-  #services: WatchView | undefined;
+  #watches: ServiceWatches | undefined;
   #keywords: readonly string[] = [];
-  #slices: { readonly list: readonly KubeObject[]; readonly byService: SlicesByService } | undefined;
 
   /** @param keywords Words that every server line begins with. */
   resolve(
-    backends: readonly UsedBackend[],
+    wanted: readonly UsedBackend[],
     view: StoreView,
     keywords: readonly string[] = [],
   ): ResolvedBackends {
     if (!sameItems(this.#keywords, keywords)) this.#before.clear();
     this.#keywords = keywords;
-    const services = view.watch('services');
-    const slicesBefore = this.#slices?.byService;
-    const slicesByService = this.#slicesOf(view.watch('endpointslices').list());
-    // Without a changed Service or EndpointSlice, all known backends can be reused.
-    const unchanged = services === this.#services && slicesByService === slicesBefore;
-    this.#services = services;
-    const now = new Map<string, Resolved>();
-    for (const used of backends) {
+    const watches = { services: view.watch('services'), slices: view.watch('endpointslices') };
+    const changed = this.#watches && changedServices(watches, this.#watches);
+    const slicesOf = sliceFinder(watches.slices);
+    const current = (used: UsedBackend): Resolved | undefined => {
       const kept = this.#before.get(used.name);
-      if (unchanged && kept?.used === used) {
-        now.set(used.name, kept);
-        continue;
-      }
       const { namespace, service: name } = used.ref;
-      const service = services.get(namespace, name);
-      if (service === undefined) continue;
-      const slices = slicesByService.get(`${namespace}/${name}`) ?? [];
-      const same =
-        kept !== undefined &&
-        kept.used === used &&
-        kept.service === service &&
-        sameItems(kept.slices, slices);
-      now.set(
-        used.name,
-        same ? kept : { used, service, slices, ...resolve(used, service, slices, keywords) },
-      );
+      if (kept?.used === used && changed?.has(name) === false) return kept;
+      const service = watches.services.get(namespace, name);
+      if (service === undefined) return undefined;
+      const slices = slicesOf(namespace, name);
+      const isSame = kept?.used === used && kept.service === service && sameItems(kept.slices, slices);
+      return isSame ? kept : { used, service, slices, ...resolve(used, service, slices, keywords) };
+    };
+    const now = new Map<string, Resolved>();
+    for (const one of wanted) {
+      const resolved = current(one);
+      if (resolved !== undefined) now.set(one.name, resolved);
     }
     this.#before = now;
-    const resolved = [...now.values()];
-    return {
-      backends: resolved.flatMap(({ backend }) => backend ?? []),
-      warnings: resolved.flatMap(({ warning }) => warning ?? []),
-    };
-  }
-
-  #slicesOf(list: readonly KubeObject[]): SlicesByService {
-    if (this.#slices === undefined || !sameItems(this.#slices.list, list)) {
-      this.#slices = { list, byService: groupByService(list) };
+    this.#watches = watches;
+    const backends: RoutedBackend[] = [];
+    const warnings: RouteWarning[] = [];
+    for (const { backend, warning } of now.values()) {
+      if (backend !== undefined) backends.push(backend);
+      if (warning !== undefined) warnings.push(warning);
     }
-    return this.#slices.byService;
+    return { backends, warnings };
   }
-}
-
-type SlicesByService = ReadonlyMap<string, readonly KubeObject[]>;
-
-function groupByService(slices: readonly KubeObject[]): SlicesByService {
-  const groups = new Map<string, KubeObject[]>();
-  for (const slice of slices) {
-    const service = slice.metadata.labels?.[serviceLabel];
-    if (service === undefined) continue;
-    const key = `${slice.metadata.namespace ?? ''}/${service}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [slice]);
-    else group.push(slice);
-  }
-  return groups;
 }
 
 function resolve(
