@@ -13,6 +13,7 @@ import { z } from 'zod';
 import { Annotator } from './annotations/annotator.ts';
 import type { PlainIngress } from './annotations/readings.ts';
 import { certificateClaims } from './certificate-claims.ts';
+import { changedNames } from './changed-names.ts';
 import { Destinations, unavailableDestinations } from './destination.ts';
 import { IngressClasses, type ClassOptions } from './ingress-class.ts';
 import { readIngress, type IngressBackend, type IngressSpec } from './ingress-object.ts';
@@ -46,7 +47,7 @@ interface Kept extends ServedIngress {
   readonly listeners: readonly Listener[];
   readonly externalNames: boolean;
   /** The Services at the last render. If they are the same object, nothing has to be compared. */
-  readonly watch: WatchView;
+  watch: WatchView;
   /** The Services of the backends. */
   readonly services: readonly (KubeObject | undefined)[];
   /** The resolved backends as JSON. The Ingress is translated again when they change. */
@@ -69,6 +70,7 @@ export class IngressReader {
   /** By settings. */
   readonly #annotators = new WeakMap<object, { readonly config: object; readonly annotator: Annotator }>();
   #listeners: readonly Listener[] = [];
+  #services: WatchView | undefined;
   #last: { readonly input: GlobalInput; readonly models: IngressModels } | undefined;
 
   constructor(options: ClassOptions) {
@@ -77,7 +79,7 @@ export class IngressReader {
 
   /** Called twice in each render, for the routes and for the template global; the second call returns the same result. */
   read(input: GlobalInput): IngressModels {
-    if (this.#last?.input.view !== input.view || this.#last.input.settings !== input.settings) {
+    if (this.#last === undefined || !hasSameIngresses(input, this.#last.input)) {
       this.#last = { input, models: this.#read(input) };
     }
     return this.#last.models;
@@ -95,6 +97,12 @@ export class IngressReader {
       watch: view.watch('services'),
       externalNames: settings['externalNames'] === true,
     };
+    const former = this.#services;
+    const changed = changedNames([from.watch], [former]);
+    this.#services = from.watch;
+    const isUntouched = ({ watch, services }: Kept): boolean =>
+      watch === former &&
+      services.every((service) => service && changed?.has(service.metadata.name) === false);
     const own: (PlainIngress & { readonly plain: ServedIngress })[] = [];
     const warnings: RouteWarning[] = [];
     for (const object of view.watch('ingresses').list()) {
@@ -107,7 +115,7 @@ export class IngressReader {
         warnings.push({ object: objectRef(object), reason: 'IngressInvalid', message: read.problem });
         continue;
       }
-      const plain = this.#model(object, read.spec, from);
+      const plain = this.#model(object, read.spec, from, isUntouched);
       own.push({ object, spec: read.spec, routes: plain.model.routes, isQuarantined: false, plain });
     }
     const held = view
@@ -154,10 +162,16 @@ export class IngressReader {
     return routes;
   }
 
-  #model(object: KubeObject, spec: IngressSpec, from: Surroundings): Kept {
+  #model(
+    object: KubeObject,
+    spec: IngressSpec,
+    from: Surroundings,
+    isUntouched: (kept: Kept) => boolean,
+  ): Kept {
     const kept = this.#kept.get(object);
     const isSame = kept?.listeners === from.listeners && kept.externalNames === from.externalNames;
     const before = isSame ? kept : undefined;
+    if (before !== undefined && isUntouched(before)) before.watch = from.watch;
     if (before?.watch === from.watch) return before;
     const now = translated(object, spec, from, before);
     this.#kept.set(object, now);
@@ -183,6 +197,15 @@ export class IngressReader {
     }
     return this.#listeners;
   }
+}
+
+/** Whether two renders differ at most in EndpointSlices, which change most often and which routes do not depend on. */
+function hasSameIngresses({ view, config, settings }: GlobalInput, other: GlobalInput): boolean {
+  if (settings !== other.settings || config !== other.config || !sameItems(view.watches, other.view.watches))
+    return false;
+  return view.watches.every(
+    (name) => name === 'endpointslices' || view.watch(name) === other.view.watch(name),
+  );
 }
 
 const backendLists = new WeakMap<IngressSpec, readonly IngressBackend[]>();

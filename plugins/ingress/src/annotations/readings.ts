@@ -1,5 +1,6 @@
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
 import { sameItems, type Route } from '@haptic/routing';
+import { changedNames } from '../changed-names.ts';
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
 import { Context, type NamedKind, type Subject } from './context.ts';
 import { inputOf, isProblem, readWritten, type Reading } from './read.ts';
@@ -61,19 +62,27 @@ export class Readings {
     const watches = KINDS.map((kind) =>
       view.watches.includes(WATCHES[kind]) ? view.watch(WATCHES[kind]) : undefined,
     );
-    if (!sameItems(watches, this.#watches)) this.#watches = watches;
-    return ingresses.map((ingress) => this.#unchanged(ingress) ?? this.#read(ingress));
+    const former = this.#watches;
+    const changed = changedNames(watches, former);
+    if (!sameItems(watches, former)) this.#watches = watches;
+    return ingresses.map((ingress) => this.#unchanged(ingress, former, changed) ?? this.#read(ingress));
   }
 
   #find(kind: NamedKind, namespace: string, name: string): KubeObject | undefined {
     return this.#watches[KINDS.indexOf(kind)]?.get(namespace, name);
   }
 
-  #unchanged({ routes }: PlainIngress): ReadIngress | undefined {
+  #unchanged(
+    { routes }: PlainIngress,
+    former: Watches,
+    changed: ReadonlySet<string> | undefined,
+  ): ReadIngress | undefined {
     const kept = this.#kept.get(routes);
     if (kept === undefined || kept.watches === this.#watches) return kept?.read;
-    if (kept.lookups.some(([kind, namespace, name, found]) => this.#find(kind, namespace, name) !== found))
-      return undefined;
+    for (const [kind, namespace, name, found] of kept.lookups) {
+      const isUntouched = kept.watches === former && changed?.has(name) === false;
+      if (!isUntouched && this.#find(kind, namespace, name) !== found) return undefined;
+    }
     kept.watches = this.#watches;
     return kept.read;
   }
