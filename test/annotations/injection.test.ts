@@ -8,6 +8,8 @@ import { writeFiles } from '../routing/site.ts';
 import { annotationsOf, bothSpellings, examples, objectsOf, type Example } from './examples.ts';
 import { renderer, tables } from './world.ts';
 
+/** HAProxy reads no log format in these lines, except in header values of a check, which are host names. */
+const WITHOUT_FORMATS = /^\s*(?:server|cookie|http-check send) /;
 const isLong = process.env['HAPTIC_SOAK'] !== undefined;
 
 /** One example for each declared annotation, with its value changed. */
@@ -62,7 +64,7 @@ function injected(rendered: Rendered): readonly string[] {
     const escapes = haproxyWords(text).some(
       (word) =>
         /^(?:injected|TRUE)$/.test(word) ||
-        (!/^\s*server /.test(text) && word.replaceAll('%%', '').includes('%[env')),
+        (!WITHOUT_FORMATS.test(text) && word.replaceAll('%%', '').includes('%[env')),
     );
     return escapes ? text : [];
   });

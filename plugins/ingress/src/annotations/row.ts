@@ -26,9 +26,11 @@ export function prefixOf(name: string): string {
 export function rowOf(name: string, content: AnnotationContent, configured: string | undefined): Row {
   const prefix = prefixOf(name);
   const full = (names: readonly string[] = []): string[] => names.map((short) => prefix + short);
-  const parse = valueParser(content);
-  // Templates may read annotations themselves, with defaults of any form.
+  // Templates may read annotations themselves, with defaults of any form and strings of several lines.
   const isRead = content.feature ?? content.means ?? content.values ?? content.syntax ?? content.needs;
+  const parse = valueParser(
+    isRead === undefined && content.type === 'string' ? { ...content, type: 'text' } : content,
+  );
   const declared =
     isRead === undefined || typeof content.default === 'object' ? undefined : content.default?.toString();
   const text = configured ?? declared ?? '';

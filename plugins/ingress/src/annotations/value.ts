@@ -14,6 +14,8 @@ export interface Value {
 }
 
 const LONGEST_VALUE = 65_536;
+/** Half a buffer of HAProxy. */
+const LONGEST_ITEM = 8192;
 const SEPARATORS = { commas: /[,\n]/, blanks: /\s/, lines: /\n/ } as const;
 const LIST_TYPES: Readonly<Record<string, Form['list']>> = { 'cidr-list': 'commas', 'header-map': 'lines' };
 
@@ -50,6 +52,8 @@ export function valueParser(form: Form): (text: string) => Value {
     throw new BadValue(`expected ${acceptedForms(form)}, got ${quoted(text)}`);
   };
   const one = (text: string): Value => {
+    if (text.length > LONGEST_ITEM && form.type !== 'text')
+      throw new BadValue(`expected at most ${LONGEST_ITEM} characters`);
     const parsed = text.isWellFormed() && pattern?.test(text) !== false ? parse(text) : undefined;
     if (parsed === undefined || (typeof parsed === 'number' && (parsed < min || parsed > max)))
       return refuse(text);

@@ -1,3 +1,4 @@
+import { createSecureContext } from 'node:tls';
 import type { Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/routing';
 import { BadValue } from '../outcome.ts';
 import { headersOf, itemsOf, parseAs } from '../value.ts';
@@ -74,6 +75,15 @@ export const readers: Readonly<Record<string, Reader>> = {
   },
   'auth-url': ({ text }, { context }) =>
     text === 'off' ? undefined : { to: { url: withVariables(text, context) } },
+  ciphers({ text }) {
+    try {
+      // Node.js would take the names of TLS 1.3, which HAProxy has another keyword for.
+      createSecureContext({ ciphers: text.replace(/\bTLS_/g, 'NO_') });
+      return text;
+    } catch {
+      throw new BadValue('expected a list that selects a cipher, such as ECDHE-RSA-AES128-GCM-SHA256');
+    }
+  },
   sni: ({ text }) => (text === '$host' ? { from: 'host' } : text),
   page: ({ text }) => page(text),
   replacement({ text }, { context }) {
