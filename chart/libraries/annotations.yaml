@@ -10,6 +10,8 @@ settings:
   annotations:
     # Values for Ingresses that lack an annotation, by its full name. An empty value removes a declared default.
     defaults: {}
+    # False gives an Ingress without annotations no defaults at all. For validation tests that expect plain routes.
+    useDefaults: true
     # Whether annotations may name Secrets and ConfigMaps of other namespaces, and canaries join their Ingresses.
     crossNamespace: false
     # The dialect of Ingresses whose annotations and class show none. Each library of a dialect sets it.

@@ -29,7 +29,7 @@ validationTests:
 
   ingress-routes:
     description: Hosts, paths and endpoints of an Ingress become map entries and a backend.
-    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] }, defaultBackend: '' }
+    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] }, annotations: { useDefaults: false }, defaultBackend: '' }
     fixtures:
       ingresses:
         - apiVersion: networking.k8s.io/v1
@@ -99,7 +99,7 @@ validationTests:
 
   ingress-mistakes:
     description: An invalid rule has a warning and does not affect other rules.
-    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] } }
+    settings: { listeners: { i80: { bind: ':80' } }, ingress: { listeners: [i80] }, annotations: { useDefaults: false } }
     fixtures:
       ingresses:
         - apiVersion: networking.k8s.io/v1

@@ -310,6 +310,7 @@ validationTests:
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }
+      annotations: { useDefaults: false }
       ssl:
         listeners: { i80-tls: { bind: ':443' } }
         defaultCertificate: ''

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { hapticCommand } from '../program/index.ts';
@@ -30,11 +31,12 @@ spec:
     spareBackends: 0
     accessLog: true
     luaMemory: 512
+    annotations: { defaults: { haproxy-haptic.org/allow-list: 10.0.0.0/8 } }
     ingress: { listeners: [i81] }
     ssl: { listeners: { i81-tls: { bind: ':8443' } }, redirect: { code: 302, port: 8443 }, hsts: max-age=60 }
 `;
 
-const allPassed = { passed: 5, failed: 0, skipped: 0, unjudged: 0 };
+const allPassed = { passed: 6, failed: 0, skipped: 0, unjudged: 0 };
 
 forEachVersion((haproxy) => {
   test('the shipped libraries pass their validation tests', async () => {
@@ -44,6 +46,7 @@ forEachVersion((haproxy) => {
   test('they pass them with other settings', async () => {
     const folder = await tempDir();
     await writeFile(join(folder, 'config.yaml'), OPERATORS);
-    expect(await validate(haproxy.binary, '--config', folder)).toMatchObject(allPassed);
+    const dialects = DIALECTS.flatMap((name) => ['--annotations', name]);
+    expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed);
   });
 });

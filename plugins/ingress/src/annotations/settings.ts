@@ -20,6 +20,7 @@ const schema = z
     assume: z.string().default(''),
     required: z.array(z.string()).default([]),
     defaults: texts,
+    useDefaults: z.boolean().default(true),
     crossNamespace: z.boolean().default(false),
     patternFiles: z.string().default(''),
   })

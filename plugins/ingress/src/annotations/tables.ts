@@ -68,6 +68,7 @@ export class AnnotationTables {
     const uses = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
     const sure = this.dialects.filter(({ prefixes }) => uses(prefixes[0]!));
     const used = sure.length > 0 ? sure : this.dialects.filter(({ prefixes }) => prefixes.some(uses));
+    if (used.length === 0 && !this.settings.useDefaults) return undefined;
     const candidates = used.length > 0 ? used : this.dialects;
     return (
       candidates.find(({ classes }) => classes.some((name) => name === className)) ??
@@ -113,6 +114,7 @@ export class AnnotationTables {
   #add(row: Row): void {
     this.rows.set(row.name, row);
     for (const alias of row.content.aliases ?? []) this.rows.set(row.prefix + alias, row);
+    if (row.needs.length === 0 && !this.settings.useDefaults) return;
     if (row.default === undefined && row.content.required !== true) return;
     for (const need of row.needs.length > 0 ? row.needs : [''])
       this.#followers.set(need, [...this.followers(need), row]);
