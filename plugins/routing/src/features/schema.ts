@@ -180,5 +180,9 @@ export const featuresSchema = z
 
 /** Why features are invalid, or undefined. */
 export function featuresProblem(features: Features): string | undefined {
-  return problemOf(featuresSchema, features);
+  if (!problems.has(features)) problems.set(features, problemOf(featuresSchema, features));
+  return problems.get(features);
 }
+
+/** Sources ask before the compiler does. */
+const problems = new WeakMap<Features, string | undefined>();
