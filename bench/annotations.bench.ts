@@ -4,8 +4,8 @@ import { cleanUp } from '../test/haproxy/cleanup.ts';
 import { serviceObject, sliceObject } from '../test/routing/rules.ts';
 import { compared, type BenchResult } from './bench.ts';
 
-const ROUNDS = 5;
-const CHANGES = 10;
+const ROUNDS = 3;
+const CHANGES = 5;
 
 /** Frequent annotations. A third of these Ingresses has a value that no other has. */
 const MIXED: readonly ((index: number) => Annotations)[] = [

@@ -62,6 +62,16 @@ test.each([
   expect(rendered.plan.events.map(({ object }) => object.name)).toContain('other');
 });
 
+test('equal annotations in two namespaces name two Secrets', async () => {
+  const { render } = await renderer();
+  const annotations = own({ 'auth-secret': 'users' });
+  const { plan } = await render({
+    ingresses: [ingress('main', annotations), ingress('other', annotations, { namespace: 'third' })],
+    services: [service('app'), service('app', {}, 'third')],
+  });
+  expect(plan.events).toMatchObject([{ object: { name: 'other' }, reason: 'AnnotationObjectMissing' }]);
+});
+
 test('a mistake on a Service is reported there', async () => {
   const { render } = await renderer();
   const rendered = await render({

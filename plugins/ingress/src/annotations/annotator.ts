@@ -1,7 +1,8 @@
 import type { GlobalInput } from '@haptic/core/contract';
 import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/routing';
+import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
-import { NO_EFFECT, Readings, type PlainIngress, type ReadIngress } from './readings.ts';
+import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
 import { furtherRoutes } from './routes/further-routes.ts';
 import { hostTlsOf } from './routes/host-tls.ts';
 import { Hosts, isCanary } from './routes/hosts.ts';

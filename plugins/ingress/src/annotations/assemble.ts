@@ -1,7 +1,7 @@
 import { backendFeaturesProblem, featuresProblem } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { evaluate, isOn, type Evaluated } from './evaluate.ts';
-import { merged, modelWith, type Model } from './model.ts';
+import { setField, type Model } from './model.ts';
 import { readers } from './readers/index.ts';
 import type { AnnotationTables } from './tables.ts';
 
@@ -10,15 +10,12 @@ export function assemble(
   tables: AnnotationTables,
   own: ReadonlyMap<string, { readonly value: string }>,
   context: Context,
-): { readonly model: Model; readonly evaluated: readonly Evaluated<Model>[] } {
+): { readonly model: Model; readonly evaluated: readonly Evaluated<unknown>[] } {
   const defaults = tables.followers('').filter(({ content }) => content.feature !== undefined);
   const evaluated = evaluate(tables, own, defaults, (row, value, sibling) => {
     const { feature, syntax } = row.content;
-    if (feature === undefined) return {};
-    return modelWith(
-      feature,
-      syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context }),
-    );
+    if (feature === undefined) return undefined;
+    return syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context });
   });
   let model = modelOf(evaluated);
   if (problemOf(model) !== undefined) {
@@ -29,8 +26,10 @@ export function assemble(
   return { model, evaluated };
 }
 
-function modelOf(evaluated: readonly Evaluated<Model>[]): Model {
-  return evaluated.reduce<Model>((model, { result = {} }) => merged(model, result), {});
+function modelOf(evaluated: readonly Evaluated<unknown>[]): Model {
+  const model = {};
+  for (const { row, result } of evaluated) if (result !== undefined) setField(model, row.field, result);
+  return model;
 }
 
 function problemOf({ route, backend }: Model): string | undefined {
@@ -38,12 +37,14 @@ function problemOf({ route, backend }: Model): string | undefined {
 }
 
 /** Checks the features one by one, so that a mistake in one leaves the others in effect. */
-function dropRefused(evaluated: readonly Evaluated<Model>[], model: Model): void {
+function dropRefused(evaluated: readonly Evaluated<unknown>[], model: Model): void {
   for (const part of ['route', 'backend'] as const) {
     for (const [field, value] of Object.entries(model[part] ?? {})) {
       const message = problemOf({ [part]: { [field]: value } });
       if (message === undefined) continue;
-      for (const entry of evaluated.filter(({ result }) => Object.hasOwn(result?.[part] ?? {}, field))) {
+      for (const entry of evaluated.filter(
+        ({ row, result }) => result !== undefined && row.field[0] === part && row.field[1] === field,
+      )) {
         entry.problem = { kind: 'invalid', message };
         delete entry.result;
       }
@@ -51,18 +52,21 @@ function dropRefused(evaluated: readonly Evaluated<Model>[], model: Model): void
   }
 }
 
-function refuseBlindProtections(evaluated: readonly Evaluated<Model>[]): void {
+const CHECKS_OF_REQUESTS = new Set([
+  'allow',
+  'deny',
+  'basicAuth',
+  'externalAuth',
+  'rules',
+  'hostRules',
+  'waf',
+  'clientCertificates',
+]);
+
+function refuseBlindProtections(evaluated: readonly Evaluated<unknown>[]): void {
   for (const entry of evaluated) {
-    const { allow, deny, basicAuth, externalAuth, rules } = entry.result?.route ?? {};
-    const protection =
-      allow ??
-      deny ??
-      basicAuth ??
-      externalAuth ??
-      rules ??
-      entry.result?.rules?.hostRules ??
-      entry.result?.tls?.clientCertificates;
-    if (protection === undefined || !entry.row.content.security || !isOn(entry.value)) continue;
+    const { field, content } = entry.row;
+    if (!CHECKS_OF_REQUESTS.has(field[1]!) || !content.security || !isOn(entry.value)) continue;
     entry.problem = {
       kind: 'unsupported',
       message: 'HAProxy cannot check requests that it passes through encrypted',

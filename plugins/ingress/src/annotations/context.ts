@@ -13,11 +13,12 @@ export interface Subject {
   readonly find: (kind: NamedKind, namespace: string, name: string) => KubeObject | undefined;
 }
 
-/** Gives syntaxes and readers access to objects. A reading that used none holds for every Ingress with equal annotations. */
+/** Gives syntaxes and readers access to objects. */
 export class Context {
   readonly settings: AnnotationSettings;
   readonly #subject: Subject;
-  isUsed = false;
+  /** The Ingresses with equal annotations for which the reading holds too. */
+  scope: 'all' | 'namespace' | 'none' = 'all';
 
   constructor(subject: Subject, settings: AnnotationSettings) {
     this.#subject = subject;
@@ -25,12 +26,13 @@ export class Context {
   }
 
   get subject(): Subject {
-    this.isUsed = true;
+    this.scope = 'none';
     return this.#subject;
   }
 
   get namespace(): string {
-    return this.subject.ingress.metadata.namespace ?? '';
+    if (this.scope === 'all') this.scope = 'namespace';
+    return this.#subject.ingress.metadata.namespace ?? '';
   }
 
   /** The object that an annotation names as `name` or `namespace/name`. @throws BadValue */
@@ -41,7 +43,7 @@ export class Context {
         `expected a ${kind} of namespace ${this.namespace}, got ${quoted(reference)}; others need settings.annotations.crossNamespace`,
       );
     }
-    const object = this.subject.find(kind, namespace, name);
+    const object = this.#subject.find(kind, namespace, name);
     if (object === undefined) throw new BadValue(`there is no ${kind} ${namespace}/${name}`, 'missing');
     return object;
   }

@@ -52,24 +52,20 @@ export interface PodGroups {
   readonly cookie?: string;
 }
 
-/** Merges the fields of `added` into a copy of `base`. Lists add up, and a feature that is switched off stays off. */
-export function merged<T>(base: T, added: T): T {
-  if (base === false) return base;
-  if (Array.isArray(base) && Array.isArray(added)) return [...base, ...added] as T;
-  if (!isRecord(base) || !isRecord(added)) return added ?? base;
-  const result: Record<string, unknown> = { ...base };
-  for (const key of Object.keys(added))
-    result[key] = merged(Object.hasOwn(base, key) ? base[key] : undefined, added[key]);
-  return result as T;
+type Fields = Record<string, unknown>;
+
+/** Sets a field of a model. Lists add up, objects are merged, and a feature that is switched off stays off. */
+export function setField(model: Model, path: readonly string[], value: unknown): void {
+  let parent: unknown = model;
+  for (let depth = 0; depth < path.length - 1 && isRecord(parent); depth += 1)
+    parent = parent[path[depth]!] ??= {};
+  if (!isRecord(parent)) return;
+  const key = path.at(-1)!;
+  const before = parent[key];
+  if (Array.isArray(before)) parent[key] = before.concat(value);
+  else parent[key] = isRecord(value) ? { ...(isRecord(before) && before), ...value } : value;
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
+function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** A model with only this field. */
-export function modelWith(feature: string, value: unknown): Model {
-  return value === undefined
-    ? {}
-    : (feature.split('.').reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Model);
 }

@@ -75,7 +75,7 @@ export function isProblem({ kind }: Outcome): boolean {
 /** Reports the problem of an annotation of HAPTIC for the annotations that it was translated from. */
 function blame(
   tables: AnnotationTables,
-  { row, problem }: Evaluated<Model>,
+  { row, problem }: Evaluated<unknown>,
   respelt: Respelt | undefined,
   revised: Map<Outcome, Outcome>,
 ): void {

@@ -77,9 +77,12 @@ function spell({ content }: Row, value: Value, sibling: Sibling, context: Contex
   if (typeof translated !== 'string') return new Translated(translated);
   const spelling: Record<string, string> = {};
   for (const [name, template] of Object.entries(listed ?? means ?? {})) {
-    spelling[name] = template.replace(/\$\(([\w.-]+)\)/g, (_, other: string) =>
-      other === 'value' ? translated : (sibling(other) ?? ''),
-    );
+    spelling[name] =
+      template === '$(value)'
+        ? translated
+        : template.replace(/\$\(([\w.-]+)\)/g, (_, other: string) =>
+            other === 'value' ? translated : (sibling(other) ?? ''),
+          );
   }
   return new Translated(spelling);
 }

@@ -9,6 +9,8 @@ export interface Row {
   /** With its slash. */
   readonly prefix: string;
   readonly content: AnnotationContent;
+  /** The parts of `feature`. */
+  readonly field: readonly string[];
   /** Full names. */
   readonly needs: readonly string[];
   readonly unless: readonly string[];
@@ -38,6 +40,7 @@ export function rowOf(name: string, content: AnnotationContent, configured: stri
     name,
     prefix,
     content,
+    field: content.feature?.split('.') ?? [],
     needs: full(content.needs),
     unless: full(content.unless),
     parse,

@@ -15,7 +15,7 @@ export interface Dialect {
   readonly implies: Spelling;
 }
 
-const FEATURE = /^(?:route|backend|tls|rules)(?:\.(?!constructor|prototype)[A-Za-z0-9]+)*$/;
+const FEATURE = /^(?:route|backend|tls|rules)(?:\.[A-Za-z0-9]+)+$/;
 
 /** The declared annotations of a configuration, indexed. */
 export class AnnotationTables {

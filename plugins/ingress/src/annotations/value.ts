@@ -60,7 +60,7 @@ export function valueParser(form: Form): (text: string) => Value {
     const keepsText = typeof parsed === 'object' || form.type === 'duration' || form.type === 'size';
     return { parsed, text: keepsText ? text : String(parsed) };
   };
-  return (text) => {
+  return rememberingLast((text) => {
     if (text.length > LONGEST_VALUE) throw new BadValue(`expected at most ${LONGEST_VALUE} characters`);
     if (list === undefined) return one(text);
     const items = text
@@ -73,7 +73,13 @@ export function valueParser(form: Form): (text: string) => Value {
       parsed: items.map(({ parsed }) => parsed),
       text: items.map((item) => item.text).join(list === 'lines' ? '\n' : ', '),
     };
-  };
+  });
+}
+
+/** Most values are defaults of a dialect, which come again with every Ingress. */
+function rememberingLast(parse: (text: string) => Value): (text: string) => Value {
+  let last: readonly [string, Value] | undefined;
+  return (text) => (last = last?.[0] === text ? last : [text, parse(text)])[1];
 }
 
 /** The items of a list of texts. */
@@ -86,9 +92,11 @@ export function headersOf({ parsed }: Value): readonly { readonly name: string; 
   return parsed as { name: string; value: string }[];
 }
 
+const plainParsers = new Map(Object.keys(valueTypes).map((type) => [type, valueParser({ type })]));
+
 /** Checks a part of a value. @throws BadValue */
 export function parseAs(type: string, text: string): Value {
-  return valueParser({ type })(text);
+  return plainParsers.get(type)!(text);
 }
 
 /** A regular expression that matches this text. */

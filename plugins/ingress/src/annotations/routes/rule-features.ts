@@ -63,6 +63,12 @@ function askingRule(features: Features, path: string, { route }: ReadRule, { ask
   return { ...features, externalAuth: { ...externalAuth, to: { backend: to.backend, uri } } };
 }
 
+/** The compiler checks each object of features once, and most rules have the same path. */
+const lastWithCookie = new WeakMap<
+  BackendFeatures,
+  { readonly key: string; readonly features: BackendFeatures }
+>();
+
 export function backendFeaturesOf(
   { route, effect: { model } }: ReadRule,
   { ingress }: Work,
@@ -79,7 +85,10 @@ export function backendFeaturesOf(
     ...(domains.length > 0 && { domains }),
     ...backend.cookie,
   };
-  return { ...backend, cookie };
+  const key = `${path} ${domains.join()}`;
+  if (lastWithCookie.get(backend)?.key !== key)
+    lastWithCookie.set(backend, { key, features: { ...backend, cookie } });
+  return lastWithCookie.get(backend)!.features;
 }
 
 export function withBackendFeatures(target: Target, features: BackendFeatures | undefined): Target {

@@ -13,6 +13,8 @@ const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, w
 /** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
 export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
   const routes = wantedRoutes(rule, isAffected, work);
+  const { path, conditions } = routes[0] ?? rule.route;
+  if (routes.length <= 1 && path === rule.route.path && conditions.length === 0) return routes;
   const refused = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
   if (refused === undefined || 'problem' in prepareRoute(rule.route)) return routes;
   // The compiler would drop the route, and its requests would reach a wider rule without its protections.

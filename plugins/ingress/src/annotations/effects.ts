@@ -1,0 +1,67 @@
+import type { KubeObject } from '@haptic/core/contract';
+import { Context, type NamedKind, type Subject } from './context.ts';
+import { inputOf, isProblem, readWritten, type Reading } from './read.ts';
+import type { AnnotationTables } from './tables.ts';
+
+/** What routes need of a reading. `outcomes` has only the problems. */
+export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
+
+export const NO_EFFECT: Effect = Object.freeze({ model: {}, closed: false, outcomes: [] });
+
+export type Lookup = readonly [
+  kind: NamedKind,
+  namespace: string,
+  name: string,
+  found: KubeObject | undefined,
+];
+
+/** Adds each call of `find` to `lookups`. */
+export function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
+  return (kind, namespace, name) => {
+    const found = find(kind, namespace, name);
+    lookups.push([kind, namespace, name, found]);
+    return found;
+  };
+}
+
+/** Characters of all keys of shared readings. */
+const SHARED_SIZE = 1_000_000;
+
+/** Ingresses with equal annotations share one model, which the route compiler then checks and encodes once. */
+export class Effects {
+  readonly #tables: AnnotationTables;
+  readonly #shared = new Map<string, { readonly effect: Effect; readonly lookups: readonly Lookup[] }>();
+  #sharedSize = 0;
+
+  constructor(tables: AnnotationTables) {
+    this.#tables = tables;
+  }
+
+  of(subject: Subject): Effect {
+    const { ingress, find } = subject;
+    const input = inputOf(this.#tables, subject);
+    const key = JSON.stringify([input.dialect?.name, input.written]);
+    const inNamespace = `${key}${ingress.metadata.namespace}`;
+    const shared = this.#shared.get(key) ?? this.#shared.get(inNamespace);
+    if (shared?.lookups.every(([kind, namespace, name, found]) => find(kind, namespace, name) === found))
+      return shared.effect;
+
+    const lookups: Lookup[] = [];
+    const context = new Context({ ...subject, find: recording(find, lookups) }, this.#tables.settings);
+    const { model, closed, outcomes: all } = readWritten(this.#tables, input, context);
+    const outcomes = all.filter(isProblem);
+    const effect =
+      outcomes.length + Object.keys(model).length === 0 ? NO_EFFECT : { model, closed, outcomes };
+    if (context.scope === 'none') return effect;
+    this.#makeRoom(key.length);
+    this.#shared.set(context.scope === 'all' ? key : inNamespace, { effect, lookups });
+    return effect;
+  }
+
+  #makeRoom(size: number): void {
+    this.#sharedSize += size;
+    if (this.#sharedSize <= SHARED_SIZE) return;
+    this.#shared.clear();
+    this.#sharedSize = size;
+  }
+}
