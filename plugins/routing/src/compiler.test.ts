@@ -226,9 +226,11 @@ describe('from one compilation to the next', () => {
   /** Each step keeps some routes, as the identical objects, and adds some. */
   const steps = fc.array(
     fc.record({
-      keep: fc.array(fc.boolean(), { minLength: 40, maxLength: 40 }),
+      keep: fc.array(fc.constantFrom(true, true, true, true, false), { minLength: 40, maxLength: 40 }),
       add: routes,
-      strict: fc.boolean(),
+      at: fc.nat(12),
+      strict: fc.constantFrom(false, false, false, true),
+      narrow: fc.constantFrom(false, false, false, true),
     }),
     { minLength: 1, maxLength: 6 },
   );
@@ -238,11 +240,13 @@ describe('from one compilation to the next', () => {
       fc.property(steps, (list) => {
         const compiler = new RouteCompiler();
         let current: readonly Route[] = [];
-        for (const { keep, add, strict } of list) {
-          current = [...current.filter((_, index) => keep[index] === true), ...add];
+        for (const { keep, add, at, strict, narrow } of list) {
+          current = current.filter((_, index) => keep[index] === true).toSpliced(at, 0, ...add);
           const input = {
             routes: current,
-            listeners: [ingress],
+            listeners: narrow
+              ? [ingress, { ...ingress, host: { kind: 'exact' as const, name: 'b.a.test' } }]
+              : [ingress],
             tenancy: strict ? ('strict' as const) : ('shared' as const),
           };
           expect(compiler.compile(input)).toEqual(new RouteCompiler().compile(input));

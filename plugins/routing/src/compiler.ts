@@ -1,15 +1,15 @@
 import type { JsonObject } from '@haptic/core/contract';
+import { Arrivals } from './arrivals.ts';
 import { withinBudgets } from './budgets.ts';
 import { HostTables } from './host-tables.ts';
-import { listenerKey, Listeners } from './listeners.ts';
+import { Listeners } from './listeners.ts';
 import { joinEntries, uniqueEntries, type MapEntry } from './map-entry.ts';
-import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 import type { Listener, Route } from './route.ts';
-import { describeRoute, type Shadowed } from './shadow.ts';
-import { TableCache } from './table-cache.ts';
+import { sameItems } from './same-items.ts';
+import type { Shadowed } from './shadow.ts';
 import type { Table } from './table.ts';
 import type { Tenancy } from './tenancy.ts';
-import { keepUses, mergeUses, type UsedBackend } from './used-backend.ts';
+import { BackendUses, type UsedBackend } from './used-backend.ts';
 
 export interface RoutesToCompile {
   readonly routes: readonly Route[];
@@ -32,93 +32,50 @@ export interface CompiledRoutes {
   readonly tables: readonly Table[];
 }
 
-/** Routes by table, and the routes that no table can hold. */
-interface Arrivals {
-  readonly tables: ReadonlyMap<string, readonly PreparedRoute[]>;
-  readonly shadowed: readonly Shadowed[];
-}
-
 /**
  * Compiles routes to map entries. Tables with unchanged routes are reused from the last call; the result is the same as without
  * that cache.
  */
 export class RouteCompiler {
-  readonly #tables = new TableCache();
   readonly #hosts = new HostTables();
-  #backends: ReadonlyMap<string, UsedBackend> = new Map();
+  readonly #backends = new BackendUses();
+  #arrivals: Arrivals | undefined;
+  #listeners = { list: [] as readonly Listener[], served: new Listeners([]) };
 
   compile({ routes, listeners, tenancy, budgets = {} }: RoutesToCompile): CompiledRoutes {
-    const served = new Listeners([...listeners, ...listenersOf(routes)]);
+    const served = this.#served(listeners, routes);
     const allowed = withinBudgets(routes, budgets);
-    const arrivals = arrivalsOf(allowed.routes, served);
-    this.#tables.begin();
-    const own = new Map<string, Table>();
-    for (const [name, candidates] of arrivals.tables) {
-      own.set(name, this.#tables.owned(name, candidates, tenancy));
-    }
-    const hosts = this.#hosts.build(own, served, this.#tables);
-    const hostTables = [...own.values()];
-    const tables = [...hostTables, ...this.#tables.partial()];
-    this.#tables.end();
-    const routeIds = uniqueEntries(tables.map((table) => table.routeIds));
+    const arrivals = this.#arrivals?.tenancy === tenancy ? this.#arrivals : new Arrivals(tenancy);
+    // An update that throws must not leave half of its work to the next one.
+    this.#arrivals = undefined;
+    const { slots, shadowed } = arrivals.update(allowed.routes, served);
+    this.#arrivals = arrivals;
+    const { entries: hosts, partial } = this.#hosts.build(slots, arrivals.byName, served);
+    const hostTables = slots.map(({ table }) => table);
+    const tables = hostTables.concat([...partial]);
+    const elaborate = slots.filter(({ isPlain }) => !isPlain).map(({ table }) => table);
+    const entriesOf = (map: 'lists' | 'weights' | 'redirects' | 'routeIds'): readonly MapEntry[] =>
+      uniqueEntries([...elaborate, ...partial].map((table) => table[map]));
     return {
       hosts,
       paths: joinEntries(tables.map(({ paths }) => paths)),
-      lists: uniqueEntries(tables.map(({ lists }) => lists)),
-      weights: uniqueEntries(tables.map(({ weights }) => weights)),
-      redirects: uniqueEntries(tables.map(({ redirects }) => redirects)),
-      ids: joinEntries([...tables.map(({ keyIds }) => keyIds), routeIds]),
-      backends: this.#usedBackends(hostTables),
-      shadowed: [
-        ...allowed.shadowed,
-        ...arrivals.shadowed,
-        ...hostTables.flatMap(({ shadowed }) => shadowed),
-      ],
+      lists: entriesOf('lists'),
+      weights: entriesOf('weights'),
+      redirects: entriesOf('redirects'),
+      ids: joinEntries([...tables.map(({ keyIds }) => keyIds), entriesOf('routeIds')]),
+      backends: this.#backends.merge(hostTables.map(({ backends }) => backends)),
+      shadowed: [...allowed.shadowed, ...shadowed, ...elaborate.flatMap((table) => table.shadowed)],
       tables,
     };
   }
 
-  #usedBackends(tables: readonly Table[]): readonly UsedBackend[] {
-    const backends = mergeUses(tables.map((table) => table.backends));
-    keepUses(this.#backends, backends);
-    this.#backends = backends;
-    return [...backends.values()];
+  /** Returns the same object for the same listeners. */
+  #served(listeners: readonly Listener[], routes: readonly Route[]): Listeners {
+    const all = new Set(listeners);
+    let last: Listener | undefined;
+    for (const { listener } of routes) if (listener !== last) all.add((last = listener));
+    const list = [...all];
+    if (!sameItems(this.#listeners.list, list)) this.#listeners = { list, served: new Listeners(list) };
+    return this.#listeners.served;
   }
-}
-
-function listenersOf(routes: readonly Route[]): ReadonlySet<Listener> {
-  const listeners = new Set<Listener>();
-  for (const { listener } of routes) listeners.add(listener);
-  return listeners;
-}
-
-/** Groups routes by the table of their host. Invalid routes, and routes whose host another listener serves, are shadowed. */
-function arrivalsOf(routes: readonly Route[], listeners: Listeners): Arrivals {
-  const tables = new Map<string, PreparedRoute[]>();
-  const shadowed: Shadowed[] = [];
-  for (const route of routes) {
-    const prepared = prepareRoute(route);
-    if ('problem' in prepared) {
-      shadowed.push(invalid(route, prepared.problem));
-      continue;
-    }
-    if (listeners.ownerOf(prepared.covering) !== listenerKey(route.listener)) {
-      shadowed.push(ofOtherListener(route));
-      continue;
-    }
-    const table = tables.get(prepared.table);
-    if (table === undefined) tables.set(prepared.table, [prepared]);
-    else table.push(prepared);
-  }
-  return { tables, shadowed };
-}
-
-function invalid(route: Route, problem: string): Shadowed {
-  const message = `${describeRoute(route)} gets no traffic: ${problem}`;
-  return { origin: route.origin, reason: 'RouteInvalid', message };
-}
-
-function ofOtherListener(route: Route): Shadowed {
-  const message = `${describeRoute(route)} gets no traffic: a more specific listener of its port serves the host`;
-  return { origin: route.origin, reason: 'OtherListener', message };
 }

@@ -1,7 +1,7 @@
 import type { Listeners } from './listeners.ts';
 import type { MapEntry } from './map-entry.ts';
 import { sameItems } from './same-items.ts';
-import type { TableCache } from './table-cache.ts';
+import { TableCache } from './table-cache.ts';
 import type { Table } from './table.ts';
 
 /** The TLS context of hosts whose listener has none of its own. */
@@ -10,58 +10,105 @@ const sharedContext = '-';
 const securityMark = '!';
 
 /** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
-interface HostTable {
+export interface HostLine {
   readonly tables: readonly Table[];
+  /** Those of `tables` that are parts of other tables; undefined if there is none. */
+  readonly partial: readonly Table[] | undefined;
   readonly context: string;
   readonly entry: MapEntry;
+  /** The line holds while these two are the same. */
+  readonly own: Table | undefined;
+  readonly known: Known;
+}
+
+/** A table with a place for its line. */
+interface Host {
+  readonly name: string;
+  readonly table: Table;
+  readonly isWide: boolean;
+  line: HostLine | undefined;
+}
+
+interface Known {
+  readonly listeners: Listeners;
+  readonly cache: TableCache;
+  /** The tables of wildcard hosts and of the default host, by name. */
+  readonly widest: ReadonlyMap<string, Table>;
 }
 
 /** Builds the entries of `hosts.map`, and reuses those whose tables did not change. */
 export class HostTables {
-  #before = new Map<string, HostTable>();
+  readonly #cache = new TableCache();
+  #known: Known | undefined;
+  #ofListeners = new Map<string, HostLine>();
 
   /** One entry for each host with routes, and one for the host of each listener. */
-  build(own: ReadonlyMap<string, Table>, listeners: Listeners, cache: TableCache): readonly MapEntry[] {
-    const now = new Map<string, HostTable>();
-    const known = { own, listeners, cache, widest: widestOf(own) };
-    for (const [key, table] of own) {
-      if (!key.includes('^')) now.set(key, this.#line(key, table.covering, table, known));
-    }
-    for (const [key, covering] of listeners.all) {
-      if (!own.has(key)) now.set(key, this.#line(key, covering, undefined, known));
-    }
-    this.#before = now;
+  build(
+    hosts: readonly Host[],
+    names: { has(name: string): boolean },
+    listeners: Listeners,
+  ): { readonly entries: readonly MapEntry[]; readonly partial: ReadonlySet<Table> } {
+    const known = this.#knownOf(hosts, listeners);
     const entries: MapEntry[] = [];
-    for (const { entry } of now.values()) entries.push(entry);
-    return entries;
+    const partial = new Set<Table>();
+    const add = (line: HostLine): HostLine => {
+      entries.push(line.entry);
+      if (line.partial) for (const table of line.partial) partial.add(table);
+      return line;
+    };
+    for (const host of hosts) {
+      const { name, table, line } = host;
+      if (line?.own === table && line.known === known) add(line);
+      else if (!name.includes('^')) host.line = add(lineOf(name, table.covering, table, known, line));
+    }
+    const bare = [...listeners.all].filter(([key]) => !names.has(key));
+    this.#ofListeners = new Map(
+      bare.map(([key, covering]) => [
+        key,
+        add(lineOf(key, covering, undefined, known, this.#ofListeners.get(key))),
+      ]),
+    );
+    this.#cache.keepOnly(partial);
+    return { entries, partial };
   }
 
-  #line(key: string, covering: readonly string[], mine: Table | undefined, known: Known): HostTable {
-    const tables = tablesOf(covering, mine, known);
-    const context = known.listeners.contextOf(covering) ?? sharedContext;
-    const kept = this.#before.get(key);
-    if (kept?.context === context && sameItems(kept.tables, tables)) return kept;
-    return { tables, context, entry: entryOf(key, context, tables) };
+  #knownOf(hosts: readonly Host[], listeners: Listeners): Known {
+    const wide = hosts.filter(({ isWide }) => isWide).map(({ table }) => table);
+    if (this.#known?.listeners !== listeners || !sameItems([...this.#known.widest.values()], wide)) {
+      this.#known = {
+        listeners,
+        cache: this.#cache,
+        widest: new Map(wide.map((table) => [table.name, table])),
+      };
+    }
+    return this.#known;
   }
 }
 
-interface Known {
-  readonly own: ReadonlyMap<string, Table>;
-  readonly listeners: Listeners;
-  readonly cache: TableCache;
-  /** Names of the tables of wildcard hosts and of the default host. */
-  readonly widest: ReadonlySet<string>;
-}
-
-function widestOf(own: ReadonlyMap<string, Table>): ReadonlySet<string> {
-  const wide = new Set<string>();
-  for (const name of own.keys()) if (name.includes('*') || name.includes('/~')) wide.add(name);
-  return wide;
+function lineOf(
+  key: string,
+  covering: readonly string[],
+  own: Table | undefined,
+  known: Known,
+  before: HostLine | undefined,
+): HostLine {
+  const tables = tablesOf(covering, own, known);
+  const context = known.listeners.contextOf(covering) ?? sharedContext;
+  if (before?.context === context && sameItems(before.tables, tables)) return { ...before, known };
+  const partial = tables.filter((table) => table !== own && !known.widest.has(table.name));
+  return {
+    tables,
+    context,
+    partial: partial.length > 0 ? partial : undefined,
+    entry: entryOf(key, context, tables),
+    own,
+    known,
+  };
 }
 
 /** The host's own table, then the less specific tables of its listener with rules that tenancy lets the host fall to. */
 function tablesOf(covering: readonly string[], mine: Table | undefined, known: Known): readonly Table[] {
-  const { own, listeners, cache, widest } = known;
+  const { listeners, cache, widest } = known;
   const tables = mine === undefined ? [] : [mine];
   if (widest.size === 0) return tables;
   const owner = listeners.ownerOf(covering);
@@ -71,7 +118,7 @@ function tablesOf(covering: readonly string[], mine: Table | undefined, known: K
     const wider = covering[index]!;
     // Hosts that are less specific than the listener's own belong to other listeners, but its routes may have declared them.
     const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
-    const table = widest.has(key) ? own.get(key) : undefined;
+    const table = widest.get(key);
     const visible = table && cache.visible(table, mine?.namespaces ?? noNamespaces);
     if (visible !== undefined) tables.push(visible);
   }

@@ -14,31 +14,52 @@ export function usedBackends(routes: readonly PreparedRoute[]): readonly UsedBac
   const uses = routes.map(({ route, backends }) => {
     return backends.map((backend) => ({ ...backend, objects: [route.origin.object] }));
   });
-  return [...mergeUses(uses).values()];
+  return new BackendUses().merge(uses);
 }
 
-/** Merges lists by backend name, in order of first use. A backend of a single list stays the same object. */
-export function mergeUses(lists: readonly (readonly UsedBackend[])[]): Map<string, UsedBackend> {
-  const merged = new Map<string, UsedBackend>();
-  for (const list of lists) {
-    for (const used of list) {
-      const known = merged.get(used.name);
-      merged.set(used.name, known === undefined ? used : withObjects(known, used.objects));
+/** The uses of one backend. The first `count` of `uses` are those of the current round. */
+interface Group {
+  readonly uses: UsedBackend[];
+  count: number;
+  hasChanged: boolean;
+  merged: UsedBackend;
+}
+
+/** Merges lists by backend name, in order of first use. A backend with the same objects as in the last call stays the same object. */
+export class BackendUses {
+  readonly #groups = new Map<string, Group>();
+
+  merge(lists: readonly (readonly UsedBackend[])[]): readonly UsedBackend[] {
+    const groups: Group[] = [];
+    for (const list of lists) {
+      for (const used of list) {
+        const group = this.#groups.get(used.name) ?? this.#newGroup(used);
+        if (group.count === 0) groups.push(group);
+        group.hasChanged ||= group.uses[group.count] !== used;
+        group.uses[group.count++] = used;
+      }
     }
+    if (this.#groups.size > groups.length) {
+      for (const [name, { count }] of this.#groups) if (count === 0) this.#groups.delete(name);
+    }
+    return groups.map(finish);
   }
-  return merged;
+
+  #newGroup(used: UsedBackend): Group {
+    const group = { uses: [used], count: 0, hasChanged: false, merged: used };
+    this.#groups.set(used.name, group);
+    return group;
+  }
 }
 
-function withObjects(used: UsedBackend, more: readonly ObjectRef[]): UsedBackend {
-  const added = more.filter((object) => !used.objects.includes(object));
-  return added.length === 0 ? used : { ...used, objects: [...used.objects, ...added] };
-}
-
-/** Replaces backends in `now` by the equal objects of the last compilation. */
-export function keepUses(before: ReadonlyMap<string, UsedBackend>, now: Map<string, UsedBackend>): void {
-  for (const [name, used] of now) {
-    const known = before.get(name);
-    if (known === undefined || known === used || !sameItems(known.objects, used.objects)) continue;
-    now.set(name, known);
+function finish(group: Group): UsedBackend {
+  const { uses, count, merged } = group;
+  if (group.hasChanged || uses.length > count) {
+    uses.length = count;
+    const objects = [...new Set(uses.flatMap((used) => used.objects))];
+    if (!sameItems(merged.objects, objects)) group.merged = { ...uses[0]!, objects };
   }
+  group.count = 0;
+  group.hasChanged = false;
+  return group.merged;
 }

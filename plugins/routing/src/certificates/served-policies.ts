@@ -1,5 +1,5 @@
 import type { MapEntry } from '../map-entry.ts';
-import { mergeUses, type UsedBackend } from '../used-backend.ts';
+import { BackendUses, type UsedBackend } from '../used-backend.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { HostPolicies, HostPolicy } from './host-policies.ts';
 import type { RuleHosts } from './rule-hosts.ts';
@@ -27,14 +27,14 @@ export function servedPolicies(
     options.set(host, { words: wordsOf(keywords, minVersion), ca: clients?.ca, crl: clients?.crl });
   }
   const passed = served.flatMap(([, { passthrough }]) => passthrough ?? []);
-  const backends = mergeUses([passed.flatMap(({ backend }) => backend ?? [])]);
+  const backends = new BackendUses().merge([passed.flatMap(({ backend }) => backend ?? [])]);
   return {
     // Wildcards are spelled as in `hosts.map`, where a request can name such a key as its host.
     entries: served.map(([host, policy]) => {
       return { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
     }),
     options,
-    passthrough: passed.length === 0 ? undefined : [...backends.values()],
+    passthrough: passed.length === 0 ? undefined : backends,
     checksClients: served.some(([, { clients }]) => clients !== undefined),
   };
 }
