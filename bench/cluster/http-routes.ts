@@ -24,10 +24,18 @@ await using stack = new AsyncDisposableStack();
 stack.defer(cleanUp);
 const sites = await Sites.open(0, 'example.test/none');
 const { world, origins } = sites;
-const { namespace, cluster: { api } } = world;
+const {
+  namespace,
+  cluster: { api },
+} = world;
 
-const create = (resource: Resource, body: object) => api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
-const addRoute = (site: number) => create(httpRoutes, route(`${namespace}/${siteName(site)}`, [to(siteName(site % SERVICES))], { hostnames: [siteHost(site)] }));
+const create = (resource: Resource, body: object) =>
+  api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
+const addRoute = (site: number) =>
+  create(
+    httpRoutes,
+    route(`${namespace}/${siteName(site)}`, [to(siteName(site % SERVICES))], { hostnames: [siteHost(site)] }),
+  );
 
 async function install(): Promise<void> {
   await world.kubectlRun(['apply', '--server-side', '-f', (await conformanceSuite()).definitions]);
@@ -44,14 +52,21 @@ async function install(): Promise<void> {
 }
 
 async function hasStatus(name: string): Promise<boolean> {
-  return 'status' in ((await api.json({ path: `${collectionPath(httpRoutes, namespace)}/${name}` })) as object);
+  return (
+    'status' in ((await api.json({ path: `${collectionPath(httpRoutes, namespace)}/${name}` })) as object)
+  );
 }
 
 await install();
 const haproxy = await haproxyBinary('3.4');
 const kubeconfig = await world.controllerKubeconfig(controllerRules(LIBRARIES, { also: ['gateway'] }));
-const controller = await world.startController([await world.startPod('haproxy-0', haproxy)], { haproxy, kubeconfig });
-const last = Array.from({ length: ROUTES }, (_, site) => siteName(site)).toSorted().at(-1)!;
+const controller = await world.startController([await world.startPod('haproxy-0', haproxy)], {
+  haproxy,
+  kubeconfig,
+});
+const last = Array.from({ length: ROUTES }, (_, site) => siteName(site))
+  .toSorted()
+  .at(-1)!;
 await until(() => hasStatus(last), { deadlineMs: 30_000 + 20 * ROUTES, what: 'all routes have a status' });
 
 const reloads = (): Promise<number> => counted(controller, 'haptic_haproxy_reloads_total');
@@ -60,6 +75,18 @@ const times: number[] = [];
 for (let site = ROUTES; site < ROUTES + SAMPLES; site += 1) {
   await sleep(150);
   await addRoute(site);
-  times.push(await timeUntil(async () => typeof (await sites.answer(site)) === "string", { since: performance.now(), deadlineMs: 60_000 }));
+  times.push(
+    await timeUntil(async () => typeof (await sites.answer(site)) === 'string', {
+      since: performance.now(),
+      deadlineMs: 60_000,
+    }),
+  );
 }
-console.table([{ routes: ROUTES, p50Ms: percentile(times, 0.5), p99Ms: percentile(times, 0.99), reloads: (await reloads()) - before }]);
+console.table([
+  {
+    routes: ROUTES,
+    p50Ms: percentile(times, 0.5),
+    p99Ms: percentile(times, 0.99),
+    reloads: (await reloads()) - before,
+  },
+]);

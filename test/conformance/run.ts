@@ -5,6 +5,10 @@ import type { ConformanceSuite } from '../../tools/conformance/index.ts';
 import type { NodeCluster } from '../install/node-cluster.ts';
 import { Release } from '../install/release.ts';
 
+/** Seconds. The suite's own limits of up to five minutes only make a failing run long. */
+const SHORTER_WAITS =
+  'GatewayMustHaveAddress:45;GatewayMustHaveCondition:45;ListenerSetMustHaveCondition:45;NamespacesMustBeReady:120';
+
 /** Installs the definitions of Gateway API and the chart. The nodes must have the image of HAPTIC. */
 export async function install(
   cluster: NodeCluster,
@@ -31,6 +35,8 @@ export interface RunOptions {
   readonly tests?: string | undefined;
   /** The file for the report. */
   readonly report?: string | undefined;
+  /** Removes the suite's namespaces, for a cluster that is used further. */
+  readonly cleanUp?: boolean;
   readonly print: (line: string) => void;
 }
 
@@ -39,7 +45,7 @@ export async function runSuite(
   cluster: NodeCluster,
   release: Release,
   suite: ConformanceSuite,
-  { tests = '.', report, print }: RunOptions,
+  { tests = '.', report, cleanUp = false, print }: RunOptions,
 ): Promise<boolean> {
   await cluster.kubectl(['wait', '--for=condition=Accepted', 'gatewayclass/haptic', '--timeout=120s']);
   const usable = (await release.address()).replace(/\d+$/, '250');
@@ -51,6 +57,8 @@ export async function runSuite(
     `-test.run=^TestConformance$/${tests}`,
     `-kubeconfig=${cluster.kubeconfig}`,
     '-gateway-class=haptic',
+    `-cleanup-base-resources=${cleanUp}`,
+    `-timeout-config-overrides=${SHORTER_WAITS}`,
     `-usable-address=${usable}`,
     `-unusable-address=${unusable}`,
     ...(report === undefined ? [] : await reportFlags(report)),

@@ -1,4 +1,4 @@
-import type { ConfigVersion, ControllerAccess, RenderInput, StateStore } from '@haptic/core/contract';
+import type { ConfigVersion, ControllerAccess, Fleet, RenderInput, StateStore } from '@haptic/core/contract';
 import { appliedResources, NOTHING_APPLIED } from '../resources/applied-resources.ts';
 import { ResourceWriter, type ResourceWriterOptions } from '../resources/resource-writer.ts';
 import { Inventory } from '../writing/inventory.ts';
@@ -9,7 +9,8 @@ import { StatusWriter } from './status-writer.ts';
 interface Options
   extends Omit<ResourceWriterOptions, 'inventory'>, Pick<WriterOptions<unknown>, 'term' | 'clock'> {
   readonly publications: readonly Publication[];
-  readonly controller: Pick<ControllerAccess, 'served'>;
+  readonly controller: Pick<ControllerAccess, 'served' | 'status'>;
+  readonly fleet: () => Fleet | undefined;
   readonly store: StateStore | undefined;
 }
 
@@ -19,6 +20,18 @@ const PACE_MS = 100;
 const FOLLOW_MS = 1_000;
 /** An object that cannot be written, as under a tenant's quota, delays the others no longer. */
 const LONGEST_RETRY_MS = 3_000;
+const LONGEST_WAIT_MS = 3_000;
+
+/** A status says that traffic flows, so it waits for postponed reloads. A pod that is stuck must not hold it back for long. */
+async function podsCaughtUp({ controller, fleet, clock }: Options, signal: AbortSignal): Promise<void> {
+  const end = clock.now() + LONGEST_WAIT_MS;
+  const recent = new Set([undefined, controller.status().plan?.id]);
+  while (clock.now() < end) {
+    recent.add(controller.status().dispatched);
+    if ((fleet()?.pods() ?? []).every(({ baseline }) => recent.has(baseline?.id))) return;
+    await clock.sleep(PACE_MS, signal);
+  }
+}
 
 export function pluginStatuses(options: Options): Writer<RenderInput> {
   const writer = new StatusWriter(options);
@@ -29,7 +42,9 @@ export function pluginStatuses(options: Options): Writer<RenderInput> {
     ofTerm: true,
     pace: () => PACE_MS,
     longestRetry: LONGEST_RETRY_MS,
-    write(input, pass) {
+    async write(input, pass) {
+      if (options.publications.length === 0) return;
+      await podsCaughtUp(options, pass.signal);
       if (term !== pass.term) writer.termChanged();
       term = pass.term;
       return writer.write(
