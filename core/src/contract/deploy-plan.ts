@@ -14,6 +14,8 @@ export interface Pod {
   readonly applied?: Digest;
   /** The plan that HAProxy read at its last start or reload. */
   readonly loaded?: Digest;
+  /** True while the agent postpones the reload that `applied` needs. */
+  readonly awaitsReload?: boolean;
   /** A plan that is not sent yet, because the pod waits for its wave. The fleet reports a change when the pod may get it. */
   readonly held?: Digest;
   /**

@@ -84,6 +84,7 @@ export class PodKnowledge {
       ops: state?.ops ?? [],
       ...(state?.haproxyVersion != null && { haproxyVersion: state.haproxyVersion }),
       ...(baseline !== undefined && { baseline }),
+      ...(state?.pendingReload != null && { awaitsReload: true }),
       ...(state?.applied != null && { applied: state.applied }),
       ...(state?.running != null && { loaded: state.running }),
       ...(this.#loaded !== undefined &&

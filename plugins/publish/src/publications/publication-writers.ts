@@ -28,7 +28,10 @@ async function podsCaughtUp({ controller, fleet, clock }: Options, signal: Abort
   const recent = new Set([undefined, controller.status().plan?.id]);
   while (clock.now() < end) {
     recent.add(controller.status().dispatched);
-    if ((fleet()?.pods() ?? []).every(({ baseline }) => recent.has(baseline?.id))) return;
+    if (
+      (fleet()?.pods() ?? []).every(({ baseline, awaitsReload }) => !awaitsReload && recent.has(baseline?.id))
+    )
+      return;
     await clock.sleep(PACE_MS, signal);
   }
 }
