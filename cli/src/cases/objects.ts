@@ -95,7 +95,7 @@ function specOf({ host, paths, tls }: CaseIngress): object {
     })),
   };
   return {
-    rules: [{ ...(host !== '' && { host }), http }],
+    rules: [{ ...(host !== '' && { host }), ...(paths.length > 0 && { http }) }],
     ...(tls && { tls: [{ hosts: [host], secretName: 'hosts' }] }),
   };
 }

@@ -116,7 +116,14 @@ export class IngressReader {
         continue;
       }
       const plain = this.#model(object, read.spec, from, isUntouched);
-      own.push({ object, spec: read.spec, routes: plain.model.routes, isQuarantined: false, plain });
+      own.push({
+        object,
+        spec: read.spec,
+        routes: plain.model.routes,
+        listeners,
+        isQuarantined: false,
+        plain,
+      });
     }
     const held = view
       .watch('ingresses')
@@ -125,7 +132,13 @@ export class IngressReader {
         const { spec } = readIngress(object);
         if (spec === undefined || !classes.isOwn(object)) return [];
         return [
-          { object, spec, routes: this.#unavailableRoutes(object, spec, listeners), isQuarantined: true },
+          {
+            object,
+            spec,
+            routes: this.#unavailableRoutes(object, spec, listeners),
+            listeners,
+            isQuarantined: true,
+          },
         ];
       });
     const annotated = this.#annotator(input).apply([...own, ...held], view);

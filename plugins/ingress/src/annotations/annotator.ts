@@ -45,7 +45,7 @@ export class Annotator {
       crossNamespace: this.#tables.settings.crossNamespace,
     });
     return read.map((ingress) => {
-      const isAffected = ingress.routes.some((route) => hosts.affects(route));
+      const isAffected = ingress.rules.some(({ route }) => hosts.affects(route));
       if (!isAffected && ingress.rules.every(({ effect }) => effect === NO_EFFECT)) return undefined;
       let kept = this.#kept.get(ingress);
       if (
@@ -73,15 +73,19 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
     },
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
-  const own = ingress.rules.flatMap((rule) => ruleRoutes(rule, isAffected, work));
+  const yielding = new Set(
+    ingress.rules.filter(({ isBare, route }) => isBare && work.ask((all) => all.hasCatchAll(route))),
+  );
+  const own = ingress.rules.flatMap((rule) => (yielding.has(rule) ? [] : ruleRoutes(rule, isAffected, work)));
   const { model, closed } = ingress.rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
   const further = furtherRoutes(own, model, !closed && !ingress.isQuarantined, work);
   // The questions outlive this render, and must not keep all its Ingresses in memory.
   current = undefined;
   const routes = [...own, ...further].map((route) => Object.freeze(route));
-  return {
-    annotated: { routes, warnings, hostTls: hostTlsOf(ingress.rules, routes, tables) },
-    isAffected,
-    answers,
-  };
+  const hostTls = hostTlsOf(
+    ingress.rules,
+    [...routes, ...Array.from(yielding, ({ route }) => route)],
+    tables,
+  );
+  return { annotated: { routes, warnings, hostTls }, isAffected, answers };
 }

@@ -1,9 +1,10 @@
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
-import { sameItems, type Route } from '@haptic/routing';
+import { sameItems, type Listener, type Route } from '@haptic/routing';
 import { changedNames } from '../changed-names.ts';
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
 import type { NamedKind } from './context.ts';
 import { Effects, recording, type Effect, type Lookup } from './effects.ts';
+import { bareHostRules } from './routes/bare-hosts.ts';
 import type { AnnotationTables } from './tables.ts';
 
 /** An Ingress with the routes of its spec. `routes` is the same list while they are unchanged. */
@@ -11,6 +12,7 @@ export interface PlainIngress {
   readonly object: KubeObject;
   readonly spec: IngressSpec;
   readonly routes: readonly Route[];
+  readonly listeners: readonly Listener[];
   readonly isQuarantined: boolean;
 }
 
@@ -20,6 +22,8 @@ export interface ReadRule {
   readonly written: IngressPath | undefined;
   readonly service: KubeObject | undefined;
   readonly effect: Effect;
+  /** True for a rule without paths. Its route yields to any other for all paths of the host. */
+  readonly isBare?: boolean;
 }
 
 export interface ReadIngress extends PlainIngress {
@@ -92,7 +96,8 @@ export class Readings {
       }
       return { route, written, ...byService.get(name)! };
     });
-    const read = { ...ingress, rules };
+    const bare = bareHostRules(ingress, () => this.#effects.of({ ingress: object, find }));
+    const read = { ...ingress, rules: [...rules, ...bare] };
     this.#kept.set(routes, { watches: this.#watches, lookups, read });
     return read;
   }

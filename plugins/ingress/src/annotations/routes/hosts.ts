@@ -97,7 +97,7 @@ export class Hosts {
       this.#served()
         .get(hostName(host))
         ?.rules.get('/')
-        ?.some(({ route }) => route.path.kind === 'prefix') === true
+        ?.some(({ route, isBare }) => route.path.kind === 'prefix' && !isBare) === true
     );
   }
 
