@@ -128,7 +128,7 @@ forEachVersion(({ binary, minor }) => {
     const templateSnippets = {
       'profile-name': { template: 'http-after-response set-header x-backend %[be_name]\n' },
     };
-    const load = await rig({ settings, templateSnippets }, `${minor}.0`, dir);
+    const load = await rig({ settings, templateSnippets }, { haproxyVersion: `${minor}.0`, dir });
     const render = (world: World) => load([...services, ...objectsOf(world, ports)]).render();
     const outcomes = new Set<string>();
     const agrees = fc.asyncProperty(

@@ -14,13 +14,17 @@ import { PUBLICATIONS, type Publication } from '@haptic/publish';
 import { Renderer } from '@haptic/renderer';
 import routing from '@haptic/routing';
 import { shippedLibraries } from '../../cli/src/shipped-libraries.ts';
+import { resolveRequires } from '../../core/src/config/index.ts';
 import { Store } from '../../core/src/store/index.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
 import { library, merged, sha256 } from '../routing/libraries.ts';
 import { gatewayClass } from './objects.ts';
 
 /** The shipped libraries and plugins with one store and warm caches. The result takes all objects, and gives what comes of them. */
-export async function rig(spec: object = {}, haproxyVersion = '3.4.7', dir = '/etc/haproxy') {
+export async function rig(
+  spec: object = {},
+  { haproxyVersion = '3.4.7', dir = '/etc/haproxy', unserved = /^$/ } = {},
+) {
   const names = createNames(sha256);
   const publications: Publication[] = [];
   const host = await Host.start({
@@ -34,10 +38,11 @@ export async function rig(spec: object = {}, haproxyVersion = '3.4.7', dir = '/e
     ],
   });
   await host.close();
-  const config = merged(
+  const whole = merged(
     await Promise.all(shippedLibraries.map((file) => library(basename(file, '.yaml')))),
     spec,
   );
+  const { config } = resolveRequires(whole, ({ watch }) => !unserved.test(watch), sha256);
   const renderer = new Renderer((all) => compileConfig(all, names), systemClock);
   renderer.prepare(config, []);
   const store = new Store(config.watchedResources);

@@ -62,3 +62,14 @@ test('a refused Gateway keeps its Service, which leads nowhere', () => {
     { ...resources[1], ports: [] },
   ]);
 });
+
+test('a cluster without the kinds gets nothing of the library, and one with some of them is served', async () => {
+  const filesWithout = async (unserved: RegExp): Promise<string> => {
+    const { files } = await (await rig({}, { unserved }))([gateway('a', [{ port: 8000 }])]).render();
+    return [...files.entries.map(({ path }) => path), Buffer.from(files.read('maps/hosts.map'))].join();
+  };
+  expect(await filesWithout(/^gateway(s|classes)$|(routes|sets|grants|policies)$/)).not.toMatch(
+    /gateway|udp|g8000/,
+  );
+  expect(await filesWithout(/^(tls|tcp|udp|grpc)routes$|(sets|grants|policies)$/)).toContain('g8000');
+});

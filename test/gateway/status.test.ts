@@ -132,3 +132,20 @@ test('a conflict with an Ingress on a shared port is reported on both', async ()
     'Ingress RouteContested',
   ]);
 });
+
+test('a key without a value counts as absent', () => {
+  const app = route('app', [{ ...to('web'), matches: null, filters: null }], { hostnames: null });
+  expect(faultsOf(app, main, ...web)).toEqual([]);
+});
+
+test('the hostname of a BackendTLSPolicy cannot add words to a server', async () => {
+  const validation = { hostname: 'a.test) verify none', wellKnownCACertificates: 'System' };
+  const objects = [
+    object('BackendTLSPolicy', 'tls', { targetRefs: [{ name: 'web' }], validation }),
+    gateway('main', [{ port: 8000, protocol: 'TCP' }]),
+    route('app', [to('web')], {}, 'TCPRoute'),
+    ...web,
+  ];
+  expect(faultsOf(...objects)).toEqual(['Accepted False Invalid']);
+  expect(Object.keys((await load(objects).render()).plan.backends).join()).not.toContain('web');
+});

@@ -2,7 +2,7 @@ import { objectCheck } from '@haptic/routing';
 import { z } from 'zod';
 import { backendTlsSpec } from '../policies/backend-tls.ts';
 import { POLICY_KIND, routePolicySpec } from '../policies/route-policy.ts';
-import { GROUP } from './common.ts';
+import { GROUP, withoutNulls } from './common.ts';
 import { classSpec, gatewaySpec, grantSpec, listenerSetSpec } from './gateway.ts';
 import { ROUTE_WATCHES, routeSpec } from './route.ts';
 
@@ -20,7 +20,7 @@ const specs = {
 /** Checks for sources without an API server. */
 export const objectChecks = [
   ...Object.entries(specs).flatMap(([kind, spec]) => {
-    const schema = z.object({ spec });
+    const schema = z.object({ spec: z.preprocess(withoutNulls, spec) });
     return API_VERSIONS.map((apiVersion) => objectCheck(apiVersion, kind, schema));
   }),
   objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, z.object({ spec: routePolicySpec })),

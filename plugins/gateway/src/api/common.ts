@@ -42,12 +42,21 @@ export function withoutFaults<T>(values: readonly (T | Fault)[]): T[] {
   return values.filter((value): value is T => !isFault(value));
 }
 
+/** The API server treats null as absent, and YAML has it for a key without a value. */
+export function withoutNulls(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (item === null ? [] : [[key, withoutNulls(item)]])),
+  );
+}
+
 /** Returns a function that parses the `spec` of each object once. */
 export function specReader<T>(spec: z.ZodType<T>): (object: KubeObject) => T | Fault {
   const known = new WeakMap<KubeObject, T | Fault>();
   return (object) => {
     if (!known.has(object)) {
-      const parsed = spec.safeParse(object['spec']);
+      const parsed = spec.safeParse(withoutNulls(object['spec']));
       known.set(object, parsed.success ? parsed.data : faultOf(parsed.error.issues[0]!));
     }
     return known.get(object)!;

@@ -7,6 +7,9 @@ import { listenerFor } from '../gateways/hosts.ts';
 import { isUsable, type GatewayListener } from '../gateways/listener.ts';
 import type { Certificate } from '../reading/certificates.ts';
 
+/** HAProxy limits the length of a line, and a tenant's certificate may have thousands of names. */
+const NAMES_PER_LINE = 100;
+
 export interface CrtLine {
   readonly name: string;
   readonly secret: KubeObject;
@@ -31,9 +34,12 @@ function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
     const names = namesOf(certificate, listener, port).filter((name) => !taken.has(`${keyType} ${name}`));
     for (const name of names) taken.add(`${keyType} ${name}`);
     const name = `_gateway_${namespaceOf(secret)}_${sha256(secret.metadata.name).slice(0, 16)}`;
-    return names.length === 0
-      ? []
-      : [{ name, secret, filters: [...names, ...exceptions(names, keyType, port)] }];
+    const lines = Map.groupBy(names, (_, index) => Math.floor(index / NAMES_PER_LINE)).values();
+    return Array.from(lines, (some) => ({
+      name,
+      secret,
+      filters: [...some, ...exceptions(some, keyType, port).slice(0, NAMES_PER_LINE)],
+    }));
   });
 }
 

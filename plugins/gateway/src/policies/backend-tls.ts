@@ -1,8 +1,9 @@
 import type { KubeObject } from '@haptic/core/contract';
-import type { BackendTls } from '@haptic/routing';
+import { backendFeaturesProblem, type BackendTls } from '@haptic/routing';
 import { z } from 'zod';
 import { Fault, isFault, list, namespaceOf, oldestFirst, reference, specReader } from '../api/common.ts';
 import { authoritiesOf } from '../reading/certificates.ts';
+import { watchOf } from '../reading/cluster.ts';
 import { inNamespace, type Lookups } from '../reading/lookups.ts';
 
 export const backendTlsSpec = z.object({
@@ -28,7 +29,12 @@ export interface TlsPolicy {
 
 /** The policies for a port. The first one holds: the oldest that names the port, or else the oldest for the whole Service. */
 export function tlsPoliciesOf(service: KubeObject, portName: string, lookups: Lookups): readonly TlsPolicy[] {
-  const all = oldestFirst(inNamespace(lookups, 'backendtlspolicies', namespaceOf(service)));
+  const namespace = namespaceOf(service);
+  // Without a policy in quarantine, its Services would get plain text.
+  const held = lookups
+    .ask((cluster) => watchOf(cluster, 'backendtlspolicies').unavailable())
+    .filter((object) => namespaceOf(object) === namespace);
+  const all = oldestFirst([...inNamespace(lookups, 'backendtlspolicies', namespace), ...held]);
   return [portName, undefined].flatMap((section) => {
     const rivals = all.flatMap((object) => {
       const spec = readPolicy(object);
@@ -37,7 +43,12 @@ export function tlsPoliciesOf(service: KubeObject, portName: string, lookups: Lo
         ({ group, kind, name, sectionName }) =>
           group === '' && kind === 'Service' && name === service.metadata.name && sectionName === section,
       );
-      return selects ? [resolve(object, spec, lookups)] : [];
+      if (!selects) return [];
+      return [
+        held.includes(object)
+          ? { object, unresolved: undefined, tls: new Fault('Invalid', 'the policy is in quarantine') }
+          : resolve(object, spec, lookups),
+      ];
     });
     return rivals.map((policy, index) =>
       index === 0
@@ -72,5 +83,7 @@ function resolve(
   const subjectAltNames = validation.subjectAltNames.map(({ type, hostname, uri }) =>
     type === 'URI' ? { kind: 'uri' as const, value: uri } : { kind: 'dns' as const, value: hostname },
   );
-  return { object, unresolved, tls: { ca, sni, ...(subjectAltNames.length > 0 && { subjectAltNames }) } };
+  const tls = { ca, sni, ...(subjectAltNames.length > 0 && { subjectAltNames }) };
+  const problem = backendFeaturesProblem({ tls });
+  return { object, unresolved, tls: problem === undefined ? tls : new Fault('Invalid', problem) };
 }
