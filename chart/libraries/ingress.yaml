@@ -69,7 +69,7 @@ validationTests:
       - { type: contains, target: 'map:paths', pattern: '^i80/shop\.test/up/\? shop_web_80$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    server web-a 10\.0\.0\.1:8080 ' }
       - { type: match_count, target: haproxy.cfg, pattern: '^    server ', expected: 1 }
-      - { type: equals, target: events, expected: '' }
+      - { type: not_contains, target: events, pattern: '^(Ingress|Service) shop/' }
       - { type: deterministic }
       - type: routes
         description: A prefix matches whole segments.

@@ -2,13 +2,14 @@ import { expect, test } from 'vitest';
 import { freePort } from '../haproxy/free-port.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { secureGet } from '../routing/tls-client.ts';
 import { noTrace, place, processesOf, start, untilServing } from './haptic-process.ts';
 
 forEachVersion(() => {
   test('npm start serves the examples, and Ctrl-C ends all processes', async () => {
     const { dir, env } = await place();
-    const port = await freePort();
-    const at = { dir, env: { ...env, HAPTIC_HTTP_PORT: String(port) } };
+    const [port, httpsPort] = [await freePort(), await freePort()];
+    const at = { dir, env: { ...env, HAPTIC_HTTP_PORT: String(port), HAPTIC_HTTPS_PORT: String(httpsPort) } };
     const startedAt = performance.now();
     const run = start('npm', ['start'], at);
     await untilServing(run, () => run.stdout().includes('Ctrl-C stops everything.'));
@@ -29,6 +30,7 @@ forEachVersion(() => {
     expect(await answer('shop.localhost', '/cart/1')).toBe('200 cart answers GET /cart/1');
     expect(await answer('shop.localhost', '/cartoon')).toBe('200 shop answers GET /cartoon');
     expect(await answer('unknown.localhost')).toBe('404 no route');
+    expect((await secureGet(httpsPort, 'hello.localhost')).body).toContain('hello answers GET /');
     // The example causes no warning.
     expect(run.stderr()).toBe('');
 

@@ -33,7 +33,8 @@ spec:
     luaMemory: 512
     annotations: { defaults: { haproxy-haptic.org/allow-list: 10.0.0.0/8 } }
     ingress: { listeners: [i81] }
-    ssl: { listeners: { i81-tls: { bind: ':8443' } }, redirect: { code: 302, port: 8443 }, hsts: max-age=60 }
+    ssl: { listeners: { i81-tls: { bind: ':8443' } }, redirect: { code: 302, port: 8443 }, hsts: max-age=60,
+      defaultCertificate: a/b, sharedSecret: a/c, http3: { enabled: true }, ocsp: none, passthrough: false, tickets: false }
 `;
 
 const allPassed = { passed: 6, failed: 0, skipped: 0, unjudged: 0 };
