@@ -6,7 +6,8 @@ import { cacheDirectory } from '../../tools/cache/cache-directory.ts';
 import { withFileLock } from '../../tools/cache/file-lock.ts';
 import { unpackPackages } from '../../tools/debian/unpack.ts';
 
-const WANTED = { suite: 'trixie', packages: ['curl', 'testssl.sh'] };
+/** testssl.sh starts only if there is a DNS client. */
+const WANTED = { suite: 'trixie', packages: ['curl', 'testssl.sh', 'ldnsutils'] };
 
 async function unpacked(): Promise<string> {
   const root = join(cacheDirectory(), 'tls-clients', WANTED.suite);
@@ -26,11 +27,33 @@ export async function curl(...args: readonly string[]): Promise<string> {
   return (await execa(loader, [...program, '--noproxy', '*', '-sS', ...args])).stdout;
 }
 
-/** Runs testssl.sh against the loopback interface. It takes the system's `openssl`, `hexdump` and `ps`. */
-export async function testssl(...args: readonly string[]): Promise<string> {
+interface Scanned {
+  readonly haproxy: string;
+  readonly cwd: string;
+  /** The port where the configuration expects its server. */
+  readonly server: number;
+}
+
+const SCAN = `set -e
+ip link set lo up
+node -e 'http.createServer((_, response) => response.end("hello")).listen(process.env.SERVER_PORT)' &
+"$0" -D -f haproxy.cfg
+testssl --nodns=none --ip=127.0.0.1 --warnings=off --color=0 "$@"`;
+
+/**
+ * Starts HAProxy on the files of a folder and scans it. testssl.sh also connects to other addresses to learn what `openssl` can do, so
+ * all runs in a network namespace. It takes root and the system's `openssl`, `hexdump` and `ps`.
+ */
+export async function testssl(
+  { haproxy, cwd, server }: Scanned,
+  ...args: readonly string[]
+): Promise<string> {
   const root = await unpacked();
-  const flags = ['--nodns=none', '--ip=127.0.0.1', '--warnings=off', '--color=0'];
-  const env = { TESTSSL_INSTALL_DIR: join(root, 'etc/testssl') };
-  return (await execa(join(root, 'usr/bin/testssl'), [...flags, ...args], { env, all: true, reject: false }))
-    .all;
+  const env = {
+    SERVER_PORT: String(server),
+    TESTSSL_INSTALL_DIR: join(root, 'etc/testssl'),
+    PATH: `${process.env['PATH']}:${root}/usr/bin`,
+  };
+  const apart = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', SCAN, haproxy, ...args];
+  return (await execa('unshare', apart, { cwd, env, all: true, reject: false, stdin: 'ignore' })).all;
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { objectRef } from '@haptic/routing';
 import { expect, test } from 'vitest';
 import { httpsChanges } from '../../plugins/certificates/src/https-secret.ts';
+import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { secureGet } from '../routing/tls-client.ts';
 import { authority, ingress, issue, start } from '../routing/tls-site.ts';
@@ -21,18 +22,25 @@ interface Finding {
 
 forEachVersion((haproxy) => {
   test('testssl.sh finds nothing above "low" with the settings of the chart', async () => {
-    const issuer = await ocspAuthority();
+    const [issuer, server] = [await ocspAuthority(), await freePort()];
     const { site, port } = await start(
       haproxy,
       [shop],
       { shop: await issuer.issue(HOST, HOST) },
       {
         ssl: { sharedSecret: 'default/https' },
+        servers: { web: server },
         secrets: [sharedSecret(await httpsChanges({}, Date.now()))],
       },
     );
+    await site.stop();
     const report = join(site.dir, 'report.json');
-    const output = await testssl(`--add-ca=${issuer.file}`, `--jsonfile=${report}`, `${HOST}:${port}`);
+    const output = await testssl(
+      { haproxy: haproxy.binary, cwd: site.dir, server },
+      `--add-ca=${issuer.file}`,
+      `--jsonfile=${report}`,
+      `${HOST}:${port}`,
+    );
     expect(output).toMatch(/Overall Grade +A/);
     const findings = (JSON.parse(await readFile(report, 'utf8')) as readonly Finding[])
       .filter(({ id, severity }) => id === 'overall_grade' || !['OK', 'INFO'].includes(severity))

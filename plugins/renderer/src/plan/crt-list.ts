@@ -3,6 +3,7 @@ import type { CrtLineDeclaration, RenderOutput } from '../templates/output.ts';
 import { fileNameFault, filePart, type FilePart } from './file-part.ts';
 import type { PlanMemo } from './memo.ts';
 import type { Problems } from './problems.ts';
+import { factsOf, type TextFacts } from './text-facts.ts';
 
 /** crt-lists have neither quotes nor escapes. Brackets are special everywhere and can hang HAProxy's parser. */
 const FILTER = /^!?[A-Za-z0-9_.*/-]+$/;
@@ -23,8 +24,7 @@ function crtLineFault({ options, sni, certificate }: CrtLineDeclaration): string
 
 /** Expects a valid line. */
 function lineText({ certificate, options, sni }: CrtListLine): string {
-  const group = options === '' ? [] : [`[${options}]`];
-  return `${[certificate, ...group, ...sni].join(' ')}\n`;
+  return `${certificate}${options && ` [${options}]`}${sni.length > 0 ? ' ' : ''}${sni.join(' ')}\n`;
 }
 
 export interface BuiltCrtList extends FilePart {
@@ -33,6 +33,7 @@ export interface BuiltCrtList extends FilePart {
 
 /** Compares by identity first, because a memo returns identical objects. */
 const known = new WeakMap<CrtLineDeclaration, CrtListLine>();
+const valid = new WeakSet<CrtLineDeclaration>();
 
 function lineOf(declaration: CrtLineDeclaration): CrtListLine {
   const line = known.get(declaration);
@@ -47,14 +48,32 @@ function lineOf(declaration: CrtLineDeclaration): CrtListLine {
   return fresh;
 }
 
-function build(name: string, declared: readonly CrtLineDeclaration[], memo: PlanMemo): BuiltCrtList {
-  const lines = declared.map(lineOf);
+/** A list with its text. */
+export interface WrittenCrtList {
+  readonly record: CrtList;
+  readonly text: string;
+  readonly facts: TextFacts;
+}
+
+/** Returns the list of the last render if it is equal, as after the renewal of a certificate. */
+function written(lines: readonly CrtListLine[], before: WrittenCrtList | undefined): WrittenCrtList {
+  const old = before?.record.lines;
+  const isSame =
+    old?.length === lines.length &&
+    lines.every((line, at) => line === old[at] || lineText(line) === lineText(old[at]!));
+  if (isSame) return before!;
   const text = lines.map(lineText).join('');
-  const facts = memo.factsOf(text);
+  const facts = factsOf(text);
+  return { text, facts, record: Object.freeze({ lines: Object.freeze(lines), digest: facts.digest }) };
+}
+
+function build(name: string, declared: readonly CrtLineDeclaration[], memo: PlanMemo): BuiltCrtList {
+  const list = written(declared.map(lineOf), memo.crtLists.get(name));
+  memo.crtLists.set(name, list);
+  const { text, facts, record } = list;
   const path = filePath('crt-list', name);
   const file = { path, kind: 'crt-list', reloadOnChange: true, secret: false } as const;
   const content = { text: () => text, locate: (line: number) => declared[line - 1]?.provenance };
-  const record = Object.freeze({ lines: Object.freeze(lines), digest: facts.digest });
   return { ...filePart(file, facts, content), record };
 }
 
@@ -66,8 +85,9 @@ export function buildCrtLists(
   const certificates = new Set(output.certificates.map(({ name }) => name));
   const lists = new Map<string, CrtLineDeclaration[]>();
   for (const line of output.crtLines) {
-    const fault = fileNameFault(line.list) ?? crtLineFault(line);
-    if (fault !== undefined) problems.add(line.provenance, `line of crt-list "${line.list}": ${fault}`);
+    const fault = valid.has(line) ? undefined : (fileNameFault(line.list) ?? crtLineFault(line));
+    if (fault === undefined) valid.add(line);
+    else problems.add(line.provenance, `line of crt-list "${line.list}": ${fault}`);
     if (!certificates.has(line.certificate)) {
       const hint = didYouMean(line.certificate, certificates);
       problems.add(
@@ -79,5 +99,6 @@ export function buildCrtLists(
     if (lines === undefined) lists.set(line.list, [line]);
     else lines.push(line);
   }
+  for (const name of memo.crtLists.keys()) if (!lists.has(name)) memo.crtLists.delete(name);
   return [...lists].map(([name, lines]) => build(name, lines, memo));
 }

@@ -59,6 +59,5 @@ function provenanceOfUsers({ name, provenance }: Section, sections: readonly Loc
 }
 
 export function locator(parts: readonly FilePart[]): (path: string, line: number) => Provenance | undefined {
-  const byPath = new Map(parts.map((part) => [part.entry.path, part]));
-  return (path, line) => byPath.get(path)?.locate(line);
+  return (path, line) => parts.find(({ entry }) => entry.path === path)?.locate(line);
 }

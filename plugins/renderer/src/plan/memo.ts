@@ -3,6 +3,7 @@ import { sha256 } from '@haptic/core/tools';
 import type { CertificateDeclaration } from '../templates/output.ts';
 import type { Body } from './backend-body.ts';
 import type { BackendMemo, BuiltSection } from './backend-section.ts';
+import type { WrittenCrtList } from './crt-list.ts';
 import { DigestTree } from './digest-tree.ts';
 import type { Declared } from './file-part.ts';
 import { factsOf, type TextFacts } from './text-facts.ts';
@@ -36,6 +37,7 @@ export class PlanMemo implements BackendMemo {
   readonly #facts = new Recent<TextFacts>();
   /** By name. */
   readonly maps = new Map<string, BuiltMap>();
+  readonly crtLists = new Map<string, WrittenCrtList>();
 
   /** Hashes a text once while renders keep using it. */
   factsOf(text: string): TextFacts {

@@ -129,10 +129,7 @@ function expired({ candidate, pair }: Valid): RouteWarning {
 }
 
 function sameLines(a: CrtLines, b: CrtLines): boolean {
-  return (
-    a.lines.length === b.lines.length &&
-    a.lines.every(
-      (line, at) => sameItems(line, b.lines[at]!) && isDeepStrictEqual(a.options[at], b.options[at]),
-    )
-  );
+  if (a.lines === b.lines) return true;
+  const sameOptions = sameItems(a.options, b.options) || isDeepStrictEqual(a.options, b.options);
+  return sameOptions && a.lines.every((line, at) => sameItems(line, b.lines[at]!));
 }

@@ -45,7 +45,8 @@ export function crtLines(
     found.set(uses[0].certificate, own);
     const plain: string[] = [];
     for (const use of uses) {
-      const special = options.get(use.host) ?? options.get(wildcardOf(use.host));
+      const special =
+        options.size === 0 ? undefined : (options.get(use.host) ?? options.get(wildcardOf(use.host)));
       const exceptions =
         special && use.host.startsWith('*') ? hostsBelow(use.host, groups, options) : use.exceptions;
       if (special === undefined && exceptions.length === 0) plain.push(use.host);

@@ -20,13 +20,13 @@ export function exceptionsIn(
   mayServe: MayServe,
   ruleHosts: () => Iterable<string>,
 ): ExceptionsOf {
+  if (!assigned.some(({ hosts }) => hosts.some(({ name }) => name.startsWith('*')))) return () => [];
   const names = assigned.flatMap(({ candidate, hosts }) => {
     return hosts.map(({ name }) => ({ name, rank: rankOf(candidate) }));
   });
   /** By wildcard: the hosts below it, with the best rank of their own certificates. */
   const below = new Map<string, Map<string, number>>();
   for (const { name } of names) if (name.startsWith('*')) below.set(name, new Map());
-  if (below.size === 0) return () => [];
   const hostsBeside = (host: string): Map<string, number> | undefined =>
     host.startsWith('*') ? undefined : below.get(wildcardOf(host));
   for (const { name, rank } of names) {

@@ -24,18 +24,22 @@ export function assignHosts(
   mayServe: MayServe,
   warnings: RouteWarning[],
 ): readonly Assigned[] {
-  const winners = new Map<string, Candidate>();
+  /** By key type and host. */
+  const winners = new Map<string, Map<string, Candidate>>();
   for (const candidate of candidates) {
-    const { namespace } = candidate.claim.object;
-    for (const { name } of candidate.hosts) {
-      const key = keyOf(candidate, name);
-      const other = winners.get(key);
+    const { claim, keyType, hosts } = candidate;
+    const byHost = winners.get(keyType) ?? new Map<string, Candidate>();
+    winners.set(keyType, byHost);
+    for (const { name } of hosts) {
+      const other = byHost.get(name);
       const isFirst = other === undefined || compareClaims(candidate, other) < 0;
-      if (isFirst && mayServe(name, namespace)) winners.set(key, candidate);
+      if (isFirst && mayServe(name, claim.object.namespace)) byHost.set(name, candidate);
     }
   }
   return candidates.map((candidate) => {
-    const winnerOf = ({ name }: SecureHost): Candidate | undefined => winners.get(keyOf(candidate, name));
+    const { keyType, hosts } = candidate;
+    const winnerOf = ({ name }: SecureHost): Candidate | undefined => winners.get(keyType)!.get(name);
+    if (hosts.every((host) => winnerOf(host) === candidate)) return { candidate, hosts, secured: hosts };
     const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
     const lost = candidate.hosts.find((host) => !isSecured(host));
     if (lost !== undefined)
@@ -46,10 +50,6 @@ export function assignHosts(
       secured: candidate.hosts.filter(isSecured),
     };
   });
-}
-
-function keyOf({ keyType }: Candidate, host: string): string {
-  return `${keyType} ${host}`;
 }
 
 function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate | undefined): RouteWarning {
@@ -85,10 +85,10 @@ export function secureHosts(
 ): readonly MapEntry[] {
   const entries = new Map<string, MapEntry>();
   let hasWildcard = false;
-  for (const { candidate, secured } of assigned) {
-    for (const key of secured.flatMap(({ rules }) => rules)) {
-      hasWildcard ||= key.startsWith('*');
-      if (!entries.has(key)) entries.set(key, { key, value: 'yes', objects: [candidate.claim.object] });
+  for (const one of assigned) {
+    for (const entry of entriesOf(one)) {
+      hasWildcard ||= entry.key.startsWith('*');
+      if (!entries.has(entry.key)) entries.set(entry.key, entry);
     }
   }
   if (!hasWildcard) return [...entries.values()];
@@ -98,4 +98,19 @@ export function secureHosts(
     if (wildcard !== undefined) entries.set(key, { ...wildcard, key, value: 'no' });
   }
   return [...entries.values()];
+}
+
+/** The renderer checks an entry once while it is the same object. */
+const known = new WeakMap<Assigned['secured'], readonly MapEntry[]>();
+
+function entriesOf({ candidate, secured }: Assigned): readonly MapEntry[] {
+  let entries = known.get(secured);
+  if (entries === undefined) {
+    const objects = [candidate.claim.object];
+    entries = secured.flatMap(({ rules }) =>
+      rules.map((key) => Object.freeze({ key, value: 'yes', objects })),
+    );
+    known.set(secured, entries);
+  }
+  return entries;
 }

@@ -51,16 +51,24 @@ export interface LineBeforeEqual {
  * all others. The other lines would then answer, unlike after a restart.
  */
 export function linesBeforeEquals(lists: CrtLists): readonly LineBeforeEqual[] {
+  return Object.values(lists).flatMap(({ lines }) => {
+    if (!known.has(lines)) known.set(lines, beforeEqualsIn(lines));
+    return known.get(lines)!;
+  });
+}
+
+/** A renewal leaves the lines the same object. */
+const known = new WeakMap<readonly CrtListLine[], readonly LineBeforeEqual[]>();
+
+function beforeEqualsIn(lines: readonly CrtListLine[]): readonly LineBeforeEqual[] {
   const found: LineBeforeEqual[] = [];
-  for (const { lines } of Object.values(lists)) {
-    const behind = new Behind();
-    for (let at = lines.length - 1; at >= 0; at--) {
-      const line = lines[at]!;
-      const owners = behind.equalTo(line, at === 0);
-      if (owners.length > 0)
-        found.push({ line, ofAnother: owners.some((owner) => owner !== line.certificate) });
-      behind.add(line, at === 0);
-    }
+  const behind = new Behind();
+  for (let at = lines.length - 1; at >= 0; at--) {
+    const line = lines[at]!;
+    const owners = behind.equalTo(line, at === 0);
+    if (owners.length > 0)
+      found.push({ line, ofAnother: owners.some((owner) => owner !== line.certificate) });
+    behind.add(line, at === 0);
   }
   return found;
 }

@@ -106,7 +106,10 @@ export class TlsFiles {
   }
 
   #namedCertificates(): readonly [next: ReadonlySet<string>, before: ReadonlySet<string>] {
-    this.#names ??= [certificatesOf(this.#next.crtLists), certificatesOf(this.#before.crtLists)];
+    if (this.#names !== undefined) return this.#names;
+    const [next, before] = [this.#next.crtLists, this.#before.crtLists];
+    const named = certificatesOf(next);
+    this.#names = [named, sameLists(next, before) ? named : certificatesOf(before)];
     return this.#names;
   }
 }

@@ -1,0 +1,131 @@
+import { X509Certificate } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createObject, replaceObject } from '@haptic/kube';
+import { expect, test } from 'vitest';
+import { forEachCluster } from '../../cluster/index.ts';
+import { freePort } from '../../haproxy/free-port.ts';
+import { runtimeCommand } from '../../haproxy/runtime-command.ts';
+import { until } from '../../haproxy/until.ts';
+import { forEachVersion } from '../../haproxy/versions.ts';
+import { handshake } from '../../routing/tls-client.ts';
+import { tlsSecret } from '../../routing/tls-secrets.ts';
+import { issue } from '../../routing/tls-site.ts';
+import { configObject, libraryObject, libraryObjects } from '../e2e/installation.ts';
+import { ingress, ingressClass, service } from '../e2e/objects.ts';
+import { World } from '../e2e/world.ts';
+import { cpuSeconds, percentile, tell, timeUntil } from './measure.ts';
+import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
+
+const SITES = 3_000;
+const WAIT = { deadlineMs: 60_000 };
+
+async function secretOf(namespace: string, index: number, commonName: string) {
+  const pair = await issue(commonName, [siteHost(index)]);
+  const { serialNumber } = new X509Certificate(pair.cert);
+  return { index, serialNumber, object: tlsSecret(namespace, siteName(index), pair) };
+}
+
+async function createHosts(cluster: World['cluster']): Promise<string> {
+  const { name: namespace } = await cluster.namespace();
+  await manyAtOnce(SITES, async (index) => {
+    const name = siteName(index);
+    const object = ingress(name, siteHost(index), 'app', { tls: [{ secretName: name }] });
+    await createObject(cluster.api, resources.secrets, (await secretOf(namespace, index, 'first')).object);
+    await createObject(cluster.api, resources.ingresses, { ...object, metadata: { namespace, name } });
+  });
+  return namespace;
+}
+
+/** Starts a controller and two pods, which share their port. */
+async function serve(world: World, haproxy: string) {
+  const { namespace } = world;
+  const port = await freePort();
+  const listeners = { i80: { bind: `127.0.0.1:${world.port}` } };
+  const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${port}` } } };
+  const libraries = [...libraryObjects(namespace), libraryObject(namespace, 'ssl')];
+  await world.install();
+  await world.apply(
+    ingressClass,
+    service('app'),
+    ...libraries,
+    configObject(namespace, libraries, { settings: { listeners, ssl } }),
+  );
+  await world.kubectlRun(['delete', 'leases', '--all']);
+  const pods = await Promise.all(
+    ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true })),
+  );
+  const controller = await world.startController(pods, { haproxy });
+  const askAll = (command: string): Promise<string[]> =>
+    Promise.all(
+      pods.map(({ socketPath }) => runtimeCommand(join(dirname(socketPath), 'worker.sock'), command)),
+    );
+  await until(async () => (await askAll('show ssl crt-list')).every((text) => text.includes('https')), WAIT);
+  return { port, controller, askAll };
+}
+
+forEachCluster(
+  (cluster, { kubectl }) => {
+    let created: Promise<string> | undefined;
+    forEachVersion(({ binary, minor }) => {
+      test(`renewals among ${SITES} certificates reach all pods without a reload`, async () => {
+        const namespace = await (created ??= createHosts(cluster()));
+        const { port, controller, askAll } = await serve(
+          await World.open(cluster(), kubectl, namespace),
+          binary,
+        );
+        const workers = async (): Promise<unknown> =>
+          (await askAll('show info')).map((text) => /^Pid: \d+/m.exec(text)![0]);
+        const before = await workers();
+
+        /** Milliseconds from the last answer of the API server until both pods have all certificates. */
+        const renew = async (first: number, count: number): Promise<number> => {
+          const renewed = await Promise.all(
+            Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, minor)),
+          );
+          await untilIdle(controller.pid);
+          await manyAtOnce(count, (at) => {
+            const key = { resource: resources.secrets, namespace, name: siteName(first + at) };
+            return replaceObject(cluster().api, key, renewed[at]!.object);
+          });
+          const have = async (wanted: typeof renewed): Promise<boolean> => {
+            const texts = await askAll(
+              wanted.map(({ index }) => `show ssl cert certs/${namespace}_${siteName(index)}.pem`).join(';'),
+            );
+            return texts.every((text) => wanted.every(({ serialNumber }) => text.includes(serialNumber)));
+          };
+          const ms = await timeUntil(async () => (await have(renewed.slice(-1))) && have(renewed), {
+            since: performance.now(),
+            ...WAIT,
+          });
+          for (const { index } of renewed)
+            expect((await handshake(port, siteHost(index))).certificate).toBe(minor);
+          return ms;
+        };
+        for (const [count, rounds] of [
+          [1, 11],
+          [100, 3],
+        ] as const) {
+          const times: number[] = [];
+          for (let round = 1; round <= rounds; round++) times.push(await renew(round * count, count));
+          tell(`HAProxy ${minor}, ${count} renewed, ms`, {
+            min: Math.min(...times),
+            p50: percentile(times, 0.5),
+            max: Math.max(...times),
+          });
+        }
+        expect(await workers()).toEqual(before);
+      });
+    });
+  },
+  ['1.37'],
+);
+
+/** Waits for a second in which the controller does next to nothing. */
+async function untilIdle(pid: number): Promise<void> {
+  await until(async () => {
+    const before = await cpuSeconds(pid);
+    await sleep(1000);
+    return (await cpuSeconds(pid)).own - before.own < 0.1;
+  }, WAIT);
+}
