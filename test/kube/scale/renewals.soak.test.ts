@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createObject, replaceObject } from '@haptic/kube';
 import { expect, test } from 'vitest';
-import { forEachCluster } from '../../cluster/index.ts';
+import { kubePrograms } from '../../../tools/kube/index.ts';
+import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { runtimeCommand } from '../../haproxy/runtime-command.ts';
 import { until } from '../../haproxy/until.ts';
@@ -11,7 +12,7 @@ import { forEachVersion } from '../../haproxy/versions.ts';
 import { handshake } from '../../routing/tls-client.ts';
 import { tlsSecret } from '../../routing/tls-secrets.ts';
 import { issue } from '../../routing/tls-site.ts';
-import { configObject, libraryObject, libraryObjects } from '../e2e/installation.ts';
+import { configObject, libraryObjects } from '../e2e/installation.ts';
 import { ingress, ingressClass, service } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
 import { cpuSeconds, percentile, tell, timeUntil } from './measure.ts';
@@ -43,7 +44,7 @@ async function serve(world: World, haproxy: string) {
   const port = await freePort();
   const listeners = { i80: { bind: `127.0.0.1:${world.port}` } };
   const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${port}` } } };
-  const libraries = [...libraryObjects(namespace), libraryObject(namespace, 'ssl')];
+  const libraries = libraryObjects(namespace, 'all', ['base', 'ingress', 'ssl']);
   await world.install();
   await world.apply(
     ingressClass,
@@ -51,7 +52,6 @@ async function serve(world: World, haproxy: string) {
     ...libraries,
     configObject(namespace, libraries, { settings: { listeners, ssl } }),
   );
-  await world.kubectlRun(['delete', 'leases', '--all']);
   const pods = await Promise.all(
     ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true })),
   );
@@ -61,65 +61,67 @@ async function serve(world: World, haproxy: string) {
       pods.map(({ socketPath }) => runtimeCommand(join(dirname(socketPath), 'worker.sock'), command)),
     );
   await until(async () => (await askAll('show ssl crt-list')).every((text) => text.includes('https')), WAIT);
-  return { port, controller, askAll };
+  return { world, port, controller, askAll };
 }
 
-forEachCluster(
-  (cluster, { kubectl }) => {
-    let created: Promise<string> | undefined;
-    forEachVersion(({ binary, minor }) => {
-      test(`renewals among ${SITES} certificates reach all pods without a reload`, async () => {
-        const namespace = await (created ??= createHosts(cluster()));
-        const { port, controller, askAll } = await serve(
-          await World.open(cluster(), kubectl, namespace),
-          binary,
-        );
-        const workers = async (): Promise<unknown> =>
-          (await askAll('show info')).map((text) => /^Pid: \d+/m.exec(text)![0]);
-        const before = await workers();
+type Serving = Awaited<ReturnType<typeof serve>>;
 
-        /** Milliseconds from the last answer of the API server until both pods have all certificates. */
-        const renew = async (first: number, count: number): Promise<number> => {
-          const renewed = await Promise.all(
-            Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, minor)),
-          );
-          await untilIdle(controller.pid);
-          await manyAtOnce(count, (at) => {
-            const key = { resource: resources.secrets, namespace, name: siteName(first + at) };
-            return replaceObject(cluster().api, key, renewed[at]!.object);
-          });
-          const have = async (wanted: typeof renewed): Promise<boolean> => {
-            const texts = await askAll(
-              wanted.map(({ index }) => `show ssl cert certs/${namespace}_${siteName(index)}.pem`).join(';'),
-            );
-            return texts.every((text) => wanted.every(({ serialNumber }) => text.includes(serialNumber)));
-          };
-          const ms = await timeUntil(async () => (await have(renewed.slice(-1))) && have(renewed), {
-            since: performance.now(),
-            ...WAIT,
-          });
-          for (const { index } of renewed)
-            expect((await handshake(port, siteHost(index))).certificate).toBe(minor);
-          return ms;
-        };
-        for (const [count, rounds] of [
-          [1, 11],
-          [100, 3],
-        ] as const) {
-          const times: number[] = [];
-          for (let round = 1; round <= rounds; round++) times.push(await renew(round * count, count));
-          tell(`HAProxy ${minor}, ${count} renewed, ms`, {
-            min: Math.min(...times),
-            p50: percentile(times, 0.5),
-            max: Math.max(...times),
-          });
-        }
-        expect(await workers()).toEqual(before);
-      });
+/** Milliseconds from the last answer of the API server until both pods have shown each new certificate. */
+async function renew(
+  { world, port, controller, askAll }: Serving,
+  first: number,
+  count: number,
+): Promise<number> {
+  const { namespace, cluster } = world;
+  const renewed = await Promise.all(
+    Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, 'renewed')),
+  );
+  await untilIdle(controller.pid);
+  await manyAtOnce(count, (at) => {
+    const key = { resource: resources.secrets, namespace, name: siteName(first + at) };
+    return replaceObject(cluster.api, key, renewed[at]!.object);
+  });
+  const since = performance.now();
+  for (const { index, serialNumber } of renewed) {
+    const command = `show ssl cert certs/${namespace}_${siteName(index)}.pem`;
+    await timeUntil(async () => (await askAll(command)).every((text) => text.includes(serialNumber)), {
+      since,
+      deadlineMs: 15_000,
     });
-  },
-  ['1.37'],
-);
+  }
+  const ms = performance.now() - since;
+  for (const { index } of renewed)
+    expect((await handshake(port, siteHost(index))).certificate).toBe('renewed');
+  return ms;
+}
+
+withOwnClusters((start) => {
+  forEachVersion(({ binary, minor }) => {
+    test(`renewals among ${SITES} certificates reach all pods without a reload`, async () => {
+      const [{ access }, { kubectl }] = await Promise.all([
+        start({ controllers: false }),
+        kubePrograms(currentMinor),
+      ]);
+      const serving = await serve(await World.open(access, kubectl, await createHosts(access)), binary);
+      const workers = async (): Promise<unknown> =>
+        (await serving.askAll('show info')).map((text) => /^Pid: \d+/m.exec(text)![0]);
+      const before = await workers();
+      for (const [count, rounds] of [
+        [1, 11],
+        [100, 3],
+      ] as const) {
+        const times: number[] = [];
+        for (let round = 1; round <= rounds; round++) times.push(await renew(serving, round * count, count));
+        tell(`HAProxy ${minor}, ${count} renewed, ms`, {
+          min: Math.min(...times),
+          p50: percentile(times, 0.5),
+          max: Math.max(...times),
+        });
+      }
+      expect(await workers()).toEqual(before);
+    });
+  });
+});
 
 /** Waits for a second in which the controller does next to nothing. */
 async function untilIdle(pid: number): Promise<void> {
