@@ -30,8 +30,9 @@ async function timed(name: string, work: () => Promise<unknown>, runs = 5): Prom
 onNodes(`questions to an installation with ${SITES} Ingresses`, (cluster) => {
   let release: Release;
   const run = async (args: readonly string[], text: string): Promise<boolean> => {
-    const { stdout, stderr } = await haptic([...args, `--kubeconfig=${cluster().kubeconfig}`]);
+    const { stdout, stderr, exitCode } = await haptic([...args, `--kubeconfig=${cluster().kubeconfig}`]);
     expect(stdout + stderr).toContain(text);
+    expect(exitCode).toBeLessThan(2);
     return true;
   };
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../haproxy/until.ts';
 import { get } from './answer.ts';
 import { extensions } from './extensions.ts';
+import { inspectInstallation } from './inspection.ts';
 import { inventory } from './inventory.ts';
 import { onNodes } from './node-cluster.ts';
 import { Release } from './release.ts';
@@ -65,6 +66,9 @@ onNodes('an installation by Helm', (cluster) => {
     await release.helm('test');
     traffic = new SteadyTraffic({ address, host }, { perSecond: PER_SECOND });
   });
+
+  test('answers questions through the API server, and to no pod', () =>
+    inspectInstallation(cluster(), release, host));
 
   test.for(rounds)('replaces HAProxy pods and controllers under traffic (%i)', async () => {
     const workloads = ['deployment/haptic-haproxy', 'deployment/haptic-controller'];

@@ -3,6 +3,8 @@ import { query, send } from '../haproxy/command.ts';
 import { MOST_READINGS } from '../protocol/index.ts';
 
 const LIMITS = { timeoutMs: 2_000, maxBytes: 32 * 1024 * 1024 };
+/** So many names fit into HAProxy's buffer. */
+const BACKENDS_OF_A_LINE = 25;
 /** A line of `show servers state` with the operational state "stopped" and no administrative state. */
 const DOWN = /^\d+ (\S+) \d+ (\S+) \S+ 0 0 /gm;
 
@@ -14,10 +16,12 @@ export async function readWorker(
 ): Promise<WorkerReading> {
   const { lookups = [], backends = [], certificates = [], down = false } = wanted;
   // One connection at a time: the socket allows only a few, and applies need them.
-  async function ask(commands: readonly (readonly string[])[], data: RegExp): Promise<string[]> {
+  async function ask(commands: readonly (readonly string[])[], data: RegExp, atOnce = 1): Promise<string[]> {
     const replies: string[] = [];
-    for (const words of commands)
-      replies.push(...(await send(socket, [query(words, data)], { ...LIMITS, signal })));
+    for (let at = 0; at < commands.length; at += atOnce) {
+      const line = commands.slice(at, at + atOnce).map((words) => query(words, data));
+      replies.push(...(await send(socket, line, { ...LIMITS, signal })));
+    }
     return replies;
   }
   const values = await ask(
@@ -27,6 +31,7 @@ export async function readWorker(
   const tables = await ask(
     backends.map((name) => ['show', 'stat', name, '4', '-1']),
     /^# |^No such proxy/,
+    BACKENDS_OF_A_LINE,
   );
   const details = await ask(
     certificates.map((path) => ['show', 'ssl', 'cert', path]),

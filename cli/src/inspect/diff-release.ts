@@ -61,7 +61,8 @@ async function compare(
   run: Run<DiffFlags>,
 ): Promise<DiffReport> {
   const live = await controller.pipeline.load({ signal: run.signal, caller: 'validate' });
-  const before = await render(controller, { set: live, haproxyVersion }, run);
+  using keep = new DisposableStack();
+  const before = await render(controller, { set: live, keep, haproxyVersion }, run);
   const after = await render(controller, { set, before, haproxyVersion }, run);
   return diff({
     before,

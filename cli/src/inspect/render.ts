@@ -31,6 +31,8 @@ export interface RenderOptions {
   readonly objects?: Controller;
   /** The render that HAProxy would run at that time. */
   readonly before?: Served;
+  /** Keeps the watches open, so that a second render need not list a cluster again. */
+  readonly keep?: DisposableStack;
   readonly haproxyVersion?: string | undefined;
 }
 
@@ -50,7 +52,6 @@ export async function render(controller: Controller, options: RenderOptions, run
   const { signal, terminal } = run;
   const merged = pipeline.merge(set);
   terminal.progress?.('reading the objects …');
-  // It ends with the source, so that a second render shares the watches of the first.
   const watching = new Watching(objects.host.use(RESOURCE_SOURCE), merged.watchedResources, logOf(run));
   try {
     await unlessAborted(watching.synced(), signal);
@@ -66,6 +67,8 @@ export async function render(controller: Controller, options: RenderOptions, run
     const compiled = host.tryUse(COMPILATIONS)?.of(host.use(PREVIEWS).asRendered(input));
     return new Served({ input, rendered, compiled, files: objects.host.tryUse(OBJECT_FILES) });
   } finally {
+    if (options.keep) options.keep.defer(() => watching.stop());
+    else watching.stop();
     terminal.progress?.(undefined);
   }
 }

@@ -39,9 +39,7 @@ export function routeRow(served: Served, route: Route): RouteRow {
     path,
     conditions: route.conditions.map(conditionText),
     targets: targetsOf(route).map((target) => targetRow(served, route, target)),
-    features: [
-      ...new Set(route.targets.flatMap((target) => describeFeatures(route, target).map(({ name }) => name))),
-    ],
+    features: featureNames(route),
     object: describeRef(route.origin.object),
     rule: route.origin.rule,
   };
@@ -74,4 +72,11 @@ function conditionText(condition: Condition): string {
   const { kind, name, match, value } = condition;
   const shown = /auth|token|secret|password|key$/i.test(name) ? '[redacted]' : JSON.stringify(value);
   return `${kind} ${name} ${match === 'exact' ? '=' : '~'} ${shown}`;
+}
+
+function featureNames(route: Route): readonly string[] {
+  const featured = route.targets.filter(
+    ({ features, to }) => route.features ?? features ?? (to.kind === 'backend' && to.backend.features),
+  );
+  return [...new Set(featured.flatMap((target) => describeFeatures(route, target).map(({ name }) => name)))];
 }
