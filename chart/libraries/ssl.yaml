@@ -112,7 +112,7 @@ templateSnippets:
           # QUIC has no PROXY protocol.
           tcp-request connection accept if { so_name -m end -- -quic }
           {% endif %}
-          http-after-response set-header Alt-Svc "h3=\":{{ settings.ssl.http3.port || settings.ssl.redirect.port }}\"; ma=3600" if { ssl_fc } !{ var(txn.gateway) -m found } !{ var(txn.tls) -m found }
+          http-after-response set-header Alt-Svc "h3=\":{{ settings.ssl.http3.port || settings.ssl.redirect.port }}\"; ma=3600" if { ssl_fc } {% include "ssl-own-port" %} !{ var(txn.tls) -m found }
       .endif
       {% endif %}
 
@@ -135,7 +135,7 @@ templateSnippets:
           {% include "ssl-default-redirect" with {isRouted: false} %}
       {% endif %}
       {% if settings.ssl.hsts %}
-          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } !{ var(txn.gateway) -m found } !{ var(txn.hsts) -m found }
+          http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } {% include "ssl-own-port" %} !{ var(txn.hsts) -m found }
       {% endif %}
 
   frontend-routed-200-ssl:
@@ -158,11 +158,16 @@ templateSnippets:
           acl tls-paired var(txn.p) -m str {{ key | word }}
       {% endfor %}
 
+  # A condition that leaves out the ports of Gateways.
+  ssl-own-port:
+    template: |-
+      {% if length(routing.tls.ports) > 0 %}{ so_name,field(1,-) -m str{% for key in routing.tls.ports %} {{ key | word }}{% endfor %} }{% else %}TRUE{% endif %}
+
   # Sets txn.tls to the value of tls-hosts.map. A host with rules of its own does not get that of its wildcard.
   ssl-host-lookup:
     template: |2
-          {{ rule | raw }} set-var(txn.tls) var(txn.host),map_str({{ path("map", "tls-hosts") }}) if !{ var(txn.gateway) -m found }
-          {{ rule | raw }} set-var(txn.wide) var(txn.host),field(2,.,0) if !{ var(txn.gateway) -m found } !{ var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}) -m found }
+          {{ rule | raw }} set-var(txn.tls) var(txn.host),map_str({{ path("map", "tls-hosts") }}) if {% include "ssl-own-port" %}
+          {{ rule | raw }} set-var(txn.wide) var(txn.host),field(2,.,0) if {% include "ssl-own-port" %} !{ var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}) -m found }
           {{ rule | raw }} set-var(txn.tls) str(~.),concat(,txn.wide),map_str({{ path("map", "tls-hosts") }}) if { var(txn.wide) -m found }
 
   frontend-before-ssl-hosts:

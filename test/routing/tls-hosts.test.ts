@@ -179,6 +179,7 @@ forEachVersion((haproxy) => {
     const { site } = await startWith(haproxy, { pay: { host: 'pay.test', ...clients() } }, { ssl });
     const request = requestBytes({ method: 'GET', host: 'pay.test', path: '/' });
     expect(await site.send('i80', request)).toMatchObject({ status });
+    expect(await site.send('g80', request), 'on a port without Ingresses').toMatchObject({ status: 404 });
   });
 
   test('hosts are passed through beside others on one port, which keep the address of the client', async () => {
@@ -193,6 +194,7 @@ forEachVersion((haproxy) => {
     };
     const { port, site, warnings } = await startWith(haproxy, rules, {
       servers: { vault: await tlsOrigin(await issue('vault', ['vault.test'])) },
+      ssl: { hsts: 'max-age=60', http3: { enabled: true } },
       // No connection may wait for a time-out.
       settings: { proxyProtocol: ['127.0.0.2'], timeouts: { client: '1h', httpRequest: '1h' } },
     });
@@ -204,6 +206,10 @@ forEachVersion((haproxy) => {
       '': SELF_SIGNED,
     };
     expect(await certificates(port, Object.keys(wanted))).toEqual(wanted);
+    expect((await secureGet(port, 'a.shop.test')).headers).toMatchObject({
+      'strict-transport-security': 'max-age=60',
+      'alt-svc': 'h3=":443"; ma=3600',
+    });
     await expect(handshake(port, 'gone.test')).rejects.toThrow(/disconnected|ECONNRESET/);
     expect(await secureGet(port, 'vault.shop.test', { servername: 'a.shop.test' })).toMatchObject({
       status: 421,

@@ -93,9 +93,10 @@ function build(
     sets.flatMap(({ routes }) => routes),
     input,
   );
+  const listeners = sets.flatMap((set) => set.listeners);
   const compiled = compiler.compile({
     routes: guarded.routes,
-    listeners: sets.flatMap(({ listeners }) => listeners),
+    listeners,
     tenancy: hosts,
     budgets: input.config.controller.budgets,
   });
@@ -108,6 +109,7 @@ function build(
   const secure = tls.resolve({
     ...input,
     claims,
+    listeners,
     policies: guarded.policies,
     tables: compiled.tables,
     isStrict: hosts === 'strict',

@@ -1,10 +1,16 @@
 import type { HostPattern } from '../host.ts';
-import type { Route } from '../route.ts';
+import type { Listener, Route } from '../route.ts';
 import type { Table } from '../table.ts';
 
 /** Whether `settings.ssl` is for this route. Listeners of Gateways bring their own certificates. */
-export function isOnSharedListener({ listener }: Route): boolean {
+export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boolean {
   return listener.fallThrough === 'namespace';
+}
+
+/** The port keys of such routes, and those in the names of binds. */
+export function sharedPorts(listeners: readonly Listener[], binds: readonly string[]): readonly string[] {
+  const keys = listeners.filter((listener) => isOnSharedListener({ listener })).map(({ portKey }) => portKey);
+  return [...new Set([...keys, ...binds.map((name) => name.split('-')[0]!)])].toSorted();
 }
 
 /** `shop.test`, `*.shop.test` or `*`. */
@@ -39,8 +45,8 @@ export class RuleHosts {
     if (this.#byHost !== undefined) return this.#byHost;
     this.#byHost = new Map();
     for (const table of this.tables) {
-      const route = table.routes[0]?.route;
-      if (route && isOnSharedListener(route)) this.#byHost.set(hostName(route.host), table);
+      const route = table.routes.find((one) => isOnSharedListener(one.route))?.route;
+      if (route !== undefined) this.#byHost.set(hostName(route.host), table);
     }
     return this.#byHost;
   }

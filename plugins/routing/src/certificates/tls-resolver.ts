@@ -1,6 +1,6 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
 import type { MapEntry } from '../map-entry.ts';
-import type { Route } from '../route.ts';
+import type { Listener, Route } from '../route.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import type { Table } from '../table.ts';
@@ -16,7 +16,7 @@ import { readKeyPair } from './key-pair.ts';
 import { lastGoodIn, type LastGood } from './last-good.ts';
 import { isStapled } from './ocsp.ts';
 import { defaultSecret, sharedSecret } from './own-secrets.ts';
-import { RuleHosts } from './rule-hosts.ts';
+import { RuleHosts, sharedPorts } from './rule-hosts.ts';
 import { selfSignedCertificate } from './self-signed.ts';
 import { servedPolicies } from './served-policies.ts';
 import { tlsSettings } from './settings.ts';
@@ -35,6 +35,8 @@ export interface Tls {
   readonly tls: {
     /** Entries of `tls-hosts.map`. */
     readonly hosts: readonly MapEntry[];
+    /** Port keys of the listeners that `settings.ssl` is for. */
+    readonly ports: readonly string[];
     readonly checksClients: boolean;
     readonly passesThrough: boolean;
     /** The lines of the default certificate for hosts with options. */
@@ -52,6 +54,7 @@ export interface ResolvedTls {
 export interface TlsInput extends Pick<GlobalInput, 'view' | 'config' | 'settings'> {
   readonly claims: readonly CertificateClaim[];
   readonly policies: HostPolicies;
+  readonly listeners: readonly Listener[];
   /** The compiled hosts. */
   readonly tables: readonly Table[];
   readonly isStrict: boolean;
@@ -62,7 +65,7 @@ const NOTHING: ResolvedTls = {
     certificates: [],
     defaultCertificate: undefined,
     secureHosts: [],
-    tls: { hosts: [], checksClients: false, passesThrough: false },
+    tls: { hosts: [], ports: [], checksClients: false, passesThrough: false },
   },
   passthrough: [],
   warnings: [],
@@ -111,7 +114,7 @@ export class TlsResolver {
     });
   }
 
-  resolve({ view, config, settings, claims, policies, tables, isStrict }: TlsInput): ResolvedTls {
+  resolve({ view, config, settings, claims, listeners, policies, tables, isStrict }: TlsInput): ResolvedTls {
     if (!view.watches.includes(WATCH)) return NOTHING;
     const options = tlsSettings(settings);
     if (!options.isOn) return { ...NOTHING, warnings: claims.map(tlsIsOff) };
@@ -141,6 +144,7 @@ export class TlsResolver {
     const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
     const tls = {
       hosts: hosts.entries,
+      ports: sharedPorts(listeners, Object.keys(options.listeners)),
       checksClients: hosts.checksClients,
       passesThrough: hosts.passthrough !== undefined,
       defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
