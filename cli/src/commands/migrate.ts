@@ -1,4 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { parse } from 'yaml';
+import { mergeJson, type Json, type JsonObject } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
 import { Negative } from '../exit.ts';
 import { examples, shared } from '../flags.ts';
@@ -60,6 +62,7 @@ export function migrateCommand(terminal: Terminal): Command {
     )
     .option('--no-requests', 'send no sample requests through a local HAProxy')
     .addOption(shared.haproxy())
+    .option('--set <setting=value>', 'a setting of HAPTIC to assume; may be repeated', setting)
     .addOption(shared.config())
     .addOption(shared.logLevel('error'))
     .addHelpText(
@@ -67,7 +70,7 @@ export function migrateCommand(terminal: Terminal): Command {
       examples([
         'haptic migrate --out ./move',
         'haptic migrate --resources ./kubernetes --fail-on blocked --output json',
-        'haptic migrate --namespace shop --output html > report.html',
+        'haptic migrate --set externalNames=true --output html > report.html',
         'haptic migrate --to gateway --output yaml > gateway.yaml',
       ]),
     )
@@ -108,6 +111,13 @@ function fails({ ingresses, configMaps, requests }: Report, mildest: MigrateFlag
     [...ingresses, ...configMaps].some(({ verdict }) => failing.includes(verdict)) ||
     requests.some(({ outcome }) => outcome === 'failed')
   );
+}
+
+function setting(text: string, earlier: JsonObject = {}): JsonObject {
+  const [, path, value = ''] = /^(?:settings\.)?([\w.-]+)=(.+)$/.exec(text) ?? [];
+  if (path === undefined) throw new InvalidArgumentError('expected a setting such as externalNames=true');
+  const nested = path.split('.').reduceRight<Json>((inner, key) => ({ [key]: inner }), parse(value) as Json);
+  return mergeJson(earlier, nested as JsonObject);
 }
 
 function named(text: string): Named {

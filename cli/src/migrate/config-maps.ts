@@ -14,7 +14,6 @@ const UNNEEDED =
 const BY_HAND: readonly (readonly [RegExp, string])[] = [
   [/forwarded|real-ip/, 'the networks of your proxies in settings.trustedProxies'],
   [/proxy-protocol/, 'the networks of your load balancer in the value service.proxyProtocol'],
-  [/^hsts/, 'settings.ssl.hsts'],
   [/^ssl-|ocsp/, 'settings.ssl'],
   [/log/, 'settings.accessLog'],
   [/timeout|^keep-alive/, 'settings.timeouts'],
@@ -45,6 +44,8 @@ export async function readConfigMaps(
       throw new Refused(
         `${controller} is installed several times; choose one with --class and --controller-config`,
       );
+    if (controller === 'ingress-nginx' && !/-(tcp|udp|headers)$/.test(name))
+      settings = mergeJson(settings, { ssl: { hsts: hstsOf(data ?? {}) } });
     const items = Object.entries(data ?? {}).map(([key, written]): Item => {
       const value = String(written);
       const { settings: more = {}, kind, message } = carry(key, value, controller, tables);
@@ -79,6 +80,18 @@ async function findNamed(
   throw new Refused(`--controller-config: cannot read the ConfigMap "${named}"; expected namespace/name`);
 }
 
+/** ingress-nginx sends this header unless it is told not to. */
+function hstsOf(data: object): string {
+  const keys = new Map(Object.entries(data).map(([key, value]) => [key, String(value)]));
+  const isOn = (key: string, fallback: string): boolean => /^(1|t|true)$/i.test(keys.get(key) ?? fallback);
+  const parts = [
+    `max-age=${keys.get('hsts-max-age') ?? 31_536_000}`,
+    isOn('hsts-include-subdomains', 'true') && 'includeSubDomains',
+    isOn('hsts-preload', 'false') && 'preload',
+  ];
+  return isOn('hsts', 'true') ? parts.filter(Boolean).join('; ') : '';
+}
+
 /** Most keys are defaults of the annotation with the same name. */
 function carry(key: string, value: string, controller: string, tables: AnnotationTables): Carried {
   const prefix = tables.dialects.find(({ name }) => name === controller)!.prefixes[0]!;
@@ -89,6 +102,8 @@ function carry(key: string, value: string, controller: string, tables: Annotatio
   const { unneeded, unsupported, differs } = row?.content ?? {};
   if (unneeded !== undefined || UNNEEDED.test(key))
     return { kind: 'unneeded', message: unneeded ?? 'it concerns that controller itself' };
+  if (row === undefined && key.startsWith('hsts'))
+    return { kind: 'exact', message: 'becomes settings.ssl.hsts in the values' };
   if (row === undefined) {
     const need =
       BY_HAND.find(([keys]) => keys.test(key))?.[1] ?? 'a setting or a template snippet, if it still matters';

@@ -25,6 +25,8 @@ export interface MigrationOptions extends Selection {
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly config?: string;
+  /** Settings of HAPTIC. They win over those from the ConfigMaps of the controllers. */
+  readonly set?: JsonObject;
   readonly controllerConfig?: string;
   readonly to: Report['to'];
   readonly toClass: string;
@@ -59,12 +61,13 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   if (candidates.length === 0) throw nothingToMove(skipped);
   if (!inventory.isComplete) assumeServices(candidates, inventory);
   const controllers = controllersOf(candidates);
-  const { reports: configMaps, settings } = await readConfigMaps(
+  const { reports: configMaps, settings: carried } = await readConfigMaps(
     inventory,
     plain.tables,
     controllers,
     options.controllerConfig,
   );
+  const settings = mergeJson(carried, options.set ?? {});
 
   progress(`translating ${candidates.length} Ingresses`);
   const dialects = Object.fromEntries(DIALECTS.map((name) => [name, { classes: [name] }]));
@@ -79,7 +82,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   const assessed = all.map((one) => assess(one, events.get(nameOf(one)) ?? [], tables, inventory));
   const { ingresses, objects, values } =
     to === 'gateway'
-      ? toGateway(all, assessed, routes(), options)
+      ? toGateway(all, assessed, routes(), { ...options, settings })
       : {
           ingresses: assessed,
           objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
@@ -91,7 +94,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
     .filter((name) => !configMaps.some((one) => one.controller === name))
     .map(
       (name) =>
-        `The ConfigMap of ${name} was not found. It may restrict access to all Ingresses; name it with --controller-config.`,
+        `The ConfigMap of ${name} was not found. It decides on HSTS and may restrict access to all Ingresses; name it with --controller-config.`,
     );
   const notes = [...inventory.gaps, ...unread, ...sent.notes];
   const totals = { summary: countsOf(ingresses), features: byFeature(ingresses) };

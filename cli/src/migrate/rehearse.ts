@@ -59,7 +59,11 @@ export async function rehearse(
     ),
     routes() {
       const reader = new IngressReader({ controllerName, serveWithoutClasses: false });
-      const { ingresses } = reader.read({ ...input, settings: config.settings });
+      const { ingresses } = reader.read({
+        ...input,
+        settings: config.settings,
+        contents: { read: () => undefined },
+      });
       return new Map(ingresses.map((ingress) => [nameOf(ingress), ingress.routes]));
     },
   };

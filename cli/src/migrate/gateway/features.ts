@@ -50,7 +50,11 @@ const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'httpsRedirect' | 'rule
   bandwidth: inPolicy,
   hsts: inPolicy,
   accessLog: inPolicy,
-  maxBody: (rule, { bytes }, name) => bytes > 0 && inPolicy(rule, { bytes }, name),
+  maxBody(rule, { bytes, declaredOnly }, name) {
+    if (bytes === 0) return;
+    if (declaredOnly) rule.of.differs(name, 'chunked bodies are measured too');
+    inPolicy(rule, { bytes }, name);
+  },
   limits: (rule, limits, name) =>
     inPolicy(
       rule,
@@ -73,6 +77,8 @@ const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'httpsRedirect' | 'rule
     'pods get X-Forwarded-For and -Proto, but not X-Real-IP, X-Request-ID or X-Forwarded-Host',
   ),
   bufferRequest: differs('bodies are streamed'),
+  waf: closes('a HAProxyRoutePolicy asks no firewall'),
+  capture: leftOut,
   fallback: leftOut,
   errorService: leftOut,
   errorPages: leftOut,

@@ -15,6 +15,8 @@ export function redirect(rule: RuleDraft, statusCode: number, location: Text): v
     path: { type: 'ReplaceFullPath', replaceFullPath: path || '/' },
   };
   if (fixed) rule.of.differs('redirect', 'the query of the request is kept');
+  if (!scheme && !port)
+    rule.of.differs('redirect', 'the location names the port of the listener, unless it is 80 or 443');
   rule.filters['requestRedirect'] = {
     scheme,
     hostname,
@@ -26,10 +28,11 @@ export function redirect(rule: RuleDraft, statusCode: number, location: Text): v
 
 export function rewrite(rule: RuleDraft, [only, ...more]: readonly Rewrite[]): void {
   if (only === undefined) return;
-  if (more.length > 0 || only.kind === 'regex' || typeof only.path !== 'string' || only.path.includes('?'))
+  const isConditional = only.kind === 'regex' && !/^\^?(\.\*|\(\.\*\))?$/.test(only.regex);
+  if (more.length > 0 || isConditional || typeof only.path !== 'string' || only.path.includes('?'))
     return rule.close('rewrite', 'a rewrite replaces the whole path or a prefix by constant text');
   const path =
-    only.kind === 'full'
+    only.kind !== 'prefix'
       ? { type: 'ReplaceFullPath', replaceFullPath: only.path }
       : { type: 'ReplacePrefixMatch', replacePrefixMatch: only.path };
   rule.filters['urlRewrite'] = { ...rule.filters['urlRewrite'], path };

@@ -1,4 +1,4 @@
-import type { KubeObject } from '@haptic/core/contract';
+import type { JsonObject, KubeObject } from '@haptic/core/contract';
 import { hostName, type Model } from '@haptic/ingress';
 import type { Route } from '@haptic/routing';
 import type { Read } from '../assess.ts';
@@ -20,9 +20,11 @@ export function toGateway(
   all: readonly Read[],
   reports: readonly IngressReport[],
   routes: Routes,
-  options: { readonly gateway: Named; readonly toClass: string },
+  options: { readonly gateway: Named; readonly toClass: string; readonly settings: JsonObject },
 ): Pick<Report, 'ingresses' | 'values'> & { readonly objects: readonly KubeObject[] } {
   const hosts = hostsOf(all, routes, options.gateway);
+  // The defaults of annotations are part of the objects.
+  const { annotations: _, ...settings } = options.settings;
   const objects = new Map<string, KubeObject>();
   const ingresses = all.map((ingress, index) => {
     const draft = new Draft({ namespace: ingress.namespace, name: ingress.name });
@@ -39,7 +41,7 @@ export function toGateway(
   return {
     ingresses,
     objects: [...hosts.listeners.objects(options.toClass), ...objects.values()],
-    values: { libraries: { gateway: true } },
+    values: { libraries: { gateway: true }, config: { settings } },
   };
 }
 

@@ -42,7 +42,13 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     if (own.length > 1 || !root) draft.leaveOut('passthrough', 'only the path / of a host is passed through');
     if (root) writePassthrough(root, start(root), passthrough);
     draft.differs('passthrough', 'all plain requests are redirected to HTTPS');
-    return write(draft, 'HTTPRoute', host, [plain], own.map(httpsRuleOf));
+    return write(
+      draft,
+      'HTTPRoute',
+      host,
+      [plain],
+      own.map((route) => httpsRuleOf(route, draft)),
+    );
   }
   const routes = withAppRoot(own).map((route) => withPrefixRewrite(route, hosts.routes.get(host)!, draft));
   const rules = routes.map((route) => ruleOf(route, start(route)));
@@ -54,7 +60,7 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     'HTTPRoute',
     host,
     [plain],
-    routes.map((route, index) => (wantsHttps(route) ? httpsRuleOf(route) : rules[index]!)),
+    routes.map((route, index) => (wantsHttps(route) ? httpsRuleOf(route, draft) : rules[index]!)),
   );
 }
 

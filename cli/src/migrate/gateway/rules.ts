@@ -1,10 +1,10 @@
+import { POLICY_KIND } from '@haptic/gateway';
 import type { Route } from '@haptic/routing';
 import { derivedName } from '../respell.ts';
-import type { RuleDraft } from './draft.ts';
+import type { Draft, RuleDraft } from './draft.ts';
 import { translateBackend, translateFeatures } from './features.ts';
 import { matchOf } from './matches.ts';
 
-const POLICY_KIND = { apiVersion: 'haproxy-haptic.org/v1alpha1', kind: 'HAProxyRoutePolicy' };
 const ACRONYMS: Readonly<Record<string, string>> = { cors: 'CORS', urlRewrite: 'URLRewrite' };
 
 function filtersOf(filters: RuleDraft['filters']): object {
@@ -27,17 +27,17 @@ export function ruleOf(route: Route, rule: RuleDraft): object {
 }
 
 /** The rule that redirects the plain requests of a route. */
-export function httpsRuleOf(route: Route): object {
-  const { status = 308, port } = route.features?.httpsRedirect ?? {};
+export function httpsRuleOf(route: Route, draft: Draft): object {
+  const { status = 308, port, dropSlash } = route.features?.httpsRedirect ?? {};
+  if (port === 'request') draft.differs('httpsRedirect', 'the port of the request is dropped');
+  if (dropSlash) draft.differs('httpsRedirect', 'a slash at the end is kept');
   const requestRedirect = { scheme: 'https', ...(typeof port === 'number' && { port }), statusCode: status };
   return { matches: [matchOf(route)], ...filtersOf({ requestRedirect }) };
 }
 
 export function backendRefsOf({ targets }: Route, rule: RuleDraft): object[] {
   return targets.flatMap(({ to, weight, features }) => {
-    if (to.kind === 'redirect')
-      rule.filters['requestRedirect'] = { hostname: to.redirect.host, statusCode: to.redirect.code };
-    if (to.kind === 'status' && !rule.filters['requestRedirect'])
+    if (to.kind !== 'backend' && !rule.filters['requestRedirect'])
       rule.close('backend', 'the path is blocked, or its Service and port are not known');
     if (to.kind !== 'backend') return [];
     if (features)

@@ -24,6 +24,7 @@ const TRANSLATORS = new Map(
   Object.entries({ ...headerTranslators, ...flowTranslators, ...settingTranslators }),
 );
 const MOST_DIRECTIVES = 256;
+const LONGEST_CONDITIONS = 131_072;
 
 const noPhases = (): Phases => ({ headers: [], flow: [], access: [] });
 const flattened = (directives: readonly Directive[]): Directive[] =>
@@ -54,6 +55,7 @@ export function translateSnippet(
     };
     const walk = new Walk();
     const rules = walk.rulesOf(scope);
+    checkSize(rules);
     return { rules, spelling: scope.spelling, lines: all.map((directive) => walk.lines.get(directive)!) };
   } catch (error) {
     if (!(error instanceof SnippetSyntaxError)) throw error;
@@ -66,6 +68,17 @@ export function translateSnippet(
         { line, text: written, kind: 'unsupported', message: `cannot be read: ${message}`, closes: true },
       ],
     };
+  }
+}
+
+/** Each header repeats the conditions around it, so a short snippet could become huge. */
+function checkSize(rules: readonly Rule[]): void {
+  let size = 0;
+  for (const { when, action } of rules) {
+    size +=
+      JSON.stringify(when).length *
+      (action.kind === 'headers' ? (action.request ?? action.response)!.length : 1);
+    if (size > LONGEST_CONDITIONS) throw new SnippetSyntaxError('its conditions are too long', 1);
   }
 }
 

@@ -54,7 +54,7 @@ const CLOSING: Table = [
   [/^auth_basic/, 'the annotations auth-type and auth-secret'],
   [/^auth_request/, 'the annotations auth-url and auth-response-headers'],
   [/^limit_(req|conn)/, 'the annotations limit-rps and limit-connections'],
-  [/^modsecurity/, 'a web application firewall in front of HAProxy'],
+  [/^modsecurity/, 'the agent of a web application firewall in settings.features.waf'],
   [/^(proxy|grpc)_ssl_/, 'the annotations proxy-ssl-secret, proxy-ssl-verify and proxy-ssl-name'],
   [/^ssl_/, 'settings.ssl, or the annotation auth-tls-secret for client certificates'],
   [

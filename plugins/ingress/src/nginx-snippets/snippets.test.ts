@@ -29,6 +29,7 @@ test.each([
   'proxy_buffering off\ndeny all;',
   'gzip { deny all; }',
   'deny all',
+  `if ($uri ~ ${'a'.repeat(8000)}) { more_clear_headers ${'a '.repeat(100)}; }`,
   'return 200 "open;',
   '} location /b {',
   'if ($a) {'.repeat(50),

@@ -7,8 +7,8 @@ type Part = string | Variable;
 /** Variables of ingress-nginx that steer it. */
 const STEERING = /^(proxy_\w+|pass_\w+|service_\w+|limit_rate)$/;
 
-/** Variables that double each other would grow without bounds. */
-const LONGEST = 32_768;
+/** Of all values together. Variables that double each other would grow without bounds. */
+const LONGEST = 65_536;
 
 export const negated = ({ not, ...test }: Test): Test => (not ? test : { ...test, not: true });
 
@@ -27,6 +27,7 @@ export class Variables {
   readonly #values: Map<string, Text>;
   readonly #flags = new Map<string, Flag>();
   readonly #used = new Set<string>();
+  #size = 0;
 
   constructor(constants: Readonly<Record<string, string>>) {
     this.#values = new Map(Object.entries(constants));
@@ -36,11 +37,10 @@ export class Variables {
   text(written: string): Text {
     const pieces = written.split(/\$(\d|is_args\$args\b|\w+|\{\w+\})/);
     const parts: Part[] = [];
-    let size = 0;
     for (const [index, piece] of pieces.entries()) {
       const value = index % 2 === 0 ? piece : this.#value(piece.replaceAll(/[{}]/g, ''));
-      size += JSON.stringify(value).length;
-      if (size > LONGEST) throw new Untranslatable('needs a shorter value');
+      this.#size += JSON.stringify(value).length;
+      if (this.#size > LONGEST) throw new Untranslatable('needs shorter values');
       if (value !== '') parts.push(...[value].flat());
     }
     return parts.every((part) => typeof part === 'string') ? parts.join('') : parts;

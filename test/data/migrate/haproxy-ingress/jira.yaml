@@ -5,7 +5,7 @@ metadata:
   name: jira
   namespace: jira
   annotations:
-    haproxy-ingress.github.io/affinity: 'cookie' # exact
+    haproxy-ingress.github.io/affinity: 'cookie' # differs
     haproxy-ingress.github.io/session-cookie-name: 'NODE' # exact
     haproxy-ingress.github.io/health-check-uri: '/status' # exact
     haproxy-ingress.github.io/slots-min-free: '4' # unneeded

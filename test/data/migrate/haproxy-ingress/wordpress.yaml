@@ -5,7 +5,8 @@ metadata:
   name: wordpress
   namespace: wordpress
   annotations:
-    haproxy-ingress.github.io/waf: 'modsecurity' # unsupported
+    haproxy-ingress.github.io/waf: 'modsecurity' # differs
+    haproxy-ingress.github.io/waf-mode: 'deny' # unsupported
     haproxy-ingress.github.io/redirect-from: 'www.wordpress.example.test' # exact
 spec:
   ingressClassName: haproxy

@@ -7,7 +7,7 @@ metadata:
   annotations:
     haproxy.org/request-set-header: 'X-Forwarded-Port 443' # exact
     haproxy.org/response-set-header: 'X-Frame-Options SAMEORIGIN' # exact
-    haproxy.org/ssl-redirect: 'true' # differs
+    haproxy.org/ssl-redirect: 'true' # exact
     haproxy.org/ssl-redirect-port: '443' # exact
 spec:
   ingressClassName: haproxy

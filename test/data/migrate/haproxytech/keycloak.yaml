@@ -5,7 +5,7 @@ metadata:
   name: keycloak
   namespace: keycloak
   annotations:
-    haproxy.org/cookie-persistence: 'KC_ROUTE' # exact
+    haproxy.org/cookie-persistence: 'KC_ROUTE' # differs
     haproxy.org/check: 'true' # exact
     haproxy.org/check-http: '/health/ready' # exact
 spec:

@@ -7,7 +7,7 @@ metadata:
   annotations:
     nginx.ingress.kubernetes.io/ssl-passthrough: 'true' # exact
     nginx.ingress.kubernetes.io/force-ssl-redirect: 'true' # exact
-    nginx.ingress.kubernetes.io/backend-protocol: 'HTTPS' # differs
+    nginx.ingress.kubernetes.io/backend-protocol: 'HTTPS' # exact
 spec:
   ingressClassName: nginx
   tls: [{ hosts: [argo-cd.example.test], secretName: argo-cd-tls }]

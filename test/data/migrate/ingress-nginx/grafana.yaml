@@ -6,7 +6,7 @@ metadata:
   namespace: grafana
   annotations:
     nginx.ingress.kubernetes.io/use-regex: 'true' # exact
-    nginx.ingress.kubernetes.io/rewrite-target: '/$2' # exact
+    nginx.ingress.kubernetes.io/rewrite-target: '/$2' # differs
     nginx.ingress.kubernetes.io/x-forwarded-prefix: '/grafana' # exact
 spec:
   ingressClassName: nginx

@@ -5,8 +5,8 @@ metadata:
   name: prometheus
   namespace: prometheus
   annotations:
-    nginx.ingress.kubernetes.io/auth-type: 'basic' # differs
-    nginx.ingress.kubernetes.io/auth-secret: 'users' # differs
+    nginx.ingress.kubernetes.io/auth-type: 'basic' # exact
+    nginx.ingress.kubernetes.io/auth-secret: 'users' # exact
     nginx.ingress.kubernetes.io/auth-realm: 'Monitoring' # exact
     nginx.ingress.kubernetes.io/whitelist-source-range: '10.0.0.0/8,192.168.0.0/16' # exact
 spec:

@@ -1,0 +1,55 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { memoryLog } from '@haptic/core/testing';
+import { planMigration, type Migration, type MigrationOptions } from '../../cli/src/migrate/migration.ts';
+import { tempDir } from '../haproxy/temp-dir.ts';
+
+export const applications = join(import.meta.dirname, '../data/migrate');
+export const NGINX = 'nginx.ingress.kubernetes.io/';
+
+export async function folderOf(objects: readonly object[]): Promise<string> {
+  const dir = await tempDir();
+  await writeFile(join(dir, 'all.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+  return dir;
+}
+
+/** `haptic migrate` in this process, on a folder or on objects. */
+export async function plan(
+  input: string | readonly object[],
+  options: Partial<MigrationOptions> = {},
+): Promise<Migration> {
+  return planMigration({
+    resources: [typeof input === 'string' ? input : await folderOf(input)],
+    to: 'ingress',
+    toClass: 'haptic',
+    gateway: { namespace: 'haptic', name: 'main' },
+    requests: false,
+    log: memoryLog(),
+    signal: new AbortController().signal,
+    progress() {},
+    ...options,
+  });
+}
+
+/** An Ingress of the class nginx, with a path for each Service. */
+export function ingress(
+  name: string,
+  annotations: object = {},
+  { host = `${name}.test`, services = ['app'], tls = false } = {},
+): object {
+  const paths = services.map((service) => ({
+    path: `/${service}`,
+    pathType: 'Prefix',
+    backend: { service: { name: service, port: { number: 80 } } },
+  }));
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { name, annotations },
+    spec: {
+      ingressClassName: 'nginx',
+      rules: [{ host, http: { paths } }],
+      ...(tls && { tls: [{ hosts: [host], secretName: name }] }),
+    },
+  };
+}

@@ -1,0 +1,127 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
+import { reportText } from '../../cli/src/migrate/report-text.ts';
+import type { Report } from '../../cli/src/migrate/report.ts';
+import { haptic } from '../e2e/haptic-process.ts';
+import { tempDir } from '../haproxy/temp-dir.ts';
+import { forEachVersion } from '../haproxy/versions.ts';
+import { applications, folderOf, ingress, NGINX, plan } from './plan.ts';
+
+// The comments in the manifests are the expected results. They are model-labelled.
+test.each(DIALECTS)('ten applications of %s get the right report', async (controller) => {
+  const { report, objects } = await plan(join(applications, controller));
+  expect(report.ingresses).toHaveLength(10);
+  for (const found of report.ingresses) {
+    const text = await readFile(join(applications, controller, `${found.name}.yaml`), 'utf8');
+    const expected = Array.from(
+      text.matchAll(/^ {4}(\S+): .* # (\w+)$/gm),
+      ([, name, kind]) => `${name} ${kind}`,
+    );
+    const isBlocked = text.includes('Blocked.');
+    expect
+      .soft(found.items.map(({ name, kind }) => `${name} ${kind}`).toSorted(), found.name)
+      .toEqual(expected.toSorted());
+    expect.soft([found.controller, found.verdict === 'blocked'], found.name).toEqual([controller, isBlocked]);
+    expect(found.items.filter(({ kind, message }) => kind !== 'exact' && message === '')).toEqual([]);
+    const written = objects.find(({ metadata }) => metadata.name === found.name)!;
+    expect(written.metadata.annotations?.['haproxy-haptic.org/rules'] === 'respond 503').toBe(isBlocked);
+  }
+  expect(JSON.stringify([report, objects])).not.toContain('jane');
+});
+
+test("the controller's ConfigMap, conflicts and absent Secrets are reported", async () => {
+  const { report, objects } = await plan([
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'controller', labels: { 'app.kubernetes.io/name': 'ingress-nginx' } },
+      data: {
+        'whitelist-source-range': '10.0.0.0/8',
+        'use-forwarded-headers': 'true',
+        'proxy-body-size': 'huge',
+      },
+    },
+    ingress('a', {
+      [`${NGINX}auth-type`]: 'basic',
+      [`${NGINX}auth-secret`]: 'users',
+      'example.test/owner': 'shop',
+    }),
+    ingress('b', {}, { host: 'a.test' }),
+    ingress('c', { [`${NGINX}app-root`]: '\x1B[2J' }),
+  ]);
+  expect(report.configMaps[0]?.items.map(({ kind }) => kind)).toEqual(['unsupported', 'invalid', 'exact']);
+  expect(report.values).toMatchObject({
+    ingressClass: { shadow: ['nginx'] },
+    config: {
+      settings: {
+        ssl: { hsts: 'max-age=31536000; includeSubDomains' },
+        annotations: { defaults: { [`${NGINX}allowlist-source-range`]: '10.0.0.0/8' } },
+      },
+    },
+  });
+  expect(objects[0]?.metadata.annotations).toMatchObject({
+    'example.test/owner': 'shop',
+    'haproxy-haptic.org/allow-list': '10.0.0.0/8',
+    'haproxy-haptic.org/auth-secret': 'users',
+  });
+  expect(report.ingresses.map(({ name, verdict, items }) => [name, verdict, items[0]?.name])).toEqual([
+    ['b', 'incomplete', 'RouteShadowed'],
+    ['c', 'incomplete', `${NGINX}app-root`],
+    ['a', 'differs', `${NGINX}auth-secret`],
+  ]);
+  expect(reportText(report, (_, text) => text)).not.toContain('\x1B');
+});
+
+test('an annotation of one Service stays with its paths', async () => {
+  const metadata = {
+    name: 'admin',
+    annotations: { 'haproxy-ingress.github.io/allowlist-source-range': '10.0.0.0/8' },
+  };
+  const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
+  const { objects } = await plan([ingress('a', {}, { services: ['app', 'admin'] }), service], {
+    from: 'haproxy-ingress',
+  });
+  expect(objects).toMatchObject(
+    ['/app', '/admin'].map((path) => ({ spec: { rules: [{ http: { paths: [{ path }] } }] } })),
+  );
+  expect(objects.map(({ metadata }) => metadata.annotations?.['haproxy-haptic.org/allow-list'])).toEqual([
+    undefined,
+    '10.0.0.0/8',
+  ]);
+});
+
+forEachVersion(
+  ({ binary }) => {
+    test('the command sends requests, writes files and has exit codes', async () => {
+      const out = join(await tempDir(), 'move');
+      const args = [
+        'migrate',
+        '--resources',
+        await folderOf([ingress('a', { [`${NGINX}from-to-www-redirect`]: 'true' })]),
+      ];
+      const { stdout, ...result } = await haptic([
+        ...args,
+        '--haproxy',
+        binary,
+        '--out',
+        out,
+        '--output',
+        'json',
+      ]);
+      expect(result).toMatchObject({ exitCode: 0 });
+      const { requests } = JSON.parse(stdout) as Report;
+      expect(requests[0]).toMatchObject({
+        outcome: 'ours',
+        expected: '308 http://ww1.test:80/foo',
+        answer: '308 http://ww1.test/foo',
+      });
+      expect(await readdir(out)).toEqual(['objects', 'report.html', 'report.json', 'values.yaml']);
+      expect(await haptic([...args, '--no-requests', '--fail-on', 'differs'])).toMatchObject({ exitCode: 1 });
+      expect(await haptic([...args, '--out', out])).toMatchObject({ exitCode: 2, stdout: '' });
+      expect(await haptic([...args, '--class', 'other'])).toMatchObject({ exitCode: 2, stdout: '' });
+    });
+  },
+  ['3.4'],
+);
