@@ -74,6 +74,24 @@ test("the controller's ConfigMap, conflicts and absent Secrets are reported", as
   expect(reportText(report, (_, text) => text)).not.toContain('\x1B');
 });
 
+test('authentication that would fail, cannot be checked or never worked is told apart', async () => {
+  const inside = { [`${NGINX}auth-url`]: 'http://auth.sso.svc/check' };
+  const { report } = await plan([
+    ingress('outside', { [`${NGINX}auth-url`]: 'https://sso.test/check' }),
+    ingress('inside', inside),
+    ingress('dropped', { ...inside, [`${NGINX}auth-request-redirect`]: '$request_uri' }),
+    ingress('typeless', { [`${NGINX}auth-secret`]: 'users' }),
+  ]);
+  expect(
+    report.ingresses.map(({ name, verdict, items }) => [name, verdict, items[0]?.name === 'unprotected']),
+  ).toEqual([
+    ['outside', 'blocked', false],
+    ['dropped', 'incomplete', true],
+    ['typeless', 'incomplete', true],
+    ['inside', 'differs', false],
+  ]);
+});
+
 test('an annotation of one Service stays with its paths', async () => {
   const metadata = {
     name: 'admin',

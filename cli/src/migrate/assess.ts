@@ -20,7 +20,13 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   const names = new Set(backendsOf(candidate.spec).map((service) => service?.name ?? ''));
   const readingOf = (name: string): Reading => {
     const service = name === '' ? undefined : find('Service', candidate.namespace, name);
-    return readAnnotations(tables, { ingress: asRead(candidate), service, find });
+    const reading = readAnnotations(tables, { ingress: asRead(candidate), service, find });
+    // Services in URLs may be in a namespace that was not listed.
+    for (const [, called, namespace] of Object.values(reading.spelling)
+      .join()
+      .matchAll(/\/\/([\w-]+)\.([\w-]+)\.svc\b/g))
+      find('Service', namespace!, called!);
+    return reading;
   };
   return {
     ...candidate,
@@ -57,7 +63,12 @@ export function assess(
         value,
         feature: featureOf(outcome, tables),
         kind,
-        verdict: isUnchecked ? 'differs' : verdictOf(outcome),
+        // Without its ConfigMap, an annotation is absent from the written objects.
+        verdict: isUnchecked
+          ? Object.keys(outcome.spelling).length > 0
+            ? 'differs'
+            : 'incomplete'
+          : verdictOf(outcome),
         message: isUnchecked
           ? `not checked: among the objects read, ${outcome.message}`
           : explain(outcome, controller, tables),
@@ -68,13 +79,45 @@ export function assess(
   );
   const ofRoutes = events
     .filter(({ reason, message }) => !UNRELATED.test(reason) && !tables.concerns(message.split(':')[0]!))
-    .map(({ reason, message }) =>
-      remark(reason, /\b503\b/.test(message) ? 'blocked' : 'incomplete', message),
-    );
+    .map((event) => ofEvent(event, isComplete));
   const spellings = Object.fromEntries(
     [...readings].map(([service, reading]) => [service, withPrefix(safeSpelling(reading))]),
   );
-  return { namespace, name, controller, ...judged([...items, ...ofRoutes, ...ofPaths(ingress)]), spellings };
+  return {
+    namespace,
+    name,
+    controller,
+    ...judged([...items, ...ofRoutes, ...ofPaths(ingress), ...openToday(ingress)]),
+    spellings,
+  };
+}
+
+function ofEvent({ reason, message }: PlannedEvent, isComplete: boolean): Item {
+  if (!isComplete && (reason === 'ClientCaInvalid' || message.includes('there is no Service')))
+    return {
+      ...remark(reason, 'differs', `not checked: with only the objects read, ${message}`),
+      kind: 'missing',
+    };
+  return remark(reason, /\b[45]03\b|its auth service/.test(message) ? 'blocked' : 'incomplete', message);
+}
+
+/** Routes that look protected, and are not. */
+function openToday({ controller, readings }: Read): Item[] {
+  const why = ({ name, kind, value }: Outcome, { spelling }: Reading): string[] => {
+    if (name.endsWith('/auth-secret') && kind === 'inactive' && value !== '' && !spelling['auth-secret'])
+      return ['auth-secret has no effect, and has none with HAPTIC'];
+    if (name.endsWith('/auth-request-redirect') && kind !== 'inactive' && value.includes('$'))
+      return [
+        `${controller} drops external authentication for a "$" in auth-request-redirect; HAPTIC asks the auth service`,
+      ];
+    return [];
+  };
+  return [...readings.values()]
+    .flatMap((reading) => reading.outcomes.flatMap((outcome) => why(outcome, reading)))
+    .map((text) => ({
+      ...remark('unprotected', 'incomplete', `the route is open today: ${text}`),
+      kind: 'invalid',
+    }));
 }
 
 /** An annotation that only switches others on belongs to their feature. */
