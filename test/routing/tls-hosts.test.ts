@@ -229,19 +229,24 @@ forEachVersion((haproxy) => {
   });
 
   test('a host has its own ciphers, versions and protocols; invalid ones are ignored', async () => {
-    const { port, warnings } = await startWith(haproxy, {
-      modern: {
-        host: 'modern.test',
-        minVersion: 'TLSv1.3',
-        alpn: 'http/1.1',
-        cipherSuites: 'TLS_AES_256_GCM_SHA384',
+    const { port, warnings } = await startWith(
+      haproxy,
+      {
+        modern: {
+          host: 'modern.test',
+          minVersion: 'TLSv1.3',
+          alpn: 'http/1.1',
+          cipherSuites: 'TLS_AES_256_GCM_SHA384',
+        },
+        legacy: { host: 'legacy.test', ciphers: 'ECDHE+AES:!aNULL:@STRENGTH' },
+        younger: { host: 'legacy.test', path: '/new', day: 2, ciphers: 'ECDHE+CHACHA20' },
+        capped: { host: 'capped.test', maxVersion: 'TLSv1.0' },
+        typo: { host: 'typo.test', ciphers: 'NO-SUCH-CIPHER' },
+        words: { host: 'words.test', alpn: 'h2 verify none' },
+        ancient: { host: 'ancient.test', minVersion: 'TLSv1.0', ciphers: 'DEFAULT:@SECLEVEL=0' },
       },
-      legacy: { host: 'legacy.test', ciphers: 'ECDHE+AES:!aNULL:@STRENGTH' },
-      younger: { host: 'legacy.test', path: '/new', day: 2, ciphers: 'ECDHE+CHACHA20' },
-      capped: { host: 'capped.test', maxVersion: 'TLSv1.0' },
-      typo: { host: 'typo.test', ciphers: 'NO-SUCH-CIPHER' },
-      words: { host: 'words.test', alpn: 'h2 verify none' },
-    });
+      { ssl: { http3: { enabled: true } } },
+    );
     expect(await handshake(port, 'capped.test')).toMatchObject({ protocol: 'TLSv1.2' });
     const cbc = { maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-SHA' } as const;
     expect(await handshake(port, 'legacy.test', cbc)).toMatchObject({ protocol: 'TLSv1.2' });

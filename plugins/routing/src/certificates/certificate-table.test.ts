@@ -1,4 +1,5 @@
 import type { KubeObject, WatchView } from '@haptic/core/contract';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { rsaPair, tlsSecret } from '../../../../test/routing/tls-secrets.ts';
 import { CertificateTable, type CertificatesToServe } from './certificate-table.ts';
@@ -145,4 +146,37 @@ test('a line of the crt-list stays below the limit of HAProxy', () => {
   const [certificate] = serve([claim(1, 'red/a', ...hosts)]).certificates;
   expect(certificate?.lines.map(({ length }) => length)).toEqual([200, 200, 100]);
   expect(certificate?.lines.flat()).toEqual(hosts);
+});
+
+test('after any change, a table that has served before serves what a new one does', () => {
+  const all = [claim(1, 'red/a', '*.x.test'), claim(2, 'red/b', 'a.x.test'), claim(3, 'blue/a', 'a.x.test')];
+  const renewed = [secret('red', 'a'), { ...secrets.at(-1)!, metadata: { namespace: 'red', name: 'b' } }];
+  const views = renewed.map((one): WatchView => {
+    return {
+      ...watch,
+      get: (namespace, name) =>
+        namespace === 'red' && name === one.metadata.name ? one : watch.get(namespace, name),
+    };
+  });
+  const start = { claims: all, mayServe: () => true, ruleHosts: () => [], now: 0 };
+  const change = fc.constantFrom<Partial<CertificatesToServe>>(
+    ...[watch, ...views].map((view) => ({ secrets: view })),
+    { claims: all.slice(1) },
+    { claims: all },
+    { budget: 1 },
+    { mayServe: (_, namespace) => namespace === 'red' },
+    { ruleHosts: () => ['b.x.test'] },
+    { hostOptions: new Map([['*.x.test', { words: 'alpn h2' }]]) },
+    { now: Number.MAX_SAFE_INTEGER },
+  );
+  fc.assert(
+    fc.property(fc.array(change), (changes) => {
+      const table = new CertificateTable();
+      let options: Partial<CertificatesToServe> = start;
+      for (const one of changes) {
+        options = { ...options, ...one };
+        expect(serve([], options, table)).toEqual(serve([], options));
+      }
+    }),
+  );
 });

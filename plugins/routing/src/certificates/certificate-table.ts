@@ -61,8 +61,28 @@ interface Layout extends Pick<CertificatesToServe, 'budget' | 'mayServe' | 'host
 export class CertificateTable {
   readonly #bySecret = new WeakMap<KubeObject, ServedCertificate>();
   #layout: Layout | undefined;
+  #last: { readonly input: CertificatesToServe; readonly served: ServedCertificates } | undefined;
+  #nextExpiry = Infinity;
 
   serve(input: CertificatesToServe): ServedCertificates {
+    if (this.#last === undefined || !this.#isUnchanged(this.#last.input, input))
+      this.#last = { input, served: this.#serve(input) };
+    return this.#last.served;
+  }
+
+  #isUnchanged(before: CertificatesToServe, input: CertificatesToServe): boolean {
+    const layout = this.#layout!;
+    return (
+      before.secrets === input.secrets &&
+      before.ocsp === input.ocsp &&
+      input.now < this.#nextExpiry &&
+      sameItems(before.claims, input.claims) &&
+      isFor(layout, layout.candidates, input)
+    );
+  }
+
+  #serve(input: CertificatesToServe): ServedCertificates {
+    this.#nextExpiry = Infinity;
     const warnings: RouteWarning[] = [];
     const candidates: Candidate[] = [];
     const byName = new Map<string, Valid>();
@@ -71,6 +91,7 @@ export class CertificateTable {
       if (warning !== undefined) warnings.push(warning);
       if (valid === undefined) continue;
       if (valid.pair.expires <= input.now) warnings.push(expired(valid));
+      else this.#nextExpiry = Math.min(this.#nextExpiry, valid.pair.expires);
       candidates.push(valid.candidate);
       byName.set(valid.candidate.name, valid);
     }
