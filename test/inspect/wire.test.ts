@@ -58,7 +58,7 @@ async function serve(
   const dir = await tempDir();
   const { sources } = await pipeline.load(context);
   const { config } = pipeline.prepare(
-    pipeline.merge({ sources: sources.with(-1, { kind: 'config', name: 'test', spec }) }),
+    pipeline.merge({ sources: sources.toSpliced(-1, 1, { kind: 'config', name: 'test', spec }) }),
     () => true,
   );
   const workerSocket = join(dir, 'worker.sock');

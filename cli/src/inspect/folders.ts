@@ -63,7 +63,7 @@ async function configOf({ pipeline }: Controller, { signal }: Run): Promise<Conf
   const spec = mergeJson(config.spec as JsonObject, {
     settings: { ssl: { listeners: { 'i80-tls': { bind: ':8443' } } } },
   });
-  return { sources: set.sources.with(-1, { ...config, spec }) };
+  return { sources: set.sources.toSpliced(-1, 1, { ...config, spec }) };
 }
 
 /** For `doctor`, a refusal is an answer. */

@@ -17,6 +17,7 @@ const UNDECIDED: Partial<Record<keyof Features, string>> = {
   limits: 'a client above the limits is refused',
   deny: 'clients of the networks in "deny" get 403',
   allow: 'clients outside the networks in "allow" get 403',
+  waf: 'the web application firewall may refuse the request',
   externalAuth: 'the auth service may refuse the request',
 };
 
