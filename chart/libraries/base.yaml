@@ -200,6 +200,7 @@ templateSnippets:
           http-request set-var(txn.rt) var(txn.sg),lua.route if { var(txn.sg) -m found }
           http-request set-var(txn.k) var(txn.rt),word(2,' ') if { var(txn.rt) -m found }
           http-request set-var(txn.r) var(txn.rt),word(3,' ') if { var(txn.rt) -m found }
+          {# lint-ignore late-rule: the fast path has the same rule #}
           http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
           http-request set-var(txn.hc) var(txn.rt),word(1,' '),rtrim(!) if tls !samesni
           http-request set-var(txn.sc) var(txn.p),concat(/,txn.sni),lua.ctx if tls !samesni

@@ -18,7 +18,8 @@ export interface LoadedTemplates {
 /** Merges a configuration without compiling or rendering it. Needs no HAProxy. @throws Refused */
 export async function loadTemplates(flags: AuthorFlags): Promise<LoadedTemplates> {
   using stop = stopSignal();
-  const log = createLogger({ level: 'error', destination: process.stderr });
+  // Problems of the configuration are thrown, so the log would repeat them.
+  const log = createLogger({ destination: { write: () => undefined } });
   const preset = onceOnlyPreset({ haproxyOptional: true }, flags);
   await using controller = await compose({ preset, hostConfig: flags.hostConfig, log });
   const { host, pipeline } = controller;
