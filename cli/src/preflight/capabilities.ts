@@ -1,9 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readYaml, z, type KubeObject, type Log } from '@haptic/core/contract';
+import { isJsonObject, readYaml, z, type KubeObject, type Log } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
 import { Discovery, type KubeApi, type Resource } from '@haptic/kube';
-import { objectsIn } from './render-chart.ts';
+import { objectsIn } from './objects-in.ts';
 import { definedKinds, openApiKinds, type KindSchema } from './schemas.ts';
 
 /** The kinds that the target cluster serves, and their schemas. */
@@ -50,8 +50,7 @@ export async function folderCapabilities(folder: string, kubeVersion: string): P
   for (const name of await readdir(folder, { recursive: true })) {
     if (!/\.(?:ya?ml|json)$/i.test(name)) continue;
     const file = join(folder, name);
-    const objects = readYaml(file, await readFile(file, 'utf8')).flatMap(({ value }) => objectsIn(value));
-    for (const object of objects) {
+    for (const object of await readObjects(file)) {
       if (isDefinition(object)) definitions.push(object);
       else schemas.push(...openApiKinds(object, file));
     }
@@ -64,6 +63,15 @@ export async function folderCapabilities(folder: string, kubeVersion: string): P
     schemas: (apiVersion) => Promise.resolve(schemas.filter((of) => of.apiVersion === apiVersion)),
   };
   return withDefinitions(builtIn, definitions);
+}
+
+async function readObjects(file: string): Promise<readonly KubeObject[]> {
+  const bytes = await readFile(file);
+  // PowerShell redirects output as UTF-16 with a byte order mark.
+  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+  const documents = readYaml(file, text).map(({ value }) => value);
+  if (!documents.some(isJsonObject)) throw new Error(`${file} has no object; did its export fail?`);
+  return documents.flatMap(objectsIn);
 }
 
 export const isDefinition = ({ kind }: KubeObject): boolean => kind === 'CustomResourceDefinition';

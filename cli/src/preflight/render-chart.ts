@@ -3,9 +3,10 @@ import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { isJsonObject, readYaml, Refused, type KubeObject } from '@haptic/core/contract';
+import { readYaml, Refused, type KubeObject } from '@haptic/core/contract';
 import { shippedChart } from '../shipped-chart.ts';
 import type { Capabilities } from './capabilities.ts';
+import { objectsIn } from './objects-in.ts';
 
 export interface ChartInput {
   /** The Helm program. */
@@ -46,15 +47,6 @@ export async function renderChart(
     options,
   ).catch((error: HelmFailure) => Promise.reject(helmError(helm, error)));
   return readYaml('the rendered chart', stdout).flatMap(({ value }) => objectsIn(value));
-}
-
-/** The object of a document, or the items of a `List`. */
-export function objectsIn(document: unknown): readonly KubeObject[] {
-  if (!isJsonObject(document)) return [];
-  const { kind, items } = document;
-  if (typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items))
-    return items.flatMap(objectsIn);
-  return [{ apiVersion: '', kind: '', metadata: { name: '' }, ...(document as object) }];
 }
 
 interface HelmFailure {

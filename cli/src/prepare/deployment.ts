@@ -103,7 +103,10 @@ export async function rolledOut(
       await systemClock.sleep(POLL_MS, signal);
     }
   } catch (error) {
-    throw signal.aborted ? new Retry(`the rollout still waits for ${reported}`) : error;
+    if (!signal.aborted) throw error;
+    const remedy =
+      'if the new image needs other values of this release to start, set preRolloutValidation.prepare=false';
+    throw new Retry(`the rollout still waits for ${reported}\n${remedy}`);
   }
 }
 

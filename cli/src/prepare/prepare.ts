@@ -46,6 +46,7 @@ export async function prepare(incoming: Workload, options: PrepareOptions): Prom
 
   progress(`the live configuration is valid; controllers move to ${container.image}`);
   const patched = hasImage ? deployment : await setImage(deployment, container, options);
+  progress('the new image stays if the preparation stops from here on; try again then, or roll back');
   const pods = await rolledOut(patched, options);
   await checkBuilds(pods, build, signal);
   checkSameSources(live, await readLive(deployment, options));
