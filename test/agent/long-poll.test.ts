@@ -12,7 +12,7 @@ import { startController } from './controller.ts';
 import { TOKEN } from './pod.ts';
 
 const [sample] = JSON.parse(
-  readFileSync(new URL('../data/agent-protocol-2/states.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../releases/0.1.0/agent-messages/states.json', import.meta.url), 'utf8'),
 ) as [unknown];
 const state = { ...stateSchema.parse(sample), drift: [] };
 

@@ -89,7 +89,7 @@ forEachVersion(
 test('an agent with a lower limit does not get the same message again', async () => {
   const dir = await tempDir();
   const [state] = JSON.parse(
-    readFileSync(new URL('../data/agent-protocol-2/states.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../releases/0.1.0/agent-messages/states.json', import.meta.url), 'utf8'),
   ) as [object];
   let applies = 0;
   const server = createServer((request, response) => {

@@ -22,24 +22,27 @@ import { applyMessage, revertMessage } from '../../plugins/deploy-agent/src/appl
 import { PlanChunks } from '../../plugins/deploy-agent/src/plan-chunks.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
+import { releases } from '../releases/index.ts';
 import { renderedOf } from './rendered.ts';
 
 /**
  * Recorded messages and schemas of each protocol version. A failure means that a controller and an agent of different releases do not work
- * together. The files never change; a new protocol version gets a new folder.
+ * together. The files never change; each release gets a new folder.
  */
-const PROTOCOLS = [1, 2];
+const RECORDED = [
+  { version: 'protocol 1', agentMessages: join(import.meta.dirname, '../data/agent-protocol-1') },
+  ...releases,
+];
 
 const objects = z.array(z.record(z.string(), z.unknown()));
 
-function frozen(protocol: number) {
+function frozen({ agentMessages } = RECORDED.at(-1)!) {
   const read = (name: string): unknown =>
-    JSON.parse(
-      readFileSync(new URL(`../data/agent-protocol-${protocol}/${name}.json`, import.meta.url), 'utf8'),
-    );
+    JSON.parse(readFileSync(join(agentMessages, `${name}.json`), 'utf8'));
   /** The schemas of the other side. */
   const schemas = z.record(z.string(), z.custom<z.core.JSONSchema.JSONSchema>()).parse(read('schemas'));
   return {
+    protocol: Number(objects.parse(read('states'))[0]!['protocol']),
     samples: (name: string) => objects.parse(read(name)),
     apply: (name: string) => z.record(z.string(), z.unknown()).parse(read(`apply-${name}`)),
     released: (name: string) => z.fromJSONSchema(schemas[name] ?? expect.fail(`no schema ${name}`)),
@@ -47,7 +50,7 @@ function frozen(protocol: number) {
 }
 
 test('the current protocol version has a folder', () => {
-  expect(PROTOCOLS.at(-1)).toBe(PROTOCOL_VERSION);
+  expect(frozen().protocol).toBe(PROTOCOL_VERSION);
 });
 
 async function agent(): Promise<RunningAgent> {
@@ -61,8 +64,8 @@ async function agent(): Promise<RunningAgent> {
 const state = ({ service }: RunningAgent) =>
   service.state(stateQuerySchema.parse({}), AbortSignal.timeout(30_000));
 
-describe.each(PROTOCOLS)('protocol %s', (protocol) => {
-  const { samples, apply, released } = frozen(protocol);
+describe.each(RECORDED)('$version', (recorded) => {
+  const { protocol, samples, apply, released } = frozen(recorded);
 
   test.each([
     ['answers', applyAnswerSchema],
@@ -176,7 +179,7 @@ test.each([
   ['file kind sidecar', { kind: 'sidecar' }],
 ])('an unknown name leads to a full reload and is reported: %s', async (skew, change) => {
   const running = await agent();
-  const full = applyRequestSchema.parse({ ...frozen(PROTOCOL_VERSION).apply('full'), mode: 'auto' });
+  const full = applyRequestSchema.parse({ ...frozen().apply('full'), mode: 'auto' });
   const { kind = 'file', ...fields } = { kind: undefined, ...change };
   const files = full.files.map((file) => (file.kind === 'file' ? { ...file, kind } : file));
   // No HAProxy runs here, so the reload fails; an apply without a reload would succeed.

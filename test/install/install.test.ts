@@ -1,4 +1,3 @@
-import { availableParallelism, loadavg } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../haproxy/until.ts';
 import { get } from './answer.ts';
@@ -7,7 +6,7 @@ import { inspectInstallation } from './inspection.ts';
 import { inventory } from './inventory.ts';
 import { onNodes } from './node-cluster.ts';
 import { Release } from './release.ts';
-import { SteadyTraffic } from './steady-traffic.ts';
+import { isStrict, SteadyTraffic } from './steady-traffic.ts';
 import { ingress, webApplication } from './web.ts';
 
 const host = 'hello.test';
@@ -25,11 +24,6 @@ onNodes('an installation by Helm', (cluster) => {
   const apply = (...items: readonly object[]): Promise<string> =>
     cluster().kubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   const failures = async (): Promise<readonly string[]> => (await traffic?.takeFailures()) ?? ['no traffic'];
-  /**
-   * Whether lost requests are a fault of the installation. On a machine with far more work than processors all pods become unready, and
-   * then no pod gets requests. The long run is for a quiet machine.
-   */
-  const isStrict = (): boolean => isLong || loadavg()[0]! <= 4 * availableParallelism();
   const expectNoFailure = async (): Promise<void> => {
     const lost = await failures();
     console.log(`${lost.length} requests failed`, ...lost.slice(0, 3));

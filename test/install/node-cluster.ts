@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, inject } from 'vitest';
 import { ClusterAccess } from '../cluster/index.ts';
 import { ContainerRuntime } from '../cluster/nodes/container-runtime.ts';
+import type { NodeClusterOffer } from '../cluster/nodes/global-setup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 
 /** The shared cluster that runs pods. */
@@ -26,19 +27,25 @@ export function onNodes(title: string, declare: (cluster: () => NodeCluster) => 
   describe(title, () => {
     let cluster: NodeCluster | undefined;
     beforeAll(async () => {
-      const access = await ClusterAccess.open(offer.address);
-      const kubeconfig = join(await tempDir(), 'kubeconfig');
-      await writeFile(kubeconfig, access.adminKubeconfig, { mode: 0o600 });
-      const runtimes = offer.runtimes.map((address) => new ContainerRuntime(address));
-      const kubectl = async (args: readonly string[], input = ''): Promise<string> => {
-        const command = [`--kubeconfig=${kubeconfig}`, ...args];
-        return (await execa(join(offer.bin, 'kubectl'), command, { input })).stdout;
-      };
-      cluster = { access, kubeconfig, runtimes, kubectl };
+      cluster = await openNodeCluster(offer);
     });
     afterAll(() => cluster?.access.close());
     declare(() => cluster ?? noCluster());
   });
+}
+
+export async function openNodeCluster(
+  offer: Exclude<NodeClusterOffer, { readonly missing: string }>,
+): Promise<NodeCluster> {
+  const access = await ClusterAccess.open(offer.address);
+  const kubeconfig = join(await tempDir(), 'kubeconfig');
+  await writeFile(kubeconfig, access.adminKubeconfig, { mode: 0o600 });
+  const runtimes = offer.runtimes.map((address) => new ContainerRuntime(address));
+  const kubectl = async (args: readonly string[], input = ''): Promise<string> => {
+    const command = [`--kubeconfig=${kubeconfig}`, ...args];
+    return (await execa(join(offer.bin, 'kubectl'), command, { input })).stdout;
+  };
+  return { access, kubeconfig, runtimes, kubectl };
 }
 
 function noCluster(): never {

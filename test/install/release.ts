@@ -39,7 +39,7 @@ export class Release {
   }
 
   /** Names of the pods of a component that are not about to end. */
-  async pods(component: 'controller' | 'haproxy'): Promise<readonly Pod[]> {
+  async pods(component: 'controller' | 'haproxy' | 'preflight'): Promise<readonly Pod[]> {
     const selector = `--selector=app.kubernetes.io/component=${component}`;
     const list = JSON.parse(await this.kubectl('get', 'pods', selector, '-o', 'json')) as { items: Pod[] };
     return list.items;
@@ -109,6 +109,7 @@ function statusOf({ metadata, status }: Pod, container: string): ContainerStatus
 export interface Pod {
   readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };
   readonly status: {
+    readonly phase: string;
     readonly podIP?: string;
     readonly initContainerStatuses?: readonly ContainerStatus[];
     readonly containerStatuses?: readonly ContainerStatus[];

@@ -1,4 +1,5 @@
 import { Agent, request } from 'node:http';
+import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface Target {
@@ -11,6 +12,13 @@ const TICK_MS = 20;
 const TIMEOUT_MS = 60_000;
 /** The traffic stops by itself after this time. */
 const LONGEST_MS = 3_600_000;
+
+/**
+ * Whether lost requests are a fault of the installation. On a machine with far more work than processors all pods become unready, and
+ * then no pod gets requests. The long run is for a quiet machine.
+ */
+export const isStrict = (): boolean =>
+  process.env['HAPTIC_SOAK'] === '1' || loadavg()[0]! <= 4 * availableParallelism();
 
 /**
  * Sends a fixed number of requests a second, however long the answers take, and records the failed ones. Every second request opens a new
@@ -47,6 +55,10 @@ export class SteadyTraffic {
     const taken = this.#failures;
     this.#failures = [];
     return taken;
+  }
+
+  get sent(): number {
+    return this.#sent;
   }
 
   async stop(): Promise<void> {

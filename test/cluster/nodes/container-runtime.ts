@@ -31,9 +31,14 @@ export class ContainerRuntime {
     await this.#run('tasks', 'kill', '--signal', 'SIGKILL', id.replace('containerd://', ''));
   }
 
-  async #run(...args: readonly string[]): Promise<void> {
+  async runs(id: string): Promise<boolean> {
+    return (await this.#run('tasks', 'list', '--quiet')).includes(id.replace('containerd://', ''));
+  }
+
+  async #run(...args: readonly string[]): Promise<string> {
     const { bin, socket } = this.address;
     const options = { stdin: 'ignore', timeout: 300_000 } as const;
-    await execa(join(bin, 'ctr'), ['--address', socket, '--namespace', 'k8s.io', ...args], options);
+    return (await execa(join(bin, 'ctr'), ['--address', socket, '--namespace', 'k8s.io', ...args], options))
+      .stdout;
   }
 }

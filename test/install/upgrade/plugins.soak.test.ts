@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { releases } from '../../releases/index.ts';
+import { onNodes } from '../node-cluster.ts';
+import { byHelm } from './deliveries.ts';
+import { marked, Scene } from './scene.ts';
+
+const plugin = `
+import { definePlugin, TEMPLATE_NAMES, z } from '@haptic/core/contract';
+const helper = { name: 'own', signature: 'own() → text', doc: 'A word.', minArgs: 0, maxArgs: 0, call: () => 'extended' };
+const setup = ({ use }) => use(TEMPLATE_NAMES).helper(helper);
+export default definePlugin({ name: 'own', apiVersion: 1, options: z.strictObject({}), setup });
+`;
+const controller = { plugins: [{ use: './own.mjs' }], pluginFiles: { 'own.mjs': plugin } };
+
+onNodes('a release that changes plugins', (cluster) => {
+  test('old controllers outlive a stuck rollout of a plugin and its template', async () => {
+    const scene = new Scene(cluster(), byHelm, 1);
+    await scene.install(releases.at(-1)!);
+    await scene.step('a restart with the own host configuration', async () => {
+      await scene.apply({
+        ...marked('former'),
+        controller: { ...controller, nodeSelector: { nowhere: 'true' } },
+      });
+      const old = (await scene.release.pods('controller')).find(({ status }) => status.phase === 'Running')!;
+      await scene.release.killContainer(old, 'controller');
+      const build = await fetch(`http://${old.status.podIP}:8080/build`);
+      expect(await build.text()).not.toContain('own.mjs');
+    });
+    const next = { ...controller, pluginFiles: { 'own.mjs': `${plugin}// 2` } };
+    await scene.step('a template that needs the plugin', () =>
+      scene.expectQuietUpgrade({ ...marked('{{ own() }}'), controller: next }, 'extended'),
+    );
+  });
+});

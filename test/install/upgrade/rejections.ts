@@ -1,0 +1,55 @@
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { collectionPath, configResource, type KubeApi } from '@haptic/kube';
+import type { Pod } from '../release.ts';
+
+/** A controller that stops answers for five more seconds. */
+const POLL_MS = 2_000;
+
+/** Every sign of a rejected configuration during the work: in the status of the config, and in the metrics and logs of all controllers. */
+export async function rejectionsDuring(
+  api: KubeApi,
+  namespace: string,
+  work: () => Promise<unknown>,
+): Promise<readonly string[]> {
+  const signs = new Set<string>();
+  const watch = await api.stream({
+    path: collectionPath(configResource, namespace),
+    query: { watch: 'true' },
+  });
+  const lines = createInterface(watch).on('error', () => undefined);
+  lines.on('line', (line) => {
+    const status = JSON.stringify((JSON.parse(line) as { object: { status?: object } }).object.status ?? {});
+    if (status.includes('"False"')) signs.add(`status ${status}`);
+  });
+
+  const path = `/api/v1/namespaces/${namespace}/pods`;
+  async function ask({ metadata: { name }, status: { podIP } }: Pod): Promise<void> {
+    if (podIP === undefined) return;
+    const log = await text(
+      await api.stream({ path: `${path}/${name}/log`, query: { container: 'controller' } }),
+    );
+    for (const line of log.split('\n'))
+      if (line.includes('configuration was rejected')) signs.add(`log ${line}`);
+    const metrics = await fetch(`http://${podIP}:9090/metrics`, { signal: AbortSignal.timeout(POLL_MS) });
+    for (const [line] of (await metrics.text()).matchAll(/^haptic_config_rejected_total\S* [1-9].*/gm))
+      signs.add(`metric ${line}`);
+  }
+
+  const working = work();
+  const ended = Promise.allSettled([working]).then(() => true);
+  try {
+    for (let isOver = false; !isOver;) {
+      isOver = await Promise.race([ended, sleep(POLL_MS, false)]);
+      const query = { labelSelector: 'app.kubernetes.io/component=controller' };
+      const { items } = (await api.json({ path, query })) as { readonly items: readonly Pod[] };
+      // Pods start and end meanwhile.
+      await Promise.allSettled(items.map(ask));
+    }
+  } finally {
+    watch.destroy();
+  }
+  await working;
+  return [...signs];
+}

@@ -1,0 +1,4 @@
+import { byArgoCd } from '../install/upgrade/deliveries.ts';
+import { upgradeSuite } from './upgrade-suite.ts';
+
+upgradeSuite(byArgoCd, 1);
