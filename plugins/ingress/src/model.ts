@@ -18,18 +18,7 @@ import { Destinations, unavailableDestinations } from './destination.ts';
 import { IngressClasses, type ClassOptions } from './ingress-class.ts';
 import { readIngress, type IngressBackend, type IngressSpec } from './ingress-object.ts';
 import { translate } from './translate.ts';
-import { withAnnotations, type ServedIngress } from './with-annotations.ts';
-
-/** An Ingress of this controller in the template global `ingress`. */
-export interface IngressModel {
-  readonly namespace: string;
-  readonly name: string;
-  readonly object: KubeObject;
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly hosts: readonly string[];
-  readonly tls: readonly { readonly hosts: readonly string[]; readonly secretName: string }[];
-  readonly routes: readonly Route[];
-}
+import { withAnnotations, type IngressModel, type ServedIngress } from './with-annotations.ts';
 
 /** The Ingresses of this controller. Unchanged ones are the same objects as in the last render. */
 export interface IngressModels {

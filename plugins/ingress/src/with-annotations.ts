@@ -1,9 +1,20 @@
-import type { CertificateClaim, RouteWarning } from '@haptic/routing';
+import type { KubeObject } from '@haptic/core/contract';
+import type { CertificateClaim, Route, RouteWarning } from '@haptic/routing';
 import type { Annotated } from './annotations/annotator.ts';
 import { hostName } from './annotations/routes/hosts.ts';
 import { certificateClaims } from './certificate-claims.ts';
 import type { IngressSpec } from './ingress-object.ts';
-import type { IngressModel } from './model.ts';
+
+/** An Ingress of this controller in the template global `ingress`. */
+export interface IngressModel {
+  readonly namespace: string;
+  readonly name: string;
+  readonly object: KubeObject;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly hosts: readonly string[];
+  readonly tls: readonly { readonly hosts: readonly string[]; readonly secretName: string }[];
+  readonly routes: readonly Route[];
+}
 
 /** All that one Ingress adds to a render. */
 export interface ServedIngress {

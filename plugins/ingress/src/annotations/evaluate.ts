@@ -1,10 +1,7 @@
 import { BadValue, type OutcomeKind } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import type { AnnotationTables } from './tables.ts';
-import type { Value } from './value.ts';
-
-/** The text in effect of another annotation with the same prefix. */
-export type Sibling = (name: string) => string | undefined;
+import type { Sibling, Value } from './value.ts';
 
 export interface Problem {
   readonly kind: OutcomeKind;

@@ -1,10 +1,10 @@
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
-import { sameItems, type Listener, type Route } from '@haptic/routing';
+import { objectRef, parseHost, sameItems, type Listener, type Route } from '@haptic/routing';
 import { changedNames } from '../changed-names.ts';
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
+import { ageOf } from '../translate.ts';
 import type { NamedKind } from './context.ts';
 import { Effects, recording, type Effect, type Lookup } from './effects.ts';
-import { bareHostRules } from './routes/bare-hosts.ts';
 import type { AnnotationTables } from './tables.ts';
 
 /** An Ingress with the routes of its spec. `routes` is the same list while they are unchanged. */
@@ -101,4 +101,37 @@ export class Readings {
     this.#kept.set(routes, { watches: this.#watches, lookups, read });
     return read;
   }
+}
+
+/**
+ * A rule may have a host and no paths, only to redirect it or to ask for client certificates. Such a rule gets a route for all paths
+ * that answers 404, which carries its annotations.
+ */
+function bareHostRules({ object, spec, listeners }: PlainIngress, read: () => Effect): readonly ReadRule[] {
+  if (spec.defaultBackend || !spec.rules?.some(({ http }) => !http)) return [];
+  const effect = read();
+  const { tls, route = {}, rules = {} } = effect.model;
+  const concernsHost =
+    tls ?? route.redirect ?? route.appRoot ?? route.rules ?? rules.hostRules ?? rules.redirectFrom;
+  if (rules.canary?.enabled || (concernsHost === undefined && effect.outcomes.length === 0)) return [];
+  const age = ageOf(object);
+  return spec.rules.flatMap(({ host: name, http }, rule) => {
+    const host = name && !http ? parseHost(name, 'one-label') : undefined;
+    if (host === undefined) return [];
+    const shared: Omit<Route, 'listener'> = {
+      origin: { object: objectRef(object), rule, index: 0 },
+      host,
+      path: { kind: 'prefix', value: '/' },
+      conditions: [],
+      targets: [{ to: { kind: 'status', status: 404 }, weight: 1 }],
+      ...(age !== undefined && { age }),
+    };
+    return listeners.map((listener) => ({
+      route: { ...shared, listener },
+      written: undefined,
+      service: undefined,
+      effect,
+      isBare: true,
+    }));
+  });
 }

@@ -1,11 +1,11 @@
 import type { Context } from './context.ts';
-import { evaluate, isOn, type Evaluated, type Problem, type Sibling } from './evaluate.ts';
+import { evaluate, isOn, type Evaluated, type Problem } from './evaluate.ts';
 import { BadValue, type Outcome } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import { syntaxes } from './syntaxes/index.ts';
 import { Translated } from './syntaxes/syntax.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
-import type { Value } from './value.ts';
+import type { Sibling, Value } from './value.ts';
 import type { Written } from './written.ts';
 
 /** The text of an annotation of HAPTIC, and the annotations that it comes from. */

@@ -13,6 +13,9 @@ export interface Value {
   readonly text: string;
 }
 
+/** The text in effect of another annotation with the same prefix. */
+export type Sibling = (name: string) => string | undefined;
+
 const LONGEST_VALUE = 65_536;
 /** Half a buffer of HAProxy. */
 const LONGEST_ITEM = 8192;

@@ -1,6 +1,5 @@
 import type { Context } from '../context.ts';
-import type { Sibling } from '../evaluate.ts';
-import type { Value } from '../value.ts';
+import type { Sibling, Value } from '../value.ts';
 
 export interface ReaderOptions {
   readonly context: Context;
