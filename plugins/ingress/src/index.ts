@@ -16,7 +16,8 @@ import { IngressReader } from './model.ts';
 export * from './annotations/index.ts';
 export { classOf } from './ingress-class.ts';
 export { readIngress, type IngressSpec } from './ingress-object.ts';
-export { IngressReader, type IngressModel } from './model.ts';
+export { IngressReader } from './model.ts';
+export type { IngressModel } from './with-annotations.ts';
 
 /** Translates Ingresses (networking.k8s.io/v1) into routes. */
 export default definePlugin({

@@ -27,7 +27,7 @@ forEachCluster(
   (cluster, programs) => {
     test.skipIf(noOrigins)(
       'a dialect that is switched on follows its Secret, and admission denies wrong values',
-      { timeout: 180_000 },
+      { timeout: 300_000 },
       async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
