@@ -117,7 +117,7 @@ templateSnippets:
       {% crt port.key, line.name, "", line.filters %}
       {% endfor %}
       {% if port.isStream %}
-          bind abns@haptic-{{ port.key | word }}-https accept-proxy name {{ port.key | word }} {% include "gateway-https-options" with {port} %}
+          bind {% include "gateway-loop" with {port, mark: "h"} %} mode 600 accept-proxy name {{ port.key | word }} {% include "gateway-https-options" with {port} %}
       {% else %}
       {% for address in port.binds %}
       {% bind address %}
@@ -133,6 +133,12 @@ templateSnippets:
       {% for port in gateway.ports.filter(one => one.clients && length(one.https) > 0) %}
       {% do files.put("ca", port.key, port.clients.pem) %}
       {% endfor %}
+
+  # A socket between two frontends. Its path has a limit of about 100 characters.
+  gateway-loop:
+    requires: [gateways]
+    template: |-
+      unix@{{ (haproxy.paths.workerSocket + "." + mark + port.key.slice(1, 13)) | raw }}
 
   gateway-tls-options:
     requires: [gateways]
@@ -197,16 +203,16 @@ templateSnippets:
           {% include "gateway-stream-decision" with {name: port.key} %}
       {% if length(port.https) > 0 %}
       backend _{{ port.key | word }}-https from gateway-stream
-          server loop abns@haptic-{{ port.key | word }}-https send-proxy-v2
+          server loop {% include "gateway-loop" with {port, mark: "h"} %} send-proxy-v2
       {% endif %}
       {% if length(port.terminated) > 0 %}
       {% for line in port.terminated %}
       {% crt port.key + "-tls", line.name, "", line.filters %}
       {% endfor %}
       backend _{{ port.key | word }}-tls from gateway-stream
-          server loop abns@haptic-{{ port.key | word }}-tls send-proxy-v2
+          server loop {% include "gateway-loop" with {port, mark: "t"} %} send-proxy-v2
       frontend _{{ port.key | word }}-terminate from gateway-stream
-          bind abns@haptic-{{ port.key | word }}-tls accept-proxy {% include "gateway-tls-options" with {list: port.key + "-tls"} %}
+          bind {% include "gateway-loop" with {port, mark: "t"} %} mode 600 accept-proxy {% include "gateway-tls-options" with {list: port.key + "-tls"} %}
           tcp-request content set-var(txn.sni) ssl_fc_sni,lower,rtrim(.)
           {% include "gateway-stream-decision" with {name: port.key + "-tls"} %}
       {% endif %}
