@@ -79,7 +79,7 @@ async function reportFlags(file: string): Promise<readonly string[]> {
   const { version } = JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8')) as {
     version: string;
   };
-  const url = 'https://haproxy-haptic.org';
+  const url = 'https://github.com/haproxy-haptic/haptic';
   return [
     '-conformance-profiles=GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP,GATEWAY-UDP',
     '-organization=haproxy-haptic',
