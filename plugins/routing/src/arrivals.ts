@@ -35,7 +35,9 @@ export class Slot {
     this.table = { ...table, shadowed: [...owned.shadowed, ...table.shadowed] };
     this.#routes = routes;
     const { lists, weights, redirects, routeIds, shadowed } = this.table;
-    this.isPlain = [lists, weights, redirects, routeIds, shadowed].every(({ length }) => length === 0);
+    this.isPlain =
+      [lists, weights, redirects, routeIds, shadowed].every(({ length }) => length === 0) &&
+      !table.routes.some(({ features }) => features);
   }
 }
 

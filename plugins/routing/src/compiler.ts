@@ -30,6 +30,8 @@ export interface CompiledRoutes {
   readonly backends: readonly UsedBackend[];
   readonly shadowed: readonly Shadowed[];
   readonly tables: readonly Table[];
+  /** The tables of hosts with conditions, weights, redirects, features or shadowed routes. */
+  readonly elaborate: readonly Table[];
 }
 
 /**
@@ -66,6 +68,7 @@ export class RouteCompiler {
       backends: this.#backends.merge(hostTables.map(({ backends }) => backends)),
       shadowed: [...allowed.shadowed, ...shadowed, ...elaborate.flatMap((table) => table.shadowed)],
       tables,
+      elaborate,
     };
   }
 

@@ -104,7 +104,7 @@ function build(
   const { paths, lists, weights, redirects, ids, shadowed } = compiled;
   const fallback = withDefaultBackend(compiled.backends, input);
   const resolved = resolver.resolve(fallback.backends, input.view, serverKeywords(input.settings));
-  const featured = resolveFeatures(compiled.tables, resolved.backends, input);
+  const featured = resolveFeatures(compiled.elaborate, resolved.backends, input);
   const claims = sets.flatMap(({ certificates = [] }) => certificates);
   const secure = tls.resolve({
     ...input,

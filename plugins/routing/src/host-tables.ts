@@ -131,5 +131,5 @@ function entryOf(key: string, context: string, tables: readonly Table[]): MapEnt
   const mark = tables.some(({ security }) => security) ? securityMark : '';
   const value = [`${context}${mark}`, ...tables.map(({ name }) => name)].join('|');
   const objects = tables[0]?.name === key ? tables[0].routes.map(({ route }) => route.origin.object) : [];
-  return { key, value, objects: [...new Set(objects)] };
+  return Object.freeze({ key, value, objects: [...new Set(objects)] });
 }

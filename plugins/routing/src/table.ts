@@ -132,6 +132,8 @@ function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists'
     routeIds.push(routes.map(taggedId));
   }
   if (regexes !== undefined) lists.push(regexes.entries);
+  // The renderer does not read a frozen entry again.
+  for (const entry of [...paths, ...keyIds]) Object.freeze(entry);
   return { paths, lists: uniqueEntries(lists), keyIds, routeIds: uniqueEntries(routeIds) };
 }
 

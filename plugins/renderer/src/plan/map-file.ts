@@ -183,10 +183,10 @@ function edited(known: BuiltMap, declared: readonly EntryDeclaration[], edits: r
   const keepUntil = (end: number): void => {
     const from = offset;
     for (; at < end; at++) {
-      const entry = known.written[at]!;
-      written.push(entry);
+      written.push(known.written[at]!);
       entries.push(known.file.entries[at]!);
-      offset += entry.key.length + entry.value.length + 2;
+      // Faster than the lengths of key and value, which are scattered in memory.
+      offset = known.text.indexOf('\n', offset) + 1;
     }
     texts.push(known.text.slice(from, offset));
   };

@@ -65,6 +65,17 @@ interface CheckedEntry {
 /** By item of an `{% entries %}` list. Plugins return the same item for an unchanged entry, so it is checked once. */
 const checkedEntries = new WeakMap<object, CheckedEntry>();
 
+/** The last list of an `{% entries %}` tag. Comparing with it reads no item, which matters with thousands of them. */
+interface EntryList {
+  readonly content: MapContent;
+  readonly map: unknown;
+  /** Undefined for an item that is not frozen, and so may change. */
+  readonly items: unknown[];
+  readonly entries: EntryDeclaration[];
+  readonly lengths: number[];
+}
+const lastLists = new WeakMap<Provenance, EntryList>();
+
 /** Collects what templates declare, in order. */
 export class Declarations {
   readonly output: Mutable<RenderOutput> = {
@@ -238,21 +249,48 @@ export class Declarations {
       throw new SiteError(site, `the entries are ${kindOf(list)}, expected a list of {key, value, objects?}`);
     }
     const around = this.#from(provenance);
-    for (const item of list as readonly unknown[]) {
-      if (typeof item !== 'object' || item === null) {
-        throw new SiteError(site, `an entry is ${kindOf(item)}, expected {key, value, objects?}`);
-      }
-      const { key, value, objects } = item as Record<string, unknown>;
-      const known = checkedEntries.get(item);
-      const isSameTag = known?.content === content && known.around === around && known.entry.map === map;
-      if (isSameTag && known.entry.key === key && known.entry.value === value && known.objects === objects) {
-        this.#addEntry(known.entry, site);
-        continue;
-      }
-      const from = objects === undefined ? around : this.#from(provenance, objectRefs(objects, site));
-      this.#entry(content, map as string, key, value, from, site);
-      checkedEntries.set(item, { content, around, objects, entry: this.output.entries.at(-1)! });
+    const last = lastLists.get(around);
+    const before = last?.content === content && last.map === map ? last : undefined;
+    const now: EntryList = { content, map, items: [], entries: [], lengths: [] };
+    const shift = (before?.items.length ?? 0) - list.length;
+    for (let index = 0; index < list.length; index += 1) {
+      const item: unknown = list[index];
+      // Items before a change keep their index, those after it their distance from the end.
+      const at = before?.items[index] === item ? index : index + shift;
+      const isKnown = item !== undefined && before !== undefined && before.items[at] === item;
+      if (isKnown) {
+        this.#declare(before.lengths[at]!, site);
+        this.output.entries.push(before.entries[at]!);
+      } else this.#listedEntry(item, content, map as string, provenance, around, site);
+      const entry = this.output.entries.at(-1)!;
+      now.items.push(isKnown || Object.isFrozen(item) ? item : undefined);
+      now.entries.push(entry);
+      now.lengths.push(isKnown ? before.lengths[at]! : entry.key.length + entry.value.length);
     }
+    lastLists.set(around, now);
+  }
+
+  #listedEntry(
+    item: unknown,
+    content: MapContent,
+    map: string,
+    provenance: Provenance,
+    around: Provenance,
+    site: number,
+  ): void {
+    if (typeof item !== 'object' || item === null) {
+      throw new SiteError(site, `an entry is ${kindOf(item)}, expected {key, value, objects?}`);
+    }
+    const { key, value, objects } = item as Record<string, unknown>;
+    const known = checkedEntries.get(item);
+    const isSameTag = known?.content === content && known.around === around && known.entry.map === map;
+    if (isSameTag && known.entry.key === key && known.entry.value === value && known.objects === objects) {
+      this.#addEntry(known.entry, site);
+      return;
+    }
+    const from = objects === undefined ? around : this.#from(provenance, objectRefs(objects, site));
+    this.#entry(content, map, key, value, from, site);
+    checkedEntries.set(item, { content, around, objects, entry: this.output.entries.at(-1)! });
   }
 
   certificate(name: unknown, secret: unknown, provenance: Provenance, site: number): void {
