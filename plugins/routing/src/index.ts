@@ -8,6 +8,7 @@ import { ROUTES, type RouteSource } from './service.ts';
 import { tenancySchema } from './tenancy.ts';
 
 export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
+export { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 export { backendName } from './backend.ts';
 export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
@@ -19,6 +20,7 @@ export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
 export type * from './features/backend-model.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
+export { protects } from './features/compile.ts';
 export { describeFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
 export { featuresProblem, featuresSchema } from './features/schema.ts';

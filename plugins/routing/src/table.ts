@@ -1,4 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 import { decisionList, type DecisionList } from './decision-list.ts';
 import { uniqueEntries, type MapEntry } from './map-entry.ts';
 import { parentPrefix } from './path.ts';
@@ -49,7 +50,7 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
     covering: inForce[0]?.covering ?? [],
     routes: inForce,
     namespaces: new Set(inForce.map(({ route }) => route.origin.object.namespace)),
-    security: inForce.some(({ route, features }) => route.security ?? features?.protects),
+    security: refusesAmbiguousPaths(inForce),
     ...entries,
     weights: uniqueEntries(inForce.map(({ weights }) => weights)),
     redirects: uniqueEntries(inForce.map(({ redirects }) => redirects)),

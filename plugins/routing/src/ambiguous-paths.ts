@@ -1,0 +1,27 @@
+import type { PreparedRoute } from './prepared-route.ts';
+
+/** Whether a path that a server reads differently, such as one with `%2F`, could lead around an access rule of these routes of one host. */
+export function refusesAmbiguousPaths(routes: readonly PreparedRoute[]): boolean {
+  return (
+    routes.some(({ route, features }) => route.security ?? features?.protects) &&
+    !routes.every(treatsPathsAlike)
+  );
+}
+
+function treatsPathsAlike({
+  route: { host, declaredHost, path, security },
+  features,
+}: PreparedRoute): boolean {
+  // More specific hosts may have rules for single paths.
+  if (
+    security ||
+    features?.isClosed ||
+    (declaredHost ?? host).kind !== 'exact' ||
+    path.kind !== 'prefix' ||
+    path.value !== '/'
+  )
+    return false;
+  return !features?.compiled.some(
+    (one) => one && (one.features.rules ?? one.features.externalAuth ?? one.features.rewrites),
+  );
+}
