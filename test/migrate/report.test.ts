@@ -21,7 +21,13 @@ test.each(DIALECTS)('ten applications of %s get the right report', async (contro
     );
     const isBlocked = text.includes('Blocked.');
     expect
-      .soft(found.items.map(({ name, kind }) => `${name} ${kind}`).toSorted(), found.name)
+      .soft(
+        found.items
+          .filter(({ name }) => name !== 'ambiguousPaths')
+          .map(({ name, kind }) => `${name} ${kind}`)
+          .toSorted(),
+        found.name,
+      )
       .toEqual(expected.toSorted());
     expect.soft([found.controller, found.verdict === 'blocked'], found.name).toEqual([controller, isBlocked]);
     expect(found.items.filter(({ kind, message }) => kind !== 'exact' && message === '')).toEqual([]);
@@ -29,6 +35,24 @@ test.each(DIALECTS)('ten applications of %s get the right report', async (contro
     expect(written.metadata.annotations?.['haproxy-haptic.org/rules'] === 'respond 503').toBe(isBlocked);
   }
   expect(JSON.stringify([report, objects])).not.toContain('jane');
+});
+
+test('all Ingresses of a host that will refuse %2F are told', async () => {
+  const annotations = { [`${NGINX}allowlist-source-range`]: '10.0.0.0/8' };
+  const { report } = await plan([
+    ingress('a', annotations),
+    ingress('b', {}, { host: 'a.test', services: ['other'] }),
+    ingress('c'),
+  ]);
+  const told = report.ingresses.filter(({ items }) => items.some(({ name }) => name === 'ambiguousPaths'));
+  expect(told.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(['a differs', 'b differs']);
+});
+
+test('annotations of the other nginx controller are named', async () => {
+  const { report } = await plan([ingress('a', { 'nginx.org/basic-auth-secret': 'users' })]);
+  expect(report.ingresses).toMatchObject([
+    { verdict: 'incomplete', items: [{ name: 'nginx.org/basic-auth-secret' }] },
+  ]);
 });
 
 test("the controller's ConfigMap, conflicts and absent Secrets are reported", async () => {

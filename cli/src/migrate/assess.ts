@@ -51,6 +51,7 @@ export function assess(
   events: readonly PlannedEvent[],
   tables: AnnotationTables,
   { isComplete }: Inventory,
+  ofHost: Item | undefined,
 ): IngressReport {
   const { namespace, name, controller, readings } = ingress;
   const items = [...readings].flatMap(([service, { outcomes }]) =>
@@ -87,7 +88,14 @@ export function assess(
     namespace,
     name,
     controller,
-    ...judged([...items, ...ofRoutes, ...ofPaths(ingress), ...openToday(ingress)]),
+    ...judged([
+      ...items,
+      ...ofRoutes,
+      ...ofPaths(ingress),
+      ...openToday(ingress),
+      ...ofOtherNginx(ingress),
+      ...(ofHost ? [ofHost] : []),
+    ]),
     spellings,
   };
 }
@@ -99,6 +107,15 @@ function ofEvent({ reason, message }: PlannedEvent, isComplete: boolean): Item {
       kind: 'missing',
     };
   return remark(reason, /\b[45]03\b|its auth service/.test(message) ? 'blocked' : 'incomplete', message);
+}
+
+/** The controller of F5 has the class nginx too. */
+function ofOtherNginx({ object }: Read): Item[] {
+  return Object.keys(object.metadata.annotations ?? {})
+    .filter((name) => /^nginx\.(?:org|com)\//.test(name))
+    .map((name) =>
+      remark(name, 'incomplete', 'it belongs to the NGINX controller of F5, and has no effect with HAPTIC'),
+    );
 }
 
 /** Routes that look protected, and are not. */

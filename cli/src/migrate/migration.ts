@@ -8,6 +8,7 @@ import { haproxyBuild } from '../haproxy-build.ts';
 import { ownedKeys } from '../owned-keys.ts';
 import { clusterPreset, onceOnlyPreset } from '../presets.ts';
 import { DIALECTS } from '../shipped-libraries.ts';
+import { ambiguousPathRemarks } from './ambiguous-paths.ts';
 import { assess, read, type Read } from './assess.ts';
 import { candidatesOf, type Selection } from './candidates.ts';
 import { readConfigMaps } from './config-maps.ts';
@@ -79,10 +80,14 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   const all = await inventory.settle(() => candidates.map((candidate) => read(candidate, tables, inventory)));
   if (!inventory.isComplete) assumePasswords(all, inventory);
   const { events, routes } = await rehearse(controller, config, candidates, inventory, signal);
-  const assessed = all.map((one) => assess(one, events.get(nameOf(one)) ?? [], tables, inventory));
+  const served = routes();
+  const remarks = ambiguousPathRemarks([...served.values()].flat());
+  const assessed = all.map((one) =>
+    assess(one, events.get(nameOf(one)) ?? [], tables, inventory, remarks.get(nameOf(one))),
+  );
   const { ingresses, objects, values } =
     to === 'gateway'
-      ? toGateway(all, assessed, routes(), { ...options, settings })
+      ? toGateway(all, assessed, served, { ...options, settings })
       : {
           ingresses: assessed,
           objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),

@@ -1,0 +1,18 @@
+import { prepareRoute, refusesAmbiguousPaths, type Route } from '@haptic/routing';
+import { nameOf, remark, type Item } from './report.ts';
+
+/** A remark for each Ingress, by `namespace/name`, on a host that refuses paths which the other controllers pass on. */
+export function ambiguousPathRemarks(routes: readonly Route[]): ReadonlyMap<string, Item> {
+  const item = remark(
+    'ambiguousPaths',
+    'differs',
+    'paths with %2F, ";" or a backslash get 400, because they could lead around an access rule of the host',
+  );
+  // Closed routes have a graver remark.
+  const prepared = routes
+    .filter(({ security }) => !security)
+    .map(prepareRoute)
+    .flatMap((one) => ('problem' in one ? [] : one));
+  const hosts = [...Map.groupBy(prepared, ({ table }) => table).values()].filter(refusesAmbiguousPaths);
+  return new Map(hosts.flat().map(({ route }) => [nameOf(route.origin.object), item]));
+}
