@@ -42,7 +42,7 @@ annotations:
   # CORS and headers
   haproxy.org/cors-enable: { type: switch, values: {'true': {cors-all-headers: 'true'}}, doc: Adds the headers to answers of requests with an Origin. }
   haproxy.org/cors-allow-origin: { type: text, accepts: '* or a regular expression', default: '*', values: {'*': {cors-origins: '*'}}, means: {cors-origins: '-', cors-origin-regexes: $(value)}, needs: [cors-enable], doc: Allowed origins. }
-  haproxy.org/cors-allow-methods: { type: header-name, list: commas, accepts: a method or *, default: '*', means: {cors-methods: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Methods. }
+  haproxy.org/cors-allow-methods: { type: header-name, list: commas, accepts: a method or *, default: '*', syntax: upper-case, means: {cors-methods: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Methods. }
   haproxy.org/cors-allow-headers: { type: header-name, list: commas, default: '*', means: {cors-headers: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Headers. }
   haproxy.org/cors-allow-credentials: { type: bool, means: {cors-credentials: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Credentials. }
   haproxy.org/cors-max-age: { type: string, accepts: a duration, default: 5s, syntax: haproxy-time-in-seconds, means: {cors-max-age: $(value)}, needs: [cors-enable], doc: Access-Control-Max-Age. }

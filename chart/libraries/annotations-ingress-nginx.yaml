@@ -20,7 +20,7 @@ annotations:
   nginx.ingress.kubernetes.io/use-regex: { type: bool, values: {'true': {path-type: host-regex}}, invalidThere: default, doc: 'Every path of the host, in all Ingresses, is a regular expression that ignores case.' }
   nginx.ingress.kubernetes.io/rewrite-target: { type: string, means: {rewrite-path: $(value), path-type: host-regex}, invalidThere: default, doc: 'Replaces the whole path, with the groups $1 to $9. Implies use-regex.', differs: 'Escapes such as %2F stay escaped, and a target equal to the path rewrites nothing.' }
   nginx.ingress.kubernetes.io/x-forwarded-prefix: { type: string, means: {request-headers: 'X-Forwarded-Prefix: $(value)'}, needs: [rewrite-target], invalidThere: ingress-ignored, doc: X-Forwarded-Prefix header to the pods. }
-  nginx.ingress.kubernetes.io/server-alias: { type: string, list: commas, syntax: lines, means: {aliases: $(value)}, invalidThere: ingress-ignored, doc: More host names for every path of the Ingress. }
+  nginx.ingress.kubernetes.io/server-alias: { type: string, list: commas, syntax: lines, means: {aliases: $(value)}, invalidThere: ingress-ignored, doc: More names for the host. }
 
   # Redirects
   nginx.ingress.kubernetes.io/app-root: { type: path, syntax: nginx-app-root, means: {app-root: $(value)}, invalidThere: default, doc: '302 from / to this path.' }
@@ -55,7 +55,7 @@ annotations:
   nginx.ingress.kubernetes.io/auth-request-redirect: { type: string, means: {auth-set-headers: 'X-Auth-Request-Redirect: $(value)'}, needs: [auth-url], security: true, invalidThere: auth-off, doc: Value of X-Auth-Request-Redirect. }
   nginx.ingress.kubernetes.io/auth-always-set-cookie: { type: bool, default: false, values: {'true': {auth-cookies: always}, 'false': {auth-cookies: success}}, needs: [auth-url], security: true, invalidThere: auth-off, doc: "Passes the auth answer's cookie on with every status, not only 2xx and 3xx." }
   nginx.ingress.kubernetes.io/auth-cache-key: { type: string, syntax: nginx-cache-key, means: {auth-cache-key: $(value)}, needs: [auth-url], invalidThere: default, doc: Keeps auth answers under this key., differs: 'The cache is in memory, and a reload empties it.' }
-  nginx.ingress.kubernetes.io/auth-cache-duration: { type: string, means: {auth-cache-duration: $(value)}, needs: [auth-cache-key], security: true, invalidThere: auth-off, doc: How long each status is kept., differs: The longest duration is 24 days. }
+  nginx.ingress.kubernetes.io/auth-cache-duration: { type: string, syntax: nginx-cache-duration, means: {auth-cache-duration: $(value)}, needs: [auth-cache-key], security: true, invalidThere: auth-off, doc: How long each status is kept., differs: The longest duration is 24 days. }
   nginx.ingress.kubernetes.io/auth-keepalive: { type: int, invalidThere: default, doc: Idle connections kept to the auth service., unneeded: HAProxy manages these connections itself. }
   nginx.ingress.kubernetes.io/auth-keepalive-requests: { type: int, invalidThere: default, doc: Requests per kept connection., unneeded: HAProxy manages these connections itself. }
   nginx.ingress.kubernetes.io/auth-keepalive-timeout: { type: int, invalidThere: default, doc: Idle time of a kept connection., unneeded: HAProxy manages these connections itself. }
@@ -143,7 +143,7 @@ annotations:
   nginx.ingress.kubernetes.io/proxy-request-buffering: { type: enum, enum: ['on', 'off'], values: {'on': {buffer-request: 'true'}}, invalidThere: default, doc: Waits for the whole body before a pod is asked., differs: 'HAProxy waits for one buffer at most, and only with this annotation.' }
   nginx.ingress.kubernetes.io/client-body-buffer-size: { type: size, invalidThere: ingress-ignored, doc: Memory for a request body before it goes to disk., unneeded: HAProxy streams bodies. }
   nginx.ingress.kubernetes.io/proxy-buffering: { type: enum, enum: ['on', 'off'], invalidThere: default, doc: Collects answers before sending them., unneeded: HAProxy streams responses. }
-  nginx.ingress.kubernetes.io/proxy-buffer-size: { type: size, invalidThere: default, doc: Buffer for response headers; too small gives 502., unneeded: 'All headers share one buffer, which settings.limits.headerBytes sets.' }
+  nginx.ingress.kubernetes.io/proxy-buffer-size: { type: size, invalidThere: default, doc: Buffer for response headers; too small gives 502., differs: 'One limit holds for all routes. For headers above 15k, raise settings.limits.headerBytes.' }
   nginx.ingress.kubernetes.io/proxy-buffers-number: { type: int, invalidThere: default, doc: Response buffers., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-busy-buffers-size: { type: size, invalidThere: default, doc: Buffers that may be busy sending., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-max-temp-file-size: { type: size, invalidThere: default, doc: Disk for buffered answers., unneeded: HAProxy writes no files. }
@@ -162,8 +162,8 @@ annotations:
 
   # Errors and logs
   nginx.ingress.kubernetes.io/default-backend: { type: service-ref, means: {fallback-service: $(value)}, invalidThere: ingress-ignored, doc: 'Serves requests while the Service has no endpoints, and custom-http-errors.' }
-  nginx.ingress.kubernetes.io/custom-http-errors: { type: int, min: 400, max: 599, list: commas, unless: [disable-proxy-intercept-errors], means: {error-statuses: $(value), error-service: $(default-backend), error-service-headers: "X-Namespace: $namespace\nX-Ingress-Name: $ingress_name\nX-Service-Name: $service_name"}, needs: [default-backend], invalidThere: ingress-ignored, doc: Replaces the pods' answers of these codes by the error service's., differs: 'Pages must fit one buffer, and the Ingress must name their Service.' }
-  nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: { type: bool, invalidThere: default, doc: Leaves the pods' error answers alone although codes are listed. }
+  nginx.ingress.kubernetes.io/custom-http-errors: { type: int, min: 400, max: 599, list: commas, means: {error-statuses: $(value), error-service: $(default-backend), error-service-headers: "X-Namespace: $namespace\nX-Ingress-Name: $ingress_name\nX-Service-Name: $service_name\nX-Service-Port: $service_port"}, needs: [default-backend], invalidThere: ingress-ignored, doc: Replaces the pods' answers of these codes by the error service's., differs: 'Pages must fit one buffer, and the Ingress must name their Service.' }
+  nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: { type: bool, values: {'true': {error-service-own-only: 'true'}}, invalidThere: default, doc: Leaves the pods' error answers alone although codes are listed. }
   nginx.ingress.kubernetes.io/enable-access-log: { type: bool, means: {access-log: $(value)}, invalidThere: default, doc: 'false: no access log for the route.' }
   nginx.ingress.kubernetes.io/enable-rewrite-log: { type: bool, invalidThere: default, doc: Logs rewrites at notice level., unsupported: HAProxy does not log rewrites }
   nginx.ingress.kubernetes.io/enable-opentelemetry: { type: bool, invalidThere: default, doc: Spans for the route., differs: 'HAProxy exports no spans. It passes the trace context on, and the JSON log has it.' }

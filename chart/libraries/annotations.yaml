@@ -29,8 +29,8 @@ annotations:
   haproxy-haptic.org/path-type: { feature: rules.pathType, type: enum, enum: [prefix, exact, begin, regex, host-regex], appliesTo: [ingress, service], doc: 'How paths of the type ImplementationSpecific match. `begin` ignores case and segments. `regex` is anchored at the start. `host-regex` makes every path of the host, in all Ingresses, such an expression that ignores case.' }
   haproxy-haptic.org/match-headers: { feature: rules.conditions, type: header-map, syntax: equal-headers, appliesTo: [ingress, service], security: true, doc: The rules match only requests with these headers. }
   haproxy-haptic.org/match-headers-regex: { feature: rules.conditions, type: header-map, syntax: matching-headers, appliesTo: [ingress, service], security: true, doc: The rules match only requests whose headers contain these regular expressions. }
-  haproxy-haptic.org/aliases: { feature: rules.aliases, type: string, list: lines, syntax: hosts, accepts: 'a host, or ~ and a regular expression', doc: Further names for the first host of the Ingress. Names that an Ingress has rules for are left out. }
-  haproxy-haptic.org/rewrite-path: { feature: rules.rewrite, type: string, pattern: '[/$][!-~]*', accepts: a path, syntax: variables, appliesTo: [ingress, service], doc: 'Replaces the whole path. `$1` to `$9` are groups of a regex path.' }
+  haproxy-haptic.org/aliases: { feature: rules.aliases, type: string, list: lines, syntax: hosts, accepts: 'a host, or ~ and a regular expression', doc: 'Further names for the first host of the Ingress, with all its rules in this namespace. Names that an Ingress has rules for are left out.' }
+  haproxy-haptic.org/rewrite-path: { feature: rules.rewrite, type: string, pattern: '([/$]|https?://)[!-~]*', accepts: a path or a URL, syntax: variables, appliesTo: [ingress, service], doc: 'Replaces the whole path. `$1` to `$9` are groups of a regex path. A URL redirects with 302.' }
   haproxy-haptic.org/rewrite-prefix: { feature: route.rewrites, type: path, syntax: prefix-rewrite, appliesTo: [ingress, service], doc: Replaces the part of the path that the rule matched. }
   haproxy-haptic.org/rewrite-regex: { feature: route.rewrites, type: string, list: lines, pattern: '\S+ +\S+', accepts: 'a regular expression, a blank and a path', syntax: regex-rewrites, appliesTo: [ingress, service], doc: Replaces the whole path if the expression is found in it. }
 
@@ -72,7 +72,7 @@ annotations:
   haproxy-haptic.org/auth-set-headers: { feature: route.externalAuth.setHeaders, type: header-map, syntax: set-headers, security: true, needs: [auth-url], doc: Further headers of the question. }
   haproxy-haptic.org/auth-copy-headers: { feature: route.externalAuth.copyHeaders, type: header-name, list: commas, syntax: list-or-none, security: true, needs: [auth-url], doc: Headers of the answer that the application gets. Those of the client with these names are removed. }
   haproxy-haptic.org/auth-rename-headers: { feature: route.externalAuth.renameHeaders, type: header-map, syntax: renamed-headers, security: true, needs: [auth-url], doc: 'Headers that the application gets, each with the header of the answer that has its value.' }
-  haproxy-haptic.org/auth-refusal-headers: { feature: route.externalAuth.refusalHeaders, type: header-name, list: commas, syntax: list-or-none, needs: [auth-url], doc: 'The client gets every refusal with its status, its body and these headers.' }
+  haproxy-haptic.org/auth-refusal-headers: { feature: route.externalAuth.refusalHeaders, type: header-name, list: commas, syntax: list-or-none, needs: [auth-url], doc: 'The client gets every refusal with its status, its body and these headers. With `-`, a plain 403.' }
   haproxy-haptic.org/auth-error-status: { feature: route.externalAuth.errorStatus, type: int, min: 400, max: 599, needs: [auth-url], doc: The status when the service fails; 500 without it. }
   haproxy-haptic.org/auth-cookies: { feature: route.externalAuth.cookies, type: enum, enum: [success, always], needs: [auth-url], doc: Which responses carry the Set-Cookie of the service. }
   haproxy-haptic.org/auth-except-paths: { feature: route.externalAuth.exceptPaths, type: path, list: commas, needs: [auth-url], doc: Requests whose path begins with one of these pass without a question. }
@@ -194,12 +194,12 @@ annotations:
   haproxy-haptic.org/health-check-rise: { feature: backend.healthCheck.rise, type: int, min: 1, max: 100, appliesTo: [ingress, service], doc: Good checks until a pod gets requests again. }
   haproxy-haptic.org/health-check-fall: { feature: backend.healthCheck.fall, type: int, min: 1, max: 100, appliesTo: [ingress, service], doc: Failed checks until a pod gets no requests. }
   haproxy-haptic.org/health-check-port: { feature: backend.healthCheck.port, type: port, appliesTo: [ingress, service], doc: The port of the checks. }
-  haproxy-haptic.org/health-check-address: { feature: backend.healthCheck.address, type: string, pattern: '[\da-fA-F.:]+', accepts: an IP address, appliesTo: [ingress, service], doc: The address of the checks. }
+  haproxy-haptic.org/health-check-address: { feature: backend.healthCheck.address, type: string, pattern: '[\da-fA-F.:]+', accepts: an IP address, syntax: outside-address, appliesTo: [ingress, service], doc: 'The address of the checks. Needs `settings.externalNames`.' }
   haproxy-haptic.org/health-check-path: { feature: backend.healthCheck.http.uri, type: path, appliesTo: [ingress, service], doc: 'Checks by a request, which must get 2xx or 3xx.' }
   haproxy-haptic.org/health-check-method: { feature: backend.healthCheck.http.method, type: string, pattern: '[A-Z]{1,20}', accepts: a method, appliesTo: [ingress, service], needs: [health-check-path], doc: The method of the checks. }
   haproxy-haptic.org/health-check-host: { feature: backend.healthCheck.http.host, type: host, appliesTo: [ingress, service], needs: [health-check-path], doc: The header Host of the checks. }
   haproxy-haptic.org/agent-check-port: { feature: backend.agentCheck.port, type: port, appliesTo: [ingress, service], doc: Asks an agent at this port of each pod for its state and weight. }
-  haproxy-haptic.org/agent-check-address: { feature: backend.agentCheck.address, type: string, pattern: '[\da-fA-F.:]+', accepts: an IP address, appliesTo: [ingress, service], needs: [agent-check-port], doc: The address of the agent. }
+  haproxy-haptic.org/agent-check-address: { feature: backend.agentCheck.address, type: string, pattern: '[\da-fA-F.:]+', accepts: an IP address, syntax: outside-address, appliesTo: [ingress, service], needs: [agent-check-port], doc: 'The address of the agent. Needs `settings.externalNames`.' }
   haproxy-haptic.org/agent-check-interval: { feature: backend.agentCheck.interval, type: duration, min: 100, appliesTo: [ingress, service], needs: [agent-check-port], doc: The time between questions to the agent. }
   haproxy-haptic.org/agent-check-send: { feature: backend.agentCheck.send, type: string, appliesTo: [ingress, service], needs: [agent-check-port], doc: Text that the agent gets. }
 
@@ -228,6 +228,7 @@ annotations:
   haproxy-haptic.org/fallback-service: { feature: route.fallback, type: service-ref, syntax: service, doc: Gets the requests while the Service of a rule has no endpoints. }
   haproxy-haptic.org/error-service: { feature: route.errorService.backend, type: service-ref, syntax: service, doc: 'Its answer replaces responses with one of `error-statuses`.' }
   haproxy-haptic.org/error-statuses: { feature: route.errorService.statuses, type: int, min: 400, max: 599, list: commas, default: '502, 503, 504', needs: [error-service], doc: The statuses that the error service replaces. }
+  haproxy-haptic.org/error-service-own-only: { feature: route.errorService.ownOnly, type: bool, needs: [error-service], doc: 'Replaces only errors of HAProxy, not those of the application.' }
   haproxy-haptic.org/error-service-headers: { feature: route.errorService.headers, type: header-map, syntax: set-headers, needs: [error-service], doc: Further headers that the error service gets. }
   haproxy-haptic.org/error-page-400: { feature: route.errorPages.400, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 400: a body, or headers, an empty line and a body." }
   haproxy-haptic.org/error-page-401: { feature: route.errorPages.401, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 401: a body, or headers, an empty line and a body." }

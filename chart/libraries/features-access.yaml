@@ -210,6 +210,7 @@ files:
         local status = answer.status
         if status < 300 then return copy_headers(r, auth, answer) end
         if auth.signIn and (status == 401 or auth.refusalHeaders) then return F.redirect(302, F.expand(r, auth.signIn)) end
+        if auth.refusalHeaders and #auth.refusalHeaders == 0 then return F.refusal(403) end
         if auth.refusalHeaders then return { status = status, headers = F.only(answer.headers, auth.refusalHeaders), body = answer.body } end
         if status ~= 401 and status ~= 403 then return F.refusal(auth.errorStatus or 500) end
         return F.refusal(status, F.only(answer.headers, { "www-authenticate" }))
@@ -238,7 +239,9 @@ files:
         local any, refusal = program.satisfy == "any", nil
         for _, check in ipairs(checks) do
           if program[check[1]] then
-            refusal = check[2](r, program[check[1]])
+            local answer = check[2](r, program[check[1]])
+            -- A redirect to sign in wins over the password prompt.
+            refusal = answer and refusal and refusal.status == 302 and refusal or answer
             if any and not refusal or refusal and not any then break end
           end
         end

@@ -101,8 +101,10 @@ files:
       local function holds(r, test)
         if test.source then return F.is_from(r, test.source) end
         local text = expand(r, test.text)
-        if test.equals then return text == test.equals end
-        local groups = F.match(test.regex, text)
+        -- Servers read /a%3Ab as /a:b, so a rule for one holds for both.
+        local decoded = text == r.path and r.txn:get_var("txn.lookup") or text
+        if test.equals then return text == test.equals or decoded == test.equals end
+        local groups = F.match(test.regex, text) or decoded ~= text and F.match(test.regex, decoded) or nil
         r.groups = groups or r.groups
         return groups ~= nil
       end
@@ -200,7 +202,7 @@ files:
       -- The answer that replaces an error, or nil. Pages replace only errors of HAProxy itself.
       function F.error_answer(r, status, is_own)
         local service, pages = r.program.errorService, r.program.errorPages
-        if service and service.statuses[tostring(status)] then
+        if service and service.statuses[tostring(status)] and (is_own or not service.ownOnly) then
           local edits = F.plan_edits(r, service.headers, error_headers(r, status))
           edits[#edits + 1] = set("x-request-id", r.requestId)
           local answer = F.call(F.message(r, service.to, "GET", edits))

@@ -97,6 +97,7 @@ templateSnippets:
           http-request set-header X-Real-IP %[src] if proxy-headers
           http-request set-header X-Request-ID %[uuid] if proxy-headers !{ req.fhdr(X-Request-ID) -m found }
           http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
+          http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
           http-request set-header X-Forwarded-Host %[req.fhdr(host)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Host) -m found }
           http-request set-header X-Forwarded-Port %[acl(came-by-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
 
@@ -183,18 +184,34 @@ files:
         return ok and regex or error(regex)
       end
 
+      -- HAProxy lists groups only up to the first one that took no part in the match. In this form of a pattern, a first round sets nine
+      -- empty groups, and a second one those that take part.
+      local function with_all_groups(pattern)
+        return "^(?s:.*?)\\K(?:(?|(?(<_again>)(*F))()()()()()()()()()|(?(<_again>)|(*F))(?:" .. pattern .. "))(?<_again>)){2}"
+      end
+
       -- The groups of a match, the whole match first, or nil. An invalid pattern is an error, which closes the route. So is a search
       -- that reaches its limit: HAProxy reports that as a mismatch, which would let a long request pass a rule that denies.
       local regexes = F.cache(8 << 20)
       function F.match(pattern, subject)
         -- With an anchor, the limit holds for all start positions together. A pattern that compiles alone cannot leave its group.
         local regex = regexes.values[pattern] or compile(pattern) and regexes.put(pattern, {
+          pattern = pattern,
           found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
           absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
-        }, 4000 + 40 * #pattern)
+        }, 7000 + 80 * #pattern)
         local found, groups = regex.found:match(subject)
         assert(found or regex.absent:exec(subject), "a regular expression takes too long")
-        return found and groups or nil
+        if not found then return nil end
+        groups.regex, groups.subject = regex, subject
+        return groups
+      end
+
+      local function group(groups, index)
+        if groups[index + 1] then return groups[index + 1] end
+        local regex = groups.regex
+        regex.complete = regex.complete or compile(with_all_groups(regex.pattern))
+        return select(2, regex.complete:match(groups.subject))[index + 1]
       end
 
       -- The parts of a request. Each is read at its first use.
@@ -233,7 +250,7 @@ files:
         if v.from == "header" then return F.header(r, v.name:lower()) end
         if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
         if v.from == "parameter" then return named(r.query, v.name, "&") end
-        if v.from == "group" then return r.groups and r.groups[v.index + 1] end
+        if v.from == "group" then return r.groups and group(r.groups, v.index) end
         return r[v.from]
       end
 

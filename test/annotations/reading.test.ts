@@ -23,7 +23,7 @@ test.each<[Annotations, string, RegExp, boolean]>([
   [nginx({ 'whitelist-source-range': '' }), 'inactive', /empty/, false],
   [nginx({ 'modsecurity-snippet': 'SecRule ARGS x deny' }), 'unsupported', /agent/, true],
   [{ 'ingress.kubernetes.io/allow-list': '10.0.0.1' }, 'unknown', /another dialect/, true],
-  [nginx({ 'enable-modsecurity': 'false' }), 'exact', /^$/, false],
+  [nginx({ 'enable-modsecurity': 'false' }), 'differs', /agent/, false],
   [{ 'haproxy.org/request-set-header': 'X-A %[env(HOME)]' }, 'unsupported', /hdr\(NAME\)/, false],
 ])('%o is %s', (annotations, kind, message, closed) => {
   const reading = read(annotations);
@@ -37,6 +37,17 @@ test.each<[Annotations, string, RegExp, boolean]>([
 test('a wrong annotation leaves the others in effect', () => {
   const { model } = read(nginx({ 'proxy-body-size': 'unlimited', 'proxy-read-timeout': '5' }));
   expect(model.route).toMatchObject({ maxBody: { bytes: 1024 * 1024 }, timeouts: { server: 5000 } });
+});
+
+test('checks go to other addresses than the pods only with externalNames', () => {
+  const annotations = own({
+    'health-check-address': '127.0.0.2',
+    'agent-check-address': '127.0.0.2',
+    'agent-check-port': '81',
+  });
+  const { model, outcomes } = read(annotations, {}, tablesWith({ settings: { externalNames: false } }));
+  expect(model.backend).toEqual({ agentCheck: { port: 81 } });
+  expect(outcomes.filter(({ message }) => message.includes('externalNames'))).toHaveLength(2);
 });
 
 describe('precedence', () => {

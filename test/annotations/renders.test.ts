@@ -15,6 +15,8 @@ test('a render after any changes equals one of objects that were never seen', as
     ingress('moved', nginx({ 'permanent-redirect': 'https://new.test' }), { host, path: '/old' }),
     ingress('alias', nginx({ 'server-alias': 'taken.test', 'custom-headers': 'headers' })),
     ingress('taken', {}),
+    ingress('beside', own({ 'allow-list': '10.0.0.1' }), { host: 'alias.test', path: '/admin' }),
+    ingress('wide', own({ 'path-type': 'regex' }), { host: 'alias.test', path: '/.*' }),
   ];
   const state = fc.record({
     ingresses: fc.subarray(ingresses),

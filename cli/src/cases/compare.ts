@@ -86,11 +86,15 @@ function ofHeaders(
 
 /** `<value>` and `<hash>` stand for any text. */
 function fits(name: string, wanted: string, seen: string): boolean {
-  const plain = name.toLowerCase() === 'set-cookie' ? cookieAsStored : String;
+  const plain =
+    name.toLowerCase() === 'set-cookie' ? cookieAsStored : CORS_LIST.test(name) ? listAsRead : String;
   const parts = plain(wanted).split(/<(?:value|hash)>/);
   const pattern = parts.map((part) => part.replaceAll(/\W/g, '\\$&')).join('[^;]*');
   return new RegExp(`^${pattern}$`).test(plain(seen));
 }
+
+const CORS_LIST = /^access-control-\w+-(?:headers|methods)$/i;
+const listAsRead = (list: string): string => list.replaceAll(/ *, */g, ',');
 
 /** Browsers ignore the order of attributes and the case of their names, and keep the last of one name. */
 function cookieAsStored(cookie: string): string {

@@ -39,7 +39,11 @@ export function compareConditions(a: PreparedRoute, b: PreparedRoute): number {
 
 /** Orders regular expressions of one host: the longest first. */
 export function compareRegexes(a: PreparedRoute, b: PreparedRoute): number {
-  return b.pathKey.length - a.pathKey.length || compareConditions(a, b);
+  return lengthOf(b) - lengthOf(a) || compareConditions(a, b);
+}
+
+function lengthOf({ route, pathKey }: PreparedRoute): number {
+  return route.path.writtenLength ?? pathKey.length;
 }
 
 // A subtraction would give NaN for two routes without age, which is Infinity.

@@ -29,6 +29,8 @@ export interface PathPattern {
   readonly kind: 'exact' | 'prefix' | 'regex';
   /** As the user wrote it. A regex is anchored at the start. */
   readonly value: string;
+  /** The length by which a regex is ordered, if its source has added to the user's text. */
+  readonly writtenLength?: number;
 }
 
 /** All of a route's conditions must hold. Header names ignore case; a regex must match the whole value. */

@@ -3,7 +3,7 @@ import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/
 import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
-import { furtherRoutes } from './routes/further-routes.ts';
+import { aliasRoutes, furtherRoutes } from './routes/further-routes.ts';
 import { hostTlsOf } from './routes/host-tls.ts';
 import { Hosts, isCanary } from './routes/hosts.ts';
 import { ruleRoutes } from './routes/rule-routes.ts';
@@ -79,13 +79,12 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
   const own = ingress.rules.flatMap((rule) => (yielding.has(rule) ? [] : ruleRoutes(rule, isAffected, work)));
   const { model, closed } = ingress.rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
   const further = furtherRoutes(own, model, !closed && !ingress.isQuarantined, work);
+  const withAliases = (some: readonly Route[]): readonly Route[] =>
+    isAffected ? [...some, ...aliasRoutes(some, model, work)] : some;
+  const routes = withAliases([...own, ...further]).map((route) => Object.freeze(route));
+  const unserved = withAliases(Array.from(yielding, ({ route }) => route));
   // The questions outlive this render, and must not keep all its Ingresses in memory.
   current = undefined;
-  const routes = [...own, ...further].map((route) => Object.freeze(route));
-  const hostTls = hostTlsOf(
-    ingress.rules,
-    [...routes, ...Array.from(yielding, ({ route }) => route)],
-    tables,
-  );
+  const hostTls = hostTlsOf(ingress.rules, [...routes, ...unserved], tables);
   return { annotated: { routes, warnings, hostTls }, isAffected, answers };
 }

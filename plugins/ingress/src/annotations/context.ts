@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { quoted } from '@haptic/routing';
+import { readIngress } from '../ingress-object.ts';
 import { BadValue } from './outcome.ts';
 import type { AnnotationSettings } from './settings.ts';
 
@@ -47,6 +48,22 @@ export class Context {
     if (object === undefined) throw new BadValue(`there is no ${kind} ${namespace}/${name}`, 'missing');
     return object;
   }
+}
+
+/** The port by which the Ingress names the Service. Undefined if it names several. */
+export function servicePortOf({ ingress, service }: Subject): string | undefined {
+  const { rules, defaultBackend } = readIngress(ingress).spec ?? {};
+  const backends = [
+    defaultBackend,
+    ...(rules ?? []).flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend),
+  ];
+  const name = service?.metadata.name ?? '';
+  const ports = new Set(
+    backends.flatMap(
+      (one) => (one?.service?.name === name && (one.service.port?.number ?? one.service.port?.name)) || [],
+    ),
+  );
+  return ports.size <= 1 ? [...ports].join('') : undefined;
 }
 
 export function splitReference(reference: string, own: string): { namespace: string; name: string } {

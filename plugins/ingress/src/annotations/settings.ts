@@ -28,7 +28,7 @@ const schema = z
 
 /** `settings.annotations`, which chart/libraries/annotations.yaml describes, and the other settings that annotations need. */
 export type AnnotationSettings = z.output<typeof schema> & {
-  readonly has: Readonly<Record<'snippets' | 'firewall' | 'trustedProxies', boolean>>;
+  readonly has: Readonly<Record<'snippets' | 'firewall' | 'trustedProxies' | 'externalNames', boolean>>;
 };
 
 /** @throws Refused */
@@ -38,6 +38,7 @@ export function annotationSettings(settings: JsonObject): AnnotationSettings {
   const has = {
     snippets: snippets === true,
     firewall: Boolean(waf?.agent),
+    externalNames: settings['externalNames'] === true,
     trustedProxies: Array.isArray(settings['trustedProxies']),
   };
   if (parsed.success) return { ...parsed.data, has };

@@ -188,7 +188,7 @@ export interface ExternalAuth {
   readonly copyHeaders?: readonly string[];
   /** Further such headers, under another name. */
   readonly renameHeaders?: readonly { readonly from: string; readonly to: string }[];
-  /** If set, the client gets every refusal with its status, body and these headers. Otherwise only 401 and 403 are refusals. */
+  /** If set, the client gets every refusal with its status, body and these headers; if empty, a plain 403. Otherwise only 401 and 403 are refusals. */
   readonly refusalHeaders?: readonly string[];
   /** For all other answers, and for none. The defaults are 500 and 503. */
   readonly errorStatus?: number;
@@ -238,6 +238,8 @@ export interface Timeouts {
 export interface ErrorService {
   readonly backend: BackendRef;
   readonly statuses: readonly number[];
+  /** Replaces only errors of HAProxy itself. */
+  readonly ownOnly?: boolean;
   readonly headers?: readonly HeaderEdit[];
 }
 

@@ -52,6 +52,7 @@ function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
     errorService: errorService && {
       to: loweredCallee({ backend: errorService.backend, uri: ['/', { from: 'search' }] }),
       statuses: setOf(errorService.statuses),
+      ownOnly: errorService.ownOnly,
       headers: errorService.headers,
     },
   };

@@ -163,7 +163,12 @@ export const featuresSchema = z
     mirrors: list(z.strictObject({ to: callee, share: z.number().min(0).max(1).optional(), body: flag }), 16),
     bufferRequest: flag,
     timeouts: z.strictObject({ server: duration, request: duration, tunnel: duration }).partial(),
-    errorService: z.strictObject({ backend, statuses: list(status, 300), headers: headerEdits.optional() }),
+    errorService: z.strictObject({
+      backend,
+      statuses: list(status, 300),
+      ownOnly: z.boolean().optional(),
+      headers: headerEdits.optional(),
+    }),
     errorPages: byStatus(
       z.strictObject({ status: status.optional(), headers: headerEdits.optional(), body: page }),
     ),

@@ -1,6 +1,6 @@
 import { didYouMean } from '@haptic/core/contract';
 import { quoted, type Text, type Variable } from '@haptic/routing';
-import type { Context } from '../context.ts';
+import { servicePortOf, type Context } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 
 /** The names are those of nginx, which most users know. */
@@ -27,6 +27,7 @@ const VARIABLES = new Map<string, Variable | ((context: Context) => string)>([
   ['namespace', ({ namespace }) => namespace],
   ['ingress_name', ({ subject }) => subject.ingress.metadata.name],
   ['service_name', ({ subject }) => subject.service?.metadata.name ?? ''],
+  ['service_port', ({ subject }) => servicePortOf(subject) ?? ''],
 ]);
 
 /** Parses text with `$name`, `${name}` and groups `$0` to `$9`. `$$` is a dollar sign. @throws BadValue */

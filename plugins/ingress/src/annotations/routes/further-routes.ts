@@ -20,25 +20,33 @@ export function furtherRoutes(
   isOpen: boolean,
   work: Work,
 ): readonly Route[] {
-  const { aliases = [], redirectFrom, redirect, hostRules } = model.rules ?? {};
-  if (aliases.length === 0 && !redirectFrom && !redirect && !hostRules && !model.route?.appRoot) return [];
+  const { redirectFrom, redirect, hostRules } = model.rules ?? {};
+  if (!redirectFrom && !redirect && !hostRules && !model.route?.appRoot) return [];
   const byHost = [
     ...Map.groupBy(routes, ({ host, listener }) => `${listener.portKey}/${hostName(host)}`).values(),
   ];
   const roots = isOpen ? byHost.flatMap((ofHost) => rootRoutes(ofHost, model, work)) : [];
   const isOfFirstHost = ({ host }: Route): boolean => hostName(host) === hostName(routes[0]!.host);
-  const copied = [...routes, ...roots].filter(isOfFirstHost);
   const redirects = byHost.flatMap(([route]) => redirectRoutes(route!, isOfFirstHost(route!), model, work));
-  const names = aliases.filter((name) => {
-    const isUnchecked = name.startsWith('~') && model.tls?.clientCertificates !== undefined;
-    if (isUnchecked)
-      work.warn(
-        'AnnotationIgnored',
-        `alias ${quoted(name)} is left out: client certificates need names of hosts`,
-      );
-    return !isUnchecked && isFree(name, work);
+  return [...roots, ...redirects];
+}
+
+/** Copies of routes for the aliases of their hosts. An alias for only some rules of a host would lead around the protections of the others. */
+export function aliasRoutes(routes: readonly Route[], { rules }: Model, work: Work): readonly Route[] {
+  return [...Map.groupBy(routes, ({ host }) => hostName(host)).values()].flatMap((ofHost, index) => {
+    const first = ofHost[0]!;
+    const aliases = work.ask((hosts) => hosts.aliases(first)) ?? [];
+    const leaveOut = (name: string, why: string): void =>
+      work.warn('AnnotationIgnored', `alias ${quoted(name)} is left out: ${why}`);
+    const lost = index === 0 ? rules?.aliases?.find((name) => !aliases.includes(name)) : undefined;
+    if (lost !== undefined) leaveOut(lost, 'an older Ingress has other aliases for the host');
+    const names = aliases.filter((name) => {
+      const isUnchecked = name.startsWith('~') && work.ask((hosts) => hosts.protections(first).checksClients);
+      if (isUnchecked) leaveOut(name, 'client certificates need names of hosts');
+      return !isUnchecked && isFree(name, work);
+    });
+    return names.flatMap((name) => ofHost.map((route) => onHost(route, name)));
   });
-  return [...roots, ...redirects, ...names.flatMap((name) => copied.map((route) => onHost(route, name)))];
 }
 
 /** `app-root`, `host-rules` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */

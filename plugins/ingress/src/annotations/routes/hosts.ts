@@ -1,5 +1,6 @@
 import type { HostPattern, Route, Rule } from '@haptic/routing';
 import type { ReadIngress, ReadRule } from '../readings.ts';
+import { protectionsOf, type Protections } from './protections.ts';
 
 export function hostName(host: HostPattern): string {
   if (host.kind === 'any') return '*';
@@ -35,22 +36,27 @@ interface Host {
   regexes?: Set<string>;
   /** The oldest rule with `host-rules`, by the namespace that they reach; by the empty name if they reach all. */
   ruling?: Map<string, ReadRule>;
+  /** The oldest rule with aliases, by the same keys. */
+  aliasing?: Map<string, ReadRule>;
 }
 
 /** Answers what annotations need to know of the other Ingresses. */
 export class Hosts {
   readonly #ingresses: readonly ReadIngress[];
   readonly #options: HostOptions;
-  /** Canaries and rules with `host-regex` or `host-rules`, which affect others. Most clusters have few. */
+  /** Canaries and rules with aliases, `host-regex` or `host-rules`, which affect others. Most clusters have few. */
   readonly #affecting = new Map<string, Host>();
+  readonly #protections = new Map<string, Protections>();
   #all: Map<string, Host> | undefined;
 
   constructor(ingresses: readonly ReadIngress[], options: HostOptions) {
     this.#ingresses = ingresses;
     this.#options = options;
     for (const { rules, isQuarantined } of ingresses) {
+      const [first] = rules;
+      if (first?.effect.model.rules?.aliases && !isCanary(first)) this.#keepOldest('aliasing', first);
       for (const rule of rules) {
-        if (!isCanary(rule) && hostRulesOf(rule)) this.#addRuling(rule);
+        if (!isCanary(rule) && hostRulesOf(rule)) this.#keepOldest('ruling', rule);
         if (isCanary(rule)) {
           if (!isQuarantined && !rule.effect.closed) add(this.#affecting, rule);
         } else if (rule.effect.model.rules?.pathType === 'host-regex') {
@@ -76,6 +82,22 @@ export class Hosts {
   hostRules(route: Route): readonly Rule[] | undefined {
     const oldest = this.#affecting.get(hostName(route.host))?.ruling?.get(this.#reach(route));
     return oldest && hostRulesOf(oldest);
+  }
+
+  aliases(route: Route): readonly string[] | undefined {
+    const oldest = this.#affecting.get(hostName(route.host))?.aliasing?.get(this.#reach(route));
+    return oldest?.effect.model.rules?.aliases;
+  }
+
+  /** Of the rules in the host and namespace of a route. */
+  protections(own: Route): Protections {
+    const [name, reach] = [hostName(own.host), this.#reach(own)];
+    const key = `${name} ${reach}`;
+    if (!this.#protections.has(key)) {
+      const rules = [...(this.#served().get(name)?.rules.values() ?? [])].flat();
+      this.#protections.set(key, protectionsOf(rules.filter(({ route }) => this.#reach(route) === reach)));
+    }
+    return this.#protections.get(key)!;
   }
 
   /** The oldest canary with the host and path of a route. */
@@ -108,10 +130,10 @@ export class Hosts {
     return candidates.find(({ route }) => namespaceOf(route) === namespaceOf(beside))?.route;
   }
 
-  #addRuling(rule: ReadRule): void {
-    const ruling = (hostOf(this.#affecting, rule).ruling ??= new Map<string, ReadRule>());
-    const other = ruling.get(this.#reach(rule.route));
-    if (other === undefined || age(rule) < age(other)) ruling.set(this.#reach(rule.route), rule);
+  #keepOldest(role: 'ruling' | 'aliasing', rule: ReadRule): void {
+    const oldest = (hostOf(this.#affecting, rule)[role] ??= new Map<string, ReadRule>());
+    const other = oldest.get(this.#reach(rule.route));
+    if (other === undefined || age(rule) < age(other)) oldest.set(this.#reach(rule.route), rule);
   }
 
   #reach(route: Route): string {

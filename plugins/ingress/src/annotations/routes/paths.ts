@@ -2,21 +2,22 @@ import { quoted, type PathPattern } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import { valueTypes } from '../value-types.ts';
 import { escapeRegex } from '../value.ts';
+import type { Hosts } from './hosts.ts';
+import { annotatedType } from './protections.ts';
 import type { Work } from './work.ts';
+
+/** The compiler refuses an expression of this length, and the rule answers 503. */
+const TOO_LONG = 1024;
 
 /**
  * The path of a rule by `path-type`.
  * @param isRegexHost Whether any rule of the host has `host-regex`.
  */
-export function pathOf(
-  { route: { path }, written, effect }: ReadRule,
-  isRegexHost: boolean,
-  { warn }: Work,
-): PathPattern {
-  if (written === undefined) return path;
+export function pathOf(rule: ReadRule, isRegexHost: boolean, { ask, warn }: Work): PathPattern {
+  const { path } = rule.route;
+  if (rule.written === undefined) return path;
   const { value } = path;
-  const isFree = (written.pathType ?? 'ImplementationSpecific') === 'ImplementationSpecific';
-  const type = isRegexHost ? 'host-regex' : isFree ? effect.model.rules?.pathType : undefined;
+  const type = isRegexHost ? 'host-regex' : annotatedType(rule);
   if (type === undefined || type === 'prefix') return path;
   if (type === 'exact') return { kind: 'exact', value };
   // As a prefix it matches the same requests, and needs no search.
@@ -27,5 +28,22 @@ export function pathOf(
       'AnnotationIgnored',
       `path ${quoted(value)} is no regular expression, and is compared letter by letter`,
     );
-  return { kind: 'regex', value: (type === 'regex' ? '' : '(?i)') + (isRegex ? value : escapeRegex(value)) };
+  const regex = (type === 'regex' ? '' : '(?i)') + (isRegex ? value : escapeRegex(value));
+  const spared = isRegexHost ? '' : ask((hosts) => protectedPrefixes(rule, hosts));
+  if (spared === '') return { kind: 'regex', value: regex };
+  return { kind: 'regex', value: `(?!(?:${spared})(?:/|$))(?:${regex})`, writtenLength: regex.length };
+}
+
+/** Regular expressions are tried before prefixes. These alternatives are the protected prefixes of other Ingresses that one has to spare. */
+function protectedPrefixes({ route }: ReadRule, hosts: Hosts): string {
+  const { value } = route.path;
+  const literalStart = value.includes('|') ? '' : (/^[\w/~-]*(?![?*{])/.exec(value)?.[0].toLowerCase() ?? '');
+  let spared = '';
+  for (const { ingress, path, folded } of hosts.protections(route).prefixes) {
+    if (ingress === route.origin.object.name || !folded.startsWith(literalStart)) continue;
+    // A rule that is written below a prefix is an intended exception.
+    if (!value.startsWith(`${path}/`)) spared += `|${escapeRegex(path)}`;
+    if (spared.length > TOO_LONG) break;
+  }
+  return spared.slice(1);
 }

@@ -4,7 +4,9 @@ import {
   type Features,
   type PathPattern,
   type Rewrite,
+  type Rule,
   type Target,
+  type Text,
 } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import { escapeRegex } from '../value.ts';
@@ -12,9 +14,8 @@ import type { Work } from './work.ts';
 
 /** The features of a route. Without options that depend on the rule, all routes share the object of the model. */
 export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Features | undefined {
-  const { route: shared, rules: { openRules, authRule } = {} } = rule.effect.model;
-  const rewrites = rewritesOf(rule, path);
-  const features = rewrites === undefined ? shared : { ...shared, rewrites };
+  const { openRules, authRule } = rule.effect.model.rules ?? {};
+  const features = withRewrite(rule, path);
   if (!features?.basicAuth && !features?.externalAuth) return features;
   if (openRules?.some((start) => rule.route.path.value.startsWith(start))) {
     const { basicAuth: _, externalAuth: __, ...rest } = features;
@@ -23,16 +24,50 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
   return authRule === undefined ? features : askingRule(features, authRule, rule, work);
 }
 
+function withRewrite(rule: ReadRule, path: PathPattern): Features | undefined {
+  const { route: shared, rules: { rewrite } = {} } = rule.effect.model;
+  if (rewrite !== undefined && isUrl(rewrite))
+    return { ...shared, rules: [...(shared?.rules ?? []), ...redirectsTo(rewrite, path)] };
+  const rewrites = rewritesOf(rule, path);
+  return rewrites === undefined ? shared : { ...shared, rewrites };
+}
+
+function isUrl(text: Text): boolean {
+  const [start] = [text].flat();
+  return typeof start === 'string' ? /^https?:\/\//.test(start) : start?.from === 'scheme';
+}
+
+function regexOf({ kind, value }: PathPattern): string {
+  return `^(?:${kind === 'regex' ? value : escapeRegex(value)})`;
+}
+
+/** The query of the request follows that of the URL. */
+function redirectsTo(url: Text, path: PathPattern): readonly Rule[] {
+  const parts = [url].flat();
+  const redirect = (location: Text, ...tests: Rule['when']): Rule => ({
+    when: [...tests, { text: [{ from: 'path' }], regex: regexOf(path) }],
+    action: { kind: 'redirect', status: 302, location },
+  });
+  if (!parts.some((part) => typeof part === 'string' && part.includes('?')))
+    return [redirect([...parts, { from: 'search' }])];
+  return [
+    redirect(parts, { text: [{ from: 'query' }], equals: '' }),
+    redirect([...parts, '&', { from: 'query' }]),
+  ];
+}
+
 function rewritesOf(
   { route, effect: { model } }: ReadRule,
   path: PathPattern,
 ): readonly Rewrite[] | undefined {
   const { rewrite, pathType } = model.rules ?? {};
   const others = model.route?.rewrites ?? [];
-  const regex = `^(?:${path.kind === 'regex' ? path.value : escapeRegex(path.value)})`;
   if (rewrite !== undefined && !(pathType === 'host-regex' && rewrite === route.path.value)) {
+    const headersUseGroups = JSON.stringify(model.route?.requestHeaders ?? []).includes('"from":"group"');
     return [
-      typeof rewrite === 'string' ? { kind: 'full', path: rewrite } : { kind: 'regex', regex, path: rewrite },
+      typeof rewrite === 'string' && !headersUseGroups
+        ? { kind: 'full', path: rewrite }
+        : { kind: 'regex', regex: regexOf(path), path: rewrite },
       ...others,
     ];
   }

@@ -42,6 +42,7 @@ export const haproxytechSyntaxes: Readonly<Record<string, Syntax>> = {
         item.startsWith('patterns/') ? patternFile(item.slice('patterns/'.length), context) : item,
       )
       .join(', '),
+  'upper-case': ({ text }) => text.toUpperCase(),
   'haproxytech-realm': ({ text }) => text.replaceAll(' ', '-'),
   'haproxytech-rate': ({ text }, sibling) => `${text}/${fromTime(sibling('rate-limit-period') ?? '1s')}`,
   'haproxytech-redirect': ({ text }) => (text.includes('://') ? text : `http://${text}`),

@@ -1,7 +1,6 @@
 import { quoted, type Rule } from '@haptic/routing';
-import { readIngress } from '../../ingress-object.ts';
 import { translateSnippet, type SnippetLine, type SnippetPlace } from '../../nginx-snippets/index.ts';
-import type { Context } from '../context.ts';
+import { servicePortOf, type Context } from '../context.ts';
 import { writeRules } from '../readers/rules.ts';
 import { writeVariables } from '../readers/variables.ts';
 import { Translated, type Syntax, type Verdict } from './syntax.ts';
@@ -44,22 +43,12 @@ function headerLines(rules: readonly Rule[]): string {
 function constantsOf(text: string, context: Context): Record<string, string> {
   if (!/\$\{?(namespace|ingress_name|service_)/.test(text)) return {};
   const { ingress, service } = context.subject;
-  const { rules, defaultBackend } = readIngress(ingress).spec ?? {};
-  const backends = [
-    defaultBackend,
-    ...(rules ?? []).flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend),
-  ];
-  const name = service?.metadata.name ?? '';
-  const ports = new Set(
-    backends.flatMap(
-      (one) => (one?.service?.name === name && (one.service.port?.number ?? one.service.port?.name)) || [],
-    ),
-  );
+  const port = servicePortOf(context.subject);
   return {
     namespace: context.namespace,
     ingress_name: ingress.metadata.name,
-    service_name: name,
-    ...(ports.size <= 1 && { service_port: [...ports].join('') }),
+    service_name: service?.metadata.name ?? '',
+    ...(port !== undefined && { service_port: port }),
   };
 }
 

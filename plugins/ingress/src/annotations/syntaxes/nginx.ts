@@ -6,6 +6,8 @@ import type { Syntax } from './syntax.ts';
 /** HAProxy's timers end at 24 days; users of nginx write far more for "never". */
 const LONGEST_SECONDS = 24 * 86_400;
 
+const DAYS: Readonly<Record<string, number>> = { d: 1, w: 7, M: 30, y: 365 };
+
 const RETRY_WORDS: Readonly<Record<string, string>> = { error: 'connect, reset', invalid_header: 'invalid' };
 
 const ENGINE_MODES = new Map([
@@ -48,6 +50,12 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   /** `$remote_user` is a part of the header Authorization, so the whole header separates at least as many clients. */
   'nginx-cache-key': ({ text }) =>
     text.replace(/\$remote_user\b|\$\{remote_user\}/g, () => '${http_authorization}'),
+  'nginx-cache-duration': ({ text }) =>
+    text.replace(
+      /\b(\d+)([dwMy])\b/g,
+      (_, count: string, unit: string) =>
+        `${Math.min(LONGEST_SECONDS, Number(count) * DAYS[unit]! * 86_400)}s`,
+    ),
   /** False ends the external authentication of `settings.annotations.defaults`, not the Ingress's own. */
   'nginx-global-auth'({ parsed }, _, { subject }) {
     const own = Object.entries(subject.ingress.metadata.annotations ?? {}).some(
