@@ -8,7 +8,7 @@ import { startSite, type Site } from '../test/routing/site.ts';
 import { haproxyBinary } from '../tools/haproxy/index.ts';
 import { compared, type BenchResult } from './bench.ts';
 
-const [ROUNDS, CLIENTS, REQUESTS] = [15, 20, 100];
+const [ROUNDS, CLIENTS, REQUESTS] = [61, 10, 40];
 
 const kinds: Readonly<Record<string, Features>> = {
   plain: {},

@@ -26,7 +26,7 @@ templateSnippets:
     template: |
       {% if settings.features.waf.agent %}
           filter spoe engine waf config {{ path("file", "features-waf.conf") }}
-          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if inspected !grpc-stream
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if waf-denies or inspected !grpc-stream
           http-request set-var(txn.waf_application) str({{ settings.features.waf.application | arg }}) if inspected
           {# A frame for the agent holds one buffer. #}
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
@@ -197,7 +197,7 @@ files:
 
       local function check_external(r, auth)
         for _, prefix in each(auth.exceptPaths) do
-          if F.starts(r.path, prefix) then return end
+          if F.starts(r.path .. "/", prefix:gsub("/$", "") .. "/") then return end
         end
         local body = (auth.maxBody or 0) > 0 and F.whole_body(r)
         if body == nil or body and #body > auth.maxBody then return F.refusal(413) end

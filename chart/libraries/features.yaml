@@ -45,13 +45,14 @@ templateSnippets:
           acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
           {% endfor %}
           acl unfinished var(txn.stage) -m found
-          acl grpc-stream req.hdr(content-type) -m beg application/grpc
+          {# Any client can claim this, so no feature that protects may depend on it. #}
+          acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc
           acl came-by-https req.hdr(X-Forwarded-Proto) -m str https
           http-request set-log-level silent if quiet
           http-request set-var(txn.target) var(txn.r),field(4,|)
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
-          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !grpc-stream !{ req.hdr(content-length) -m found }
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
           http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or measures-body { req.body_len,sub(txn.max_body) gt 0 }
           http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
           {% include "features-stage" %}

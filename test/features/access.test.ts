@@ -123,7 +123,7 @@ const rows: Rows = {
       copyHeaders: ['X-User', 'X-Group-*'],
       renameHeaders: [{ from: 'X-User', to: 'X-Name' }],
       cookies: 'success',
-      exceptPaths: ['/open/'],
+      exceptPaths: ['/open'],
     }),
     asks: [
       [
@@ -152,6 +152,7 @@ const rows: Rows = {
       [steer('status=403', { 'x-haptic-backend': '_404' }), { status: 403 }],
       [steer('status=302'), { status: 500 }],
       [{ ...steer('status=403'), path: '/open/a' }, {}],
+      [{ ...steer('status=403'), path: '/opener' }, { status: 403 }],
       [{ ...steer('status=403'), path: '/open/../a' }, { status: 403 }],
     ],
   },
@@ -211,6 +212,14 @@ const rows: Rows = {
       ['/?attack', { status: 403 }],
       [{ method: 'POST', body: 'x'.repeat(100_000) }, {}],
       [{ method: 'POST', body: 'attack'.padEnd(100_000) }, { status: 403 }],
+      [
+        {
+          method: 'POST',
+          body: 'attack',
+          headers: { 'content-type': 'application/grpc', expect: '100-continue' },
+        },
+        { status: 403 },
+      ],
       ['/?crash', { status: 503 }],
     ],
   },

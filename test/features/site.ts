@@ -133,6 +133,8 @@ export function ask(port: number, name: string, { body, tls, ...question }: Ques
       };
       resolve(text(response).then(answerOf));
     });
-    sent.on('error', reject).end(body);
+    sent.on('error', reject);
+    if ('expect' in headers) sent.on('continue', () => sent.end(body));
+    else sent.end(body);
   });
 }

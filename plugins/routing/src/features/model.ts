@@ -196,7 +196,7 @@ export interface ExternalAuth {
   readonly signIn?: Text;
   /** Which responses carry the service's Set-Cookie: those below 400, or all. None by default. */
   readonly cookies?: 'success' | 'always';
-  /** Prefixes of paths that pass without a question. */
+  /** Prefixes of paths, in whole segments, that pass without a question. */
   readonly exceptPaths?: readonly string[];
   /** Remembers answers by this key, for a duration by status. */
   readonly cache?: { readonly key: Text; readonly durations: Readonly<Record<string, number>> };
