@@ -2,6 +2,7 @@ import { execa } from 'execa';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { kubeMinors, kubePrograms, ToolUnavailable } from '../../tools/kube/index.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { origin } from '../haproxy/origin.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
@@ -57,6 +58,21 @@ async function typeErrors(folder: string, plugin: string): Promise<readonly stri
   return stdout.split('\n').filter((line) => line.includes('error TS'));
 }
 
+/** kubectl finds the plugin and its completion in the PATH. */
+async function expectKubectlPlugin(folder: string, page: string): Promise<void> {
+  const programs = await kubePrograms(kubeMinors.at(-1)!).catch((error: unknown) => {
+    if (!(error instanceof ToolUnavailable)) throw error;
+  });
+  if (programs === undefined) return;
+  const kubectl = execa({
+    env: { PATH: `${folder}/node_modules/.bin:${process.env['PATH']}`, KUBECONFIG: '/dev/null' },
+  });
+  expect((await kubectl`${programs.kubectl} haptic why shop.example --controller=${page}`).stdout).toContain(
+    '→ served',
+  );
+  expect((await kubectl`${programs.kubectl} __complete haptic why --hea`).stdout).toMatch(/^--header$/m);
+}
+
 forEachVersion(
   ({ binary }) => {
     test.each(Object.entries(ways))(
@@ -86,6 +102,7 @@ forEachVersion(
         expect(await answer(port, 'shop.example')).toBe('other');
         expect(await answer(port, 'admin.example')).toBe(503);
         expect(running.stdout()).toContain('no admin pages');
+        await expectKubectlPlugin(folder, /page: (\S+)/.exec(running.stdout())![1]!);
         expect(await typeErrors(folder, PLUGIN.replace("'error'", "'eror'"))).toEqual([
           expect.stringContaining(`Type '"eror"' is not assignable to type '"error" | "warning"'`) as string,
         ]);

@@ -32,8 +32,25 @@ export function shownText({ rendered }: Served, path: string): string {
 
 /** Removes values of Secrets from a line, for templates that print them without marking the place as secret. */
 export function redactor(...views: readonly StoreView[]): (line: string) => string {
-  const words = [...new Set(views.flatMap(secretWords))].sort((a, b) => b.length - a.length);
-  return (line) => redactText(words.reduce((text, word) => text.replaceAll(word, HIDDEN), line));
+  const words = new Set(views.flatMap(secretWords));
+  // By their beginning, so that the cost of a line does not grow with the number of Secrets.
+  const lengths = new Map<string, Set<number>>();
+  for (const word of words) {
+    const start = word.slice(0, SHORTEST_WORD);
+    lengths.set(start, (lengths.get(start) ?? new Set<number>()).add(word.length));
+  }
+  return (line) => {
+    let shown = '';
+    for (let at = 0, hiddenUntil = 0; at < line.length; at += 1) {
+      const wasHidden = at < hiddenUntil;
+      for (const length of lengths.get(line.slice(at, at + SHORTEST_WORD)) ?? []) {
+        if (at + length <= line.length && words.has(line.slice(at, at + length)))
+          hiddenUntil = Math.max(hiddenUntil, at + length);
+      }
+      if (!wasHidden) shown += at < hiddenUntil ? HIDDEN : line[at];
+    }
+    return redactText(shown);
+  };
 }
 
 /** Leaves out PEM text, which `redactText` recognises. */

@@ -12,12 +12,13 @@ import { answer, type Ending, type Trace } from './trace.ts';
 const LONGEST_VALUE = 200;
 
 /** Features whose answer depends on more than the request. */
-const UNDECIDED: Partial<Record<keyof Features, string>> = {
+const UNDECIDED: Readonly<Record<string, string>> = {
   rules: 'one of the rules of the route may answer first',
   limits: 'a client above the limits is refused',
   deny: 'clients of the networks in "deny" get 403',
   allow: 'clients outside the networks in "allow" get 403',
   waf: 'the web application firewall may refuse the request',
+  'backend.snippet': 'a rule in the snippet of the backend may answer first',
   externalAuth: 'the auth service may refuse the request',
 };
 
@@ -26,9 +27,11 @@ export function noteFeatures(trace: Trace, route: Route, target: Target): Featur
   const described = describeFeatures(route, target);
   for (const { name, value } of described) {
     const shown = redactText(name === 'closed' ? value : JSON.stringify(JSON.parse(value, withoutValues)));
-    const text = `${name} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
+    const text = name.endsWith('snippet')
+      ? name
+      : `${name} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
     if (!trace.steps.some((step) => step.text === text)) trace.step('feature', text);
-    const doubt = UNDECIDED[name as keyof Features];
+    const doubt = UNDECIDED[name];
     if (doubt !== undefined) trace.doubts.add(doubt);
   }
   return described[0]?.name === 'closed'
@@ -84,6 +87,7 @@ function redirected({ request, host, path, query }: Trace, status: number, text:
 }
 
 /** Values of headers and parameters, and those that they are compared with, are often credentials. */
-function withoutValues(key: string, value: unknown): unknown {
-  return ['value', 'equals', 'parameters'].includes(key) ? '…' : value;
+function withoutValues(this: object, key: string, value: unknown): unknown {
+  const isCompared = key === 'equals' || (key === 'regex' && 'text' in this);
+  return isCompared || ['value', 'body', 'parameters'].includes(key) ? '…' : value;
 }
