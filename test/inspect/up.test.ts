@@ -233,7 +233,8 @@ forEachVersion(({ binary }) => {
     for (const name of [
       'config',
       'diff',
-      'maps/users.map',
+      'maps/features-users.map',
+      'maps/features.map',
       'maps/tokens.map',
       'maps/careless.map',
       'files/token',
