@@ -39,12 +39,18 @@ export async function measure(subject: Subject, options: MeasureOptions): Promis
   const sites = await Sites.open(routes, subject.classController);
   const start = await subject.prepare(sites.world);
   let started!: Started;
-  const first = await coldStart(sites, async () => (started = await start()));
+  const first = await coldStart(sites, async () => (started = await start())).catch((cause: unknown) => {
+    throw new Error(
+      `${subject.name} does not serve:\n${started?.controller.stdout()}${started?.controller.stderr()}`,
+      { cause },
+    );
+  });
   const { controller, haproxy } = started;
   // HAProxy serves a moment before the controller counts the reload.
   await until(async () => (await haproxy?.reloads()) !== 0, { what: 'the first reload is counted' });
   const results: Omit<Result, 'reloadP50Ms'>[] = [];
   for (const scenario of scenarios) {
+    console.error(`  ${scenario}`);
     const before = scenario === 'start' ? 0 : ((await haproxy?.reloads()) ?? 0);
     const figures =
       scenario === 'start'

@@ -12,7 +12,6 @@ export interface Sample {
   readonly wrongStatuses: number;
 }
 
-const DEADLINE_MS = 240_000;
 /** Each change is measured by itself, outside the debounce interval of the one before. */
 const PAUSE_MS = 150;
 
@@ -72,6 +71,6 @@ async function served(
     if (answer !== after && !before.includes(answer)) wrongStatuses++;
     return answer === after;
   };
-  const ms = await timeUntil(isServed, { since, deadlineMs: DEADLINE_MS });
+  const ms = await timeUntil(isServed, { since, deadlineMs: 20_000 + 20 * sites.count });
   return { ms, wrongStatuses };
 }
