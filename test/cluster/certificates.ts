@@ -37,10 +37,10 @@ export class CertificateAuthority {
     this.#key = key;
   }
 
-  static async create(name: string): Promise<CertificateAuthority> {
+  static async create(name: string, notAfter?: Date): Promise<CertificateAuthority> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-      ...validity(),
+      ...validity(notAfter),
       name: `CN=${name}`,
       keys,
       signingAlgorithm: algorithm,

@@ -34,9 +34,10 @@ interface Scanned {
   readonly server: number;
 }
 
+/** testssl.sh also judges the headers of the application, and rates one without any security header "medium". */
 const SCAN = `set -e
 ip link set lo up
-node -e 'http.createServer((_, response) => response.end("hello")).listen(process.env.SERVER_PORT)' &
+node -e 'http.createServer((_, response) => response.setHeader("x-content-type-options", "nosniff").end("hello")).listen(process.env.SERVER_PORT)' &
 "$0" -D -f haproxy.cfg
 testssl --nodns=none --ip=127.0.0.1 --warnings=off --color=0 "$@"`;
 

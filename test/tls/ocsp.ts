@@ -17,7 +17,8 @@ const ANSWER = 'ocsp -index index -CA ca.crt -rsigner ca.crt -rkey ca.key -ndays
 
 /** An authority whose certificates name its OCSP responder on the loopback interface. OpenSSL makes the answers. */
 export async function ocspAuthority() {
-  const [authority, cwd] = await Promise.all([CertificateAuthority.create('ocsp'), tempDir()]);
+  const notAfter = new Date(Date.now() + 90 * 86_400_000);
+  const [authority, cwd] = await Promise.all([CertificateAuthority.create('ocsp', notAfter), tempDir()]);
   await writeFile(join(cwd, 'ca.crt'), authority.pair.cert);
   await writeFile(join(cwd, 'ca.key'), authority.pair.key);
   let requests = 0;
@@ -46,7 +47,6 @@ export async function ocspAuthority() {
     file: join(cwd, 'ca.crt'),
     requests: () => requests,
     async issue(commonName: string, host: string): Promise<KeyPair> {
-      const notAfter = new Date(Date.now() + 90 * 86_400_000);
       const { cert, key } = await authority.issue({ commonName, names: [host], ocsp, notAfter });
       const { serialNumber } = new X509Certificate(cert);
       await appendFile(

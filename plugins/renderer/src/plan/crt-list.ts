@@ -1,7 +1,6 @@
 import { didYouMean, filePath, type CrtList, type CrtListLine } from '@haptic/core/contract';
 import type { CrtLineDeclaration, RenderOutput } from '../templates/output.ts';
 import { fileNameFault, filePart, type FilePart } from './file-part.ts';
-import type { PlanMemo } from './memo.ts';
 import type { Problems } from './problems.ts';
 import { factsOf, type TextFacts } from './text-facts.ts';
 
@@ -55,6 +54,11 @@ export interface WrittenCrtList {
   readonly facts: TextFacts;
 }
 
+interface CrtListMemo {
+  /** By name. */
+  readonly crtLists: Map<string, WrittenCrtList>;
+}
+
 /** Returns the list of the last render if it is equal, as after the renewal of a certificate. */
 function written(lines: readonly CrtListLine[], before: WrittenCrtList | undefined): WrittenCrtList {
   const old = before?.record.lines;
@@ -67,7 +71,7 @@ function written(lines: readonly CrtListLine[], before: WrittenCrtList | undefin
   return { text, facts, record: Object.freeze({ lines: Object.freeze(lines), digest: facts.digest }) };
 }
 
-function build(name: string, declared: readonly CrtLineDeclaration[], memo: PlanMemo): BuiltCrtList {
+function build(name: string, declared: readonly CrtLineDeclaration[], memo: CrtListMemo): BuiltCrtList {
   const list = written(declared.map(lineOf), memo.crtLists.get(name));
   memo.crtLists.set(name, list);
   const { text, facts, record } = list;
@@ -79,7 +83,7 @@ function build(name: string, declared: readonly CrtLineDeclaration[], memo: Plan
 
 export function buildCrtLists(
   output: RenderOutput,
-  memo: PlanMemo,
+  memo: CrtListMemo,
   problems: Problems,
 ): readonly BuiltCrtList[] {
   const certificates = new Set(output.certificates.map(({ name }) => name));

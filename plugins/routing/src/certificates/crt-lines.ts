@@ -1,7 +1,7 @@
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { Assigned } from './hosts.ts';
-import { wildcardOf } from './rule-hosts.ts';
+import { wildcardOf } from './wildcard.ts';
 
 /** The lines of one certificate in the crt-list. */
 export interface CrtLines {

@@ -1,6 +1,6 @@
 import type { Candidate } from './candidate.ts';
 import type { Assigned, MayServe } from './hosts.ts';
-import { wildcardOf } from './rule-hosts.ts';
+import { wildcardOf } from './wildcard.ts';
 
 /** HAProxy prefers a certificate of an earlier key type, even if only the later one is for the exact host. */
 const PREFERRED = ['ec', 'rsa'];

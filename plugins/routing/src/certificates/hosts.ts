@@ -3,7 +3,7 @@ import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
-import { wildcardOf } from './rule-hosts.ts';
+import { wildcardOf } from './wildcard.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import type { KubeObject } from '@haptic/core/contract';
 import { responderOf, type Responder } from './ocsp.ts';
-import { wildcardOf } from './rule-hosts.ts';
+import { wildcardOf } from './wildcard.ts';
 
 /** What is known of a Secret with a valid certificate and its key. */
 export interface KeyPair {

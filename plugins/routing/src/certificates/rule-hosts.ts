@@ -19,11 +19,6 @@ export function hostName(host: HostPattern): string {
   return host.kind === 'exact' ? host.name : `*.${host.parent}`;
 }
 
-/** The wildcard that covers a host. That of a wildcard is the wildcard itself. */
-export function wildcardOf(host: string): string {
-  return `*${host.slice(host.indexOf('.'))}`;
-}
-
 /** The hosts with rules in force. The index is built on first use, because most renders need none. */
 export class RuleHosts {
   readonly tables: readonly Table[];

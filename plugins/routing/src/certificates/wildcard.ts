@@ -1,0 +1,4 @@
+/** The wildcard that covers a host. That of a wildcard is the wildcard itself. */
+export function wildcardOf(host: string): string {
+  return `*${host.slice(host.indexOf('.'))}`;
+}
