@@ -22,7 +22,7 @@ annotations:
 
   # Redirects
   haproxy-ingress.github.io/app-root: { type: path, syntax: haproxy-format, means: {app-root: $(value)}, doc: '302 from / to this path.' }
-  haproxy-ingress.github.io/redirect-to: { type: string, syntax: haproxy-format, means: {redirect: $(value)}, appliesTo: [ingress, service], doc: '302 to this URL.', differs: ACME challenges are redirected too unless they have a rule of their own. }
+  haproxy-ingress.github.io/redirect-to: { type: string, syntax: haproxy-format, means: {redirect: $(value), redirect-except-path: /.well-known/acme-challenge}, appliesTo: [ingress, service], doc: '302 to this URL.', differs: ACME challenges are redirected too unless they have a rule of their own. }
   haproxy-ingress.github.io/redirect-from: { type: host, means: {redirect-from: $(value), redirect-from-code: '302'}, doc: "Redirects that name to the Ingress's host, 302." }
   haproxy-ingress.github.io/redirect-from-regex: { type: regex, means: {redirect-from: ~$(value), redirect-from-code: '302'}, doc: Redirects the names that match to the host of the Ingress. }
   haproxy-ingress.github.io/ssl-redirect: { type: bool, default: true, syntax: haproxy-ingress-ssl-redirect, values: {'false': {https-redirect: never}}, means: {https-redirect: $(value), https-redirect-code: '302', https-redirect-port: request}, appliesTo: [ingress, service], doc: Redirects HTTP to HTTPS when the host has TLS. }

@@ -39,6 +39,7 @@ annotations:
   haproxy-haptic.org/redirect: { feature: route.redirect.location, type: string, pattern: '(/|\$|[a-z]+://)[!-~]*', accepts: a URL or a path, syntax: variables, doc: 'Redirects every request. End it with `$request_uri` to keep path and query.' }
   haproxy-haptic.org/redirect-code: { feature: route.redirect.status, type: int, min: 300, max: 308, default: 302, needs: [redirect], doc: 'The status of `redirect`.' }
   haproxy-haptic.org/redirect-unknown-paths: { feature: rules.redirect.unknownPaths, type: bool, needs: [redirect], doc: Also redirects paths of the hosts that no Ingress has. }
+  haproxy-haptic.org/redirect-except-path: { feature: rules.redirect.exceptPath, type: path, needs: [redirect], doc: Requests whose path begins with this are not redirected. }
   haproxy-haptic.org/redirect-from: { feature: rules.redirectFrom.hosts, type: string, list: lines, syntax: hosts, accepts: 'a host, or ~ and a regular expression', doc: Redirects these hosts to the first host of the Ingress. }
   haproxy-haptic.org/redirect-from-www: { feature: rules.redirectFrom.www, type: bool, doc: 'Redirects the name with `www.` to the one without, or the reverse if the rule has it.' }
   haproxy-haptic.org/redirect-from-code: { feature: rules.redirectFrom.code, type: enum, enum: ['301', '302', '303', '307', '308'], default: '308', syntax: number, needs: [redirect-from, redirect-from-www], doc: The status of redirects from other hosts. }

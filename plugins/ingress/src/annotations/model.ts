@@ -25,7 +25,7 @@ export interface RuleOptions {
     readonly www?: boolean;
     readonly code?: 301 | 302 | 303 | 307 | 308;
   };
-  readonly redirect?: { readonly unknownPaths?: boolean };
+  readonly redirect?: { readonly unknownPaths?: boolean; readonly exceptPath?: string };
   readonly cookie?: { readonly pathOfRule?: boolean; readonly domainsOfRules?: boolean };
   /** Rules whose path begins with one of these need no authentication. */
   readonly openRules?: readonly string[];

@@ -64,6 +64,10 @@ export function readWritten(
   }
   const outcomes = [...others, ...revised.values()]
     .filter((outcome) => outcome.on !== 'default' || isProblem(outcome))
+    // The protections of the main Ingress hold for a canary, which therefore needs no Secrets.
+    .map((outcome) =>
+      model.rules?.canary?.enabled && outcome.kind === 'missing' ? { ...outcome, closes: false } : outcome,
+    )
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
 }

@@ -12,6 +12,7 @@ import { hostName } from './hosts.ts';
 import type { Work } from './work.ts';
 
 const EVERY_PATH = { kind: 'prefix', value: '/' } as const;
+const EVERY_REQUEST: Condition = { kind: 'header', name: 'host', match: 'regex', value: '.*' };
 
 /** Routes for hosts and paths that the spec does not name. */
 export function furtherRoutes(
@@ -45,8 +46,19 @@ export function aliasRoutes(routes: readonly Route[], { rules }: Model, work: Wo
       if (isUnchecked) leaveOut(name, 'client certificates need names of hosts');
       return !isUnchecked && isFree(name, work);
     });
-    return names.flatMap((name) => ofHost.map((route) => onHost(route, name)));
+    const hasTls = work.ingress.spec.tls?.some(({ hosts }) => hosts?.includes(hostName(first.host)) ?? true);
+    return names.flatMap((name) => ofHost.map((route) => onHost(hasTls ? alwaysSecure(route) : route, name)));
   });
+}
+
+/** An alias is redirected to https like its host, also if no certificate names it. */
+function alwaysSecure(route: Route): Route {
+  const { features } = route;
+  if (features?.httpsRedirect?.when !== 'certificate') return route;
+  return {
+    ...route,
+    features: { ...features, httpsRedirect: { ...features.httpsRedirect, when: 'always' } },
+  };
 }
 
 /** `app-root`, `host-rules` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */
@@ -55,7 +67,7 @@ function rootRoutes(
   { route: features = {}, rules }: Model,
   { ask }: Work,
 ): readonly Route[] {
-  if (routes.some(({ path }) => path.value === '/')) return [];
+  const hasRoot = routes.some(({ path }) => path.value === '/');
   const first = routes[0]!;
   const { appRoot, redirect } = features;
   const spilt = {
@@ -64,9 +76,14 @@ function rootRoutes(
       rules: rules.hostRules,
     }),
   };
-  const spills = Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
+  const spills = !hasRoot && Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
+  // A route with a condition comes before an older one for the same path.
+  const conditions = appRoot && ask((hosts) => hosts.hasExactRoot(first)) ? [EVERY_REQUEST] : [];
+  const needsRoot = !hasRoot || conditions.length > 0;
   return [
-    ...(appRoot ? [answering(first, { kind: 'exact', value: '/' }, { appRoot })] : []),
+    ...(appRoot && needsRoot
+      ? [{ ...answering(first, { kind: 'exact', value: '/' }, { appRoot }), conditions }]
+      : []),
     ...(spills ? [answering(first, EVERY_PATH, spilt)] : []),
   ];
 }

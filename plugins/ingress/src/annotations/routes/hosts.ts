@@ -123,6 +123,17 @@ export class Hosts {
     );
   }
 
+  /** Whether another Ingress of the namespace has the exact path `/` on the route's host. */
+  hasExactRoot(own: Route): boolean {
+    const rules = this.#served().get(hostName(own.host))?.rules.get('/') ?? [];
+    return rules.some(
+      ({ route }) =>
+        route.path.kind === 'exact' &&
+        namespaceOf(route) === namespaceOf(own) &&
+        route.origin.object.name !== own.origin.object.name,
+    );
+  }
+
   /** A route with this path in the same host and namespace. */
   routeAt(beside: Route, path: string): Route | undefined {
     const rules = this.#served().get(hostName(beside.host))?.rules;

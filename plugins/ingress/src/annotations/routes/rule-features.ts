@@ -8,6 +8,7 @@ import {
   type Target,
   type Text,
 } from '@haptic/routing';
+import type { Model } from '../model.ts';
 import type { ReadRule } from '../readings.ts';
 import { escapeRegex } from '../value.ts';
 import type { Work } from './work.ts';
@@ -25,7 +26,8 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
 }
 
 function withRewrite(rule: ReadRule, path: PathPattern): Features | undefined {
-  const { route: shared, rules: { rewrite } = {} } = rule.effect.model;
+  const shared = withRedirectException(rule.effect.model);
+  const { rules: { rewrite } = {} } = rule.effect.model;
   if (rewrite !== undefined && isUrl(rewrite))
     return { ...shared, rules: [...(shared?.rules ?? []), ...redirectsTo(rewrite, path)] };
   const rewrites = rewritesOf(rule, path);
@@ -56,6 +58,14 @@ function redirectsTo(url: Text, path: PathPattern): readonly Rule[] {
   ];
 }
 
+function withRedirectException({ route, rules }: Model): Features | undefined {
+  const path = rules?.redirect?.exceptPath;
+  if (path === undefined || route?.redirect === undefined) return route;
+  const { redirect, ...rest } = route;
+  const when = [{ text: [{ from: 'path' }], regex: `^${escapeRegex(path)}`, not: true }] as const;
+  return { ...rest, rules: [...(rest.rules ?? []), { when, action: { kind: 'redirect', ...redirect } }] };
+}
+
 function rewritesOf(
   { route, effect: { model } }: ReadRule,
   path: PathPattern,
@@ -71,8 +81,9 @@ function rewritesOf(
       ...others,
     ];
   }
-  if (path.kind !== 'regex' || !others.some(({ kind }) => kind === 'prefix')) return undefined;
-  // The route has no segments that a prefix could replace.
+  // A rewrite by segments needs a route with segments, and would drop a slash at the end of the target.
+  if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || /.\/$/.test(one.path))))
+    return undefined;
   const start = escapeRegex(route.path.value.replace(/\/$/, ''));
   return others.map((one) => {
     if (one.kind !== 'prefix') return one;
