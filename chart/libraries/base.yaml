@@ -124,6 +124,9 @@ templateSnippets:
 
   defaults:
     template: |
+      {% if routing.lacksNamedDefaults %}
+      {% include "named-defaults-*" %}
+      {% endif %}
       {% section "defaults" %}
       defaults base
           mode http
@@ -286,6 +289,10 @@ templateSnippets:
           stick-table type ipv6 size 1m expire 10s store conn_cur
       {% endsection %}
       {% endif %}
+
+  global-base-body-limit:
+    template: |2
+          lua-load-per-thread {{ path("file", "body-limit.lua") }}
 
   # A later rule of the frontend may set txn.max_body to another limit, or to 0 for none.
   frontend-before-base-body-limit:
@@ -652,7 +659,11 @@ files:
         end
         return ctx .. " - _404"
       end)
+      {% endverbatim %}
 
+  body-limit.lua:
+    template: |
+      {% verbatim %}
       -- Applies txn.max_body to request bodies without Content-Length, which no rule can measure.
       local BodyLimit = { id = "body limit", flags = filter.FLT_CFG_FL_HTX }
       BodyLimit.__index = BodyLimit

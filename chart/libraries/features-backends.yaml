@@ -142,7 +142,9 @@ templateSnippets:
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),field(2,|)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
-          http-request set-var(txn.path) path
+          http-request set-var(txn.path) path,regsub(//+,/,g)
+          http-request set-var(txn.lookup) var(txn.path)
+          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
           {% include "features-timeouts" %}
           http-response set-var(txn.answered) bool(true)

@@ -108,10 +108,10 @@ templateSnippets:
           {% set family = matches(listener.bind, ":.*:|^ipv6@") ? "quic6" : "quic4" %}
           bind {{ family + "@" + listener.bind.split("@").at(-1) }} name {{ name | word }}-quic {% include "ssl-bind-options" %} alpn h3
           {% endfor %}
-          {% if length(settings.proxyProtocol) > 0 %}
-          # QUIC has no PROXY protocol.
-          tcp-request connection accept if { so_name -m end -- -quic }
-          {% endif %}
+          {# QUIC has no PROXY protocol. #}
+          {% for address in settings.proxyProtocol %}
+          tcp-request connection accept if { so_name -m end -- -quic } { src {{ address | word }} }
+          {% endfor %}
           http-after-response set-header Alt-Svc "h3=\":{{ settings.ssl.http3.port || settings.ssl.redirect.port }}\"; ma=3600" if { ssl_fc } {% include "ssl-own-port" %} !{ var(txn.tls) -m found }
       .endif
       {% endif %}
@@ -126,10 +126,6 @@ templateSnippets:
           http-request set-var(txn.secure) var(txn.host),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https }
           http-request set-var(txn.parent) var(txn.host),field(2,.,0) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !{ var(txn.secure) -m found }
           http-request set-var(txn.secure) str(*.),concat(,txn.parent),map_str({{ path("map", "secure-hosts") }}) if { var(txn.parent) -m found }
-          {# A route with features may decide otherwise. While there is one, the redirect waits for the routing decision. #}
-          {% if length(routing.features.programs) > 0 %}
-          {% entry "secure-hosts", "/features", "exist" %}
-          {% endif %}
           acl redirect-waits str(/features),map_str({{ path("map", "secure-hosts") }}) -m found
           acl special acl(secure-host,redirect-waits)
           {% include "ssl-default-redirect" with {isRouted: false} %}
@@ -138,8 +134,12 @@ templateSnippets:
           http-after-response set-header Strict-Transport-Security {{ settings.ssl.hsts }} if { ssl_fc } {% include "ssl-own-port" %} !{ var(txn.hsts) -m found }
       {% endif %}
 
+  # A route with features may decide otherwise. While there is one, the redirect waits for this snippet, if the frontend includes it.
   frontend-routed-200-ssl:
     template: |
+      {% if length(settings.ssl.listeners) > 0 && length(routing.features.programs) > 0 %}
+      {% entry "secure-hosts", "/features", "exist" %}
+      {% endif %}
       {% include "ssl-default-redirect" with {isRouted: true} %}
 
   ssl-default-redirect:
@@ -193,6 +193,7 @@ templateSnippets:
   ssl-client-check:
     template: |
       {% if routing.tls.checksClients %}
+          {% include "ssl-checked-name" %}
           http-request deny status 403 if { var(txn.tls) -m beg closed| }
           http-request set-var(txn.client) str(NONE) if tls-checked
           http-request set-var(txn.client) str(FAILED) if tls-checked { ssl_c_used }
@@ -208,6 +209,14 @@ templateSnippets:
           http-request deny status 403 if client-subject !{ var(txn.subject),lua.subject -m str yes }
           {% include "ssl-client-headers" %}
       {% endif %}
+
+  # The client check of a host replaces one in "ssl-bind-options", so its connections must not reach other hosts.
+  ssl-checked-name:
+    template: |2
+          http-request set-var(txn.other_name) ssl_fc_sni,lower,rtrim(.) if {% include "ssl-own-port" %} !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
+          http-request set-var(txn.other_tls) var(txn.other_name),map_str({{ path("map", "tls-hosts") }})
+          http-request set-var(txn.other_tls) var(txn.other_name),regsub('^[^.]*','~'),map_str({{ path("map", "tls-hosts") }}) if { var(txn.other_name) -m found } !{ var(txn.p),concat(/,txn.other_name),map_str({{ path("map", "hosts") }}) -m found }
+          http-request return status 421 content-type text/plain string "misdirected\n" if { var(txn.other_tls) -m beg required| optional| any| closed| }
 
   ssl-client-headers:
     template: |2

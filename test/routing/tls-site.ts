@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import type { HostTls } from '@haptic/routing';
+import type { HostTls, Route } from '@haptic/routing';
 import { CertificateAuthority, type KeyPair } from '../cluster/certificates.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import type { Haproxy } from '../haproxy/versions.ts';
@@ -51,6 +51,9 @@ interface Secure {
 interface SecureOptions {
   readonly ssl?: object;
   readonly settings?: object;
+  /** Further fields of the config. */
+  readonly config?: object;
+  readonly routes?: readonly Route[];
   readonly hostTls?: readonly HostTls[];
   /** Ports of further Services, by name. */
   readonly servers?: Readonly<Record<string, number>>;
@@ -62,14 +65,22 @@ export async function start(
   haproxy: Haproxy,
   ingresses: readonly KubeObject[],
   pairs: Readonly<Record<string, KeyPair>>,
-  { ssl = {}, settings = {}, hostTls = [], servers = {}, secrets = [] }: SecureOptions = {},
+  {
+    ssl = {},
+    settings = {},
+    hostTls = [],
+    servers = {},
+    secrets = [],
+    config,
+    routes = [],
+  }: SecureOptions = {},
 ): Promise<Secure> {
   const port = await freePort();
   const ports = Object.entries({ web: (await upstream()).port, ...servers });
   const listeners = { 'i80-tls': { bind: `127.0.0.1:${port}` } };
   const site = await startSite(haproxy, {
-    sources: [{ name: 'options', routes: () => ({ routes: [], listeners: [], warnings: [], hostTls }) }],
-    config: { settings: { ...settings, ssl: { listeners, ...ssl } } },
+    sources: [{ name: 'options', routes: () => ({ routes, listeners: [], warnings: [], hostTls }) }],
+    config: { ...config, settings: { ...settings, ssl: { listeners, ...ssl } } },
     objects: {
       ingresses,
       ingressclasses: [ingressClass],

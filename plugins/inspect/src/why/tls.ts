@@ -57,6 +57,11 @@ export function tlsEntry(trace: Trace, portKey: string, name: string): Entry | u
 /** The rules of the library `ssl` for hosts that are passed through, or that check the certificates of clients. */
 export function hostTls(trace: Trace, portKey: string): Ending | undefined {
   const { isSecure, host } = trace;
+  const named = isSecure && trace.sni !== host ? tlsEntry(trace, portKey, trace.sni) : undefined;
+  if (/^(?:required|optional|any|closed)\|/.test(named?.value ?? '')) {
+    trace.step('host tls', `${trace.sni} checks client certificates`, named);
+    return wrongConnection(trace);
+  }
   const entry = tlsEntry(trace, portKey, host);
   const [mode = '', flags = '', subject, ...page] = entry?.value.split('|') ?? [];
   if (!['passthrough', 'required', 'optional', 'any', 'closed'].includes(mode)) return undefined;

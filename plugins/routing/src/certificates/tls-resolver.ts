@@ -1,5 +1,6 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
 import type { MapEntry } from '../map-entry.ts';
+import { isIncluded, passthroughObstacle } from '../replaced-snippets.ts';
 import type { Listener, Route } from '../route.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
@@ -87,11 +88,16 @@ export function applyHostTls(
   if (wanted.length === 0) return { policies: new Map(), routes, warnings };
   const options = tlsSettings(settings);
   const isOn = options.isOn && Object.hasOwn(config.maps, POLICY_MAP);
+  const notIncluded = isIncluded(config, 'frontend-before-')
+    ? undefined
+    : 'the frontend does not include "frontend-before-*"';
+  const noOptions = isOn ? notIncluded : 'no listener speaks TLS (settings.ssl.listeners)';
+  const noPassthrough = options.passthrough
+    ? passthroughObstacle(config)
+    : 'settings.ssl.passthrough is false';
   const allowed = wanted.filter(({ object, passthrough }) => {
-    if (isOn && (passthrough === undefined || options.passthrough)) return true;
-    const why = isOn
-      ? 'settings.ssl.passthrough is false'
-      : 'no listener speaks TLS (settings.ssl.listeners)';
+    const why = noOptions ?? (passthrough && noPassthrough);
+    if (why === undefined) return true;
     warnings.push({ object, reason: 'TlsOptionIgnored', message: `TLS options are ignored: ${why}` });
     return false;
   });

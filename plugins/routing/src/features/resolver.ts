@@ -4,11 +4,12 @@ import type { RoutedBackend } from '../backends.ts';
 import { uniqueEntries, type MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
+import { isIncluded } from '../replaced-snippets.ts';
 import type { RouteWarning } from '../service.ts';
 import type { Table } from '../table.ts';
 import type { FastcgiApplication } from './profile.ts';
 import { entryKinds, featureEntries, type FeatureEntries } from './route-entries.ts';
-import { mayWarn, warningsOf } from './warnings.ts';
+import { mayWarn, notIncludedWarning, warningsOf } from './warnings.ts';
 
 /** `routing.features` in templates. */
 export interface RoutingFeatures extends FeatureEntries {
@@ -56,6 +57,7 @@ export function resolveFeatures(
     ...data.features,
     externalNames: settings['externalNames'] === true,
   };
+  const lacksRules = hasLibrary && routes.length > 0 && !isIncluded(config, 'frontend-routed-');
   const applications = new Map<string, FastcgiApplication>();
   for (const { features } of backends)
     if (features?.application) applications.set(features.application.name, features.application);
@@ -73,9 +75,12 @@ export function resolveFeatures(
             // A feature may name a Service that no source has checked.
             .filter(({ external }) => external === undefined || permissions?.externalNames)
             .map((backend) => withSelectedPods(backend, view)),
-    warnings: (permissions ? routes.filter(mayWarn) : routes).flatMap((route) =>
-      warningsOf(route, permissions, view),
-    ),
+    warnings: [
+      ...(permissions ? routes.filter(mayWarn) : routes).flatMap((route) =>
+        warningsOf(route, permissions, view),
+      ),
+      ...(lacksRules ? routes.flatMap(notIncludedWarning) : []),
+    ],
   };
 }
 

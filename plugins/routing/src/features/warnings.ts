@@ -54,6 +54,13 @@ export function warningsOf(
   ];
 }
 
+/** For a replaced frontend that lacks the rules of features. */
+export function notIncludedWarning({ route, features }: PreparedRoute): readonly RouteWarning[] {
+  if (features?.compiled.some((one) => one !== undefined) !== true) return [];
+  const message = `${describeRoute(route)} answers 503: the frontend does not include "frontend-routed-*"`;
+  return [{ object: route.origin.object, reason: 'FeatureUnavailable', message }];
+}
+
 function whyRefused(
   { features = {} }: BackendRef,
   { snippets }: Permissions,

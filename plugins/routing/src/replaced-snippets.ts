@@ -1,0 +1,25 @@
+import type { MergedConfig } from '@haptic/core/contract';
+
+// Operators replace snippets of the libraries, often by the copy of an older release. These functions find what such a config lacks.
+
+/** Whether a template includes snippets that begin with the prefix. */
+export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, prefix: string): boolean {
+  const tag = new RegExp(`include\\s+["']${prefix}`);
+  return [haproxyConfig, ...Object.values(templateSnippets)].some(({ template }) => tag.test(template));
+}
+
+const CONNECTION_RULE = /^[ \t]*tcp-request\s+connection\s+(?:reject|silent-drop|track-sc)/m;
+
+/** Passthrough moves the TLS ports of all hosts to another frontend. One Ingress must not break them by that, or lift their rules. */
+export function passthroughObstacle({ templateSnippets: snippets }: MergedConfig): string | undefined {
+  if (snippets['frontend-bind-ssl']?.template.includes('passesThrough') === false)
+    return 'the replaced snippet "frontend-bind-ssl" does not support passthrough';
+  if (snippets['ssl-bind-options']?.template.includes('accept-proxy') === true)
+    return 'passthrough needs settings.proxyProtocol in place of accept-proxy in "ssl-bind-options"';
+  const names = Object.keys(snippets);
+  if (names.some((name) => name.startsWith('ssl-passthrough-'))) return undefined;
+  const guard = names.find((name) => CONNECTION_RULE.test(snippets[name]!.template));
+  return (
+    guard && `passthrough needs the connection rules of "${guard}" in a snippet "ssl-passthrough-*", too`
+  );
+}
