@@ -1,5 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
-import type { BackendFeatures } from './features/backend-model.ts';
+import type { BackendRef } from './backend-ref.ts';
 import type { Features } from './features/model.ts';
 import type { HostPattern } from './host.ts';
 
@@ -43,18 +43,7 @@ export type Condition =
       readonly value: string;
     };
 
-/** Identifies a backend. Routes with equal references share its health checks, connections and queue. */
-export interface BackendRef {
-  readonly namespace: string;
-  readonly service: string;
-  /** The Service's port number. */
-  readonly port: number;
-  /** `backend.profile` in the snippets `profile-*` of libraries; empty by default. */
-  readonly profile?: string;
-  /** Further keywords of all server lines, such as `proto h2`. */
-  readonly serverKeywords?: readonly string[];
-  readonly features?: BackendFeatures;
-}
+export type { BackendRef };
 
 /** The target of a redirect. Absent parts are taken from the request. */
 export interface Redirect {

@@ -1,4 +1,4 @@
-import type { Text } from './model.ts';
+import type { Text } from './text.ts';
 
 /** How HAProxy uses the servers of a backend. These become directives of a profile and keywords of servers. Durations are milliseconds. */
 export interface BackendFeatures {

@@ -1,4 +1,7 @@
-import type { BackendRef } from '../route.ts';
+import type { BackendRef } from '../backend-ref.ts';
+import type { Text } from './text.ts';
+
+export type * from './text.ts';
 
 /**
  * What HAProxy does to the requests of a route besides routing them, in the order of the fields. All values travel in maps.
@@ -66,21 +69,6 @@ export interface Features {
   /** The field `capture` of the JSON access log: these texts, each cut to `length` bytes (128), joined by `|`. */
   readonly capture?: { readonly texts: readonly Text[]; readonly length?: number };
 }
-
-/** Literal text, or parts of which some come from the request. */
-export type Text = string | readonly (string | Variable)[];
-
-/** A part of the request as the client sent it; empty if it is absent. `escape` percent-encodes it. */
-export type Variable = { readonly escape?: boolean } & (
-  | { readonly from: RequestPart }
-  | { readonly from: 'header' | 'cookie' | 'parameter'; readonly name: string }
-  /** A group, 0 to 9, of the last regular expression that matched in a rule or a rewrite. */
-  | { readonly from: 'group'; readonly index: number }
-);
-
-/** `host` has no port, `uri` is path and query, `search` is the query with its `?`, `source` is the client's address. */
-export type RequestPart =
-  'scheme' | 'host' | 'port' | 'method' | 'uri' | 'path' | 'query' | 'search' | 'source' | 'requestId';
 
 /** Addresses and CIDRs of both families. A leading `!` excludes a network from the others. */
 export type Networks = readonly string[];
