@@ -76,7 +76,7 @@ annotations:
   haproxy-ingress.github.io/blue-green-balance: { type: string, means: {pod-groups: $(value)}, aliases: [blue-green-deploy], appliesTo: [ingress, service], doc: Weights for pods by label. }
   haproxy-ingress.github.io/blue-green-header: { type: string, syntax: before-colon, means: {pod-groups-header: $(value)}, needs: [blue-green-balance], appliesTo: [ingress, service], doc: Header whose value names the group. }
   haproxy-ingress.github.io/blue-green-cookie: { type: string, syntax: before-colon, means: {pod-groups-cookie: $(value)}, needs: [blue-green-balance], appliesTo: [ingress, service], doc: Cookie whose value names the group. }
-  haproxy-ingress.github.io/blue-green-mode: { type: enum, enum: [deploy, pod], values: {deploy: {}}, appliesTo: [ingress, service], doc: Weights count for the group or for each pod., unsupported: 'weights count for groups, not for each pod' }
+  haproxy-ingress.github.io/blue-green-mode: { type: enum, enum: [deploy, pod], values: {pod: {pod-groups-per-pod: 'true'}}, appliesTo: [ingress, service], doc: Weights count for the group or for each pod. }
 
   # Time-outs
   haproxy-ingress.github.io/timeout-connect: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-connect: $(value)}, appliesTo: [ingress, service], doc: Time to reach a pod. }
@@ -138,12 +138,12 @@ annotations:
 
   # TLS of the hosts
   haproxy-ingress.github.io/ssl-passthrough: { type: bool, means: {ssl-passthrough: $(value)}, security: true, doc: Sends TLS through to the pods by SNI. }
-  haproxy-ingress.github.io/ssl-passthrough-http-port: { type: string, doc: Port of the pods for plain HTTP of that host., unsupported: plain requests for such a host are redirected to https }
+  haproxy-ingress.github.io/ssl-passthrough-http-port: { type: port, means: {ssl-passthrough-http-port: $(value)}, needs: [ssl-passthrough], doc: Port of the pods for plain HTTP of that host. }
   haproxy-ingress.github.io/ssl-ciphers: { type: string, means: {ssl-ciphers: $(value)}, doc: TLS 1.2 ciphers of the host. }
   haproxy-ingress.github.io/ssl-cipher-suites: { type: string, means: {ssl-cipher-suites: $(value)}, doc: TLS 1.3 suites of the host. }
   haproxy-ingress.github.io/ssl-options-host: { type: string, syntax: haproxy-bind-versions, means: {ssl-min-version: $(value)}, security: true, doc: TLS options of the host., differs: Only the options for versions have an effect. }
   haproxy-ingress.github.io/tls-alpn: { type: string, means: {ssl-alpn: $(value)}, doc: Protocols offered for the host. }
-  haproxy-ingress.github.io/auth-tls-secret: { type: secret-ref, syntax: client-secret, means: {client-ca-secret: $(value), client-x-ssl-headers: 'true'}, security: true, doc: 'Asks clients for a certificate of this CA (key ca.crt, ca.crl).', differs: Refused clients get 400 instead of 495 or 496. }
+  haproxy-ingress.github.io/auth-tls-secret: { type: secret-ref, syntax: client-secret, means: {client-ca-secret: $(value), client-x-ssl-headers: 'true'}, security: true, doc: 'Asks clients for a certificate of this CA (key ca.crt, ca.crl).' }
   haproxy-ingress.github.io/auth-tls-verify-client: { type: enum, enum: ['on', 'off', optional, optional_no_ca], values: {'on': {client-verify: required}, optional: {client-verify: optional}, optional_no_ca: {client-verify: any}}, security: true, doc: How strictly the certificate is wanted. }
   haproxy-ingress.github.io/auth-tls-strict: { type: bool, doc: A missing CA refuses everybody instead of nobody., differs: 'A missing authority refuses all clients, also with false.' }
   haproxy-ingress.github.io/auth-tls-error-page: { type: string, means: {client-error-page: $(value), client-error-code: '303'}, needs: [auth-tls-secret], doc: '303 there without a good certificate.' }
@@ -168,8 +168,8 @@ annotations:
   haproxy-ingress.github.io/var-namespace: { type: bool, doc: Namespace for log formats., unneeded: The log always has the namespace. }
   haproxy-ingress.github.io/http-response-200: { type: text, appliesTo: [ingress, service], doc: Replaces HAProxy's own 200., unneeded: HAProxy gives no such answer of its own on a route. }
   haproxy-ingress.github.io/http-response-421: { type: text, doc: Replaces HAProxy's own 421., unsupported: this answer comes before a route is known }
-  haproxy-ingress.github.io/http-response-495: { type: text, doc: The answer to an invalid client certificate., unsupported: refused clients get 400; use auth-tls-error-page }
-  haproxy-ingress.github.io/http-response-496: { type: text, doc: The answer to a missing client certificate., unsupported: refused clients get 400; use auth-tls-error-page }
+  haproxy-ingress.github.io/http-response-495: { type: text, doc: The answer to an invalid client certificate., unsupported: refused clients get a fixed text; use auth-tls-error-page }
+  haproxy-ingress.github.io/http-response-496: { type: text, doc: The answer to a missing client certificate., unsupported: refused clients get a fixed text; use auth-tls-error-page }
   haproxy-ingress.github.io/http-response-400: { type: text, means: {error-page-400: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 400. }
   haproxy-ingress.github.io/http-response-401: { type: text, means: {error-page-401: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 401. }
   haproxy-ingress.github.io/http-response-403: { type: text, means: {error-page-403: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 403. }

@@ -126,6 +126,7 @@ annotations:
   haproxy-haptic.org/canary-weight-total: { feature: rules.canary.total, type: int, min: 1, max: 1000000, default: 100, needs: [canary], doc: The weight of all requests. }
   haproxy-haptic.org/canary-sticky: { feature: rules.canary.sticky, type: bool, default: true, needs: [canary], doc: 'With `cookie` on the main Ingress, a client stays on the side that the weight chose, until the weight is 0 or the total.' }
   haproxy-haptic.org/pod-groups: { feature: rules.podGroups.groups, type: string, list: commas, pattern: '[\w./-]{1,316}=[\w.-]{1,63}=\d{1,6}', accepts: label=value=weight, syntax: pod-groups, appliesTo: [ingress, service], doc: 'Divides the requests between groups of pods. Needs a watch `pods`.' }
+  haproxy-haptic.org/pod-groups-per-pod: { feature: rules.podGroups.perPod, type: bool, appliesTo: [ingress, service], needs: [pod-groups], doc: 'Each pod has the weight of its group, up to 256.' }
   haproxy-haptic.org/pod-groups-header: { feature: rules.podGroups.header, type: header-name, appliesTo: [ingress, service], needs: [pod-groups], doc: A header that chooses a group by the value of its label. }
   haproxy-haptic.org/pod-groups-cookie: { feature: rules.podGroups.cookie, type: cookie-name, appliesTo: [ingress, service], needs: [pod-groups], doc: A cookie that chooses a group by the value of its label. }
   haproxy-haptic.org/mirror: { feature: route.mirrors, type: url, syntax: mirror, doc: 'Gets a copy of each request. End it with `$request_uri` to keep path and query. Hosts as in `auth-url`.' }
@@ -146,7 +147,7 @@ annotations:
   haproxy-haptic.org/retry-non-idempotent: { feature: backend.retry.nonIdempotent, type: bool, appliesTo: [ingress, service], doc: 'Also repeats POST, PATCH and LOCK requests that a pod has got.' }
 
   # Balance and affinity
-  haproxy-haptic.org/balance: { feature: backend.balance, type: enum, enum: [roundrobin, leastconn, random, first], unless: [balance-hash], appliesTo: [ingress, service], doc: How a pod is chosen. }
+  haproxy-haptic.org/balance: { feature: backend.balance, type: string, pattern: 'roundrobin|leastconn|random|first|uri( [\w-]+)+', accepts: 'roundrobin, leastconn, random, first, or uri with depth N, len N, whole or path-only', unless: [balance-hash], appliesTo: [ingress, service], doc: How a pod is chosen. }
   haproxy-haptic.org/balance-hash: { feature: backend.balance.hash, type: string, syntax: variables, appliesTo: [ingress, service], doc: 'Chooses a pod by a consistent hash of this text, such as `$remote_addr`.' }
   haproxy-haptic.org/cookie: { feature: backend.cookie.name, type: cookie-name, appliesTo: [ingress, service], doc: Keeps a client on its pod by a cookie of this name. }
   haproxy-haptic.org/cookie-mode: { feature: backend.cookie.mode, type: enum, enum: [insert, prefix, rewrite], appliesTo: [ingress, service], needs: [cookie], doc: '`prefix` and `rewrite` change a cookie of the application.' }
@@ -206,6 +207,7 @@ annotations:
 
   # TLS of the hosts
   haproxy-haptic.org/ssl-passthrough: { feature: tls.passthrough, type: bool, security: true, doc: 'Passes TLS connections on to the pods without decrypting them. Access rules cannot apply, and close the host.' }
+  haproxy-haptic.org/ssl-passthrough-http-port: { feature: rules.plainPort, type: port, needs: [ssl-passthrough], doc: 'The port of the Service for plain requests, which are otherwise redirected to https.' }
   haproxy-haptic.org/ssl-min-version: { feature: tls.minVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], security: true, doc: The lowest version for the hosts. }
   haproxy-haptic.org/ssl-max-version: { feature: tls.maxVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], doc: The highest version for the hosts. }
   haproxy-haptic.org/ssl-ciphers: { feature: tls.ciphers, type: string, pattern: '[\w:+!@=.-]+', accepts: a cipher list of OpenSSL, syntax: ciphers, doc: Ciphers up to TLS 1.2 for the hosts. }
@@ -217,7 +219,7 @@ annotations:
   haproxy-haptic.org/client-certificate-forward: { feature: tls.clientCertificates.forward, type: bool, needs: [client-ca-secret], doc: Sends the certificate to the application as ssl-client-cert. }
   haproxy-haptic.org/client-error-page: { feature: tls.clientCertificates.errorPage, type: string, pattern: '(/|https?://)[!-~]*', accepts: a URL or a path, needs: [client-ca-secret], doc: Redirects refused clients. }
   haproxy-haptic.org/client-error-code: { feature: tls.clientCertificates.errorStatus, type: enum, enum: ['302', '303'], syntax: number, needs: [client-error-page], doc: The status of that redirect. }
-  haproxy-haptic.org/client-x-ssl-headers: { feature: tls.clientCertificates.xSslHeaders, type: bool, syntax: switch, needs: [client-ca-secret], doc: 'Sends X-SSL-Client-CN, -DN and -SHA1 to the application.' }
+  haproxy-haptic.org/client-x-ssl-headers: { feature: tls.clientCertificates.xSslHeaders, type: bool, syntax: switch, needs: [client-ca-secret], doc: 'Sends X-SSL-Client-CN, -DN and -SHA1 to the application. Refused clients get 495 or 496 instead of 400.' }
   haproxy-haptic.org/client-x-ssl-certificate: { feature: tls.clientCertificates.xSslHeaders.certificate, type: bool, needs: [client-x-ssl-headers], doc: Also sends X-SSL-Client-Cert. }
   haproxy-haptic.org/client-x-ssl-lower-case: { feature: tls.clientCertificates.xSslHeaders.lowerCase, type: bool, needs: [client-x-ssl-headers], doc: Writes fingerprints in lower case. }
   haproxy-haptic.org/client-x-ssl-sha2-bits: { feature: tls.clientCertificates.xSslHeaders.sha2Bits, type: enum, enum: ['224', '256', '384', '512'], syntax: number, needs: [client-x-ssl-headers], doc: Also sends X-SSL-Client-SHA2. }

@@ -13,7 +13,7 @@ templateSnippets:
           balance hash var(txn.hash)
           hash-type consistent sdbm avalanche
           {% elif features.balance %}
-          balance {{ features.balance | word }}
+          balance{% for part in features.balance.split(" ") %} {{ part | word }}{% endfor %}
           {% endif %}
           {% if features.cookie %}
           {% include "features-cookie" with {cookie: features.cookie} %}

@@ -37,7 +37,7 @@ settings:
 maps:
   # Hosts with a certificate of their own.
   secure-hosts: { match: str, value: str, layer: leaf }
-  # Hosts with TLS options: "open", "passthrough|<backend>" or "<check of clients>|<flags>|<subject in base64>|<error page>".
+  # Hosts with TLS options: "open", "passthrough|<backend>[|plain]" or "<check of clients>|<flags>|<subject in base64>|<error page>".
   tls-hosts: { match: str, value: str, layer: path }
 
 templateSnippets:
@@ -180,6 +180,7 @@ templateSnippets:
           acl tls-checked var(txn.tls) -m beg required| optional| any| closed|
           acl tls-challenge path -m reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$
           http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } tls-challenge
+          http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } { var(txn.tls),field(3,|) -m str plain }
           http-request set-var(txn.tls) str(optional|||) if tls-checked !{ ssl_fc } tls-challenge
           http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
           {% if settings.ssl.redirect.enabled %}
@@ -202,6 +203,9 @@ templateSnippets:
           acl client-page var(txn.tls),field(4,|,0) -m len gt 0
           http-request redirect location %[var(txn.tls),field(4,|,0)] code 303 if client-refused client-page { var(txn.tls),field(2,|) -m sub see-other }
           http-request redirect location %[var(txn.tls),field(4,|,0)] if client-refused client-page
+          acl client-statuses var(txn.tls),field(2,|) -m sub x-ssl
+          http-request return status 496 content-type text/plain string "a client certificate is required\n" if client-refused client-statuses !{ ssl_c_used }
+          http-request return status 495 content-type text/plain string "invalid client certificate\n" if client-refused client-statuses
           http-request return status 400 content-type text/plain string "a client certificate is required\n" if client-refused !{ ssl_c_used }
           http-request return status 400 content-type text/plain lf-string "invalid client certificate: %[ssl_c_verify,x509_v_err_str]\n" if client-refused
           acl client-subject var(txn.tls),field(3,|) -m len gt 0

@@ -74,6 +74,28 @@ test('equal annotations in two namespaces name two Secrets', async () => {
   expect(plan.events).toMatchObject([{ object: { name: 'other' }, reason: 'AnnotationObjectMissing' }]);
 });
 
+test('pods get the weights of their labels', async () => {
+  const { render } = await renderer();
+  const names = ['blue', 'other'];
+  const endpoints = names.map((name, index) => ({
+    addresses: [`127.0.0.${index + 1}`],
+    targetRef: { kind: 'Pod', name },
+  }));
+  const annotations = own({ 'pod-groups': 'v=blue=7', 'pod-groups-per-pod': 'true' });
+  const { files } = await render({
+    ingresses: [ingress('main', { ...annotations, 'haproxy.org/load-balance': 'uri depth 2' })],
+    endpointslices: [{ ...named.endpointslices[0]!, endpoints }],
+    pods: names.map((name) => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { namespace: 'shop', name, labels: { v: name } },
+    })),
+  });
+  const text = Buffer.from(files.read('haproxy.cfg')).toString();
+  expect(text).toMatch(/server blue .*weight 7.*\n.*server other .*weight 0/);
+  expect(text).toContain('balance uri depth 2\n');
+});
+
 test('a mistake on a Service is reported there', async () => {
   const { render } = await renderer();
   const rendered = await render({

@@ -27,9 +27,8 @@
   model: { route: { limits: { rates: [{ requests: 3, period: 1000, burst: 2 }], concurrent: 4, exempt: [10.0.0.1] }, maxBody: { bytes: 1024 }, requestHeaders: [{ name: X-To, value: app.shop }] } }
 - given: { cors-enable: 'true', cors-allow-origin: 'https://a.test', cors-allow-origin-regex: ^a ^b, cors-allow-methods: GET, cors-allow-headers: X-A, cors-allow-credentials: 'true', cors-expose-headers: X-B, cors-max-age: '5' }
   model: { route: { cors: { origins: ['https://a.test'], originRegexes: [^a, ^b], methods: [GET], headers: [X-A], credentials: true, expose: [X-B], maxAgeSeconds: 5 } } }
-- given: { blue-green-balance: 'v=blue=1,v=green=3', blue-green-header: 'X-V:v', blue-green-cookie: 'side:v' }
-  inert: { blue-green-mode: deploy }
-  model: { rules: { podGroups: { groups: [{ label: v, value: blue, weight: 1 }, { label: v, value: green, weight: 3 }], header: X-V, cookie: side } } }
+- given: { blue-green-balance: 'v=blue=1,v=green=3', blue-green-header: 'X-V:v', blue-green-cookie: 'side:v', blue-green-mode: pod }
+  model: { rules: { podGroups: { groups: [{ label: v, value: blue, weight: 1 }, { label: v, value: green, weight: 3 }], header: X-V, cookie: side, perPod: true } } }
 - given: { timeout-connect: 1s, timeout-queue: '2000', timeout-server: 3s, timeout-server-fin: 4s, timeout-tunnel: 1m }
   model: { route: { timeouts: { server: 3000, tunnel: 60000 } }, backend: { timeouts: { connect: 1000, queue: 2000, serverFin: 4000 } } }
 - given: { balance-algorithm: url_param id, initial-weight: '100', proxy-protocol: v2, service-upstream: 'true', maxconn-server: '5', maxqueue-server: '6' }
@@ -46,8 +45,8 @@
   model: { backend: { healthCheck: { interval: 5000, http: { uri: /up }, address: 127.0.0.1, port: 81, rise: 4, fall: 5 } } }
 - given: { agent-check-port: '82', agent-check-addr: 127.0.0.1, agent-check-interval: 5s, agent-check-send: hello }
   model: { backend: { agentCheck: { port: 82, address: 127.0.0.1, interval: 5000, send: hello } } }
-- given: { ssl-passthrough: 'true' }
-  model: { tls: { passthrough: true } }
+- given: { ssl-passthrough: 'true', ssl-passthrough-http-port: '80' }
+  model: { rules: { plainPort: 80 }, tls: { passthrough: true } }
 - given: { ssl-ciphers: HIGH, ssl-cipher-suites: TLS_AES_128_GCM_SHA256, ssl-options-host: force-tlsv12, tls-alpn: http/1.1 }
   model: { tls: { ciphers: HIGH, cipherSuites: TLS_AES_128_GCM_SHA256, minVersion: TLSv1.2, maxVersion: TLSv1.2, alpn: http/1.1 } }
 - given: { auth-tls-secret: pair, auth-tls-verify-client: optional, auth-tls-error-page: 'https://help.test/', auth-tls-cert-header: 'true', ssl-fingerprint-lower: 'true', ssl-fingerprint-sha2-bits: '256' }

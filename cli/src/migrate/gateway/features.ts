@@ -112,13 +112,18 @@ const OF_BACKENDS: Translations<BackendFeatures, BackendRef> = {
     );
   },
   balance: (rule, balance, name) =>
-    (typeof balance === 'string' ? inBackendPolicy : leftOut)(rule, balance, name),
+    (typeof balance === 'string' && !balance.startsWith('uri') ? inBackendPolicy : leftOut)(
+      rule,
+      balance,
+      name,
+    ),
   proxyProtocol: (rule, version, name) =>
     (version.includes('ssl') ? leftOut : inBackendPolicy)(rule, version, name),
   maxConnections: inBackendPolicy,
   compress: inBackendPolicy,
   timeouts: differs('settings.timeouts holds for connecting and waiting'),
   clusterIp: differs('requests go to the endpoints'),
+  podWeights: closes('each group of pods needs a Service'),
   podLabels: closes('each group of pods needs a Service'),
   snippet: closes('there are no snippets'),
   fastcgi: leftOut,

@@ -4,7 +4,7 @@ import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
 import { aliasRoutes, furtherRoutes } from './routes/further-routes.ts';
-import { hostTlsOf } from './routes/host-tls.ts';
+import { hostTlsOf, onPlainPort } from './routes/host-tls.ts';
 import { Hosts, isCanary } from './routes/hosts.ts';
 import { ruleRoutes } from './routes/rule-routes.ts';
 import type { Work } from './routes/work.ts';
@@ -86,5 +86,7 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
   // The questions outlive this render, and must not keep all its Ingresses in memory.
   current = undefined;
   const hostTls = hostTlsOf(ingress.rules, [...routes, ...unserved], tables);
-  return { annotated: { routes, warnings, hostTls }, isAffected, answers };
+  const port = model.rules?.plainPort;
+  const served = port === undefined ? routes : routes.map((route) => onPlainPort(route, port));
+  return { annotated: { routes: served, warnings, hostTls }, isAffected, answers };
 }

@@ -31,6 +31,8 @@ export interface RuleOptions {
   readonly openRules?: readonly string[];
   /** The path of the rule whose Service answers the questions of external authentication. */
   readonly authRule?: string;
+  /** The port of the Service for plain requests to a host that is passed through. */
+  readonly plainPort?: number;
   readonly canary?: Canary;
   readonly podGroups?: PodGroups;
 }
@@ -47,6 +49,7 @@ export interface Canary {
 }
 
 export interface PodGroups {
+  readonly perPod?: boolean;
   readonly groups: readonly { readonly label: string; readonly value: string; readonly weight: number }[];
   readonly header?: string;
   readonly cookie?: string;

@@ -65,6 +65,7 @@ export function hostTls(trace: Trace, portKey: string): Ending | undefined {
   const entry = tlsEntry(trace, portKey, host);
   const [mode = '', flags = '', subject, ...page] = entry?.value.split('|') ?? [];
   if (!['passthrough', 'required', 'optional', 'any', 'closed'].includes(mode)) return undefined;
+  if (!isSecure && mode === 'passthrough' && subject === 'plain') return undefined;
   if (!isSecure && /^\/\.well-known\/acme-challenge\/[\w-]+$/.test(forwardedPath(trace.path)))
     return undefined;
   trace.step(
@@ -88,6 +89,6 @@ export function hostTls(trace: Trace, portKey: string): Ending | undefined {
   const location = page.join('|');
   const text = 'a client certificate is required';
   return location === ''
-    ? answer(400, text)
+    ? answer(flags.includes('x-ssl') ? 496 : 400, text)
     : { ...answer(flags.includes('see-other') ? 303 : 302, text), location };
 }

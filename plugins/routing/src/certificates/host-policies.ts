@@ -14,7 +14,7 @@ export interface HostPolicy {
   readonly objects: ObjectRef[];
   readonly keywords: Map<string, string>;
   clients?: ClientCheck;
-  passthrough?: { readonly backend: UsedBackend | undefined };
+  passthrough?: { readonly backend: UsedBackend | undefined; readonly servesPlain?: boolean };
 }
 
 /** By host: `shop.test` or `*.shop.test`. */
@@ -84,7 +84,7 @@ function merge(policy: HostPolicy, wanted: HostTls): readonly string[] {
   if (clients !== undefined && policy.passthrough === undefined) policy.clients ??= clients;
   if (wanted.passthrough !== undefined) {
     const backend = passthroughBackend(wanted);
-    if (policy.clients === undefined) policy.passthrough ??= { backend };
+    if (policy.clients === undefined) policy.passthrough ??= { ...wanted.passthrough, backend };
     if (policy.passthrough?.backend?.name !== backend?.name) lost.push('passthrough');
   }
   return lost;

@@ -16,7 +16,7 @@ export interface ClientCertificates {
   readonly errorStatus?: 302 | 303;
   /** A regular expression. Clients in whose subject (RFC 2253) it is not found are answered 403. */
   readonly subject?: string;
-  /** Adds the headers X-SSL-Client-CN, -DN and -SHA1, and on request -SHA2 and -Cert. `lowerCase` is for the fingerprints. */
+  /** Adds the headers X-SSL-Client-CN, -DN and -SHA1, and on request -SHA2 and -Cert. `lowerCase` is for the fingerprints. Refusals are 495 and 496. */
   readonly xSslHeaders?: {
     readonly certificate?: boolean;
     readonly lowerCase?: boolean;
@@ -37,8 +37,8 @@ export interface HostTls {
   /** Hosts of its rules in lower case: `shop.test`, `*.shop.test` for one label below it, `*` for rules without a host. */
   readonly hosts: readonly string[];
   readonly clientCertificates?: ClientCertificates;
-  /** Connections go to this backend without being decrypted. Without a backend they are closed. */
-  readonly passthrough?: { readonly backend?: BackendRef };
+  /** Connections go to this backend without being decrypted. Without a backend they are closed. `servesPlain` routes plain requests. */
+  readonly passthrough?: { readonly backend?: BackendRef; readonly servesPlain?: boolean };
   /** As the settings with these names under `settings.ssl`. */
   readonly ciphers?: string;
   readonly cipherSuites?: string;

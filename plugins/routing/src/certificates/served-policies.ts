@@ -48,7 +48,8 @@ function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: string): str
 }
 
 function valueOf({ passthrough, clients }: HostPolicy): string {
-  if (passthrough !== undefined) return `passthrough|${passthrough.backend?.name ?? '-'}`;
+  if (passthrough !== undefined)
+    return `passthrough|${passthrough.backend?.name ?? '-'}${passthrough.servesPlain ? '|plain' : ''}`;
   if (clients === undefined) return 'open';
   const { verify, flags = [], subject = '', errorPage = '' } = clients;
   return [verify, flags.join(), Buffer.from(subject).toString('base64'), errorPage].join('|');

@@ -8,7 +8,8 @@ export interface BackendFeatures {
   readonly fastcgi?: { readonly index?: string; readonly parameters?: Readonly<Record<string, Text>> };
   readonly proxyProtocol?: 'v1' | 'v2' | 'v2-ssl' | 'v2-ssl-cn';
   /** `hash` is consistent, and equal in all HAProxy pods. */
-  readonly balance?: 'roundrobin' | 'leastconn' | 'random' | 'first' | { readonly hash: Text };
+  readonly balance?:
+    'roundrobin' | 'leastconn' | 'random' | 'first' | `uri ${string}` | { readonly hash: Text };
   readonly cookie?: AffinityCookie;
   /** False switches checks off. */
   readonly healthCheck?: HealthCheck | false;
@@ -34,6 +35,12 @@ export interface BackendFeatures {
   readonly clusterIp?: boolean;
   /** Only pods with these labels are servers. Needs the watch `pods`. */
   readonly podLabels?: Readonly<Record<string, string>>;
+  /** A pod has the weight of the first label that it has, or gets no requests. Needs the watch `pods`. */
+  readonly podWeights?: readonly {
+    readonly label: string;
+    readonly value: string;
+    readonly weight: number;
+  }[];
   /** The address that connections to servers come from. */
   readonly sourceAddress?: string;
   /** False closes the connection to the server after each response. */

@@ -115,6 +115,7 @@ export const backendFeaturesSchema = z
     proxyProtocol: z.enum(['v1', 'v2', 'v2-ssl', 'v2-ssl-cn']),
     balance: z.union([
       z.enum(['roundrobin', 'leastconn', 'random', 'first']),
+      z.string().regex(/^uri(?: (?:whole|path-only|(?:depth|len) [1-9]\d{0,3})){1,4}$/),
       z.strictObject({ hash: text }),
     ]),
     cookie,
@@ -131,6 +132,7 @@ export const backendFeaturesSchema = z
     maxQueue: whole(0, 1_000_000),
     weight: whole(0, 256),
     clusterIp: flag,
+    podWeights: z.array(z.strictObject({ label: line, value: line, weight: whole(0, 256) })),
     podLabels: z.record(line, line),
     sourceAddress: address,
     keepAlive: flag,

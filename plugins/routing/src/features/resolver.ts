@@ -95,12 +95,17 @@ function entriesOf(routes: readonly PreparedRoute[]): FeatureEntries {
 }
 
 function withSelectedPods(backend: RoutedBackend, view: StoreView): RoutedBackend {
-  const wanted = backend.features?.podLabels;
-  if (wanted === undefined) return backend;
+  const { podLabels, podWeights } = backend.features ?? {};
+  if (podLabels === undefined && podWeights === undefined) return backend;
   const pods = view.watches.includes('pods') ? view.watch('pods') : undefined;
-  const servers = backend.servers.filter(({ name }) => {
-    const labels = pods?.get(backend.namespace, name)?.metadata.labels;
-    return Object.entries(wanted).every(([key, value]) => labels?.[key] === value);
+  const servers = backend.servers.flatMap((server) => {
+    const labels = pods?.get(backend.namespace, server.name)?.metadata.labels;
+    if (!Object.entries(podLabels ?? {}).every(([key, value]) => labels?.[key] === value)) return [];
+    if (podWeights === undefined) return server;
+    return {
+      ...server,
+      weight: podWeights.find(({ label, value }) => labels?.[label] === value)?.weight ?? 0,
+    };
   });
   return { ...backend, servers };
 }

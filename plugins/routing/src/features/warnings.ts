@@ -14,7 +14,7 @@ export function mayWarn({ features, backends }: PreparedRoute): boolean {
   return (
     features?.problem !== undefined ||
     features?.compiled.some((one) => one && (one.calls.length > 0 || one.features.waf)) === true ||
-    backends.some(({ ref }) => ref.features?.snippet ?? ref.features?.podLabels)
+    backends.some(({ ref }) => ref.features?.snippet ?? ref.features?.podLabels ?? ref.features?.podWeights)
   );
 }
 
@@ -68,7 +68,7 @@ function whyRefused(
 ): string | undefined {
   if (features.snippet && !snippets)
     return 'it has a snippet, which settings.features.snippets does not allow';
-  if (features.podLabels && !view.watches.includes('pods'))
+  if ((features.podLabels ?? features.podWeights) && !view.watches.includes('pods'))
     return 'it selects pods by label, but there is no watch "pods"';
   return undefined;
 }

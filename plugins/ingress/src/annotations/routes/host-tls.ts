@@ -1,4 +1,4 @@
-import type { BackendRef, HostTls, Route } from '@haptic/routing';
+import type { BackendRef, HostTls, Route, Target } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import type { AnnotationTables } from '../tables.ts';
 import { hostName, isCanary } from './hosts.ts';
@@ -32,9 +32,25 @@ export function hostTlsOf(
       ...options,
       ...(refusesAll && { clientCertificates: { ca: '', verify: 'required' as const } }),
       ...(passthrough && {
-        passthrough: to?.kind === 'backend' ? { backend: forConnections(to.backend) } : {},
+        passthrough:
+          to?.kind === 'backend'
+            ? { backend: forConnections(to.backend), ...(model.rules?.plainPort && { servesPlain: true }) }
+            : {},
       }),
     });
+  });
+}
+
+/** The routes of a host that is passed through get only plain requests, for which `ssl-passthrough-http-port` names another port. */
+export function onPlainPort(route: Route, port: number): Route {
+  const targets = route.targets.map(({ to, weight }): Target => {
+    if (to.kind !== 'backend') return { to, weight };
+    return { to: { kind: 'backend', backend: { ...forConnections(to.backend), port } }, weight };
+  });
+  return Object.freeze({
+    ...route,
+    targets,
+    features: { ...route.features, httpsRedirect: { when: 'never' as const } },
   });
 }
 

@@ -83,5 +83,7 @@ export function withPodGroups(route: Route, options: PodGroups): readonly Route[
   }));
   const choices = (test: typeof header, name: string | undefined): Choice[] =>
     name === undefined ? [] : groups.map(({ value }, index) => [test(name, value), targets[index]!]);
-  return split(route, [...choices(header, options.header), ...choices(cookie, options.cookie)], targets);
+  const podWeights = groups.map((group) => ({ ...group, weight: Math.min(256, group.weight) }));
+  const weighted = options.perPod ? [withBackendFeatures(route.targets[0]!, { podWeights })] : targets;
+  return split(route, [...choices(header, options.header), ...choices(cookie, options.cookie)], weighted);
 }

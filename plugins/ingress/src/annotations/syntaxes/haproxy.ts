@@ -88,7 +88,7 @@ export const haproxySyntaxes: Readonly<Record<string, Syntax>> = {
       .join('\n'),
   'haproxy-balance'({ text }) {
     const plain = text.replace('static-rr', 'roundrobin').replace(/^random\(\d+\)$/, 'random');
-    if (/^(?:roundrobin|leastconn|first|random)$/.test(plain)) return plain;
+    if (/^(?:roundrobin|leastconn|first|random)$|^uri .*\d/.test(plain)) return plain;
     const sample = HASHED.get(text) ?? text.replace(/^url_param (\S+)$/, 'urlp($1)').replace(/^hash /, '');
     return { 'balance-hash': variableOf(sample) };
   },
