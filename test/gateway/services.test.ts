@@ -2,7 +2,7 @@ import { OPERATION_NAMES, type KubeObject } from '@haptic/core/contract';
 import { diff } from '@haptic/renderer/plan';
 import { expect, test } from 'vitest';
 import { sliceObject } from '../routing/rules.ts';
-import { gateway } from './objects.ts';
+import { gateway, route, to } from './objects.ts';
 import { rig } from './rig.ts';
 
 const load = await rig({
@@ -73,3 +73,19 @@ test('a cluster without the kinds gets nothing of the library, and one with some
   );
   expect(await filesWithout(/^(tls|tcp|udp|grpc)routes$|(sets|grants|policies)$/)).toContain('g8000');
 });
+
+test.each(['HTTP', 'TCP', 'UDP'])(
+  'a %sRoute cannot lead back to the Service of a Gateway',
+  async (protocol) => {
+    const objects = [
+      sliceObject({ namespace: 'haptic', name: 'pods' }, 8080),
+      gateway('main', [{ protocol }]),
+    ];
+    const resources = load(objects).resources();
+    const loop = route('loop', [to(resources[0]!.metadata.name)], {}, `${protocol}Route`);
+    const { plan, files } = await load([...objects, ...resources, loop]).render();
+    expect(Object.keys(plan.backends).join()).not.toContain('haptic-main');
+    expect(Buffer.from(files.read('files/udp.json')).toString()).not.toContain('127.0.0.1');
+    expect(plan.events).toMatchObject([{ object: { name: 'loop' }, reason: 'InvalidKind' }]);
+  },
+);

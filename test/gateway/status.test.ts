@@ -31,6 +31,7 @@ const auth = (more: object) => ({
   type: 'ExternalAuth',
   externalAuth: { protocol: 'HTTP', backendRef: { name: 'web', port: 80 }, ...more },
 });
+const redirect = (requestRedirect: object) => ({ type: 'RequestRedirect', requestRedirect });
 const policies = Object.entries({
   office: { allow: ['10.0.0.0/8'] },
   typo: { allow: ['10.0.0/8'] },
@@ -45,7 +46,9 @@ test.each([
   [{ sessionPersistence: { type: 'Header' } }, DROPPED],
   [{ filters: [auth({ protocol: 'GRPC' })] }, DROPPED],
   [{ filters: [auth({ http: { allowedResponseHeaders: ['Content-Length'] } })] }, DROPPED],
+  [{ filters: [auth({ http: { allowedResponseHeaders: ['Proxy-Authorization'] } })] }, DROPPED],
   [{ filters: [auth({}), auth({})] }, DROPPED],
+  [{ filters: [redirect({ path: { type: 'ReplaceFullPath', replaceFullPath: 'login' } })] }, DROPPED],
   [{ filters: [policy('typo')] }, DROPPED],
   [
     {
@@ -148,4 +151,29 @@ test('the hostname of a BackendTLSPolicy cannot add words to a server', async ()
   ];
   expect(faultsOf(...objects)).toEqual(['Accepted False Invalid']);
   expect(Object.keys((await load(objects).render()).plan.backends).join()).not.toContain('web');
+});
+
+test('a hostname that only the API server accepts costs no other listener or host its traffic', async () => {
+  const hostname = `${'a'.repeat(64)}.test`;
+  const parent = gateway('main', [{ port: 8000 }, { port: 8000, hostname }]);
+  const app = route('app', [to('web')], { hostnames: [hostname, 'a.test'] });
+  const { files } = await load([parent, app, ...web]).render();
+  expect(Buffer.from(files.read('maps/paths.map')).toString()).toContain('/a.test/ default_web_80');
+  expect(faultsOf(parent)).toContain('Accepted False UnsupportedValue');
+  expect(faultsOf(app, parent, ...web)).toEqual([DROPPED]);
+});
+
+test('a route whose matches, hostnames and listeners multiply beyond the limit is refused', () => {
+  const many = <T>(length: number, make: (index: number) => T): T[] =>
+    Array.from({ length }, (_, index) => make(index));
+  const matches = many(64, (index) => ({ path: { value: `/${index}` } }));
+  const app = route('app', [{ ...to('web'), matches }], {
+    hostnames: many(16, (index) => `h${index}.test`),
+    parentRefs: [{ name: 'main' }, { name: 'wide' }],
+  });
+  const wide = gateway(
+    'wide',
+    many(9, (index) => ({ port: 9000 + index })),
+  );
+  expect(faultsOf(app, main, wide, ...web)).toEqual(['Accepted False UnsupportedValue']);
 });

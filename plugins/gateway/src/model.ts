@@ -34,6 +34,7 @@ const REFERENCED = [
   'gatewayNamespaces',
   'gatewaySecrets',
   'gatewayConfigMaps',
+  'gatewaySlices',
 ];
 
 type Input = Pick<RenderInput, 'view' | 'config'>;

@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { parseHost } from '@haptic/routing';
+import { hostKey, parseHost, quoted, type HostPattern } from '@haptic/routing';
 import { z } from 'zod';
 
 export const GROUP = 'gateway.networking.k8s.io';
@@ -8,8 +8,23 @@ export const GROUP = 'gateway.networking.k8s.io';
 
 export const port = z.int().min(1).max(65_535);
 
+/** The API server accepts these, and DNS does not. They must not make the whole object unreadable. */
+const LONG_LABEL = /[a-z0-9-]{64}/;
+
+function withLongLabel(text: string): HostPattern | undefined {
+  if (!/^(?:\*\.)?[a-z0-9.-]{1,253}$/.test(text) || !LONG_LABEL.test(text)) return undefined;
+  return text.startsWith('*.') ? { kind: 'suffix', parent: text.slice(2) } : { kind: 'exact', name: text };
+}
+
+export function hostProblem(host: HostPattern): string | undefined {
+  const name = hostKey(host);
+  return LONG_LABEL.test(name)
+    ? `the hostname ${quoted(name)} has a label of more than 63 characters`
+    : undefined;
+}
+
 export const hostname = z.string().transform((text, context) => {
-  const host = parseHost(text, 'suffix');
+  const host = parseHost(text, 'suffix') ?? withLongLabel(text);
   if (host === undefined) context.addIssue('expected a DNS name, which may begin with "*."');
   return host ?? z.NEVER;
 });

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { quoted } from '@haptic/routing';
-import { Fault, GROUP, isFault, withoutFaults } from '../api/common.ts';
+import { Fault, GROUP, hostProblem, isFault, withoutFaults } from '../api/common.ts';
 import type { GatewaySpec, ListenerSpec } from '../api/gateway.ts';
 import { authoritiesOf, certificateOf, type Certificate } from '../reading/certificates.ts';
 import type { Lookups } from '../reading/lookups.ts';
@@ -69,13 +69,15 @@ export function resolveListener(
   };
 }
 
-function unsupported({ protocol, filters, tls }: ListenerSpec): Fault | undefined {
+function unsupported({ protocol, hostname, filters, tls }: ListenerSpec): Fault | undefined {
   if (!PROTOCOLS.has(protocol)) {
     return new Fault(
       'UnsupportedProtocol',
       `the protocol is ${quoted(protocol)}, expected one of ${[...PROTOCOLS.keys()].join(', ')}`,
     );
   }
+  const problem = hostProblem(hostname);
+  if (problem !== undefined) return new Fault('UnsupportedValue', problem);
   if (protocol === 'HTTPS' && tls.mode === 'Passthrough')
     return new Fault('UnsupportedValue', 'Passthrough needs the protocol TLS');
   if (filters.requests.length === 0) return undefined;

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { anyHost, hostKey, type HostPattern } from '@haptic/routing';
-import { Fault, isFault, namespaceOf } from '../api/common.ts';
+import { Fault, hostProblem, isFault, namespaceOf } from '../api/common.ts';
 import type { ParentRef, RouteSpec } from '../api/route.ts';
 import { portOf, type Gateway, type Parent, type Port } from '../gateways/gateway.ts';
 import { intersection, listenerFor } from '../gateways/hosts.ts';
@@ -25,7 +25,9 @@ export interface Place {
 export function hostsOf({ hostnames }: RouteSpec): readonly HostPattern[] {
   return hostnames.length === 0
     ? [anyHost]
-    : [...new Map(hostnames.map((host) => [hostKey(host), host])).values()];
+    : [...new Map(hostnames.map((host) => [hostKey(host), host])).values()].filter(
+        (host) => !hostProblem(host),
+      );
 }
 
 /** The listeners that a parentRef attaches the route to, or why there is none. */

@@ -15,7 +15,7 @@ export interface Effect {
 
 /** Copies of these could smuggle requests. */
 const CONTROL_HEADER =
-  /\*|^(?:content-length|transfer-encoding|te|(?:proxy-)?connection|keep-alive|upgrade|trailer|http2-settings|expect|host)$/i;
+  /\*|^(?:content-length|transfer-encoding|te|(?:proxy-)?connection|keep-alive|upgrade|trailer|http2-settings|expect|host|:?authority|proxy-authenticate|proxy-authorization)$/i;
 
 const LISTS = new Set(['requestHeaders', 'responseHeaders', 'rewrites', 'mirrors', 'deny']);
 

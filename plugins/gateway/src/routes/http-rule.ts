@@ -64,10 +64,12 @@ export function httpRule(
       }),
     ),
   );
-  return {
-    routes,
-    problem: problem ?? routes.map(prepareRoute).find((prepared) => 'problem' in prepared)?.problem,
-  };
+  const invalid = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
+  return { routes: invalid ? routes.map(closed) : routes, problem: problem ?? invalid?.problem };
+}
+
+function closed({ features: _features, ...route }: Route): Route {
+  return Object.freeze({ ...route, targets: [] });
 }
 
 const listeners = new WeakMap<GatewayListener, Listener>();

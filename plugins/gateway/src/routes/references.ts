@@ -3,6 +3,7 @@ import { readService, type BackendFeatures, type BackendRef, type BackendTls } f
 import { Fault, isFault, namespaceOf, type Reference } from '../api/common.ts';
 import type { ServiceRef } from '../api/route.ts';
 import type { Gateway } from '../gateways/gateway.ts';
+import { sliceName } from '../gateways/service.ts';
 import { tlsPoliciesOf, type TlsPolicy } from '../policies/backend-tls.ts';
 import { routePolicyOf } from '../policies/route-policy.ts';
 import { dataOf } from '../reading/certificates.ts';
@@ -59,6 +60,9 @@ export class References {
     const service = find(this.#lookups, 'services', namespace, name);
     const spec = service && readService(service)?.spec;
     if (service === undefined || spec === undefined) return fault('BackendNotFound', 'does not exist');
+    // One connection or datagram could circle until HAProxy has no room for others.
+    if (find(this.#lookups, 'gatewaySlices', namespace, sliceName(name, 'IPv4')))
+      return fault('InvalidKind', 'belongs to a Gateway, and would lead back to HAProxy');
     if (port === undefined) return fault('BackendNotFound', 'is named without a port');
     const isExternal = spec.type === 'ExternalName';
     if (isExternal && !(isHttp(this.route) && this.#lookups.ask(({ settings }) => settings.externalNames))) {

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
-import { Fault, GROUP, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
+import { Fault, GROUP, hostProblem, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
 import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
 import type { Gateway, Parent } from '../gateways/gateway.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
@@ -42,11 +42,21 @@ interface OwnParent {
 
 type Part = Omit<TranslatedRoute, 'object' | 'warnings'>;
 
+/** Matches × hostnames × listeners of one route. The API allows millions, which would exhaust the controller's memory. */
+const MOST_COMBINATIONS = 10_000;
+const TOO_LARGE = new Fault(
+  'UnsupportedValue',
+  `its matches, hostnames and listeners give more than ${MOST_COMBINATIONS} combinations; split the route, or set sectionName`,
+);
+
 export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): TranslatedRoute {
   const byGateway = Map.groupBy(ownParents(object, lookups), ({ gateway }) => gateway);
+  let room = MOST_COMBINATIONS;
   const parts = Array.from(byGateway.values(), (parents) => {
     const spec = readRoute(object);
-    return isFault(spec) ? refused(parents, spec) : onGateway(object, spec, parents, lookups);
+    const part = isFault(spec) ? refused(parents, spec) : onGateway({ object, spec, room }, parents, lookups);
+    room -= part.routes.length + part.streams.length;
+    return part;
   });
   const attachments = parts.flatMap((part) => part.attachments);
   return {
@@ -102,8 +112,7 @@ function refused(parents: readonly Omit<OwnParent, 'parent'>[], { message }: Fau
 }
 
 function onGateway(
-  object: KubeObject,
-  spec: RouteSpec,
+  { object, spec, room }: { readonly object: KubeObject; readonly spec: RouteSpec; readonly room: number },
   parents: readonly OwnParent[],
   lookups: Lookups<Topology>,
 ): Part {
@@ -112,6 +121,8 @@ function onGateway(
   const outcomes = parents.map(({ ref, parent }) => attach(object, hosts, ref, parent, lookups));
   const listeners = [...new Set(withoutFaults(outcomes).flat())];
   const places = listeners.flatMap((listener) => placesOn(gateway, listener, hosts, lookups));
+  if (places.length * spec.rules.flatMap(({ matches }) => matches).length > room)
+    return refused(parents, TOO_LARGE);
   const references = new References(object, gateway, lookups);
   const rules = isHttp(object)
     ? spec.rules.map((rule, index) => httpRule(rule, index, places, references))
@@ -120,8 +131,9 @@ function onGateway(
   const problems = rules.flatMap(({ problem }, index) =>
     problem === undefined ? [] : [`Dropped Rule ${index}: ${problem}`],
   );
-  const invalid = problems.length > 0 ? new Fault('UnsupportedValue', problems.join('; ')) : undefined;
-  const unusable = problems.length === rules.length ? invalid : undefined;
+  const message = [...problems, ...spec.hostnames.flatMap((host) => hostProblem(host) ?? [])].join('; ');
+  const invalid = message === '' ? undefined : new Fault('UnsupportedValue', message);
+  const unusable = rules.length > 0 && problems.length === rules.length ? invalid : undefined;
   const attachments = parents.map(({ ref }, index): Attachment => {
     const refusal = [outcomes[index], unusable].find(isFault);
     const common = { ref, gateway, refusal, unresolved: references.faults[0] };
