@@ -3,6 +3,7 @@ import { configResource, type KubeApi } from '@haptic/kube';
 import { buildFacts } from '../build-facts.ts';
 import { connect, type ClusterFlags } from '../cluster-command.ts';
 import { shippedDefinitions } from '../crds/apply.ts';
+import { imageOf } from '../prepare/controller-pods.ts';
 import { prepare } from '../prepare/prepare.ts';
 import {
   clusterCapabilities,
@@ -123,7 +124,7 @@ async function schemasStep(
 /** Returns the version of the judging HAProxy. */
 async function configurationStep(
   { report }: Run,
-  { installation }: Incoming,
+  { installation, deployment }: Incoming,
   gate: GateOptions,
 ): Promise<string> {
   report.begin('configuration');
@@ -132,6 +133,9 @@ async function configurationStep(
     `${result.passed} tests passed on HAProxy ${haproxyVersion}, ${result.skipped} skipped`,
     ...skippedValidators.map((name) => `validator ${name} skipped`),
   ];
+  const series = /-haproxy(\d+\.\d+)(?:@|$)/.exec(imageOf(deployment))?.[1];
+  if (series !== undefined && !haproxyVersion.startsWith(`${series}.`))
+    summary.push(`not checked on HAProxy ${series}, which the release runs: name it with --haproxy`);
   const tests = result.tests.map(({ name, source, status }) => ({ name, source, status }));
   report.passed(summary.join('; '), { haproxyVersion, tests, skippedValidators });
   return haproxyVersion;

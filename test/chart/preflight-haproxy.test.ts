@@ -1,0 +1,10 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { preflight } from '../kube/upgrade/command.ts';
+import { chart } from './helm.ts';
+
+test('preflight says when the release runs another HAProxy than the one that judged it', async () => {
+  expect(await preflight({ haproxyVersion: '3.0' }, `--schema-dir=${join(chart, 'crds')}`)).toMatch(
+    /^0: .*passed on HAProxy 3\.4.*not checked on HAProxy 3\.0/s,
+  );
+});
