@@ -91,7 +91,8 @@ export class World {
   apply(...objects: readonly object[]): Promise<string> {
     return this.kubectlRun(
       ['apply', '-f', '-'],
-      objects.map((object) => stringify(object, { version: '1.1' })).join('---\n'),
+      // Folding breaks templates whose first line is indented.
+      objects.map((object) => stringify(object, { version: '1.1', lineWidth: 0 })).join('---\n'),
     );
   }
 
