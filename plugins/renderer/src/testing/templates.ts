@@ -54,7 +54,7 @@ function contents(templates: Readonly<Record<string, string>> = {}): Record<stri
 export function templateConfig(set: TemplateSet): MergedConfig {
   const main = set.main ?? `{% section "test" %}\n${set.body ?? ''}\n{% endsection %}\n`;
   const map = { match: 'str', value: 'str', layer: 'leaf', secret: false, requires: [], origin } as const;
-  const watch = { apiVersions: ['v1'], resources: 'things', optional: false, indexBy: [], namespaces: [] };
+  const watch = { apiVersions: ['v1'], optional: false, indexBy: [], namespaces: [] };
   return {
     haproxyConfig: content(main),
     templateSnippets: contents(set.snippets),
@@ -68,7 +68,7 @@ export function templateConfig(set: TemplateSet): MergedConfig {
     watchedResources: Object.fromEntries(
       Object.keys(set.fixtures ?? {}).map((name) => [
         name,
-        { ...watch, ignoreFields: [], admission: false, debounce: 0 },
+        { ...watch, resources: name, ignoreFields: [], admission: false, debounce: 0 },
       ]),
     ),
     annotations: {},
