@@ -86,7 +86,6 @@ maps:
 haproxyConfig:
   template: |
     {% include "global" %}
-    {% include "named-defaults-*" %}
     {% include "defaults" %}
     {% profiles %}
     {% include "frontend" %}
@@ -124,9 +123,6 @@ templateSnippets:
 
   defaults:
     template: |
-      {% if routing.lacksNamedDefaults %}
-      {% include "named-defaults-*" %}
-      {% endif %}
       {% section "defaults" %}
       defaults base
           mode http

@@ -37,10 +37,10 @@ templateSnippets:
           http-request deny status 503 if waf-denies
       {% endif %}
 
-  named-defaults-features-waf:
+  section-defaults-features-waf:
     template: |
       {% if settings.features.waf.agent %}
-      {% section "defaults waf" %}
+      {% section "named defaults waf" %}
       defaults waf
           mode tcp
           timeout connect {{ settings.timeouts.connect | haproxyTime }}

@@ -162,11 +162,11 @@ templateSnippets:
           tune.ssl.cachesize 0
       {% endif %}
 
-  named-defaults-gateway:
+  section-defaults-gateway:
     requires: [gateways]
     template: |
       {% if length(gateway.streams) > 0 %}
-      {% section "defaults gateway-stream" %}
+      {% section "named defaults gateway-stream" %}
       defaults gateway-stream
           mode tcp
           retries 3

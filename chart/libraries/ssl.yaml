@@ -242,10 +242,10 @@ templateSnippets:
           http-request replace-header X-SSL-Client-SHA1 .+ %[ssl_c_sha1,hex,lower] if { var(txn.client_flags) -m sub lower }
           http-request replace-header X-SSL-Client-SHA2 .+ %[req.hdr(X-SSL-Client-SHA2),lower] if { var(txn.client_flags) -m sub lower }
 
-  named-defaults-ssl:
+  section-defaults-ssl:
     template: |
       {% if routing.tls.passesThrough %}
-      {% section "defaults passthrough" %}
+      {% section "named defaults passthrough" %}
       defaults passthrough
           mode tcp
           retries 3

@@ -4,9 +4,10 @@ import { objectRef, type HostTls } from '@haptic/routing';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { CertificateAuthority } from '../cluster/certificates.ts';
+import { haptic } from '../e2e/haptic-process.ts';
 import { backend, route, to } from '../features/site.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { releases } from '../releases/index.ts';
 import { replaceOnce } from './libraries.ts';
 import { secureGet, type SecureRequest } from './tls-client.ts';
@@ -63,6 +64,7 @@ async function startWith(haproxy: Haproxy, config: object) {
 }
 
 const { frontend, ...others } = base.templateSnippets;
+const everything = { haproxyConfig: base.haproxyConfig, files: base.files, templateSnippets: copies };
 const [NO_FEATURES, NOT_PASSED] = ['small FeatureUnavailable', 'passed TlsOptionIgnored'];
 
 forEachVersion((haproxy) => {
@@ -70,6 +72,8 @@ forEachVersion((haproxy) => {
     ['haproxyConfig and router.lua', { haproxyConfig: base.haproxyConfig, files: base.files }, 413, []],
     ['frontend', { templateSnippets: { frontend } }, 503, [NO_FEATURES]],
     ['the other snippets of base', { templateSnippets: others }, 413, []],
+    ['all of base but the frontend', { ...everything, templateSnippets: others }, 413, []],
+    ['everything', everything, 503, [NOT_PASSED, NO_FEATURES]],
     ['all snippets', { templateSnippets: copies }, 503, [NOT_PASSED, NO_FEATURES]],
   ] as const)('released copies of %s serve and protect', async ([, config, limited, wanted]) => {
     const { http, https, warnings } = await startWith(haproxy, config);
@@ -112,3 +116,17 @@ forEachVersion((haproxy) => {
     expect(await Promise.all(paths.map((path) => https('slow.test', { path })))).toEqual([200, 403, 403]);
   });
 });
+
+forEachVersion(({ binary }) => {
+  test('released copies of everything pass the validation tests of the libraries', async () => {
+    const folder = await tempDir();
+    const head = {
+      apiVersion: 'haproxy-haptic.org/v1alpha1',
+      kind: 'HAProxyTemplateConfig',
+      metadata: { name: 'old' },
+    };
+    writeFileSync(join(folder, 'config.yaml'), JSON.stringify({ ...head, spec: everything }));
+    const { exitCode, stdout, stderr } = await haptic(['validate', '--config', folder, '--haproxy', binary]);
+    expect(exitCode, stdout + stderr).toBe(0);
+  });
+}, versionsOfOwnLogic);

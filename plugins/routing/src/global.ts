@@ -17,7 +17,6 @@ export interface Routing
   readonly backends: readonly RoutedBackend[];
   readonly defaultBackend: string | undefined;
   readonly features: RoutingFeatures;
-  readonly lacksNamedDefaults: boolean;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -65,10 +64,6 @@ export function routingGlobal(
       {
         name: 'features',
         doc: 'What features of routes add to maps and files; the library features reads it.',
-      },
-      {
-        name: 'lacksNamedDefaults',
-        doc: 'True if `haproxyConfig` does not include `named-defaults-*`; `defaults` then does.',
       },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
@@ -129,7 +124,6 @@ function build(
     backends: featured.backends,
     features: featured.features,
     defaultBackend: fallback.name,
-    lacksNamedDefaults: !input.config.haproxyConfig.template.includes('named-defaults-'),
     ...secure.members,
     passthrough:
       secure.passthrough.length === 0

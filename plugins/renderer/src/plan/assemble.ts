@@ -16,6 +16,7 @@ import { fileSet, locator, sectionLocator } from './file-set.ts';
 import { buildFiles, filePart, type FilePart } from './file-part.ts';
 import { buildMaps, type BuiltMap } from './map-file.ts';
 import type { PlanMemo } from './memo.ts';
+import { withNamedDefaultsFirst } from './named-defaults.ts';
 import { Problems } from './problems.ts';
 import { buildResources, distinct } from './resources.ts';
 import { layOut } from './sections.ts';
@@ -96,7 +97,12 @@ export function assemble(
   const files = buildFiles(output, memo, problems);
   const crtLists = buildCrtLists(output, memo, problems);
   const isFile = filesAmong([...files, ...crtLists], Object.keys(config.maps));
-  const laidOut = layOut(output.pieces, { retained: retainedProfiles, isFile }, memo, problems);
+  const laidOut = layOut(
+    withNamedDefaultsFirst(output.pieces),
+    { retained: retainedProfiles, isFile },
+    memo,
+    problems,
+  );
   const { layout, entries: slotEntries } =
     spareBackends > 0 && Object.hasOwn(config.maps, SPARES_MAP) && problems.count === 0
       ? assignSpareBackends(laidOut, { count: spareBackends, current: dispatched })
