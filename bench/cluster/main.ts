@@ -46,7 +46,8 @@ const results: Result[] = [];
 for (const subject of [haptic(flags.haproxy), ...(flags.compare ? [traefik] : [])]) {
   for (const routes of flags.routes) {
     console.error(`measuring ${subject.name} with ${routes} sites`);
-    results.push(...(await measure(subject, { scenarios, routes, samples: flags.samples }).finally(cleanUp)));
+    await using _cleanup = { [Symbol.asyncDispose]: cleanUp };
+    results.push(...(await measure(subject, { scenarios, routes, samples: flags.samples })));
   }
 }
 const ordered = scenarios.flatMap((name) => results.filter(({ scenario }) => scenario === name));

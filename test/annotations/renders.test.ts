@@ -1,5 +1,5 @@
 import type { Fixtures, Rendered } from '@haptic/core/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ingress, named, nginx, own, renderer, secret, service } from './world.ts';
 

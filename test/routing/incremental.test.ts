@@ -2,7 +2,7 @@ import type { KubeObject, RenderPlan, StoreView } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
 import { compileConfig } from '@haptic/core/templates';
 import { assemble, PlanMemo } from '@haptic/renderer/plan';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { overlay, recordingView, Store } from '../../core/src/store/index.ts';
 import { ingress, ingressClass, service, slice } from '../kube/e2e/objects.ts';

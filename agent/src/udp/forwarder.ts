@@ -27,17 +27,19 @@ export class UdpForwarder {
 
   /** Reads the file. What fails is logged once and retried; an invalid file changes nothing. */
   update(): Promise<void> {
-    this.#queue = this.#queue.then(async () => {
-      clearTimeout(this.#retry);
-      if (this.#isClosed) return;
-      const problem = (await this.#follow().catch((error: Error) => [error.message])).join('; ');
-      if (problem !== '') {
-        if (problem !== this.#problem) this.#log.error({ why: problem }, 'cannot forward UDP');
-        this.#retry = setTimeout(() => void this.update(), RETRY_MS);
-      }
-      this.#problem = problem;
-    });
+    this.#queue = this.#queue.then(() => this.#update());
     return this.#queue;
+  }
+
+  async #update(): Promise<void> {
+    clearTimeout(this.#retry);
+    if (this.#isClosed) return;
+    const problem = (await this.#follow().catch((error: Error) => [error.message])).join('; ');
+    if (problem !== '') {
+      if (problem !== this.#problem) this.#log.error({ why: problem }, 'cannot forward UDP');
+      this.#retry = setTimeout(() => void this.update(), RETRY_MS);
+    }
+    this.#problem = problem;
   }
 
   async close(): Promise<void> {

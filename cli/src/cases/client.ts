@@ -96,7 +96,8 @@ async function overHttp2(
   { path, method, headers: all, ...target }: Target,
   { tls, body }: CaseRequest,
 ): Promise<Response> {
-  const { host, ...headers } = all;
+  const host = all['host'];
+  const headers = Object.fromEntries(Object.entries(all).filter(([name]) => name !== 'host'));
   const session = http2.connect(
     `${tls ? 'https' : 'http'}://127.0.0.1:${target.port}`,
     target as http2.SecureClientSessionOptions,

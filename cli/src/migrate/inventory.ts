@@ -132,8 +132,9 @@ export async function readCluster(
       pageSize: 500,
       timeout: 60_000,
     };
-    const take = (raw: object): undefined =>
-      void inventory.add({ apiVersion: RESOURCES[kind].apiVersion, kind, ...raw } as KubeObject);
+    const take = (raw: object): undefined => {
+      inventory.add({ apiVersion: RESOURCES[kind].apiVersion, kind, ...raw } as KubeObject);
+    };
     await listAll(api, request, take, signal).catch(forbidden(kind));
   };
   await list('Ingress', namespace);

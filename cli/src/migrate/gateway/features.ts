@@ -151,7 +151,7 @@ function translate<T extends object, Extra>(
 
 export function translateFeatures(
   rule: RuleDraft,
-  { appRoot: _, httpsRedirect: __, rules = [], ...features }: Features,
+  { appRoot: _appRoot, httpsRedirect: _httpsRedirect, rules = [], ...features }: Features,
 ): void {
   const [requestHeaders, responseHeaders] = [
     [...(features.requestHeaders ?? [])],

@@ -56,7 +56,9 @@ function header(line: string): Json | undefined {
 function regex(text: string): string | undefined {
   if (text.length > 1000 || !LINE.test(text)) return undefined;
   const similar = text.replace(/\(\?-?[imsx]+\)|(?<=[*+?}])\+|(?<=\(\?)P(?=<)/g, '').replaceAll('(?>', '(?:');
-  return new RegExp(similar) && text;
+  // Throws for an invalid expression.
+  RegExp(similar);
+  return text;
 }
 
 /** The types of the `annotations` section, except `enum`. Of `cidr-list` and `header-map` these parse one item. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ReaderOptions } from '../annotations/readers/reader.ts';
 import { readRules, writeRules } from '../annotations/readers/rules.ts';

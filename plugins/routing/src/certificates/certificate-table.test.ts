@@ -1,5 +1,5 @@
 import type { KubeObject, WatchView } from '@haptic/core/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { rsaPair, tlsSecret } from '../../../../test/routing/tls-secrets.ts';
 import { CertificateTable, type CertificatesToServe } from './certificate-table.ts';

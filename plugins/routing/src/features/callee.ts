@@ -12,7 +12,7 @@ export interface Call {
   readonly uri: Text;
 }
 
-const requestHost: Text = [{ from: 'host' }];
+const requestHost: Exclude<Text, string> = [{ from: 'host' }];
 /** Stand for variables while a URL is parsed. Texts hold no control characters. */
 const marks = { scheme: '\x01', host: '\x02', path: '\x03', other: '\x04' };
 const origin =

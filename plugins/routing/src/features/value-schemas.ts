@@ -57,11 +57,11 @@ export const textOf = (literal: z.ZodString) => z.union([literal, list(z.union([
 export const text = textOf(line);
 
 /** Turns a function that names a problem into a refinement. */
-export function without<T>(
-  problemOf: (value: T) => string | undefined,
+export function without(
+  problemOf: (value: never) => string | undefined,
 ): (value: unknown, context: z.RefinementCtx) => void {
   return (value, context) => {
-    const message = problemOf(value as T);
+    const message = problemOf(value as never);
     if (message !== undefined) context.addIssue({ code: 'custom', message });
   };
 }
