@@ -287,7 +287,8 @@ templateSnippets:
       {% endif %}
 
   global-base-body-limit:
-    template: |2
+    template: |
+      {# The filter that counts bodies without a Content-Length. #}
           lua-load-per-thread {{ path("file", "body-limit.lua") }}
 
   # A later rule of the frontend may set txn.max_body to another limit, or to 0 for none.
@@ -329,7 +330,8 @@ templateSnippets:
       {% endfor %}
 
   own-answer:
-    template: |2
+    template: |
+      {# The error page of the status, or a line of text. #}
           http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
           http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
 

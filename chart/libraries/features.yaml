@@ -82,14 +82,15 @@ templateSnippets:
           http-after-response set-header Strict-Transport-Security %[var(txn.hsts)] if { var(txn.hsts) -m len gt 1 }
           http-after-response lua.feature-response if edits-response
 
-  # HAProxy goes on after an error in Lua. A stage unsets txn.stage at its end; otherwise the request leaves for _503.
   features-stage:
-    template: |2
+    template: |
+      {# HAProxy goes on after an error in Lua. A stage unsets txn.stage at its end; otherwise the request leaves for _503. #}
           http-request lua.features if unfinished
           http-request allow if unfinished
 
   features-proxy-headers:
-    template: |2
+    template: |
+      {# The headers that applications behind nginx expect. #}
           acl via-proxy var(txn.proxy) -m found
           http-request del-header _ -m sub if proxy-headers
           http-request del-header Proxy if proxy-headers
@@ -103,13 +104,14 @@ templateSnippets:
           http-request set-header X-Forwarded-Port %[acl(came-by-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
 
   features-timeouts:
-    template: |2
+    template: |
+      {# The timeouts of the route, for its backend. #}
           http-request set-var(txn.server_timeout,ifnotempty) var(txn.r),field(8,|)
           http-request set-var(txn.tunnel_timeout,ifnotempty) var(txn.r),field(9,|)
 
-  # Only a backend may set these. Without its variable, a rule does nothing.
   profile-features-timeouts:
-    template: |2
+    template: |
+      {# Only a backend may set these. Without its variable, a rule does nothing. #}
           http-request set-timeout server var(txn.server_timeout)
           http-request set-timeout tunnel var(txn.tunnel_timeout)
 

@@ -163,9 +163,9 @@ templateSnippets:
     template: |-
       {% if length(routing.tls.ports) > 0 %}{ so_name,field(1,-) -m str{% for key in routing.tls.ports %} {{ key | word }}{% endfor %} }{% else %}TRUE{% endif %}
 
-  # Sets txn.tls to the value of tls-hosts.map. A host with rules of its own does not get that of its wildcard.
   ssl-host-lookup:
-    template: |2
+    template: |
+      {# Sets txn.tls to the value of tls-hosts.map. A host with rules of its own does not get that of its wildcard. #}
           {{ rule | raw }} set-var(txn.tls) var(txn.host),map_str({{ path("map", "tls-hosts") }}) if {% include "ssl-own-port" %}
           {{ rule | raw }} set-var(txn.wide) var(txn.host),field(2,.,0) if {% include "ssl-own-port" %} !{ var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}) -m found }
           {{ rule | raw }} set-var(txn.tls) str(~.),concat(,txn.wide),map_str({{ path("map", "tls-hosts") }}) if { var(txn.wide) -m found }
@@ -214,16 +214,17 @@ templateSnippets:
           {% include "ssl-client-headers" %}
       {% endif %}
 
-  # The client check of a host replaces one in "ssl-bind-options", so its connections must not reach other hosts.
   ssl-checked-name:
-    template: |2
+    template: |
+      {# The client check of a host replaces one in "ssl-bind-options", so its connections must not reach other hosts. #}
           http-request set-var(txn.other_name) ssl_fc_sni,lower,rtrim(.) if {% include "ssl-own-port" %} !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
           http-request set-var(txn.other_tls) var(txn.other_name),map_str({{ path("map", "tls-hosts") }})
           http-request set-var(txn.other_tls) var(txn.other_name),regsub('^[^.]*','~'),map_str({{ path("map", "tls-hosts") }}) if { var(txn.other_name) -m found } !{ var(txn.p),concat(/,txn.other_name),map_str({{ path("map", "hosts") }}) -m found }
           http-request return status 421 content-type text/plain string "misdirected\n" if { var(txn.other_tls) -m beg required| optional| any| closed| }
 
   ssl-client-headers:
-    template: |2
+    template: |
+      {# Tells the application about the client certificate. #}
           http-request del-header ^(x[-_])?ssl[-_]client[-_] -m reg if tls-checked
           http-request set-var(txn.client_flags) var(txn.tls),field(2,|) if tls-checked { ssl_c_used }
           http-request set-header ssl-client-verify %[var(txn.client)] if tls-checked
