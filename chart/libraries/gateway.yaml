@@ -94,6 +94,8 @@ settings:
       lastPort: 23999
       # So many of them are always bound for HTTP, and need no reload.
       httpPorts: 128
+      # The Gateways of one namespace get no further ports beyond this number.
+      portsPerNamespace: 256
       # They replace those of a Gateway's spec.infrastructure.
       annotations: {}
       spec: { type: LoadBalancer }

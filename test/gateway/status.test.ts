@@ -177,3 +177,32 @@ test('a route whose matches, hostnames and listeners multiply beyond the limit i
   );
   expect(faultsOf(app, main, wide, ...web)).toEqual(['Accepted False UnsupportedValue']);
 });
+
+test.each([
+  [[policy('office')], true],
+  [[], false],
+])('a malformed regular expression with the filters %j closes its paths: %s', async (filters, isClosed) => {
+  const matches = [{ path: { type: 'RegularExpression', value: '/admin/(a' } }];
+  const objects = [route('app', [to('web'), { ...to('web'), matches, filters }]), main, ...web, ...policies];
+  expect(faultsOf(...objects)).toEqual([DROPPED]);
+  const lists = Buffer.from((await load(objects).render()).files.read('maps/lists.map')).toString();
+  expect(decodeURIComponent(lists).includes('(?:/admin/.*)$)>_500')).toBe(isClosed);
+});
+
+test('a namespace has limits for ports and for routes of connections', async () => {
+  const limited = await rig({
+    controller: { budgets: { routes: 1 } },
+    settings: { gateway: { services: { enabled: true, portsPerNamespace: 2 } } },
+  });
+  const listeners = [1, 2, 3].map((port) => ({ port, protocol: 'TCP' }));
+  const { plan } = await limited([
+    gateway('main', listeners),
+    gateway('other/fine', [{}]),
+    route('app', [to('web')], {}, 'TCPRoute'),
+    ...web,
+  ]).render();
+  expect(plan.events.map(({ object, reason }) => `${object.name} ${reason}`).toSorted()).toEqual([
+    'app BudgetExceeded',
+    'main PortUnavailable',
+  ]);
+});

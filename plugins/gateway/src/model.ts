@@ -8,6 +8,7 @@ import { TopologyReader, type Topology } from './gateways/topology.ts';
 import { watchOf } from './reading/cluster.ts';
 import { Stamps, Translations } from './reading/lookups.ts';
 import { routeListener } from './routes/http-rule.ts';
+import { withinBudget } from './routes/stream-budget.ts';
 import type { Stream } from './routes/stream-rule.ts';
 import {
   translateRoute,
@@ -44,10 +45,7 @@ export class ModelReader {
   readonly #routes = new Translations(translateRoute);
   readonly #unavailable = new Translations(translateUnavailable);
   readonly #stamps = new Stamps();
-  readonly #models = new WeakMap<
-    StoreView,
-    { readonly settings: object; readonly model: Model | undefined }
-  >();
+  readonly #models = new WeakMap<StoreView, { readonly config: object; readonly model: Model | undefined }>();
 
   /** @param impliedClass A class that is served without a GatewayClass. */
   constructor(impliedClass?: string) {
@@ -61,13 +59,14 @@ export class ModelReader {
   }
 
   read(input: Input): Model | undefined {
-    const {
-      view,
-      config: { settings },
-    } = input;
-    if (this.#models.get(view)?.settings !== settings) {
+    const { view, config } = input;
+    if (this.#models.get(view)?.config !== config) {
       const topology = this.topology(input);
-      this.#models.set(view, { settings, model: topology && modelOf(topology, this.#translate(topology)) });
+      const budget = Number(config.controller.budgets['routes'] ?? Infinity);
+      this.#models.set(view, {
+        config,
+        model: topology && modelOf(topology, this.#translate(topology), budget),
+      });
     }
     return this.#models.get(view)!.model;
   }
@@ -90,7 +89,7 @@ export class ModelReader {
   }
 }
 
-function modelOf(topology: Topology, translated: readonly TranslatedRoute[]): Model {
+function modelOf(topology: Topology, translated: readonly TranslatedRoute[], budget: number): Model {
   const { gateways, sockets, ignored } = topology;
   const routes: Route[] = [];
   const streams: Stream[] = [];
@@ -107,7 +106,16 @@ function modelOf(topology: Topology, translated: readonly TranslatedRoute[]): Mo
   const reachability = new Map(
     gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
   );
-  return { topology, translated, routes, streams, warnings, reachability, listeners: listenersOf(topology) };
+  const allowed = withinBudget(streams, budget);
+  return {
+    topology,
+    translated,
+    routes,
+    streams: allowed.streams,
+    warnings: warnings.concat(allowed.warnings),
+    reachability,
+    listeners: listenersOf(topology),
+  };
 }
 
 function listenersOf({ sockets }: Topology): readonly Listener[] {

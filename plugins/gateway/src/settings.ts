@@ -15,6 +15,7 @@ const schema = z.object({
         enabled: z.boolean(),
         firstPort: port,
         lastPort: port,
+        portsPerNamespace: z.int().min(1),
         httpPorts: z.int().min(0).max(2000),
         annotations: z.record(z.string(), z.string()),
         spec: z.record(z.string(), z.json()),

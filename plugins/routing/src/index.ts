@@ -46,6 +46,7 @@ export type { SourcePort, StreamRoute } from './source-port.ts';
 export { canonicalPath, forwardedPath } from './path.ts';
 export { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 export type { Table } from './table.ts';
+export { isWellFormedRegex } from './regex-structure.ts';
 export { quoted } from './quoted.ts';
 export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from './served-routes.ts';
 export { serversOf } from './servers.ts';

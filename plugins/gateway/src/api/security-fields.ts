@@ -1,5 +1,6 @@
 import type { KubeObject, SecurityFields } from '@haptic/core/contract';
 import { POLICY_KIND } from '../policies/route-policy.ts';
+import { checksAccess } from '../routes/invalid-regexes.ts';
 import { API_VERSIONS } from './checks.ts';
 import { isFault } from './common.ts';
 import { readGateway } from './gateway.ts';
@@ -10,11 +11,7 @@ const wholeSpec = ({ spec }: KubeObject): unknown => spec;
 function guardedRules(route: KubeObject): unknown {
   const spec = readRoute(route);
   if (isFault(spec)) return wholeSpec(route);
-  return spec.rules.filter((rule) =>
-    [rule, ...rule.backendRefs].some(({ filters }) =>
-      filters.some(({ externalAuth, extensionRef }) => externalAuth ?? extensionRef),
-    ),
-  );
+  return spec.rules.filter(checksAccess);
 }
 
 function clientChecks(gateway: KubeObject): unknown {

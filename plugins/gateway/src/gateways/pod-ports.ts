@@ -21,10 +21,16 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
       .map(({ port }) => port),
   );
   const given = new Set<number>();
+  const mayGrow = namespaceLimit(gateways, cluster);
   const place = (gateway: Gateway, port: Port): Socket | Fault => {
     const ranges = rangesFor(port, settings);
     const recorded = recordedPort(gateway, port, cluster) ?? 0;
     const stays = !given.has(recorded) && ranges.some(([first, end]) => recorded >= first && recorded < end);
+    if (recorded === 0 && !mayGrow(gateway))
+      return new Fault(
+        'PortUnavailable',
+        'the namespace has all of its settings.gateway.services.portsPerNamespace',
+      );
     const number = stays
       ? recorded
       : freePort(
@@ -39,6 +45,19 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
     return socketAt(number, settings);
   };
   return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
+}
+
+/** Returns a function that counts one new port, if the namespace may have it. Recorded ports count first, so they stay. */
+function namespaceLimit(gateways: readonly Gateway[], cluster: Cluster): (gateway: Gateway) => boolean {
+  const counts = new Map<string, number>();
+  const add = ({ object }: Gateway, more: number): number => {
+    const count = (counts.get(namespaceOf(object)) ?? 0) + more;
+    counts.set(namespaceOf(object), count);
+    return count;
+  };
+  for (const gateway of gateways)
+    add(gateway, gateway.ports.filter((port) => recordedPort(gateway, port, cluster)).length);
+  return (gateway) => add(gateway, 1) <= cluster.settings.gateway.services.portsPerNamespace;
 }
 
 /** The ports for HTTP, which are bound before a Gateway needs them. */

@@ -15,6 +15,7 @@ import type { FilterFields, RuleSpec } from '../api/route.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
 import type { Place } from './attachment.ts';
 import { combine, effectOf, type Effect } from './filters.ts';
+import { checkedMatches } from './invalid-regexes.ts';
 import { matchOf } from './matches.ts';
 import type { References } from './references.ts';
 import { optionsOf } from './rule-options.ts';
@@ -40,7 +41,8 @@ export function httpRule(
     ...optionsOf(rule, position, object),
   ]);
   const shares = rule.backendRefs.map((ref) => shareOf(ref, effect, references));
-  const problem = problemOf(effect) ?? shares.find((share) => share.problem)?.problem;
+  const checked = checkedMatches(rule);
+  const problem = checked.problem ?? problemOf(effect) ?? shares.find((share) => share.problem)?.problem;
   const { redirect, features } = effect;
   const action = (place: Place): Pick<Route, 'targets' | 'features'> => {
     if (problem !== undefined || effect.isClosed) return { targets: [] };
@@ -52,7 +54,7 @@ export function httpRule(
     return { targets, ...(features && { features }) };
   };
   const routes = places.flatMap((place) =>
-    rule.matches.map((match, index): Route =>
+    checked.matches.map((match, index): Route =>
       Object.freeze({
         origin: { object: objectRef(object), rule: position, index },
         age: ageOf(object),

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { parseDuration, parseSize, type Json } from '@haptic/core/contract';
-import { parseHost } from '@haptic/routing';
+import { isWellFormedRegex, parseHost } from '@haptic/routing';
 
 export interface ValueType {
   /** Follows "expected" in messages. */
@@ -52,13 +52,8 @@ function header(line: string): Json | undefined {
   return TOKEN.test(name) && LINE.test(value) ? { name, value } : undefined;
 }
 
-/** JavaScript checks the structure, after the constructs that only PCRE has are replaced by similar ones. */
 function regex(text: string): string | undefined {
-  if (text.length > 1000 || !LINE.test(text)) return undefined;
-  const similar = text.replace(/\(\?-?[imsx]+\)|(?<=[*+?}])\+|(?<=\(\?)P(?=<)/g, '').replaceAll('(?>', '(?:');
-  // Throws for an invalid expression.
-  RegExp(similar);
-  return text;
+  return text.length <= 1000 && LINE.test(text) && isWellFormedRegex(text) ? text : undefined;
 }
 
 /** The types of the `annotations` section, except `enum`. Of `cidr-list` and `header-map` these parse one item. */
@@ -81,7 +76,7 @@ export const valueTypes: Readonly<Record<string, ValueType>> = {
     parse: (text) => (/^(?:100|\d\d?(?:\.\d+)?)%?$/.test(text) ? Number.parseFloat(text) : undefined),
   },
   port: integer('a port from 1 to 65535', 1, 65_535),
-  regex: unlessThrown('a regular expression of at most 1000 characters', regex),
+  regex: { accepts: 'a regular expression of at most 1000 characters', parse: regex },
   'secret-ref': matching('the name of a Secret', OBJECT),
   'service-ref': matching('a Service as name or name:port', /^[a-z0-9-]{1,63}(?::[a-z0-9-]{1,63})?$/),
   size: unlessThrown('a size such as 65536, 64k or 10M', parseSize),
