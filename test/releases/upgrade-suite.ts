@@ -37,7 +37,9 @@ async function upgradeWithOutage(scene: Scene): Promise<void> {
   await own.apiServer.kill();
   await until(async () => !(await cluster.runtimes[0]!.runs(container)), { what: 'the preflight ends' });
   await own.startApiServer();
-  await upgrade.finally(async () => {
+  try {
+    await upgrade;
+  } finally {
     // Helm cannot record a failure during the outage. Its release stays locked until a rollback.
     const locked = await scene.release.kubectl(
       'get',
@@ -45,7 +47,7 @@ async function upgradeWithOutage(scene: Scene): Promise<void> {
       '--selector=owner=helm,status=pending-upgrade',
     );
     if (locked !== '') console.log(await scene.delivery.rollBack());
-  });
+  }
 }
 
 async function failInEveryWay(scene: Scene): Promise<void> {

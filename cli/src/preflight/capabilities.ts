@@ -52,7 +52,8 @@ export async function folderCapabilities(folder: string, kubeVersion: string): P
     const file = join(folder, name);
     for (const object of await readObjects(file)) {
       if (isDefinition(object)) definitions.push(object);
-      else schemas.push(...openApiKinds(object, file));
+      // Projects publish their definitions together with other objects.
+      else if (object.kind === '') schemas.push(...openApiKinds(object, file));
     }
   }
   const builtIn: Capabilities = {

@@ -121,7 +121,9 @@ forEachCluster(
     test('a folder of schemas stands for the cluster', async () => {
       const folderWith = async (text: string): Promise<string> =>
         `--schema-dir=${dirname(await fileWith(text))}`;
-      const core = await folderWith(JSON.stringify(await cluster().api.json({ path: '/openapi/v3/api/v1' })));
+      const core = await folderWith(
+        `kind: ValidatingAdmissionPolicy\n---\n${JSON.stringify(await cluster().api.json({ path: '/openapi/v3/api/v1' }))}`,
+      );
       expect(await preflight({ libraries }, core)).toMatch(/^0: .*objects fit, \d+ skipped/s);
       expect(await preflight({ libraries, ...misspelt }, core)).toMatch(/^1: .*unknown field/s);
       expect(await preflight({}, await folderWith(''))).toMatch(/^2: .*has no object/s);
