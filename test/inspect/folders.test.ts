@@ -5,10 +5,11 @@ import { expect, test } from 'vitest';
 import type { Answers } from '@haptic/inspect/client';
 import { documents, endpoints, ingress, service } from '../e2e/objects.ts';
 import { site } from '../e2e/site.ts';
+import { asYaml, gateway, route, to } from '../gateway/objects.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { hapticCommand } from '../program/index.ts';
-import { command } from './shop.ts';
+import { command, shop } from './shop.ts';
 
 const { dir, origin } = await site();
 const folder = `--resources=${dir}`;
@@ -59,6 +60,35 @@ test.each(['3.0', '3.4'])('diff names routes, endpoints and new problems for HAP
   expect(out).toContain('error ServiceMissing');
   expect(out).toContain(`HAProxy ${version}: at run time`);
   expect(code).toBe(1);
+});
+
+test.each(['vault.example', '*.vault.example'])(
+  'diff tells that %s stops checking client certificates',
+  async (host) => {
+    const [{ dir: old }, next] = [await shop(), await tempDir()];
+    const guarded = (await readFile(join(old, 'vault.yaml'), 'utf8')).replace(
+      /["']?vault\.example["']?/,
+      `"${host}"`,
+    );
+    await writeFile(join(old, 'vault.yaml'), guarded);
+    await cp(old, next, { recursive: true });
+    await writeFile(join(next, 'vault.yaml'), guarded.replace(/ +annotations: .*\n/, ''));
+    expect((await command('diff', old, next)).out).toContain(
+      `~ ${host}/*  client certificate required → no client certificate`,
+    );
+  },
+);
+
+test('why takes the https listener of a Gateway that also has port 80', async () => {
+  const own = await shop();
+  const secure = { port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'secure' }] } };
+  await own.write(
+    'gateway.yaml',
+    asYaml([gateway('main', [{}, secure]), route('web', [to('app')], { hostnames: ['web.example'] })]),
+  );
+  expect((await command('why', 'https://web.example', `--resources=${own.dir}`)).out).toMatch(
+    /listener +g443\w* \(port 443\)/,
+  );
 });
 
 test('diff gives the reason of a reload, and the lines', async () => {

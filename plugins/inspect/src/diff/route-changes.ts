@@ -5,6 +5,7 @@ import { matchText, routesInForce, targetsOf } from '../routes.ts';
 import type { Served } from '../served.ts';
 import { streamRows } from '../streams.ts';
 import { compareText, listed } from '../wording.ts';
+import { hostTlsChanges } from './host-tls.ts';
 import { changeOf, type FileChange } from './text.ts';
 
 export interface RouteChange {
@@ -19,11 +20,14 @@ export interface RouteChange {
 /** The routes whose requests would be served differently. */
 export function routeChanges(before: Served, after: Served): readonly RouteChange[] {
   const [old, next] = [byMatch(before), byMatch(after)];
+  const ofHostTls = hostTlsChanges(before, after);
   const changes = [...new Set([...old.keys(), ...next.keys()])].flatMap((key) => {
     const [from, to] = [old.get(key), next.get(key)];
     const route = (to ?? from)!;
     const details =
-      from && to ? [...ofRoute(from, to), ...ofBackends(to, before, after)] : [`to ${servedRoute(route).to}`];
+      from && to
+        ? [...ofRoute(from, to), ...ofBackends(to, before, after), ...ofHostTls(to)]
+        : [`to ${servedRoute(route).to}`];
     if (details.length === 0) return [];
     const object = describeRef(route.origin.object);
     return {

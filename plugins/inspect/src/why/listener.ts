@@ -51,6 +51,9 @@ export function entranceOf(trace: Trace): Entrance | undefined {
     );
   }
   const onPort = all.filter(({ numbers }) => numbers.includes(port));
+  // In folders no Service leads port 443 to the listeners of the settings, so a Gateway with that port comes first.
+  if (served.isOfFolders)
+    onPort.sort((a, b) => Number(b.numbers[0] === port) - Number(a.numbers[0] === port));
   const best = nearestToHost(
     trace,
     onPort.length > 0 ? onPort : all.filter(({ source }) => source?.transport !== 'tcp'),

@@ -1,0 +1,32 @@
+import { coveringTables, type Route } from '@haptic/routing';
+import type { Served } from '../served.ts';
+
+/** Tells for a route how the check of client certificates or the passthrough of its host changes. */
+export function hostTlsChanges(before: Served, after: Served): (route: Route) => readonly string[] {
+  const [old, next] = [entriesOf(before), entriesOf(after)];
+  // Gateways have TLS settings of their own.
+  const ofSources = new Set(after.ports.map(({ portKey }) => portKey));
+  return ({ host, listener }) => {
+    const key = coveringTables('', host)[0]!.slice(1);
+    const [from, to] = [old.get(key), next.get(key)];
+    if (from === to || ofSources.has(listener.portKey)) return [];
+    const [had, has] = [modeOf(from), modeOf(to)];
+    return [had === has ? 'the TLS options of the host change' : `${had} → ${has}`];
+  };
+}
+
+function entriesOf(served: Served): ReadonlyMap<string, string> {
+  return new Map(served.map('tls-hosts')?.entries.map(([key, value]) => [key, value] as const));
+}
+
+const MODES: Readonly<Record<string, string>> = {
+  passthrough: 'TLS passed through',
+  required: 'client certificate required',
+  optional: 'client certificate optional',
+  any: 'any client certificate accepted',
+  closed: 'all clients refused',
+};
+
+function modeOf(entry = ''): string {
+  return MODES[entry.split('|')[0]!] ?? 'no client certificate';
+}
