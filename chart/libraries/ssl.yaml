@@ -230,7 +230,7 @@ templateSnippets:
           http-request set-header ssl-client-verify %[var(txn.client)] if tls-checked
           http-request set-header ssl-client-subject-dn %[ssl_c_s_dn(,0,rfc2253)] if tls-checked { ssl_c_used }
           http-request set-header ssl-client-issuer-dn %[ssl_c_i_dn(,0,rfc2253)] if tls-checked { ssl_c_used }
-          {# PEM text, escaped as in URLs. ":" stands for the line ends until then. #}
+          {# PEM text, escaped as in URLs. ":" marks each line end, and becomes %0A after the escaping. #}
           http-request set-header ssl-client-cert '-----BEGIN%%20CERTIFICATE-----%%0A%[ssl_c_der,base64,regsub(".{1,64}",\0:,g),url_enc,regsub(%3A,%0A,g)]-----END%%20CERTIFICATE-----%%0A' if { var(txn.client_flags) -m sub forward }
           acl x-ssl var(txn.client_flags) -m sub x-ssl
           http-request set-header X-SSL-Client-CN %[ssl_c_s_dn(cn)] if x-ssl !{ ssl_c_s_dn(cn) -m reg [[:cntrl:]] }

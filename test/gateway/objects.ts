@@ -4,7 +4,7 @@ import { serviceObject, sliceObject } from '../routing/rules.ts';
 export const GROUP = 'gateway.networking.k8s.io';
 export const CONTROLLER = 'haproxy-haptic.org/gateway-controller';
 
-/** @param id `namespace/name`, or a name in `default`. @param second Of its creation. */
+/** @param id `namespace/name`, or a name in `default`. @param second The seconds of its creationTimestamp. */
 export function object(kind: string, id: string, spec: object, second = 0): KubeObject {
   const [name = '', namespace = 'default'] = id.split('/').toReversed();
   const creationTimestamp = new Date(Date.UTC(2030, 0, 1, 0, 0, second)).toISOString();

@@ -12,7 +12,7 @@ import { startSite, type Site } from './site.ts';
 
 const named = (name: string) => createServer((_request, response) => response.end(name));
 const [a, b] = [{ port: await listen(named('a')) }, { port: await listen(named('b')) }];
-/** Port 1 where the machine has no IPv6. */
+/** An IPv6 endpoint. On a machine without IPv6, its port is the placeholder 1. */
 const six = {
   port: await listen(named('six'), '::1').catch(() => 1),
   addressType: 'IPv6',

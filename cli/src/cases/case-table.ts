@@ -83,7 +83,7 @@ export function parseCases(name: string, table: unknown): readonly Case[] {
   );
 }
 
-/** The answers of the other controllers, as HAPTIC ships them. */
+/** The built-in cases: requests, and the answers expected of the other controllers. */
 export async function shippedCases(): Promise<readonly Case[]> {
   const table = await import('./annotation-cases.json', { with: { type: 'json' } });
   return parseCases('annotation-cases.json', table.default);

@@ -215,7 +215,7 @@ export class Publisher {
 
   /** Missing rights and wrong credentials, for the health check. */
   get problem(): string | undefined {
-    // Quotas and policies of tenants refuse resources too.
+    // Resources of plugins are left out: a tenant's quota or policy can refuse them, which must not fail the health check.
     const writers = this.#writers.filter((writer) => writer !== this.#pluginResources);
     return refusalProblem(writers.flatMap(({ refusal }) => refusal ?? []));
   }

@@ -28,7 +28,7 @@ export default definePlugin({
     libraryWait: milliseconds.default(15_000),
     /** A digest of the operator's plugins and validators, as the chart also writes it on the config. */
     extensions: z.string().optional(),
-    /** How long a config for other extensions is left to the controllers that replace this one. */
+    /** How long this controller waits to be replaced when the config has another `extensions` digest. */
     successorWait: milliseconds.default(180_000),
   }),
   after: ['kube-connection'],

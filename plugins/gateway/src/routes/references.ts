@@ -78,7 +78,7 @@ export class References {
     return { service, port, portName: listed?.name ?? '' };
   }
 
-  /** Faults are in the status of the policy or the Gateway. They never lead to plain text. */
+  /** TLS to a Service port. A fault is reported on the policy or the Gateway, and never falls back to an unencrypted connection. */
   #tls(service: KubeObject, portName: string): BackendTls | Fault | undefined {
     const policies = tlsPoliciesOf(service, portName, this.#lookups);
     this.tlsPolicies.push(...policies);

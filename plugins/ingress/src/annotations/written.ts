@@ -62,7 +62,10 @@ function unknown(tables: AnnotationTables, written: Written, suggests: boolean):
   const outcome = { ...written, kind: 'unknown', closes: false, spelling: {} } as const;
   const library = tables.missingDialect(written.name);
   if (library !== undefined)
-    return { ...outcome, message: `the annotations of ${library} are not switched on` };
+    return {
+      ...outcome,
+      message: `the annotations of ${library} are not switched on (chart value libraries.annotations, or --annotations ${library})`,
+    };
   if (tables.protectsElsewhere(written.name)) {
     return {
       ...outcome,

@@ -29,7 +29,7 @@ const ADVICE = new Map<string, Advice>([
   ['BackendUnsupported', ['error', (object) => `name a Service with endpoints: ${edit(object)}`]],
   ['IngressInvalid', ['error', (object) => `correct the field: ${edit(object)}`]],
   ['RouteInvalid', ['error', (object) => `correct the rule: ${edit(object)}`]],
-  ['ClassMissing', ['error', (object) => `set the class that the message names: ${edit(object)}`]],
+  ['ClassMissing', ['error', (object) => `add the IngressClass, or name one that exists: ${edit(object)}`]],
   [
     'SecretMissing',
     ['error', (object) => `create the Secret, or name one that exists: ${kubectl(object)} get secrets`],

@@ -5,7 +5,7 @@ export interface Written {
   readonly url: string;
   readonly method?: string | undefined;
   readonly clientCertificate?: boolean | undefined;
-  /** `Name: value` each. */
+  /** Each has the form `Name: value`. */
   readonly headers: readonly string[];
 }
 

@@ -45,5 +45,5 @@ function hostHint({ served, host }: Trace, portKey: string): string {
     host,
     keys.map(hostsOf).filter((name) => name !== host),
   );
-  return `${near ? `did you mean ${near}? ` : ''}\`haptic routes\` lists the hosts; objects of another class or of an unwatched namespace are not served`;
+  return `${near ? `did you mean ${near}? ` : ''}\`haptic routes\` lists the hosts; objects of another class, an unknown Gateway or an unwatched namespace are not served`;
 }

@@ -44,7 +44,7 @@ interface Host {
 export class Hosts {
   readonly #ingresses: readonly ReadIngress[];
   readonly #options: HostOptions;
-  /** Canaries and rules with aliases, `host-regex` or `host-rules`, which affect others. Most clusters have few. */
+  /** Hosts with rules that affect other rules: canaries, aliases, `host-regex` or `host-rules`. Most clusters have few. */
   readonly #affecting = new Map<string, Host>();
   readonly #protections = new Map<string, Protections>();
   #all: Map<string, Host> | undefined;
