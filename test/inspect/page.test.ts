@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { accessibilityProblems, chromiumPath, startBrowser } from '../browser/index.ts';
 import { up, type Up } from '../e2e/haptic-process.ts';
-import { documents, ingress } from '../e2e/objects.ts';
+import { documents, endpoints, ingress, service } from '../e2e/objects.ts';
 import { answer } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
@@ -24,6 +24,15 @@ const LOOKS = [
   { width: 400, colorScheme: 'dark' },
 ] as const;
 const screenshots = process.env['HAPTIC_SCREENSHOTS'];
+const HOSTS = process.env['HAPTIC_SOAK'] === '1' ? 3_000 : 50;
+
+function hostObjects(name: string, port: number): string {
+  return documents(
+    ingress(name, `${name}.${'long'.repeat(15)}.example`, { '/': name }),
+    service(name),
+    endpoints(name, port),
+  );
+}
 
 forEachVersion(
   ({ binary }) => {
@@ -38,11 +47,7 @@ forEachVersion(
         await site.write('refused.yaml', REFUSED);
         await site.write(
           'many.yaml',
-          documents(
-            ...Array.from({ length: 50 }, (_, at) =>
-              ingress(`z${at}`, `z${at}.${'long'.repeat(15)}.example`, { '/': 'app' }),
-            ),
-          ),
+          documents(...Array.from({ length: HOSTS }, (_, at) => hostObjects(`z${at}`, site.origin.port))),
         );
         run = await up({
           haproxy: binary,
@@ -53,6 +58,18 @@ forEachVersion(
         browser = await startBrowser();
       });
 
+      test(`opens with ${HOSTS} hosts`, async () => {
+        await using page = await browser.newPage();
+        const times: number[] = [];
+        while (times.length < 5) {
+          const start = performance.now();
+          await page.goto(url);
+          times.push(Math.round(performance.now() - start));
+        }
+        console.log(`the page opens in ${times.join(', ')} ms`);
+        expect(await page.locator('.card').last().innerText()).toContain('0 requests');
+      });
+
       test('works by keyboard and without JavaScript', async () => {
         await Promise.all([answer(run.port), answer(run.port)]);
         await using page = await browser.newPage({ javaScriptEnabled: false });
@@ -61,7 +78,7 @@ forEachVersion(
           /app\.example\s+\/\*[^]*default\/app:80\s+up app-\d+[^]*2 requests/,
         );
         await page.getByRole('link', { name: 'Next' }).press('Enter');
-        await page.getByText('Page 2 of 2').waitFor();
+        await page.getByText('Page 2 of').waitFor();
         // The link to the content and five views come before the box.
         for (let stop = 0; stop < 7; stop += 1) await page.keyboard.press('Tab');
         await page.keyboard.insertText("curl 'http://refused.example/' \\\n  -H 'accept: */*'");
