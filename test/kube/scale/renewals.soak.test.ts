@@ -32,7 +32,8 @@ async function createHosts(cluster: World['cluster']): Promise<string> {
   await manyAtOnce(SITES, async (index) => {
     const name = siteName(index);
     const object = ingress(name, siteHost(index), 'app', { tls: [{ secretName: name }] });
-    await createObject(cluster.api, resources.secrets, (await secretOf(namespace, index, 'first')).object);
+    const secret = (await secretOf(namespace, index, 'first')).object;
+    await createObject(cluster.api, resources.secrets, { ...secret, metadata: { namespace, name } });
     await createObject(cluster.api, resources.ingresses, { ...object, metadata: { namespace, name } });
   });
   return namespace;
@@ -42,8 +43,9 @@ async function createHosts(cluster: World['cluster']): Promise<string> {
 async function serve(world: World, haproxy: string) {
   const { namespace } = world;
   const port = await freePort();
-  const listeners = { i80: { bind: `127.0.0.1:${world.port}` } };
-  const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${port}` } } };
+  // An agent refuses a port that the other pod holds, but does not try ranges.
+  const listeners = { i80: { bind: `127.0.0.1:${world.port}-${world.port}` } };
+  const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${port}-${port}` } } };
   const libraries = libraryObjects(namespace, 'all', ['base', 'ingress', 'ssl']);
   await world.install();
   await world.apply(
