@@ -1,4 +1,4 @@
-import { createVitest, parseCLI, TestsNotFoundError, type TestModule } from 'vitest/node';
+import { createVitest, parseCLI, TestsNotFoundError, type Reporter, type TestModule } from 'vitest/node';
 import { printTotals, totalsOf } from './totals-reporter.ts';
 
 /**
@@ -25,13 +25,25 @@ function firstError(module: TestModule, unhandled: readonly UnhandledError[]): s
   return message.replaceAll(/\s+/g, ' ').slice(0, 300);
 }
 
+/** vitest prints errors at the end of a run, which takes long or may be cut off. */
+const earlyErrors: Reporter = {
+  onTestCaseResult(test) {
+    const [error] = test.result().errors ?? [];
+    if (error === undefined) return;
+    const text = [error.stack ?? error.message, error.diff ?? '']
+      .map((part) => part.slice(0, 1_500))
+      .join('\n');
+    console.log(`error in ${test.module.relativeModuleId}: ${test.fullName}\n${text}`);
+  },
+};
+
 async function run(args: readonly string[]): Promise<void> {
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
   Object.assign(process.env, { TEST: 'true', VITEST: 'true', NODE_ENV: process.env['NODE_ENV'] ?? 'test' });
   const vitest = await createVitest({
     ...options,
     watch: false,
-    reporters: options.reporters ?? ['default'],
+    reporters: options.reporters ?? ['default', earlyErrors],
   });
   const { testModules, unhandledErrors } = await vitest.start(filter);
   let unhandled = unhandledErrors as UnhandledError[];
