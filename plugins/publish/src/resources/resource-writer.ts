@@ -85,11 +85,7 @@ export class ResourceWriter {
     this.#attempts.end();
   }
 
-  async #read({
-    declared,
-    config,
-    versions,
-  }: DesiredResources): Promise<{
+  async #read({ declared, config, versions }: DesiredResources): Promise<{
     readonly resources: readonly DeclaredResource[];
     readonly unknown: number;
   }> {
