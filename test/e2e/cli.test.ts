@@ -68,7 +68,7 @@ test.each(commands)('the help of haptic %s', async (command) => {
 
 test('every command has a help file', async () => {
   const { out } = await parse(['--help']);
-  const listed = [...out.matchAll(/^ {2}([a-z-]+) \[/gm)].map(([, name]) => name);
+  const listed = [...out.matchAll(/^ {2}([a-z][a-z-]*) /gm)].map(([, name]) => name);
   expect(listed.filter((name) => name !== 'help')).toEqual(commands.filter((name) => /^[a-z-]+$/.test(name)));
 });
 
