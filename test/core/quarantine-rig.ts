@@ -13,7 +13,7 @@ import { evaluateAround, type Around } from '../../core/src/quarantine/evaluate-
 import type { Failure } from '../../core/src/quarantine/problems.ts';
 import { Quarantine } from '../../core/src/quarantine/quarantine.ts';
 import { SecurityFieldsOfKinds } from '../../core/src/quarantine/security-fields.ts';
-import { Store } from '../../core/src/store/index.ts';
+import { recordingView, Store } from '../../core/src/store/index.ts';
 import { fakeClock } from '../../core/src/testing/fake-clock.ts';
 import { memoryLog } from '../../core/src/testing/memory-log.ts';
 
@@ -90,7 +90,7 @@ export function quarantineRig(store?: StateStore) {
     },
     judge: async (subject: RenderSubject): Promise<Judged> => {
       stage.attempts++;
-      const served = [...subject.view.watch('ingresses').list()];
+      const served = [...recordingView(subject.view).watch('ingresses').list()];
       const failing = served.find(({ spec }) => (spec as { fail?: string }).fail !== undefined);
       if (failing !== undefined) {
         const where = `main:${(failing.spec as { fail: string }).fail}:1`;

@@ -5,6 +5,8 @@ export interface WatchView {
   /** False for an optional watch that the source cannot provide. */
   readonly served: boolean;
   list(): readonly KubeObject[];
+  /** As `list`, for uses that do not affect the result of a render. After `list`, every change of the watch causes a render. */
+  peek?(): readonly KubeObject[];
   get(namespace: string, name: string): KubeObject | undefined;
   /**
    * Objects whose fields equal `keys`. `index` is one of the watch's `indexBy` paths, or several joined by `,`.

@@ -57,3 +57,13 @@ it('renders for an object that a judge looks for later in a running render', asy
   await rig.clock.advance(2_000);
   expect(seen).toEqual([false, true, true]);
 });
+
+it('does not suspect unread objects when a refusal names no object', async () => {
+  await using rig = await start();
+  rig.custom = async ({ view }, findings) => {
+    if (view.watch('ingresses').get('ns', 'bad')) findings.add({ severity: 'error', message: 'no' });
+  };
+  for (const name of 'stuvwxyz') await put(rig, 'slices', slice(name, 'unread'));
+  await put(rig, 'ingresses', ingress('bad'));
+  expect(rig.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' } }]);
+});

@@ -1,4 +1,5 @@
 import type { KubeObject, ObjectRef, StoreView } from '../contract/index.ts';
+import { wasLookedUp } from '../store/index.ts';
 import { canonicalJson } from '../tools/canonical-json.ts';
 import { sha256 } from '../tools/sha256.ts';
 
@@ -18,12 +19,14 @@ export function keyOfObject({ watch, object }: WatchedObject): string {
   return keyOf(watch, object.metadata);
 }
 
-/** Finds the referenced object in every watch of the view that has it. */
+/** Finds the referenced object in the watches that renders read it from. Several libraries may watch one kind. */
 export function findObjects(view: StoreView, ref: ObjectRef): readonly WatchedObject[] {
-  return view.watches.flatMap((watch) => {
+  const found = view.watches.flatMap((watch) => {
     const object = view.watch(watch).get(ref.namespace, ref.name);
     return object?.kind === ref.kind && object.apiVersion === ref.apiVersion ? [{ watch, object }] : [];
   });
+  const read = found.filter(({ watch, object }) => wasLookedUp(view, watch, object));
+  return read.length > 0 ? read : found;
 }
 
 /** Whether both are revisions of one object. False if it was deleted and created again. */

@@ -1,4 +1,5 @@
 import type { FleetFacts, KubeObject, MergedConfig, StoreView } from '../contract/index.ts';
+import { wasLookedUp } from '../store/index.ts';
 import { isSameObject, keyOfObject, type WatchedObject, type Revisions } from './identity.ts';
 import type { KnownRevisions } from './known-revisions.ts';
 
@@ -77,12 +78,12 @@ export class Reference {
     );
   }
 
-  /** Objects whose content was not accepted yet; undefined if there are more than `most`. */
+  /** Objects that renders read and whose content was not accepted yet; undefined if there are more than `most`. */
   changed(view: StoreView, most: number): readonly WatchedObject[] | undefined {
     const changed: WatchedObject[] = [];
     for (const watch of view.watches) {
       for (const object of view.watch(watch).list()) {
-        if (this.hasAccepted({ watch, object })) continue;
+        if (!wasLookedUp(view, watch, object) || this.hasAccepted({ watch, object })) continue;
         changed.push({ watch, object });
         if (changed.length > most) return undefined;
       }

@@ -1,4 +1,4 @@
-export { recordingView } from './recording-view.ts';
+export { recordingView, wasLookedUp } from './recording-view.ts';
 export { fixtureView, overlay, type Overlay } from './snapshot.ts';
 export { Store } from './store.ts';
 export { Substitutions } from './substitution.ts';

@@ -36,13 +36,14 @@ export class Lookups {
   }
 
   /** Whether no lookup can find the object. False for a watch without lookups: its purpose may be to trigger renders. */
-  misses({ object: { namespace, name }, before, after }: StoreChange): boolean {
-    if (this.#isListed || this.#size === 0) return false;
-    if (this.#namesByNamespace.get(namespace)?.has(name) === true) return false;
-    return ![before, after].some((object) => object !== undefined && this.#hasKeysOf(object));
+  misses({ before, after }: StoreChange): boolean {
+    return this.#size > 0 && ![before, after].some((object) => object !== undefined && this.find(object));
   }
 
-  #hasKeysOf(object: KubeObject): boolean {
+  /** Whether one of the lookups finds the object. */
+  find(object: KubeObject): boolean {
+    const { namespace = '', name } = object.metadata;
+    if (this.#isListed || this.#namesByNamespace.get(namespace)?.has(name) === true) return true;
     return this.#keysByIndex
       .entries()
       .some(([index, keys]) => keys.has(this.#keysOf(index, object).join('\0')));

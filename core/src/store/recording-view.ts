@@ -16,6 +16,11 @@ export function recordingView(view: StoreView): StoreView {
   return views.get(view)!;
 }
 
+/** Whether a render or a judge has looked for the object in this watch. */
+export function wasLookedUp(view: StoreView, watch: string, object: KubeObject): boolean {
+  return view instanceof Snapshot && view.watch(watch).lookups.find(object);
+}
+
 function recordingWatch(table: WatchTable): WatchView {
   if (!watches.has(table)) watches.set(table, new RecordingWatch(table));
   return watches.get(table)!;
@@ -32,6 +37,10 @@ class RecordingWatch implements WatchView {
 
   list(): readonly KubeObject[] {
     this.#table.lookups.addList();
+    return this.#table.list();
+  }
+
+  peek(): readonly KubeObject[] {
     return this.#table.list();
   }
 

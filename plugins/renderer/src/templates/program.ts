@@ -145,11 +145,7 @@ export class Program {
       const expression = source.text.slice(start, end).replaceAll(/\s+/g, ' ');
       const short =
         expression.length > EXPRESSION_WIDTH ? `${expression.slice(0, EXPRESSION_WIDTH - 1)}…` : expression;
-      const said = withoutSecretValues(
-        error.message,
-        { config: this.#config, view },
-        rt.declarations.isSecret,
-      );
+      const said = withoutSecretValues(error.message, view, rt.declarations.isSecret);
       const message = said.replace('{}', () => short);
       const isRule = error instanceof RuleError;
       const problem = { ...source.problem(start, message), ...(isRule && { isRule }) };

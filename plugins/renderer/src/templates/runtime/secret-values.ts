@@ -1,4 +1,4 @@
-import type { KubeObject, RenderInput } from '@haptic/core/contract';
+import type { KubeObject, StoreView } from '@haptic/core/contract';
 import { decodeBase64 } from './pem.ts';
 
 /** Minimum length of a redacted text. Shorter texts occur by chance. */
@@ -10,14 +10,12 @@ const QUOTED = /"(?:[^"\\]|\\.)*"/g;
 /** The placeholder for the expression. Text of templates is not secret. */
 const EXPRESSION = '"{}"';
 
-type Watched = Pick<RenderInput, 'config' | 'view'>;
-
-function secretsOf({ config, view }: Watched): readonly KubeObject[] {
+function secretsOf(view: StoreView): readonly KubeObject[] {
   return view.watches.flatMap((name) => {
-    // After a list, every change of the watch would cause a render.
-    if (config.watchedResources[name]?.resources !== 'secrets') return [];
     const watch = view.watch(name);
-    return [...watch.list(), ...watch.unavailable()].filter(({ kind }) => kind === 'Secret');
+    return [...(watch.peek?.() ?? watch.list()), ...watch.unavailable()].filter(
+      ({ kind }) => kind === 'Secret',
+    );
   });
 }
 
@@ -30,8 +28,8 @@ function decoded(base64: string): readonly string[] {
 }
 
 /** All values of Secrets in the view, encoded and decoded. */
-function valuesOf(watched: Watched): readonly string[] {
-  return secretsOf(watched).flatMap(({ data, stringData }) => [
+function valuesOf(view: StoreView): readonly string[] {
+  return secretsOf(view).flatMap(({ data, stringData }) => [
     ...textsOf(data).flatMap((text) => [text, ...decoded(text)]),
     ...textsOf(stringData),
   ]);
@@ -56,8 +54,8 @@ function unquoted(quoted: string): string {
  *
  * @param isSecret The error is in a secret part, so all values are removed.
  */
-export function withoutSecretValues(message: string, watched: Watched, isSecret: boolean): string {
-  const values = valuesOf(watched);
+export function withoutSecretValues(message: string, view: StoreView, isSecret: boolean): string {
+  const values = valuesOf(view);
   const words = [...values, ...values.flatMap((value) => value.split(/[\s:,;]+/))].filter(
     (word) => word.length >= SHORTEST_WORD,
   );
