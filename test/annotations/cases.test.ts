@@ -10,9 +10,7 @@ const run = (cases: readonly Case[], haproxy: string): Promise<Row[]> =>
   runCases(cases, { haproxy, log: memoryLog(), signal: new AbortController().signal });
 const failed = (rows: readonly Row[]): Row[] => rows.filter(({ outcome }) => outcome === 'failed');
 
-const further = globSync(join(import.meta.dirname, '../data/cases/*.json')).flatMap((file) =>
-  parseCases(file, JSON.parse(readFileSync(file, 'utf8'))),
-);
+const tables = join(import.meta.dirname, '../data/cases');
 
 forEachVersion(({ binary }) => {
   test("requests get the other controller's answer, or ours", async () => {
@@ -20,13 +18,15 @@ forEachVersion(({ binary }) => {
     expect(failed(rows)).toEqual([]);
     expect(rows).toHaveLength(205);
   });
-
-  test('the tables of test/data/cases hold', async () => {
-    expect(failed(await run(further, binary))).toEqual([]);
-  });
 });
 
 forEachVersion(({ binary }) => {
+  // One by one: the cases of a run share a namespace, whose rules without a host affect all its hosts.
+  test.each(globSync('*.json', { cwd: tables }))('the table %s holds', async (file) => {
+    const cases = parseCases(file, JSON.parse(readFileSync(join(tables, file), 'utf8')));
+    expect(failed(await run(cases, binary))).toEqual([]);
+  });
+
   test('the runner notices each kind of wrong answer', async () => {
     const wrong = [
       ...[

@@ -2,9 +2,10 @@ import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { ingress, ingressClass, service } from '../kube/e2e/objects.ts';
 import { hapticCommand } from '../program/index.ts';
 import { place, root } from './haptic-process.ts';
 
@@ -23,6 +24,7 @@ const runBy: Readonly<Record<string, string>> = {
 const notRun: Readonly<Record<string, string>> = {
   'docs/admission.md': 'needs an API server that calls the webhook: test/kube/admission',
   'docs/agent.md': 'names an agent on another machine: test/agent/tls.test.ts starts one with these options',
+  'docs/cases.md': 'the form of the tables that test/annotations/cases.test.ts runs',
   'docs/certificates.md': 'needs an API server: test/kube/certificates',
   'docs/settings.md': 'one line of a template',
   'docs/testing.md': 'shows how tests of this project begin',
@@ -51,9 +53,12 @@ async function documented(): Promise<readonly Example[]> {
 const examples = await documented();
 const here = examples.filter(({ page }) => !(page in runBy) && !(page in notRun));
 const blocks = here.filter(({ language }) => language === 'yaml');
-const isHost = ({ text }: Example): boolean => 'plugins' in (parse(text) as object);
+const firstDocument = (text: string): object => parseAllDocuments(text)[0]!.toJS() as object;
+const isHost = ({ text }: Example): boolean => 'plugins' in firstDocument(text);
 /** A Kubernetes object for a folder of `haptic up`. */
-const isObject = ({ text }: Example): boolean => 'kind' in (parse(text) as object);
+const isObject = ({ text }: Example): boolean => 'kind' in firstDocument(text);
+/** The annotations of an Ingress. */
+const isMetadata = ({ text }: Example): boolean => text.startsWith('metadata:');
 
 test('every code block of the documentation is run by a test', async () => {
   for (const [page, file] of Object.entries(runBy))
@@ -110,8 +115,18 @@ forEachVersion(
       },
     );
 
+    test.each(blocks.filter(isMetadata))('the annotations of $page are known and valid', async ({ text }) => {
+      const folder = await tempDir();
+      const metadata = { name: 'app', ...(parse(text) as { metadata: object }).metadata };
+      const objects = [ingressClass, service('app'), { ...ingress('app', 'app.test', 'app'), metadata }];
+      await writeFile(join(folder, 'app.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+      const { stdout } = await haptic('render', `--resources=${folder}`, `--out=${join(folder, 'out')}`);
+      expect(stdout).toContain('NoEndpoints');
+      expect(stdout).not.toMatch(/"Annotation(?!ObjectMissing)/);
+    });
+
     const pages = Map.groupBy(
-      blocks.filter((example) => !isHost(example) && !isObject(example)),
+      blocks.filter((example) => !isHost(example) && !isObject(example) && !isMetadata(example)),
       ({ page }) => page,
     );
     test.each([...pages])('the configuration of %s is valid', async (_page, parts) => {

@@ -83,6 +83,7 @@ forEachVersion(
         {
           event: 'serving',
           url: `http://localhost:${run.port}`,
+          page: expect.stringMatching(/^http:\/\/localhost:\d+\/inspect\/$/),
           haproxyVersion: expect.stringMatching(/^\d+\.\d+\.\d+/),
           routes: [{ host: HOST, path: '/*', to: 'default/app:80', from: 'Ingress default/app' }],
         },

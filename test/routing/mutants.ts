@@ -29,8 +29,8 @@ export const mutations: readonly Mutation[] = [
   {
     what: 'the shortest regular expression comes first',
     file: 'precedence.ts',
-    from: 'b.pathKey.length - a.pathKey.length',
-    to: 'a.pathKey.length - b.pathKey.length',
+    from: 'lengthOf(b) - lengthOf(a)',
+    to: 'lengthOf(a) - lengthOf(b)',
   },
   {
     what: 'regular expressions come before exact paths',

@@ -1,5 +1,6 @@
 # Every library and every optional object: the largest release.
-libraries: { ingress: true, annotations: [ingress-nginx, haproxy-ingress, haproxytech] }
+libraries: { ingress: true, gateway: true, annotations: [ingress-nginx, haproxy-ingress, haproxytech] }
+gatewayClass: { create: false }
 webhook: { enabled: true }
 ingressClass: { create: true, default: true }
 haproxy:
