@@ -92,7 +92,7 @@ const cases: Readonly<Record<string, readonly [readonly Arrange[], RegExp, 'old'
   'a foreign pod with the same labels': [[lookAlike], /^prepared/, 'new'],
   'a terminating pod': [[stuck], /^abort.*old pods to end/, 'new'],
   'a retry after a timeout': [
-    [stuck, (fleet) => fleet.prepare(), set({ endsPods: true, timeoutAt: undefined })],
+    [stuck, (fleet) => fleet.prepare(), at('GET configmaps', set({ endsPods: true, timeoutAt: undefined }))],
     /^prepared/,
     'new',
   ],
