@@ -7,6 +7,9 @@ const PASSING =
 /** The nodes and the control plane create their Leases when they get to it. */
 const OF_KUBERNETES = /^kube-(?:node-lease|system)\/Lease\//;
 
+/** The rights of users that tests create. */
+const OF_TESTS = /Role(?:Binding)?\/user-[0-9a-f]{16}$/;
+
 /** All objects of the cluster, as `namespace/kind/name`. */
 export async function inventory(cluster: NodeCluster): Promise<ReadonlySet<string>> {
   const kinds = (await cluster.kubectl(['api-resources', '--verbs=list', '--output=name'])).split('\n');
@@ -20,5 +23,5 @@ export async function inventory(cluster: NodeCluster): Promise<ReadonlySet<strin
     `--output=${columns}`,
   ]);
   const objects = list.split('\n').map((line) => line.trim().replaceAll(/\s+/g, '/'));
-  return new Set(objects.filter((object) => !OF_KUBERNETES.test(object)));
+  return new Set(objects.filter((object) => !OF_KUBERNETES.test(object) && !OF_TESTS.test(object)));
 }
