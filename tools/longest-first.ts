@@ -23,6 +23,7 @@ export const LONG = [
   'test/agent/sequences.test.ts',
   'test/e2e/quarantine.test.ts',
   'test/e2e/kills.test.ts',
+  'test/annotations/cases.test.ts',
 ];
 
 /** Starts the longest test files first, also after a clone, when vitest knows no durations. */

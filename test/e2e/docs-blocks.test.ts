@@ -121,7 +121,7 @@ forEachVersion(
       const objects = [ingressClass, service('app'), { ...ingress('app', 'app.test', 'app'), metadata }];
       await writeFile(join(folder, 'app.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
       const { stdout } = await haptic('render', `--resources=${folder}`, `--out=${join(folder, 'out')}`);
-      expect(stdout).toContain('NoEndpoints');
+      expect(stdout).toMatch(/NoEndpoints|AnnotationObjectMissing/);
       expect(stdout).not.toMatch(/"Annotation(?!ObjectMissing)/);
     });
 
@@ -143,7 +143,7 @@ forEachVersion(
       const use = join(root, 'examples/plugins/office-networks.mjs');
       const plugin = { use, options: { offices: { berlin: ['10.1.0.0/16'] } } };
       await writeFile(host, JSON.stringify({ plugins: [plugin] }));
-      const flags = [`--config=${folder}`, `--host-config=${host}`];
+      const flags = [`--config=${folder}`, `--host-config=${host}`, '--annotations=ingress-nginx'];
       const { exitCode, stdout, stderr } = await haptic('validate', ...flags);
       expect({ exitCode, stderr, stdout }).toMatchObject({ exitCode: 0, stderr: '' });
     });

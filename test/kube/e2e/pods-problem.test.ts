@@ -6,6 +6,7 @@ import { forEachCluster } from '../../cluster/index.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { until } from '../../haproxy/until.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
+import { LIBRARIES } from './installation.ts';
 import { World, type Controller } from './world.ts';
 
 const SLOW = 180_000;
@@ -39,7 +40,7 @@ forEachCluster(
       const { files: tls } = await MountedSecret.create(await tlsContents(authority, CONTROLLER));
       const deployAgent = { mode: 'discover', tls };
 
-      const rules = controllerRules();
+      const rules = controllerRules(LIBRARIES);
       const blind = rules.namespace.filter(({ resources }) => !resources.includes('pods'));
       const kubeconfig = await world.controllerKubeconfig({ ...rules, namespace: blind });
       const refused = await world.startController([], { haproxy, kubeconfig, deployAgent });
