@@ -8,7 +8,7 @@ const PASSING =
 const OF_KUBERNETES = /^kube-(?:node-lease|system)\/Lease\//;
 
 /** The rights of users that tests create. */
-const OF_TESTS = /Role(?:Binding)?\/user-[0-9a-f]{16}$/;
+const OF_TESTS = /Role(?:Binding)?\/user-[0-9a-f]+$/;
 
 /** All objects of the cluster, as `namespace/kind/name`. */
 export async function inventory(cluster: NodeCluster): Promise<ReadonlySet<string>> {
