@@ -54,6 +54,7 @@ export function readWritten(
   const spelling: Record<string, string> = {};
   for (const entry of evaluated) {
     const respelt = own.get(entry.row.name);
+    if (chosen.has(entry.row.name)) inheritMissing(entry, evaluated);
     if (entry.problem) blame(tables, entry, respelt, revised);
     // A Secret may be missing only from the objects at hand, and a protection must not get lost in a move.
     const stays =
@@ -70,6 +71,15 @@ export function readWritten(
     )
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
+}
+
+/** A protection that depends on an annotation whose Secret is missing is not invalid: admission must allow the Secret to come later. */
+function inheritMissing(entry: Evaluated<unknown>, all: readonly Evaluated<unknown>[]): void {
+  if (entry.problem?.kind !== 'inactive' || !entry.row.content.security) return;
+  const need = all.find(
+    ({ row, problem }) => problem?.kind === 'missing' && entry.row.needs.includes(row.name),
+  );
+  if (need?.problem) entry.problem = need.problem;
 }
 
 export function isProblem({ kind }: Outcome): boolean {
