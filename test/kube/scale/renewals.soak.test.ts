@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createObject, replaceObject } from '@haptic/kube';
@@ -19,12 +18,14 @@ import { cpuSeconds, percentile, tell, timeUntil } from './measure.ts';
 import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
 
 const SITES = 3_000;
+/** For handshakes with one pod. `show ssl cert` would lock the certificates, and the agent would fall back to a reload. */
+const OWN_BIND =
+  '{% if length(settings.ssl.listeners) > 0 %}\nbind unix@{{ (haproxy.paths.workerSocket + ".tls") | raw }} name i80-pod {% include "ssl-bind-options" %}\n{% endif %}\n';
 const WAIT = { deadlineMs: 60_000 };
 
 async function secretOf(namespace: string, index: number, commonName: string) {
   const pair = await issue(commonName, [siteHost(index)]);
-  const { serialNumber } = new X509Certificate(pair.cert);
-  return { index, serialNumber, object: tlsSecret(namespace, siteName(index), pair) };
+  return { index, object: tlsSecret(namespace, siteName(index), pair) };
 }
 
 async function createHosts(cluster: World['cluster']): Promise<string> {
@@ -52,7 +53,10 @@ async function serve(world: World, haproxy: string) {
     ingressClass,
     service('app'),
     ...libraries,
-    configObject(namespace, libraries, { settings: { listeners, ssl } }),
+    configObject(namespace, libraries, {
+      settings: { listeners, ssl },
+      templateSnippets: { 'frontend-bind-pod': { template: OWN_BIND } },
+    }),
   );
   const pods = await Promise.all(
     ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true })),
@@ -63,37 +67,36 @@ async function serve(world: World, haproxy: string) {
       pods.map(({ socketPath }) => runtimeCommand(join(dirname(socketPath), 'worker.sock'), command)),
     );
   await until(async () => (await askAll('show ssl crt-list')).every((text) => text.includes('https')), WAIT);
-  return { world, port, controller, askAll };
+  return { world, pods, controller, askAll };
 }
 
 type Serving = Awaited<ReturnType<typeof serve>>;
 
-/** Milliseconds from the last answer of the API server until both pods have shown each new certificate. */
-async function renew(
-  { world, port, controller, askAll }: Serving,
-  first: number,
-  count: number,
-): Promise<number> {
+/** Milliseconds from the last answer of the API server until both pods serve the certificate that was written last. */
+async function renew({ world, pods, controller }: Serving, first: number, count: number): Promise<number> {
   const { namespace, cluster } = world;
   const renewed = await Promise.all(
     Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, 'renewed')),
   );
   await untilIdle(controller.pid);
-  await manyAtOnce(count, (at) => {
+  const write = (at: number): Promise<unknown> => {
     const key = { resource: resources.secrets, namespace, name: siteName(first + at) };
     return replaceObject(cluster.api, key, renewed[at]!.object);
-  });
+  };
+  const isServed = async (index: number): Promise<boolean> => {
+    const paths = pods.map(({ socketPath }) => join(dirname(socketPath), 'worker.sock.tls'));
+    const seen = await Promise.all(paths.map((path) => handshake(0, siteHost(index), { path })));
+    return seen.every(({ certificate }) => certificate === 'renewed');
+  };
+  await manyAtOnce(count - 1, write);
+  await write(count - 1);
   const since = performance.now();
-  for (const { index, serialNumber } of renewed) {
-    const command = `show ssl cert certs/${namespace}_${siteName(index)}.pem`;
-    await timeUntil(async () => (await askAll(command)).every((text) => text.includes(serialNumber)), {
-      since,
-      deadlineMs: 15_000,
-    });
-  }
-  const ms = performance.now() - since;
-  for (const { index } of renewed)
-    expect((await handshake(port, siteHost(index))).certificate).toBe('renewed');
+  // Handshakes without a pause would take one of the cores.
+  const ms = await timeUntil(() => sleep(10).then(() => isServed(first + count - 1)), {
+    since,
+    deadlineMs: 15_000,
+  });
+  for (const { index } of renewed) expect(await isServed(index)).toBe(true);
   return ms;
 }
 
