@@ -6,11 +6,13 @@ import { marked, Scene } from './scene.ts';
 
 const plugin = `
 import { definePlugin, TEMPLATE_NAMES, z } from '@haptic/core/contract';
-const helper = { name: 'own', signature: 'own() → text', doc: 'A word.', minArgs: 0, maxArgs: 0, call: () => 'extended' };
+const helper = { name: 'ownWord', signature: 'ownWord() → text', doc: 'A word.', minArgs: 0, maxArgs: 0, call: () => 'extended' };
 const setup = ({ use }) => use(TEMPLATE_NAMES).helper(helper);
 export default definePlugin({ name: 'own', apiVersion: 1, options: z.strictObject({}), setup });
 `;
 const controller = { plugins: [{ use: './own.mjs' }], pluginFiles: { 'own.mjs': plugin } };
+/** No node has this label. Unlike a node selector, it does not apply to the Jobs. */
+const nowhere = { topologyKey: 'nowhere', maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' };
 
 onNodes('a release that changes plugins', (cluster) => {
   test('old controllers outlive a stuck rollout of a plugin and its template', async () => {
@@ -19,7 +21,7 @@ onNodes('a release that changes plugins', (cluster) => {
     await scene.step('a restart with the own host configuration', async () => {
       await scene.apply({
         ...marked('former'),
-        controller: { ...controller, nodeSelector: { nowhere: 'true' } },
+        controller: { ...controller, topologySpreadConstraints: [nowhere] },
       });
       const old = (await scene.release.pods('controller')).find(({ status }) => status.phase === 'Running')!;
       await scene.release.killContainer(old, 'controller');
@@ -28,7 +30,7 @@ onNodes('a release that changes plugins', (cluster) => {
     });
     const next = { ...controller, pluginFiles: { 'own.mjs': `${plugin}// 2` } };
     await scene.step('a template that needs the plugin', () =>
-      scene.expectQuietUpgrade({ ...marked('{{ own() }}'), controller: next }, 'extended'),
+      scene.expectQuietUpgrade({ ...marked('{{ ownWord() }}'), controller: next }, 'extended'),
     );
   });
 });

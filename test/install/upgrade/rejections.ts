@@ -1,7 +1,9 @@
-import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectionPath, configResource, type KubeApi } from '@haptic/kube';
+import type { KubeObject } from '@haptic/core/contract';
+import { systemClock } from '@haptic/core/host';
+import { memoryLog } from '@haptic/core/testing';
+import { configResource, Reflector, type KubeApi } from '@haptic/kube';
 import type { Pod } from '../release.ts';
 
 /** A controller that stops answers for five more seconds. */
@@ -14,15 +16,22 @@ export async function rejectionsDuring(
   work: () => Promise<unknown>,
 ): Promise<readonly string[]> {
   const signs = new Set<string>();
-  const watch = await api.stream({
-    path: collectionPath(configResource, namespace),
-    query: { watch: 'true' },
+  const note = (configs: readonly KubeObject[]): void => {
+    for (const status of configs.map((config) => JSON.stringify(config['status'] ?? {})))
+      if (status.includes('"False"')) signs.add(`status ${status}`);
+  };
+  // A single watch would end when the definition of the kind is updated.
+  const reflector = new Reflector({
+    api,
+    namespace,
+    resource: configResource,
+    clock: systemClock,
+    log: memoryLog(),
+    handler: { replace: note, apply: ({ upserts }) => note(upserts), notServed: () => undefined },
   });
-  const lines = createInterface(watch).on('error', () => undefined);
-  lines.on('line', (line) => {
-    const status = JSON.stringify((JSON.parse(line) as { object: { status?: object } }).object.status ?? {});
-    if (status.includes('"False"')) signs.add(`status ${status}`);
-  });
+  const stop = new AbortController();
+  const watching = reflector.run(stop.signal);
+  await reflector.synced;
 
   const path = `/api/v1/namespaces/${namespace}/pods`;
   async function ask({ metadata: { name }, status: { podIP } }: Pod): Promise<void> {
@@ -48,7 +57,8 @@ export async function rejectionsDuring(
       await Promise.allSettled(items.map(ask));
     }
   } finally {
-    watch.destroy();
+    stop.abort();
+    await watching;
   }
   await working;
   return [...signs];
