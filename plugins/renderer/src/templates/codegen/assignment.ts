@@ -39,6 +39,8 @@ export function assign(
 
 function takenName({ names, macros }: UnitContext, name: string): string | undefined {
   if (name === 'loop') return 'name that {% for %} sets';
+  // A template cannot know the plugins of an installation, so its variables may hide their names.
+  if (names.ofPlugins?.has(name) === true) return undefined;
   if (names.globals.has(name)) return 'global';
   if (names.helpers.has(name)) return 'helper';
   return macros.has(name) ? 'macro' : undefined;

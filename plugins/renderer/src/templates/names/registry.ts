@@ -28,6 +28,8 @@ export interface NameDoc {
 export interface NameRegistry extends TemplateNames {
   readonly globals: ReadonlyMap<string, KnownGlobal>;
   readonly helpers: ReadonlyMap<string, KnownHelper>;
+  /** The globals and helpers that plugins have added. */
+  readonly ofPlugins?: ReadonlySet<string>;
   /** The documentation of every name, sorted. */
   reference(): readonly NameDoc[];
 }
@@ -67,10 +69,12 @@ export function namesReference(names: NameRegistry): readonly NameDoc[] {
 class Names implements NameRegistry {
   readonly globals = new Map<string, KnownGlobal>();
   readonly helpers = new Map<string, KnownHelper>();
+  readonly ofPlugins = new Set<string>();
 
   global(global: TemplateGlobal, ...more: readonly unknown[]): void {
     checkTemplateGlobal(global, ...more);
     this.#claim(global.name);
+    this.ofPlugins.add(global.name);
     const { name, doc, members } = global;
     this.globals.set(name, {
       name,
@@ -83,6 +87,7 @@ class Names implements NameRegistry {
   helper(helper: TemplateHelper, ...more: readonly unknown[]): void {
     checkTemplateHelper(helper, ...more);
     this.add(helper);
+    this.ofPlugins.add(helper.name);
   }
 
   /** Without a check, for the built-in helpers. */
