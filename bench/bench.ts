@@ -11,7 +11,10 @@ export interface BenchResult {
 }
 
 /** The function `run` of each `*.bench.ts`. Benches with several sizes take a selection of them. */
-export type RunBench = (sizes?: readonly number[]) => Promise<readonly BenchResult[]>;
+export type RunBench = (
+  sizes?: readonly number[],
+  cases?: readonly string[],
+) => Promise<readonly BenchResult[]>;
 
 export function compared(result: BenchResult, baseline: number): BenchResult {
   return { ...result, baseline, ratio: result.value / baseline };

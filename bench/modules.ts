@@ -2,8 +2,9 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchResult, RunBench } from './bench.ts';
 
-/** `npm run bench [-- NAME [SIZE…]]` runs all benches, or those with NAME in their file name, with these sizes only. */
-const [wanted = '', ...sizes] = process.argv.slice(2);
+/** `npm run bench [-- NAME [SIZE…] [CASE…]]` runs all benches, or those with NAME in their file name, with these sizes and cases only. */
+const [wanted = '', ...words] = process.argv.slice(2);
+const { sizes, cases } = Object.groupBy(words, (word) => (/^\d/.test(word) ? 'sizes' : 'cases'));
 
 function round(value: number): string {
   return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
@@ -22,6 +23,6 @@ const files = (await readdir(import.meta.dirname)).filter((name) => name.endsWit
 const results: BenchResult[] = [];
 for (const file of files.filter((name) => name.includes(wanted))) {
   const { run } = (await import(join(import.meta.dirname, file))) as { readonly run: RunBench };
-  results.push(...(await run(...(sizes.length > 0 ? [sizes.map(Number)] : []))));
+  results.push(...(await run(sizes?.map(Number), cases)));
 }
 console.table(Object.fromEntries(results.map((result, index) => [index + 1, row(result)])));
