@@ -29,7 +29,7 @@ export function connect({ kubeconfig: file, context }: ClusterFlags): KubeApi & 
   return Object.assign(api, { [Symbol.asyncDispose]: () => api.close() });
 }
 
-/** Timers of Node.js take no longer time. */
+/** The longest delay that timers of Node.js support. */
 const LONGEST_MS = 2 ** 31 - 1;
 
 /** Runs the work until Ctrl-C or the timeout aborts it. */

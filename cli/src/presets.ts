@@ -34,7 +34,7 @@ const contents: PresetEntry<Hooks> = { use: '@haptic/http-store', plugin: httpSt
 /** A free port of the loopback interface. The log names it. */
 const onFreePort = { host: '127.0.0.1', port: 0 };
 
-/** Answers probes, and questions and debug pages on the loopback interface. */
+/** The plugins for probes, and for debug pages and `haptic why` on the loopback interface. */
 function answering(where: object): Entries {
   return [
     { use: '@haptic/health', plugin: health, options: { build: buildFacts, ...where } },

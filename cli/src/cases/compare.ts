@@ -3,7 +3,7 @@ import type { Expectation } from './case-table.ts';
 import type { Answer } from './client.ts';
 import type { Arrival } from './pods.ts';
 
-/** Everything that one row of a case caused. */
+/** The responses, requests at pods and Events that one request of a case caused. */
 export interface Observation {
   readonly answers: readonly Answer[];
   /** Requests at all pods since the row began. */
@@ -16,7 +16,7 @@ export interface Observation {
 /** These headers grant access, so an answer may have them only if they are expected. */
 const GRANTS = ['access-control-allow-origin', 'access-control-allow-credentials'];
 
-/** A random split misses this many standard deviations about once in a million runs. */
+/** Tolerance for traffic shares, in standard deviations. A correct random split exceeds it about once in a million runs. */
 const DEVIATIONS = 5;
 
 /** How an observation differs from an expectation, in sentences. */

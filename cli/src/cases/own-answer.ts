@@ -3,7 +3,7 @@ import type { CaseRequest, Expectation } from './case-table.ts';
 /** An answer of HAPTIC that differs from the other controller's on purpose. */
 export interface OwnAnswer {
   readonly expect: Expectation;
-  /** The other controller's answer is unsafe or silent, so it does not count as right. */
+  /** True if only HAPTIC's answer passes, because that of the other controller is unsafe or hides a mistake. */
   readonly isRequired: boolean;
 }
 
@@ -13,7 +13,7 @@ function withHeaders({ expect }: CaseRequest, headers: Record<string, string>): 
   return { ...expect, headers: { ...expect.headers, ...headers } };
 }
 
-/** The forms of sentence that `ours` may have. */
+/** Patterns for the text in a case's field `ours`, each with the expectation that it stands for. */
 const FORMS: readonly (readonly [RegExp, Reading])[] = [
   [/^\d{3}\b/, (status) => ({ status: Number(status) })],
   [/^\/[^\s:,]*/, (path, { expect }) => ({ ...expect, path })],

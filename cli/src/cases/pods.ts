@@ -12,7 +12,7 @@ export interface Arrival {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** Response header, and start of the body, by which a pod names the request in `arrivals`. */
+/** A pod puts this name and the request's index in `arrivals` into a response header and at the start of the body. */
 export const ARRIVAL = 'x-arrival';
 
 /** Servers on the loopback interface that stand in for the pods of Services and for hosts outside the cluster. */

@@ -19,7 +19,7 @@ export interface Row {
 }
 
 const COPY_MS = 5_000;
-/** A limit by rate refills during a burst that takes longer. */
+/** The longest time for a burst of requests. During a slower one a rate limit refills, and more requests pass. */
 const BURST_MS = 150;
 const BURST_ATTEMPTS = 5;
 
@@ -114,7 +114,7 @@ async function observe(
     const lacksCopy = (): boolean => copy !== undefined && !arrivals().some(({ to }) => to === copy.to);
     while (lacksCopy() && performance.now() - start < COPY_MS) await delay(10, undefined, { signal });
     const seen = { answers, arrivals: arrivals(), events, ports: site.ports };
-    // On a busy machine a burst is no burst. It is repeated from an address that no limit has counted.
+    // A burst that was too slow to hit the rate limit is repeated from a new client address.
     const wasSlow =
       statuses !== undefined && request.from === undefined && performance.now() - start > BURST_MS;
     if (!wasSlow || attempt === BURST_ATTEMPTS || judge(request, seen).outcome !== 'failed') return seen;

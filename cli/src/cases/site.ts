@@ -101,7 +101,7 @@ function configOf(settings: JsonObject, namePort: number): object {
       settings,
       templateSnippets: {
         'section-resolvers': { template },
-        // The probe disables servers that could be on another machine.
+        // The HAProxy of tests disables servers whose address is not a loopback address.
         'features-external-address': { template: '127.0.0.1' },
       },
     },
@@ -130,7 +130,7 @@ async function render(
   return (await renderer.renderOnce(options.signal, { judge: false })).rendered;
 }
 
-/** The shipped plugins, whatever host configuration the working directory has. */
+/** A controller with only the shipped plugins. A host configuration in the working directory is ignored. */
 async function controllerOf(
   { haproxy, log }: SiteOptions,
   choice: Omit<FolderChoice, 'watch'>,

@@ -87,7 +87,7 @@ async function migrate(flags: MigrateFlags, terminal: Terminal): Promise<void> {
   const files = out === undefined ? {} : filesOf(migration);
   if (out !== undefined) await writeFolder(out, files);
   terminal.out(FORMATS[output](migration, terminal));
-  // Objects alone do not say what they lack.
+  // The YAML does not show which annotations were lost, so the report goes to standard error.
   if (output === 'yaml') terminal.err(FORMATS.text(migration, terminal));
   if (out !== undefined) terminal.err(`\nwrote ${Object.keys(files).join(', ')} to ${out}`);
   else if (output === 'text')

@@ -34,7 +34,7 @@ export interface ControllerPod {
   readonly namespace: string;
   readonly name: string;
   readonly configName: string;
-  /** Of Helm. */
+  /** The name of the Helm release. */
   readonly release: string;
   readonly image: string;
   readonly port: number;

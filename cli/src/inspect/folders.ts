@@ -66,7 +66,7 @@ async function configOf({ pipeline }: Controller, { signal }: Run): Promise<Conf
   return { sources: set.sources.toSpliced(-1, 1, { ...config, spec }) };
 }
 
-/** For `doctor`, a refusal is an answer. */
+/** Renders and validates. A refusal is returned instead of thrown, so that `doctor` can report it. */
 async function judged(
   controller: Controller,
   rendering: Promise<Served>,

@@ -29,14 +29,14 @@ export interface RenderOptions {
   readonly set: ConfigSet;
   /** The controller whose source has the objects, if not the one that renders. */
   readonly objects?: Controller;
-  /** The render that HAProxy would run at that time. */
+  /** The render that this one replaces. */
   readonly before?: Served;
   /** Keeps the watches open, so that a second render need not list a cluster again. */
   readonly keep?: DisposableStack;
   readonly haproxyVersion?: string | undefined;
 }
 
-/** Only `doctor` needs a HAProxy, and says so itself. */
+/** A log without the warning about a missing HAProxy: only `doctor` needs one, and reports its absence itself. */
 export function logOf({ terminal }: Run): Log {
   return createLogger({
     level: 'warn',

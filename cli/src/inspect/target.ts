@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import type { ClusterFlags } from '../cluster-command.ts';
 import { milliseconds, shared } from '../flags.ts';
 
-/** Whom a command asks: folders, a controller on this machine, or else a cluster. */
+/** The target of a command: folders, a controller on this machine, or else a cluster. */
 export interface TargetFlags extends ClusterFlags {
   readonly resources?: readonly string[] | undefined;
   readonly annotations?: readonly string[];

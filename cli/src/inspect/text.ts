@@ -12,7 +12,7 @@ import type { Style, Terminal } from '../terminal.ts';
 
 type Lines = readonly string[];
 
-/** Prints an answer as JSON, or as lines in which no text of the answer can steer the terminal. */
+/** Prints an answer as JSON, or as text with escaped control characters. */
 export function print<Answer>(
   answer: Answer,
   lines: (answer: Answer, style: Style) => Lines,
@@ -133,7 +133,7 @@ function diagnosisLines({ severity, reason, subject, message, next }: Diagnosis,
   ];
 }
 
-/** One mistake that thousands of objects have must not hide the others. */
+/** Problems printed for each reason, so that a mistake in thousands of objects does not hide the others. */
 const MOST_OF_A_REASON = 10;
 
 export function doctorLines({ problems }: Answers['doctor'], style: Style): Lines {

@@ -8,7 +8,7 @@ export function ambiguousPathRemarks(routes: readonly Route[]): ReadonlyMap<stri
     'differs',
     'paths with %2F, ";" or a backslash get 400, because they could lead around an access rule of the host',
   );
-  // Closed routes have a graver remark.
+  // Routes that answer 503 are reported for that already.
   const prepared = routes
     .filter(({ security }) => !security)
     .map(prepareRoute)

@@ -34,7 +34,7 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   };
 }
 
-/** What a value does in the old controller if that refuses it too. */
+/** How the former controller reacts to an invalid value, by the declaration's `invalidThere`. */
 const REFUSED_THERE = {
   default: 'silently uses the default',
   'ingress-ignored': 'ignores the whole Ingress',
@@ -42,7 +42,7 @@ const REFUSED_THERE = {
   'auth-off': 'drops external authentication: the route may be open today',
 } as const;
 
-/** Events that say nothing about a move. Endpoints and certificates are not read. */
+/** Reasons of Events that the report ignores, because the migration reads no endpoints and no certificates. */
 const UNRELATED = /^(NoEndpoints|ServiceMissing|RouteContested|TlsOff|Certificate.*|Secret.*)$/;
 
 /** @param events Those of a render, on this Ingress. */
@@ -64,7 +64,7 @@ export function assess(
         value,
         feature: featureOf(outcome, tables),
         kind,
-        // Without its ConfigMap, an annotation is absent from the written objects.
+        // An annotation whose ConfigMap was not read has no translation, so the written objects are incomplete.
         verdict: isUnchecked
           ? Object.keys(outcome.spelling).length > 0
             ? 'differs'
@@ -109,7 +109,7 @@ function ofEvent({ reason, message }: PlannedEvent, isComplete: boolean): Item {
   return remark(reason, /\b[45]03\b|its auth service/.test(message) ? 'blocked' : 'incomplete', message);
 }
 
-/** The controller of F5 has the class nginx too. */
+/** Reports annotations of F5's NGINX Ingress Controller, which also uses the class `nginx`. */
 function ofOtherNginx({ object }: Read): Item[] {
   return Object.keys(object.metadata.annotations ?? {})
     .filter((name) => /^nginx\.(?:org|com)\//.test(name))
@@ -118,7 +118,7 @@ function ofOtherNginx({ object }: Read): Item[] {
     );
 }
 
-/** Routes that look protected, and are not. */
+/** Reports authentication annotations that fail to protect the route with the former controller. */
 function openToday({ controller, readings }: Read): Item[] {
   const why = ({ name, kind, value }: Outcome, { spelling }: Reading): string[] => {
     if (name.endsWith('/auth-secret') && kind === 'inactive' && value !== '' && !spelling['auth-secret'])
@@ -155,7 +155,7 @@ function explain(
   return there ? `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[there]}` : message;
 }
 
-/** All three controllers let such a path match in the middle of a segment. */
+/** Reports ImplementationSpecific paths, which the former controllers also match in the middle of a segment. */
 function ofPaths({ spec, readings }: Read): Item[] {
   if (readings.values().some(({ model }) => model.rules?.pathType !== undefined)) return [];
   return (spec.rules ?? [])
@@ -170,7 +170,7 @@ function ofPaths({ spec, readings }: Read): Item[] {
     );
 }
 
-/** A protection without a spelling keeps the routes closed. One that only lacks its Secret closes them by itself. */
+/** Adds `respond 503` if an access check has no translation. A check that only lacks its Secret answers 503 without this rule. */
 function safeSpelling({ spelling, outcomes }: Reading): Spelling {
   const isLost = outcomes.some(
     ({ closes, kind, spelling: own }) => closes && (kind !== 'missing' || Object.keys(own).length === 0),

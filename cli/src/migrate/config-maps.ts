@@ -10,7 +10,7 @@ interface Carried extends Pick<Item, 'kind' | 'message'> {
 const UNNEEDED =
   /^(allow-snippet-annotations|annotations-risk-level|strict-validate-path-type|server-tokens|(max-)?worker-.*|.*-hash-(max|bucket)-size|nbthread|cpu-map)$/;
 
-/** Keys that need a decision of the operator, and where it goes. */
+/** ConfigMap keys that are not translated automatically, each with advice for the operator. */
 const BY_HAND: readonly (readonly [RegExp, string])[] = [
   [/forwarded|real-ip/, 'the networks of your proxies in settings.trustedProxies'],
   [/proxy-protocol/, 'the networks of your load balancer in the value service.proxyProtocol'],
@@ -80,7 +80,7 @@ async function findNamed(
   throw new Refused(`--controller-config: cannot read the ConfigMap "${named}"; expected namespace/name`);
 }
 
-/** ingress-nginx sends this header unless it is told not to. */
+/** The Strict-Transport-Security header for a ConfigMap of ingress-nginx, which sends it by default. */
 function hstsOf(data: object): string {
   const keys = new Map(Object.entries(data).map(([key, value]) => [key, String(value)]));
   const isOn = (key: string, fallback: string): boolean => /^(1|t|true)$/i.test(keys.get(key) ?? fallback);

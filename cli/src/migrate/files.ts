@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { Refused } from '@haptic/core/contract';
 import { stringify } from 'yaml';
 
-/** Kubernetes reads YAML 1.1, where `off` is no text. */
+/** Writes YAML 1.1 as Kubernetes reads it, so that strings such as `off` are quoted. */
 export function toYaml(...documents: readonly object[]): string {
   return documents
     .map((one) => stringify(one, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }))

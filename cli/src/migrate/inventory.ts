@@ -9,7 +9,7 @@ import type { Controller } from '@haptic/core/controller';
 import { collectionPath, getObject, isApiError, listAll, type KubeApi, type Resource } from '@haptic/kube';
 
 const NETWORKING = 'networking.k8s.io/v1';
-/** Read only to be named as skipped. */
+/** API versions that Kubernetes has removed. Their objects are reported as skipped. */
 const REMOVED = ['networking.k8s.io/v1beta1', 'extensions/v1beta1'];
 
 export const RESOURCES = {
@@ -48,7 +48,7 @@ export class Inventory {
     this.#fetch = fetch;
   }
 
-  /** Whether an object that is not here does not exist. Folders often leave out Secrets and Services. */
+  /** Whether the inventory has all objects, so that an absent one does not exist. Folders often leave out Secrets and Services. */
   get isComplete(): boolean {
     return this.#fetch !== undefined && this.gaps.size === 0;
   }
@@ -72,7 +72,7 @@ export class Inventory {
     return this.#objects.get(key);
   };
 
-  /** Repeats a reading until the cluster has been asked for all objects that it looks for. */
+  /** Calls `read`, fetches the objects that it looked up from the cluster, and repeats until it looks up no new ones. */
   async settle<T>(read: () => T): Promise<T> {
     for (;;) {
       const result = read();
@@ -108,7 +108,7 @@ export async function readFolders({ host }: Controller, signal: AbortSignal): Pr
   return inventory;
 }
 
-/** Only reads. Of all rights, it cannot do without listing Ingresses. @throws Refused */
+/** Reads the objects of a cluster. Only the right to list Ingresses is required. @throws Refused */
 export async function readCluster(
   api: KubeApi,
   namespace: string | undefined,

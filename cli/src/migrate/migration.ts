@@ -41,11 +41,11 @@ export interface MigrationOptions extends Selection {
 
 export interface Migration {
   readonly report: Report;
-  /** Ingresses in the spelling of HAPTIC, or objects of Gateway API. */
+  /** Ingresses with HAPTIC's annotations, or objects of Gateway API. */
   readonly objects: readonly KubeObject[];
 }
 
-/** Reads the objects and works out what a move does to them. Changes nothing. @throws Refused */
+/** Reads the objects and works out how a migration affects them. Changes nothing. @throws Refused */
 export async function planMigration(options: MigrationOptions): Promise<Migration> {
   const { signal, progress, to } = options;
   await using stack = new AsyncDisposableStack();

@@ -11,7 +11,7 @@ import { asRead, backendsOf, type Candidate } from './candidates.ts';
 import { RESOURCES, type Inventory } from './inventory.ts';
 import { nameOf } from './report.ts';
 
-/** What HAPTIC makes of all Ingresses together, by `namespace/name`. */
+/** The result of one render of all Ingresses, by `namespace/name`. */
 export interface Rehearsal {
   readonly events: ReadonlyMap<string, readonly PlannedEvent[]>;
   readonly routes: () => ReadonlyMap<string, IngressModel['routes']>;
@@ -82,7 +82,7 @@ export function assumeServices(candidates: readonly Candidate[], inventory: Inve
   }
 }
 
-/** The same for Secrets with passwords, without which the routes would only answer 503. */
+/** Assumes that the password Secrets exist. Without them the routes would only answer 503. */
 export function assumePasswords(ingresses: readonly Read[], inventory: Inventory): void {
   const data = { auth: btoa('nobody:{PLAIN}assumed') };
   for (const { namespace, readings } of ingresses) {

@@ -18,7 +18,7 @@ const TONES: Readonly<Record<Verdict, Tone>> = {
 };
 const INDENT = ' '.repeat(14);
 
-/** Texts of objects must not steer the terminal. */
+/** Removes control characters, so that text from objects cannot send escape sequences to the terminal. */
 const plain = (text: string): string => text.replaceAll(/[\p{Cc}\p{Cf}]+/gu, ' ').trim();
 
 export function reportText(report: Report, style: Style): string {

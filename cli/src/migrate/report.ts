@@ -1,7 +1,7 @@
 import type { Outcome, OutcomeKind, Spelling } from '@haptic/ingress';
 import type { Row } from '../cases/run-cases.ts';
 
-/** What a move does to an Ingress, from the mildest to the gravest. */
+/** The verdicts on the migration of an Ingress, from best to worst. */
 export const MEANINGS = {
   equal: 'clients and pods see the same',
   differs: 'carried over, with differences',
@@ -11,7 +11,7 @@ export const MEANINGS = {
 export type Verdict = keyof typeof MEANINGS;
 export const VERDICTS = Object.keys(MEANINGS) as Verdict[];
 
-/** What becomes of one annotation, setting or rule. */
+/** The verdict on one annotation, setting or rule. */
 export interface Item extends Pick<Outcome, 'name' | 'value' | 'kind' | 'message' | 'spelling' | 'lines'> {
   readonly feature: string;
   readonly verdict: Verdict;

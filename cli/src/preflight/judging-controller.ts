@@ -58,7 +58,7 @@ export async function judgingController(
   }
 }
 
-/** A plugin that fails in its set-up, or lies on a volume, may work in the pods of the controller. */
+/** Whether a plugin error would also occur in the controller's pods. A failed set-up, or a missing file of a volume, may not. */
 function failsEverywhere(error: unknown, folder: string): boolean {
   if (!(error instanceof PluginError)) return false;
   if (error.code === 'PLUGIN_IMPORT')

@@ -33,12 +33,15 @@ export interface GatePassed {
 /** The folders of HAProxy in pods of the chart. */
 const paths = { base: '/var/lib/haptic', workerSocket: '/run/haptic/worker.sock' };
 
-/** Takes the place of the controller's render of live objects: all judges see the whole configuration, even if all other tests are skipped. */
+/**
+ * An added validation test that shows the whole configuration to all judges, even if all other tests are skipped. It replaces the
+ * controller's render of live objects.
+ */
 const WHOLE = {
   validationTests: { 'preflight-whole-configuration': { assertions: [{ type: 'haproxy_valid' }] } },
 };
 
-/** Sidecars start together with this process. */
+/** How long to wait for validator sidecars, which start together with this process. */
 const SIDECAR_START_MS = 30_000;
 const POLL_MS = 250;
 

@@ -39,7 +39,7 @@ interface Run {
 
 interface Incoming {
   readonly objects: readonly KubeObject[];
-  /** Of the controllers. */
+  /** The Deployment of the controllers. */
   readonly deployment: Workload;
   readonly installation: Installation;
 }

@@ -6,7 +6,7 @@ export interface ControllerPod {
   readonly name: string;
   /** Whether it has another image than the Deployment. */
   readonly isOld: boolean;
-  /** Of the health server. Undefined unless the controller runs and is to stay. */
+  /** The address of the health server. Undefined if the controller does not run or is terminating. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
   /** Why the container waits, such as `ImagePullBackOff`. */
   readonly waiting: string | undefined;

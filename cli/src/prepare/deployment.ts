@@ -26,7 +26,7 @@ const resource: Resource = {
 };
 const fieldManager = 'haptic-prepare';
 const POLL_MS = 500;
-/** For a write that must not be cancelled. Below the grace period of a pod. */
+/** Time limit of a clean-up write, which ignores cancellation. It is below the grace period of a pod. */
 const CLEAN_UP_MS = 20_000;
 
 const keyOf = ({ metadata: { namespace, name } }: Workload): ObjectKey => ({ resource, namespace, name });

@@ -48,7 +48,7 @@ export async function liveProblem(
 
 const VERDICTS: readonly RejectionReason[] = ['HAProxyValidationFailed', 'LoadGateFailed'];
 
-/** Only the controllers know of a configuration that passes its tests and fails on the live objects. */
+/** The refusal in the config's status. It reveals a configuration that passes its tests but fails on the live objects. */
 function publishedRefusal({ metadata, status }: KubeObject): string | undefined {
   const { conditions = [] } = (status ?? {}) as {
     readonly conditions?: readonly {

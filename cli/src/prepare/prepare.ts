@@ -6,7 +6,7 @@ import { getDeployment, releaseFields, rolledOut, setImage } from './deployment.
 import { checkSameSources, liveProblem, readLive, type LiveOptions } from './live-configuration.ts';
 
 export interface PrepareOptions extends LiveOptions {
-  /** Of this program. */
+  /** The build of this program. */
   readonly build: Build;
 }
 
@@ -53,7 +53,7 @@ export async function prepare(incoming: Workload, options: PrepareOptions): Prom
   return { outcome: 'prepared', summary: `all controllers run ${container.image}` };
 }
 
-/** Whether every running controller is known to have this build. @throws Refused if the image stands for another one */
+/** Whether every running controller is known to have this build. @throws Refused if a pod with the new image has another build */
 async function isCurrent(deployment: Workload, { api, build, signal }: PrepareOptions): Promise<boolean> {
   const pods = await controllerPods(api, deployment, signal);
   const updated = pods.filter(({ isOld }) => !isOld);

@@ -74,7 +74,7 @@ export class ModelReader {
   #translate(topology: Topology): readonly TranslatedRoute[] {
     const { settings, gateways, sockets } = topology;
     const watches = REFERENCED.map((name) => watchOf(topology, name));
-    // Until its first lookup, every change in a watch starts a render.
+    // A dummy lookup: in a watch without any recorded lookup, every change would start a render.
     for (const watch of watches) watch.get('', '');
     const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));
     const stamp = this.#stamps.of([settings, ...watches, ...gateways, ...keys]);

@@ -21,7 +21,7 @@ function question<S extends z.ZodType, A>(
     await answer(subject, parsed(schema, asked));
 }
 
-/** The questions by the names of their commands. Each throws Refused if it has no answer. */
+/** The handler of each inspection command, by its name. Each throws Refused if it has no answer. */
 export const questions = {
   routes: question(search, (subject, asked) => routes(serving(subject).served, asked.search)),
   certs: question(search, (subject, asked) => certs(serving(subject), asked.search)),

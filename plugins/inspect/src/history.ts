@@ -1,7 +1,7 @@
 import type { AppliedFacts, Clock, Outcome, Refusal } from '@haptic/core/contract';
 
 const KEPT = 100;
-/** Of the objects of a change, and of the reasons of an outcome. */
+/** How many objects of a change, and how many reasons of an outcome, an entry lists. */
 const NAMED = 5;
 
 export interface Change {

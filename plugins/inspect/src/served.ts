@@ -15,7 +15,7 @@ import type { Compilation, RouteOrigin, SourcePort, Table } from '@haptic/routin
 export interface MapHit {
   readonly key: string;
   readonly value: string;
-  /** From 1. */
+  /** The first line is 1. */
   readonly line: number;
 }
 

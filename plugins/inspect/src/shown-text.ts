@@ -14,7 +14,10 @@ export const HIDDEN = '[secret]';
 const SHORTEST_WORD = 8;
 const decoder = new TextDecoder();
 
-/** Other files cannot be marked as secret, so any of them may be. Features hold values of headers, such as tokens. */
+/**
+ * Whether a file may be printed. General files never are, since they cannot be marked as secret; neither is the features map, which may
+ * hold tokens.
+ */
 export function isShown({ path, kind, secret }: FileEntry): boolean {
   return (
     secret !== true && path !== filePath('map', 'features') && ['config', 'map', 'crt-list'].includes(kind)
@@ -33,7 +36,7 @@ export function shownText({ rendered }: Served, path: string): string {
 /** Removes values of Secrets from a line, for templates that print them without marking the place as secret. */
 export function redactor(...views: readonly StoreView[]): (line: string) => string {
   const words = new Set(views.flatMap(secretWords));
-  // By their beginning, so that the cost of a line does not grow with the number of Secrets.
+  // Secret values are indexed by their first characters, so that the cost of a line does not grow with the number of Secrets.
   const lengths = new Map<string, Set<number>>();
   for (const word of words) {
     const start = word.slice(0, SHORTEST_WORD);

@@ -2,14 +2,14 @@ import type { ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } f
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
 
-/** What questions are about: a running controller at one moment, or one render of folders. */
+/** The state that a command inspects: a running controller at one moment, or one render of folders. */
 export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem' | 'dispatched' | 'gate'> {
   /** Undefined until a configuration is accepted. */
   readonly served: Served | undefined;
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly signal: AbortSignal;
-  /** Of the judges, for folders. A controller keeps refused renders from being served. */
+  /** Findings of the judges. Only for folders: a running controller does not serve refused renders. */
   readonly findings?: readonly Finding[];
   readonly fileProblems?: () => readonly Problem[];
   /** Absent for folders. */

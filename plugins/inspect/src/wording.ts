@@ -8,7 +8,7 @@ export function listed(items: readonly string[], most = 5): string {
   return items.slice(0, most).join(', ') + (items.length > most ? ` and ${items.length - most} more` : '');
 }
 
-/** Spells out control characters other than line feeds, so that the text of a tenant cannot steer a terminal. */
+/** Escapes control characters other than line feeds, so that a tenant's text cannot send escape sequences to a terminal. */
 export function printable(text: string): string {
   return text.replaceAll(
     /(?![\n\t])\p{Cc}/gu,
@@ -20,7 +20,7 @@ export function compareText(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** Names come from files too, where no API server has checked them, and people paste suggested commands. */
+/** Quotes a word for a shell. Users paste suggested commands, and names from files are not validated by an API server. */
 export function shellWord(word: string): string {
   return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -15,7 +15,7 @@ export function chunks<T>(all: readonly T[], size: number): T[][] {
   );
 }
 
-/** What is written for one Ingress, and what is to be said about it. */
+/** Collects the Gateway API objects and the remarks of the report for one Ingress. */
 export class Draft {
   readonly ingress: Named;
   readonly objects: KubeObject[] = [];

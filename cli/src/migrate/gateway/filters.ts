@@ -46,7 +46,7 @@ export function headers(rule: RuleDraft, side: 'request' | 'response', edits: re
     const before = edit.kind === 'add' ? byName.get(key) : undefined;
     if (typeof value !== 'string') {
       rule.of.leaveOut(`${side}Headers`, `the value of ${edit.name} has variables`);
-      // The client must not be able to send it instead.
+      // The header cannot be set, so it is removed: otherwise a client could forge it.
       if (side === 'request' && key !== 'host') byName.set(key, { ...edit, kind: 'remove', value: '' });
     } else if (side === 'request' && key === 'host') host(rule, value);
     else if (before?.value) before.value += `, ${value}`;
@@ -75,7 +75,7 @@ export function cors(
 ): void {
   if (originRegexes) rule.of.leaveOut('cors', 'origins by regular expression are not allowed');
   if (origins.length === 0) return;
-  // Browsers refuse "*" with credentials. The filter would make that work, for every site.
+  // Browsers refuse the origin "*" with credentials. The CORS filter echoes the origin instead, which would allow every site.
   const isForAll = origins.includes('*');
   const wildcard = origins.some((origin) => origin.includes('://*'))
     ? '; "*" in an origin matches several labels'

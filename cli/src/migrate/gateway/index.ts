@@ -13,8 +13,8 @@ const byHost = (routes: readonly Route[] = []): Routes => Map.groupBy(routes, ({
 const tlsOf = ({ readings }: Read): NonNullable<Model['tls']> => [...readings.values()][0]?.model.tls ?? {};
 
 /**
- * Objects of Gateway API for the routes that HAPTIC makes of the Ingresses. So annotations of all controllers count, and those that
- * act across Ingresses, such as canaries.
+ * Translates the routes of the Ingresses into Gateway API objects. Routes already include the effects of all annotations, also of those
+ * that span Ingresses, such as canaries.
  */
 export function toGateway(
   all: readonly Read[],
@@ -23,7 +23,7 @@ export function toGateway(
   options: { readonly gateway: Named; readonly toClass: string; readonly settings: JsonObject },
 ): Pick<Report, 'ingresses' | 'values'> & { readonly objects: readonly KubeObject[] } {
   const hosts = hostsOf(all, routes, options.gateway);
-  // The defaults of annotations are part of the objects.
+  // The written objects already include the default annotations, so their settings are dropped.
   const { annotations: _, ...settings } = options.settings;
   const objects = new Map<string, KubeObject>();
   const ingresses = all.map((ingress, index) => {

@@ -9,7 +9,7 @@ import { backendRefsOf, httpsRuleOf, ruleOf } from './rules.ts';
 
 const MOST_RULES = 16;
 
-/** What all Ingresses together say about their hosts. */
+/** Facts about hosts that depend on all Ingresses. */
 export interface Hosts {
   readonly listeners: Listeners;
   readonly routes: ReadonlyMap<string, readonly Route[]>;

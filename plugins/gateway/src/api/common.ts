@@ -8,7 +8,7 @@ export const GROUP = 'gateway.networking.k8s.io';
 
 export const port = z.int().min(1).max(65_535);
 
-/** The API server accepts these, and DNS does not. They must not make the whole object unreadable. */
+/** A label that is too long for DNS. The API server accepts it, so it must not make the whole object unreadable. */
 const LONG_LABEL = /[a-z0-9-]{64}/;
 
 function withLongLabel(text: string): HostPattern | undefined {
@@ -89,7 +89,7 @@ export function ageOf({ metadata }: KubeObject): number {
   return Date.parse(metadata.creationTimestamp ?? '') || Number.MAX_SAFE_INTEGER;
 }
 
-/** Watches list by namespace and name, which decide between objects of one age. */
+/** Sorts by age. Objects of equal age keep the order of the watch: by namespace and name. */
 export function oldestFirst(objects: readonly KubeObject[]): KubeObject[] {
   return objects.toSorted((a, b) => ageOf(a) - ageOf(b));
 }

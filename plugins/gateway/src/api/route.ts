@@ -90,7 +90,7 @@ const match = z.object({
     .prefault({}),
   headers: valueMatches,
   queryParams: valueMatches,
-  /** Of HTTP, or of gRPC. */
+  /** An HTTP method, or a gRPC service and method. */
   method: z
     .union([
       z.string(),

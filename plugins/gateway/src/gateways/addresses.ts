@@ -16,7 +16,7 @@ interface Service {
 
 export interface Reachability {
   readonly addresses: readonly string[];
-  /** Why clients do not reach the Gateway as it asks. */
+  /** Why the Gateway does not have the addresses that it needs. */
   readonly fault?: Fault;
 }
 

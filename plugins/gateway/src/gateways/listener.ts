@@ -5,7 +5,7 @@ import type { GatewaySpec, ListenerSpec } from '../api/gateway.ts';
 import { authoritiesOf, certificateOf, type Certificate } from '../reading/certificates.ts';
 import type { Lookups } from '../reading/lookups.ts';
 
-/** What arrives at a port. Listeners of one transport can share it. */
+/** The transport protocol of a port. Listeners with the same transport can share the port. */
 export type Transport = 'http' | 'tls' | 'tcp' | 'udp';
 
 const PROTOCOLS = new Map<string, { readonly transport: Transport; readonly kinds: readonly string[] }>([

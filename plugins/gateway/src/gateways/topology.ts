@@ -13,7 +13,7 @@ export interface Topology extends Cluster {
   readonly classes: ReadonlyMap<KubeObject, Fault | undefined>;
   /** The oldest first. */
   readonly gateways: readonly Gateway[];
-  /** Gateways that are not served, and of which no other controller will say why. */
+  /** Gateways that no controller serves or reports on, each with the reason. */
   readonly ignored: ReadonlyMap<KubeObject, Fault>;
   /** By `parentKey`. */
   readonly parents: ReadonlyMap<string, readonly [Gateway, Parent]>;

@@ -21,7 +21,7 @@ export function crtList(port: Port, protocol: 'HTTPS' | 'TLS'): readonly CrtLine
   const listeners = [...port.listeners.values()].filter(
     (listener) => listener.protocol === protocol && isUsable(listener),
   );
-  // The first line also answers for unknown names.
+  // The listener without a hostname comes first, because HAProxy uses the first line for unknown server names.
   const isNamed = ({ hostname }: GatewayListener): number => Number(hostname.kind !== 'any');
   return listeners.toSorted((a, b) => isNamed(a) - isNamed(b)).flatMap((listener) => linesOf(listener, port));
 }

@@ -36,7 +36,10 @@ export function winners(streams: readonly Stream[]): readonly Stream[] {
   return Array.from(groups.values(), ([first]) => first!);
 }
 
-/** `<name of the bind>/<host>` → `<backend>=<weight>,…`. The entry of a listener keeps its hosts from less specific ones. */
+/**
+ * Map entries `<name of the bind>/<host>` → `<backend>=<weight>,…`. Each listener has an entry, so that its hosts never fall through to
+ * a less specific listener.
+ */
 export function streamEntries(streams: readonly Stream[], topology: Topology): readonly MapEntry[] {
   const entries = new Map<string, MapEntry>();
   const put = (key: string, value: string, object: Stream['object']): void =>

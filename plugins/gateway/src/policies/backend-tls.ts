@@ -30,7 +30,7 @@ export interface TlsPolicy {
 /** The policies for a port. The first one holds: the oldest that names the port, or else the oldest for the whole Service. */
 export function tlsPoliciesOf(service: KubeObject, portName: string, lookups: Lookups): readonly TlsPolicy[] {
   const namespace = namespaceOf(service);
-  // Without a policy in quarantine, its Services would get plain text.
+  // Quarantined policies count too. Otherwise their Services would get unencrypted traffic.
   const held = lookups
     .ask((cluster) => watchOf(cluster, 'backendtlspolicies').unavailable())
     .filter((object) => namespaceOf(object) === namespace);

@@ -10,7 +10,7 @@ export interface Certificate {
   readonly keyType: string;
 }
 
-/** @param reason Of the fault for an invalid reference. */
+/** @param reason The reason of the fault that an invalid reference returns. */
 export function certificateOf(
   owner: KubeObject,
   ref: Reference,

@@ -23,7 +23,7 @@ export function inNamespace(lookups: Lookups, watch: string, namespace: string):
 interface Entry<C, T> {
   readonly value: T;
   readonly answers: readonly (readonly [question: (cluster: C) => unknown, answer: unknown])[];
-  /** Renders and the status writer take turns with different views, so the last two are kept. */
+  /** The stamps for which this entry is known to be valid. Two are kept, because renders and the status writer use different views. */
   stamps: readonly (object | undefined)[];
 }
 
@@ -36,7 +36,7 @@ export class Translations<C extends Cluster, T> {
     this.#translate = translate;
   }
 
-  /** @param stamp The same object for clusters that answer all lookups alike. It saves repeating them. */
+  /** @param stamp A cache key: while it is the same object, the recorded lookups are not checked again. */
   of(object: KubeObject, cluster: C, stamp?: object): T {
     let entry = this.#entries.get(object);
     if (stamp !== undefined && entry?.stamps.includes(stamp)) return entry.value;
@@ -67,7 +67,7 @@ function isSame(a: unknown, b: unknown): boolean {
 
 const KEPT_STAMPS = 4;
 
-/** Gives recent lists of identical parts one identity. */
+/** Makes cache keys: returns the same object for lists with identical items. Remembers only recent lists. */
 export class Stamps {
   #recent: readonly { readonly parts: readonly unknown[]; readonly stamp: object }[] = [];
 

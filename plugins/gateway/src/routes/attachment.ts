@@ -80,7 +80,7 @@ export function placesOn(
   });
 }
 
-/** Plain values, because each render makes new sockets. */
+/** A lookup of a port's socket. It returns primitive values, which compare equal across renders; socket objects do not. */
 function socketOf(port: Port) {
   return ({ sockets, settings }: Topology) => {
     const socket = sockets.get(port);

@@ -2,7 +2,7 @@ import { quoted, type BackendFeatures, type Features, type HeaderEdit } from '@h
 import type { Filter, FilterFields } from '../api/route.ts';
 import type { References } from './references.ts';
 
-/** What filters and other fields of a rule ask for. */
+/** The result of translating a filter or another field of a rule. */
 export interface Effect {
   readonly features?: Features;
   readonly backend?: BackendFeatures;

@@ -76,7 +76,7 @@ function closed({ features: _features, ...route }: Route): Route {
 
 const listeners = new WeakMap<GatewayListener, Listener>();
 
-/** On a listener of the Ingresses, routes follow their rules, so that a Gateway cannot take hosts from them. */
+/** On a listener shared with Ingresses, routes match by the rules of Ingresses, so that a Gateway cannot take over their hosts. */
 export function routeListener(listener: GatewayListener, portKey: string, isShared = false): Listener {
   if (listeners.get(listener)?.portKey !== portKey) {
     listeners.set(
@@ -111,7 +111,7 @@ function problemOf({ problem, features, backend }: Effect): string | undefined {
   return problem ?? (features && featuresProblem(features)) ?? (backend && backendFeaturesProblem(backend));
 }
 
-/** Features of a backendRef replace those of its rule, which must not happen to a check. */
+/** Reports an access check that both a rule and its backendRef set: that of the backendRef would silently replace the other. */
 function replacedCheck(rule: Features = {}, share: Features = {}): string | undefined {
   const twice = ['allow', 'deny', 'basicAuth', 'externalAuth', 'limits'].find(
     (name) => name in rule && name in share,

@@ -60,7 +60,7 @@ export class References {
     const service = find(this.#lookups, 'services', namespace, name);
     const spec = service && readService(service)?.spec;
     if (service === undefined || spec === undefined) return fault('BackendNotFound', 'does not exist');
-    // One connection or datagram could circle until HAProxy has no room for others.
+    // A Gateway's own Service as a backend would form a loop that exhausts HAProxy's connections.
     if (find(this.#lookups, 'gatewaySlices', namespace, sliceName(name, 'IPv4')))
       return fault('InvalidKind', 'belongs to a Gateway, and would lead back to HAProxy');
     if (port === undefined) return fault('BackendNotFound', 'is named without a port');

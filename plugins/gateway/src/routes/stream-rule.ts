@@ -37,7 +37,7 @@ export function streamsOf(
   }));
 }
 
-/** Without HTTP, HAProxy verifies only the name that it sends. */
+/** Refuses a backend whose subjectAltNames lack the SNI name: in TCP mode HAProxy can verify only that name. */
 function verifiable(backend: BackendRef | undefined, references: References): BackendRef | undefined {
   const { subjectAltNames: names, sni } = backend?.features?.tls ?? {};
   if (names === undefined || names.some(({ kind, value }) => kind === 'dns' && value === sni)) return backend;

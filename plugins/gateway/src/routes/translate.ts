@@ -27,7 +27,7 @@ export interface TranslatedRoute {
   readonly object: KubeObject;
   /** Only for parents of this controller. */
   readonly attachments: readonly Attachment[];
-  /** Those that count the route as attached. */
+  /** The listeners whose `attachedRoutes` include this route. */
   readonly listeners: readonly GatewayListener[];
   readonly routes: readonly Route[];
   readonly streams: readonly Stream[];

@@ -8,7 +8,7 @@ export function condition(type: string, fault: Fault | undefined): DeclaredCondi
     : { type, status: 'True', reason: type, message: '' };
 }
 
-/** A condition that is true because of a fault, or in spite of it. */
+/** A condition with the status True, and the reason and message of a fault. */
 export function raised(type: string, { reason, message }: Fault): DeclaredCondition {
   return { type, status: 'True', reason, message };
 }

@@ -88,7 +88,10 @@ export class GatewayStatus {
     return raised('Accepted', new Fault('ListenersNotValid', `invalid listeners: ${names.join(', ')}`));
   }
 
-  /** A missing certificate is no reason, since its issuer may wait for acceptance. A missing grant is one for a ListenerSet. */
+  /**
+   * Why a parent is not accepted. A missing certificate does not count, since its issuer may wait for acceptance. A missing
+   * ReferenceGrant counts only for a ListenerSet.
+   */
   #refusal(parent: Parent): Fault | undefined {
     const lacksGrant = (listener: GatewayListener): boolean =>
       parent !== this.#gateway && !isUsable(listener) && listener.unresolved?.reason === 'RefNotPermitted';

@@ -14,7 +14,7 @@ export interface Part extends Fields {
   readonly conditions: readonly DeclaredCondition[];
 }
 
-/** The types that are removed when they do not apply. */
+/** Condition types that are removed from a status when they do not apply. */
 const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode', 'OverlappingTLSConfig']);
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
@@ -46,7 +46,7 @@ export function ownStatus(object: KubeObject, status: Part, listeners?: readonly
   };
 }
 
-/** A list in which each controller has its entries, with the API's limit. */
+/** Status lists that several controllers share, with the key of an entry and the API's length limit. */
 const LISTS = { parents: { key: 'parentRef', most: 32 }, ancestors: { key: 'ancestorRef', most: 16 } };
 
 /** Entries keep their places, so that two controllers never undo each other's order. */

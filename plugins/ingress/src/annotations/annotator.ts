@@ -83,7 +83,7 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
     isAffected ? [...some, ...aliasRoutes(some, model, work)] : some;
   const routes = withAliases([...own, ...further]).map((route) => Object.freeze(route));
   const unserved = withAliases(Array.from(yielding, ({ route }) => route));
-  // The questions outlive this render, and must not keep all its Ingresses in memory.
+  // The recorded queries are closures that outlive this render. They must not keep its Ingresses in memory.
   current = undefined;
   const hostTls = hostTlsOf(ingress.rules, [...routes, ...unserved], tables);
   const port = model.rules?.plainPort;

@@ -18,7 +18,7 @@ export interface Subject {
 export class Context {
   readonly settings: AnnotationSettings;
   readonly #subject: Subject;
-  /** The Ingresses with equal annotations for which the reading holds too. */
+  /** Which Ingresses with equal annotations may share the result. It narrows when a reader uses the namespace or the object. */
   scope: 'all' | 'namespace' | 'none' = 'all';
 
   constructor(subject: Subject, settings: AnnotationSettings) {

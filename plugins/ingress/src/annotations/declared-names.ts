@@ -3,9 +3,12 @@ import { splitReference } from './context.ts';
 import { AnnotationTables } from './tables.ts';
 import { valueTypes } from './value-types.ts';
 
-/** Tells the source of objects which Secrets annotations name, and the quarantine which annotations protect, in every spelling. */
+/**
+ * Collects the names of annotations that refer to Secrets, for the source of objects, and of those that control access, for the
+ * quarantine.
+ */
 export class DeclaredNames {
-  /** Of all configurations so far: a former one serves until the next is accepted. */
+  /** Names are never removed, because the former configuration serves until the next one is accepted. */
   readonly #ofSecrets = new Set<string>();
   readonly #protecting = new Set<string>();
   readonly #defaults = new Set<string>();

@@ -3,7 +3,7 @@ import { Context, type NamedKind, type Subject } from './context.ts';
 import { inputOf, isProblem, readWritten, type Reading } from './read.ts';
 import type { AnnotationTables } from './tables.ts';
 
-/** What routes need of a reading. `outcomes` has only the problems. */
+/** The parts of a `Reading` that routes are built from. `outcomes` has only the problems. */
 export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
 
 export const NO_EFFECT: Effect = Object.freeze({ model: {}, closed: false, outcomes: [] });
@@ -24,7 +24,7 @@ export function recording(find: Subject['find'], lookups: Lookup[]): Subject['fi
   };
 }
 
-/** Characters of all keys of shared readings. */
+/** Size limit of the cache of shared readings: the total length of its keys. */
 const SHARED_SIZE = 1_000_000;
 
 /** Ingresses with equal annotations share one model, which the route compiler then checks and encodes once. */

@@ -38,7 +38,7 @@ export function evaluate<T>(
   function visit(name: string): Evaluated<T> | undefined {
     const row = tables.rows.get(name);
     if (row === undefined || all.has(name)) return all.get(name);
-    // Listed before it is decided, so that declarations which need each other end.
+    // Registered before it is evaluated, so that circular `needs` do not recurse forever.
     const entry: Evaluated<T> = { row };
     all.set(name, entry);
     const text = texts.get(name)?.value.trim();

@@ -1,6 +1,6 @@
 import type { BackendFeatures, Condition, Features, HostTls, Text } from '@haptic/routing';
 
-/** What annotations ask for. `feature` of a declaration is the path of a field in here. */
+/** The combined effect of annotations. A declaration's `feature` is the path of a field in this model. */
 export interface Model {
   readonly route?: Features;
   readonly backend?: BackendFeatures;
@@ -16,7 +16,7 @@ export interface RuleOptions {
   /** For all routes of the host. */
   readonly hostRules?: Features['rules'];
   readonly conditions?: readonly Condition[];
-  /** The new path, with groups of the rule's own. */
+  /** The new path. It may refer to capture groups of the rule's path. */
   readonly rewrite?: Text;
   /** Host names, or regular expressions after `~`. */
   readonly aliases?: readonly string[];
@@ -29,7 +29,7 @@ export interface RuleOptions {
   readonly cookie?: { readonly pathOfRule?: boolean; readonly domainsOfRules?: boolean };
   /** Rules whose path begins with one of these need no authentication. */
   readonly openRules?: readonly string[];
-  /** The path of the rule whose Service answers the questions of external authentication. */
+  /** The path of the rule whose Service gets the auth requests. */
   readonly authRule?: string;
   /** The port of the Service for plain requests to a host that is passed through. */
   readonly plainPort?: number;

@@ -11,14 +11,14 @@ export type OutcomeKind =
   | 'unneeded'
   | 'unsupported'
   | 'invalid'
-  /** It names a Secret, ConfigMap or Service that does not exist or cannot be used. */
+  /** The annotation names a Secret, ConfigMap or Service that does not exist or cannot be used. */
   | 'missing'
   /** It needs another annotation, or another one wins. */
   | 'inactive'
   /** Its prefix is known and its name is not, or its library is off. */
   | 'unknown';
 
-/** What becomes of one annotation. */
+/** The result of reading one annotation. */
 export interface Outcome {
   /** As written, with the prefix. */
   readonly name: string;
@@ -34,7 +34,7 @@ export interface Outcome {
   readonly closes: boolean;
   /** The annotations of HAPTIC that it stands for. */
   readonly spelling: Spelling;
-  /** Of a snippet of nginx. */
+  /** For an nginx snippet: the result of each directive. */
   readonly lines?: readonly SnippetLine[];
 }
 

@@ -56,7 +56,7 @@ export function readWritten(
     const respelt = own.get(entry.row.name);
     if (chosen.has(entry.row.name)) inheritMissing(entry, evaluated);
     if (entry.problem) blame(tables, entry, respelt, revised);
-    // A Secret may be missing only from the objects at hand, and a protection must not get lost in a move.
+    // `haptic migrate` writes these annotations. It must keep invalid access checks, and those whose Secret it has not read.
     const stays =
       !entry.problem ||
       entry.problem.kind === 'missing' ||
@@ -95,7 +95,7 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = respelt?.sources.length ? respelt.sources : [outcomeOf({ row }, undefined)];
-  // Other controllers ignore a protection that lacks what it needs. If that is only misspelt, the protection was wanted.
+  // Other controllers ignore an access check whose prerequisite is absent. An invalid prerequisite shows that the check was intended.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>

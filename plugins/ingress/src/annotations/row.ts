@@ -6,7 +6,7 @@ export const OWN_PREFIX = 'haproxy-haptic.org/';
 /** A declaration, prepared for reading. */
 export interface Row {
   readonly name: string;
-  /** With its slash. */
+  /** Includes the trailing slash. */
   readonly prefix: string;
   readonly content: AnnotationContent;
   /** The parts of `feature`. */

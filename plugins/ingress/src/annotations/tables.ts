@@ -11,7 +11,7 @@ export interface Dialect {
   /** Declarations use the first one. */
   readonly prefixes: readonly string[];
   readonly classes: readonly string[];
-  /** What that controller does to every Ingress. */
+  /** Annotations of HAPTIC that reproduce that controller's defaults for every Ingress. */
   readonly implies: Spelling;
 }
 
@@ -32,7 +32,7 @@ export class AnnotationTables {
   /** @throws Refused for mistakes in declarations and settings */
   constructor(annotations: MergedConfig['annotations'], settings: JsonObject) {
     const hasLibrary = Object.values(annotations).some(({ feature }) => feature !== undefined);
-    // Without the library, the key may be an operator's own.
+    // Without the annotations library, `settings.annotations` may belong to an operator's templates and is not parsed.
     const isRequired = (settings['annotations'] as JsonObject | undefined)?.['required'] !== undefined;
     this.settings = annotationSettings(hasLibrary || isRequired ? settings : {});
     // An API server sorts the keys of a library, a file does not.

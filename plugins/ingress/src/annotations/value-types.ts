@@ -35,7 +35,7 @@ function unlessThrown(accepts: string, parse: ValueType['parse']): ValueType {
   };
 }
 
-/** As Go reads it, and with it most controllers. */
+/** Accepts the forms of Go's `strconv.ParseBool`, as most controllers do. */
 function boolean(text: string): boolean | undefined {
   if (/^(?:1|t|T|true|True|TRUE)$/.test(text)) return true;
   return /^(?:0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;

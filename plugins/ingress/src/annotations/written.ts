@@ -57,7 +57,10 @@ function inactive(written: Written, row: Row, message: string): Outcome {
   return { ...written, declared: row.name, kind: 'inactive', message, closes: false, spelling: {} };
 }
 
-/** A misspelt protection of HAPTIC closes the routes. One of another controller does not: there it had no effect either. */
+/**
+ * The outcome of an undeclared annotation. A misspelt access check of HAPTIC makes the routes answer 503. One of another controller
+ * does not, since that controller ignored it too.
+ */
 function unknown(tables: AnnotationTables, written: Written, suggests: boolean): Outcome {
   const outcome = { ...written, kind: 'unknown', closes: false, spelling: {} } as const;
   const library = tables.missingDialect(written.name);

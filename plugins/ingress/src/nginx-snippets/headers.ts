@@ -95,7 +95,7 @@ export const headerTranslators: Readonly<Record<string, Translator>> = {
   proxy_set_header: setForPod,
   grpc_set_header: setForPod,
   proxy_hide_header(directive, scope) {
-    // It hides the pod's header, and none that the snippet adds.
+    // The removal goes first: it must affect only the pod's header, not one that the snippet adds.
     const hidden: Scope['phases'] = { headers: [], flow: [], access: [] };
     const remark = clear('response', 1)(directive, { ...scope, phases: hidden });
     scope.phases.headers.unshift(...hidden.headers);

@@ -1,4 +1,4 @@
-/** What becomes of one directive. */
+/** The result of translating one directive. */
 export interface SnippetLine {
   readonly line: number;
   readonly text: string;

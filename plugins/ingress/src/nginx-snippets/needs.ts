@@ -26,7 +26,7 @@ const UNNEEDED: Table = [
   ],
 ];
 
-/** Without these, no request gets more access. */
+/** Untranslatable directives that are safe to drop, because none of them restricts access. */
 const HARMLESS: Table = [
   [
     /^(subs?_filter\w*|charset)$/,

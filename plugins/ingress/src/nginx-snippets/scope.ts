@@ -33,7 +33,10 @@ export type Remark = { readonly differs: string } | { readonly unneeded: string 
 /** Adds the effect of a directive to the scope. Returns nothing if the effect is equal. @throws Untranslatable */
 export type Translator = (directive: Directive, scope: Scope) => Remark | void;
 
-/** A wrong number usually means a missing semicolon, which would swallow the next directive. @throws Untranslatable */
+/**
+ * Checks the number of arguments. A wrong one usually means a missing semicolon, which would swallow the next directive. @throws
+ * Untranslatable
+ */
 export function argumentsOf({ args }: Directive, fewest: number, most = fewest): [string, ...string[]] {
   if (args.length >= fewest && args.length <= most) return args as [string, ...string[]];
   throw new Untranslatable(

@@ -45,7 +45,7 @@ export const settingTranslators: Readonly<Record<string, Translator>> = {
     if (name === 'proxy_protocol')
       return { differs: 'the PROXY protocol counts for the networks in settings.proxyProtocol' };
     if (within.length > 0) throw new Untranslatable('needs an Ingress of its own for this path');
-    // HAPTIC reads this one anyway, past all trusted proxies.
+    // X-Forwarded-For needs no annotation: HAPTIC reads it by default, skipping trusted proxies.
     if (name.toLowerCase() !== 'x-forwarded-for') spelling['source-header'] = name;
     return TRUSTED;
   },

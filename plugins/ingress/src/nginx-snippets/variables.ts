@@ -4,10 +4,10 @@ import { Untranslatable } from './needs.ts';
 
 type Part = string | Variable;
 
-/** Variables of ingress-nginx that steer it. */
+/** Variables that control the behaviour of ingress-nginx itself. */
 const STEERING = /^(proxy_\w+|pass_\w+|service_\w+|limit_rate)$/;
 
-/** Of all values together. Variables that double each other would grow without bounds. */
+/** Limit for the total length of all values. Variables that repeat each other could grow exponentially. */
 const LONGEST = 65_536;
 
 export const negated = ({ not, ...test }: Test): Test => (not ? test : { ...test, not: true });

@@ -21,7 +21,7 @@ export function proposalsOf(
     list.map((proposed) => {
       const live = view.watch(watch).get(proposed.metadata.namespace ?? '', proposed.metadata.name);
       const { uid, creationTimestamp } = live?.metadata ?? {};
-      // The store takes an equal version for equal content.
+      // The resourceVersion is dropped, because the store treats an object with an unchanged one as unchanged.
       const { resourceVersion: _version, ...own } = proposed.metadata;
       const metadata = { ...own, ...(uid && { uid }), ...(creationTimestamp && { creationTimestamp }) };
       return {

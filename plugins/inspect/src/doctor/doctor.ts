@@ -70,7 +70,7 @@ function* ofController({ problem, served, live, gate, fileProblems }: Subject): 
     yield error('FileInvalid', where, message, 'correct the file');
 }
 
-/** `ofPods` says more than the check of the agents. */
+/** Failed health checks of plugins. The check `agents` is left out, since `ofPods` reports each pod. */
 async function ofChecks({ live }: Subject): Promise<readonly Diagnosis[]> {
   return ((await live?.health()) ?? []).flatMap(({ plugin, name, problem }) =>
     problem === undefined || name === 'agents'

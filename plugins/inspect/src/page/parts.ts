@@ -45,10 +45,10 @@ export function problemCard({ severity, reason, subject, message, next }: Diagno
   </div>`;
 }
 
-/** What the URL of a page asks for. */
+/** The parameters in the URL of a page. */
 export interface Asked {
   readonly q: string;
-  /** From 1. */
+  /** The first page is 1. */
   readonly page: number;
 }
 

@@ -9,7 +9,7 @@ const STREAMS = 'gateway-streams';
 
 const closed = (text: string): readonly Ending[] => [{ percent: 100, text }];
 
-/** What happens before HAProxy reads a request. Undefined if it goes on to read one. */
+/** Traces the steps before HTTP, such as the TLS handshake. Undefined if HAProxy goes on to read a request. */
 export function connection(
   trace: Trace,
   { portKey, source, crtList }: Entrance,

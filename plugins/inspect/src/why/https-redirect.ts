@@ -26,7 +26,7 @@ export function redirects(trace: Trace, portKey: string): boolean {
   );
 }
 
-/** Plain listeners redirect if a TLS listener has their name, or if none has one. */
+/** Whether a plain listener redirects to https: if a TLS listener has the same port key, or if no plain listener has such a partner. */
 function isPaired({ served }: Trace, portKey: string): boolean {
   const [plain = [], secure = []] = [false, true].map((tls) =>
     listenersOf(served, tls).map((listener) => listener.portKey),

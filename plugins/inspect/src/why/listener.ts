@@ -16,7 +16,7 @@ export function settingsAt({ input }: Served, ...path: readonly string[]): JsonO
   return path.reduce((group, key) => (isJsonObject(group[key]) ? group[key] : {}), input.config.settings);
 }
 
-/** A Service leads the usual port of the scheme to these listeners, whatever they bind. */
+/** The listeners in the settings. Each also counts for port 80 or 443, which a Service maps to its port. */
 export function listenersOf(served: Served, isSecure: boolean): readonly Entrance[] {
   return Object.entries(settingsAt(served, ...(isSecure ? ['ssl'] : []), 'listeners')).map(
     ([name, listener]) => {
@@ -51,7 +51,7 @@ export function entranceOf(trace: Trace): Entrance | undefined {
     );
   }
   const onPort = all.filter(({ numbers }) => numbers.includes(port));
-  // In folders no Service leads port 443 to the listeners of the settings, so a Gateway with that port comes first.
+  // With folders no Service maps port 443 to the listeners in the settings, so a Gateway with that port comes first.
   if (served.isOfFolders)
     onPort.sort((a, b) => Number(b.numbers[0] === port) - Number(a.numbers[0] === port));
   const best = nearestToHost(

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { RE2JS } from 're2js';
 
-/** For all regular expressions of one request. */
+/** Time limit for all regular expressions of one request. */
 const BUDGET_MS = 1_000;
 /** Escapes and classes that JavaScript reads differently from PCRE. */
 const ONLY_PCRE = /\\[AzZQEhHRKGXNCpPeavVgo]|\[:/;

@@ -47,7 +47,7 @@ function wrongConnection({ sni, host, hints }: Trace): Ending {
   );
 }
 
-/** The entry of a host with a handshake of its own. A host with rules does not get that of its wildcard. */
+/** The entry of a name in `tls-hosts.map`. A host that has routes does not inherit the entry of its wildcard. */
 export function tlsEntry(trace: Trace, portKey: string, name: string): Entry | undefined {
   const own = trace.lookup('tls-hosts', name);
   if (trace.served.lookup('hosts', `${portKey}/${name}`) !== undefined) return own;

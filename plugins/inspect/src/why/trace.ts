@@ -13,7 +13,7 @@ export interface Step {
   readonly place?: string | undefined;
 }
 
-/** What a share of such requests gets: a backend, or an answer of HAProxy itself. */
+/** One possible result of a request: a backend, or an answer of HAProxy itself. Weighted routes have several. */
 export interface Ending {
   readonly percent: number;
   readonly text: string;
@@ -28,7 +28,7 @@ export interface Entry extends MapHit {
   readonly object: () => string | undefined;
 }
 
-/** The way of one request, with every lookup that it depends on. */
+/** Records the steps and map lookups of one request. */
 export class Trace {
   readonly served: Served;
   readonly request: HttpRequest;

@@ -17,7 +17,7 @@ export interface WhyReport {
   readonly request: string;
   readonly endings: readonly Ending[];
   readonly steps: readonly Step[];
-  /** Of the objects on the way. */
+  /** Problems of the objects that the request's route depends on. */
   readonly problems: readonly Diagnosis[];
   readonly hints: readonly string[];
   /** Why the real answer may be another one. */

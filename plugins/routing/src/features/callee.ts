@@ -1,10 +1,10 @@
 import type { BackendRef } from '../route.ts';
 import type { Callee, Text, Variable } from './model.ts';
 
-/** Where a request of HAProxy goes. */
+/** The destination of a request that HAProxy itself sends, such as an auth request. */
 export interface Call {
   readonly backend?: BackendRef;
-  /** The namespace of a Service that a URL names. Sources answer for their own references to backends. */
+  /** The namespace of a Service that a URL names. Absent for a backend reference, which the route source has checked. */
   readonly namespace?: string;
   /** A server outside the cluster. */
   readonly external?: { readonly scheme: Text; readonly name: Text; readonly port?: number };

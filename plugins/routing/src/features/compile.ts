@@ -4,11 +4,11 @@ import type { Features } from './model.ts';
 import { programOf, type Program } from './program.ts';
 import { featuresProblem } from './schema.ts';
 
-/** Everything that follows from features alone, whatever route has them. */
+/** The compiled form of features. It does not depend on the route, so routes can share it. */
 export interface CompiledFeatures {
   readonly features: Features;
   readonly program: Program;
-  /** The rules of the library `features` that a request has to run. */
+  /** One letter for each group of rules in the library `features` that a request has to run. */
   readonly flags: string;
   /** `<program>|<largest body>|<HSTS>` */
   readonly fields: string;
@@ -18,7 +18,7 @@ export interface CompiledFeatures {
 
 type Result = CompiledFeatures | { readonly problem: string };
 
-/** About 1 MB. Each thread of HAProxy parses a program at its first request. */
+/** Limits a program to about 1 MB, because each thread of HAProxy parses it at its first request. */
 const mostParts = 80;
 /** HAProxy cannot see more of a body before it forwards the request. */
 const bufferBytes = 15 * 1024;
@@ -44,7 +44,7 @@ export const protects = (features: Features): boolean =>
   features.rules?.some(({ action }) => action.kind === 'respond' && action.status >= 400) === true;
 const restricts = has('closed', 'limits', 'deny', 'allow', 'externalAuth', 'basicAuth');
 
-/** The library names each letter by an ACL. */
+/** When each flag letter is set. The library `features` has an ACL for each letter. */
 const flags = Object.entries<(features: Features) => boolean>({
   A: (features) => answersEarly(features) || editsResponses(features) || replacesErrors(features),
   B: needsBody,
@@ -85,7 +85,7 @@ function needsBody({ bufferRequest, mirrors = [], externalAuth }: Features): boo
 }
 
 const byIdentity = new WeakMap<Features, Result>();
-/** Many objects have equal features. Holds the latest small ones. */
+/** A cache of recent small results, since many objects have equal features. */
 const byContent = new Map<string, Result>();
 
 export function compileFeatures(features: Features): Result {

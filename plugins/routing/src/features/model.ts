@@ -26,7 +26,7 @@ export interface Features {
   /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
   readonly fallback?: BackendRef;
   readonly limits?: Limits;
-  /** Asks the agent of `settings.features.waf`. With `deny`, its objection is 403, and no agent or no answer is 503. */
+  /** Asks the firewall agent of `settings.features.waf`. With `deny`, a blocked request gets 403; without an agent or an answer, 503. */
   readonly waf?: 'deny' | 'detect';
   /** These clients get 403. */
   readonly deny?: Networks;
@@ -184,7 +184,7 @@ export interface ExternalAuth {
   readonly signIn?: Text;
   /** Which responses carry the service's Set-Cookie: those below 400, or all. None by default. */
   readonly cookies?: 'success' | 'always';
-  /** Prefixes of paths, in whole segments, that pass without a question. */
+  /** Path prefixes, in whole segments, that need no auth request. */
   readonly exceptPaths?: readonly string[];
   /** Remembers answers by this key, for a duration by status. */
   readonly cache?: { readonly key: Text; readonly durations: Readonly<Record<string, number>> };
@@ -216,13 +216,16 @@ export interface Mirror {
 export interface Timeouts {
   /** The longest silence of the server in one attempt. */
   readonly server?: number;
-  /** The same over all retries. */
+  /** Like `server`, for all attempts together. */
   readonly request?: number;
   /** The longest silence of a WebSocket. */
   readonly tunnel?: number;
 }
 
-/** Its answer to `GET /`, with X-Code, X-Format, X-Original-URI and `headers`, replaces responses with these statuses. */
+/**
+ * A service for error pages. Its answer to `GET /`, with X-Code, X-Format, X-Original-URI and `headers`, replaces responses with these
+ * statuses.
+ */
 export interface ErrorService {
   readonly backend: BackendRef;
   readonly statuses: readonly number[];

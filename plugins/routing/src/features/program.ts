@@ -32,7 +32,7 @@ export function programOf(features: Features): Program {
   return { id, entries };
 }
 
-/** Replaces the values that the controller can prepare, and drops those that stand in the route's value. */
+/** Precomputes values for the Lua code, and drops those that the route's map value already has. */
 function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
   const { cors, rules, fallback, limits, externalAuth, basicAuth, mirrors, errorService } = features;
   return {

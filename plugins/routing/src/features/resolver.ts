@@ -44,7 +44,7 @@ export function resolveFeatures(
   readonly backends: readonly RoutedBackend[];
   readonly warnings: readonly RouteWarning[];
 } {
-  // Without the library, `settings.features` is the operator's own.
+  // Without the library, `settings.features` may belong to an operator's templates and is not parsed.
   const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
   const { data, error } = settingsSchema.safeParse(hasLibrary ? settings : {});
   if (error)

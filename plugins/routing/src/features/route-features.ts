@@ -114,7 +114,7 @@ function ratesKey({ limits }: Features): string {
 }
 
 function timeout(milliseconds: number): number {
-  // HAProxy compares times by their signed difference, which needs room.
+  // At most half of HAProxy's longest time-out: it compares times by their signed difference, which must not overflow.
   return Math.min(milliseconds || Infinity, longestDuration >> 1);
 }
 

@@ -189,5 +189,5 @@ export function featuresProblem(features: Features): string | undefined {
   return problems.get(features);
 }
 
-/** Sources ask before the compiler does. */
+/** A cache: route sources and the compiler both check the same features. */
 const problems = new WeakMap<Features, string | undefined>();

@@ -6,7 +6,7 @@ export function authorityName(pem: string): string {
   return `preloaded-${digest(pem)}`;
 }
 
-/** By the Secret and not by its content, so that a renewal needs no reload. */
+/** The file is named after the Secret and not after its content, so that a renewal needs no reload. */
 export function certificateName(secret: string): string {
   return `preloaded-${digest(secret)}`;
 }

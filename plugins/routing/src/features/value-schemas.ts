@@ -12,7 +12,7 @@ export const status = whole(200, 599);
 export const token = z
   .string()
   .regex(/^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$/, 'expected a name of HTTP, without blanks or separators');
-/** With another length than HAProxy's, a server would read a part of the body as the next request. */
+/** Headers that frame the body are refused: a server could otherwise read a part of the body as the next request. */
 export const headerName = token.refine(
   (name) => !/^(?:content-length|transfer-encoding)$/i.test(name),
   'the length of a body cannot be changed',

@@ -77,7 +77,7 @@ export const readers: Readonly<Record<string, Reader>> = {
     text === 'off' ? undefined : { to: { url: withVariables(text, context) } },
   ciphers({ text }) {
     try {
-      // Node.js would take the names of TLS 1.3, which HAProxy has another keyword for.
+      // Checks the list with OpenSSL. TLS 1.3 suites are masked: Node.js accepts them here, but HAProxy does not.
       createSecureContext({ ciphers: text.replace(/\bTLS_/g, 'NO_') });
       return text;
     } catch {

@@ -15,12 +15,12 @@ export const permittedReaders: Readonly<Record<string, Reader>> = {
     if (text === 'deny') needs(context.settings.has.firewall, 'a firewall in settings.features.waf.agent');
     return text === 'off' ? undefined : text;
   },
-  // A check carries text of the tenant, and HAProxy may reach servers that the tenant may not.
+  // Otherwise a tenant could use checks to send text to any server that HAProxy reaches.
   'outside-address'({ text }, { context }) {
     needs(context.settings.has.externalNames, 'settings.externalNames');
     return text;
   },
-  // Otherwise access lists would see the address of a load balancer.
+  // The header is read only from trusted proxies. Without any, access lists would see the address of a load balancer.
   'source-header'({ text }, { context }) {
     needs(context.settings.has.trustedProxies, 'a list of networks in settings.trustedProxies');
     return text;

@@ -32,7 +32,7 @@ export function furtherRoutes(
   return [...roots, ...redirects];
 }
 
-/** Copies of routes for the aliases of their hosts. An alias for only some rules of a host would lead around the protections of the others. */
+/** Copies of routes for the aliases of their hosts. An alias for only some rules of a host would bypass the access checks of the others. */
 export function aliasRoutes(routes: readonly Route[], { rules }: Model, work: Work): readonly Route[] {
   return [...Map.groupBy(routes, ({ host }) => hostName(host)).values()].flatMap((ofHost, index) => {
     const first = ofHost[0]!;
@@ -77,7 +77,7 @@ function rootRoutes(
     }),
   };
   const spills = !hasRoot && Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
-  // A route with a condition comes before an older one for the same path.
+  // An always-true condition lets the redirect win over another Ingress's route for `/`.
   const conditions = appRoot && ask((hosts) => hosts.hasExactRoot(first)) ? [EVERY_REQUEST] : [];
   const needsRoot = !hasRoot || conditions.length > 0;
   return [

@@ -18,7 +18,8 @@ export function hostTlsOf(
         ({ path, conditions }) => path.kind === 'prefix' && path.value === '/' && conditions.length === 0,
       ) ?? ofHost[0]!;
     const { model, outcomes } = rules.find((rule) => rule.route.origin === origin && !isCanary(rule))!.effect;
-    // Client certificates also protect the paths of other Ingresses on the host, which a 503 of these routes leaves open.
+    // With invalid client certificate settings the whole host refuses clients. A 503 on these routes alone would leave the paths of
+    // other Ingresses unprotected.
     const refusesAll = outcomes.some(
       (outcome) => outcome.closes && tables.featureOf(outcome) === 'clientCertificates',
     );
@@ -54,7 +55,7 @@ export function onPlainPort(route: Route, port: number): Route {
   });
 }
 
-/** Without the features that concern requests, and without a second layer of TLS. */
+/** The backend for TLS passthrough: without HTTP features, and without a second layer of TLS. */
 function forConnections({ features, ...backend }: BackendRef): BackendRef {
   return features?.proxyProtocol
     ? { ...backend, features: { proxyProtocol: features.proxyProtocol } }

@@ -16,7 +16,7 @@ const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGE
 
 const CLOSED: readonly Rule[] = [{ when: [], action: { kind: 'respond', status: 503 } }];
 
-/** Invalid rules for a host close it. */
+/** The `host-rules` of a rule. Invalid ones become a rule that answers 503. */
 export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly Rule[] | undefined {
   const areInvalid =
     closed && outcomes.some(({ closes, name }) => closes && /\/(host-rules|server-snippet)$/.test(name));
@@ -34,7 +34,7 @@ interface Host {
   readonly rules: Map<string, ReadRule[]>;
   /** Namespaces with a rule that turns all paths into regular expressions. */
   regexes?: Set<string>;
-  /** The oldest rule with `host-rules`, by the namespace that they reach; by the empty name if they reach all. */
+  /** The oldest rule with `host-rules`, by the namespace that it affects. The empty key stands for all namespaces. */
   ruling?: Map<string, ReadRule>;
   /** The oldest rule with aliases, by the same keys. */
   aliasing?: Map<string, ReadRule>;
@@ -89,7 +89,7 @@ export class Hosts {
     return oldest?.effect.model.rules?.aliases;
   }
 
-  /** Of the rules in the host and namespace of a route. */
+  /** The access checks of all rules with the host and namespace of a route. */
   protections(own: Route): Protections {
     const [name, reach] = [hostName(own.host), this.#reach(own)];
     const key = `${name} ${reach}`;

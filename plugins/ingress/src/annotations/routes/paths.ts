@@ -34,7 +34,10 @@ export function pathOf(rule: ReadRule, isRegexHost: boolean, { ask, warn }: Work
   return { kind: 'regex', value: `(?!(?:${spared})(?:/|$))(?:${regex})`, writtenLength: regex.length };
 }
 
-/** Regular expressions are tried before prefixes. These alternatives are the protected prefixes of other Ingresses that one has to spare. */
+/**
+ * The protected prefixes of other Ingresses, as regex alternatives. A regex path must exclude them, because it is tried before prefixes
+ * and would bypass their checks.
+ */
 function protectedPrefixes({ route }: ReadRule, hosts: Hosts): string {
   const { value } = route.path;
   const literalStart = value.includes('|') ? '' : (/^[\w/~-]*(?![?*{])/.exec(value)?.[0].toLowerCase() ?? '');

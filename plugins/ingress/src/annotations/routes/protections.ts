@@ -2,7 +2,7 @@ import { canonicalPath, protects } from '@haptic/routing';
 import type { RuleOptions } from '../model.ts';
 import type { ReadRule } from '../readings.ts';
 
-/** What aliases and regular expressions of a host must not lead around. */
+/** The access checks of a host, which aliases and regex paths must not bypass. */
 export interface Protections {
   /** Also true if the annotations for client certificates have a mistake. */
   readonly checksClients: boolean;

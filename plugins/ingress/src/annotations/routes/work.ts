@@ -1,10 +1,10 @@
 import type { ReadIngress } from '../readings.ts';
 import type { Hosts } from './hosts.ts';
 
-/** The surroundings in which the routes of one Ingress are built. */
+/** The context for building the routes of one Ingress. */
 export interface Work {
   readonly ingress: ReadIngress;
-  /** Asks about other Ingresses. Later renders repeat the question, and build the routes again if the answer differs. */
+  /** Runs a query about other Ingresses. Later renders repeat it, and build the routes again if the result differs. */
   readonly ask: <T>(question: (hosts: Hosts) => T) => T;
   readonly warn: (reason: string, message: string) => void;
 }

@@ -58,7 +58,7 @@ export function fromLogFormat(text: string): string {
   );
 }
 
-/** The same with the groups `\1` to `\9`. */
+/** Like `fromLogFormat`, and also translates the groups `\1` to `\9`. */
 export function fromReplacement(text: string): string {
   return fromLogFormat(text).replace(/\\(\d)/g, '$$$1');
 }
@@ -75,7 +75,7 @@ const HASHED = new Map([
   ['uri whole', 'pathq'],
 ]);
 
-/** Parts of HAProxy's own syntax, which both of its controllers pass on. */
+/** Parsers for HAProxy's own syntax, which haproxy-ingress and haproxytech accept in annotations. */
 export const haproxySyntaxes: Readonly<Record<string, Syntax>> = {
   'haproxy-time': ({ text }) => fromTime(text),
   'haproxy-time-in-seconds': ({ text }) =>

@@ -7,14 +7,14 @@ import { Translated, type Syntax, type Verdict } from './syntax.ts';
 
 const ANNOTATIONS = { location: 'rules', server: 'host-rules', auth: 'auth-set-headers' } as const;
 const GRAVEST_FIRST = ['unsupported', 'differs', 'exact'] as const;
-/** An Event is short. `haptic migrate` shows all lines. */
+/** How many lines of a snippet an Event names. `haptic migrate` shows all. */
 const NAMED_LINES = 3;
 
 function snippet(place: SnippetPlace): Syntax {
   return ({ text }, _, context) => {
     const { rules, spelling, lines } = translateSnippet(text, place, constantsOf(text, context));
     const verdict = verdictOf(lines);
-    // In its spelling too, a route must not lose an access check.
+    // The translation answers 503 too, so that a migrated Ingress does not lose an access check.
     if (verdict.closes)
       return new Translated({ [place === 'server' ? 'host-rules' : 'rules']: 'respond 503' }, verdict);
     const written = place === 'auth' ? headerLines(rules) : writeRules(rules);

@@ -71,7 +71,7 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
       .toSorted();
     return { 'backend-tls-min-version': versions[0]!, 'backend-tls-max-version': versions.at(-1)! };
   },
-  /** The Secret may hold only the authorities. */
+  /** A Secret without `tls.key` has only CA certificates, so no client certificate is set. */
   'nginx-proxy-secret'({ text }, _, context) {
     const { namespace, name } = splitReference(text, context.namespace);
     const secret = context.subject.find('Secret', namespace, name);

@@ -5,7 +5,7 @@ import type { Sibling, Value } from '../value.ts';
 /** Translates a value of another controller: into the `$(value)` of `means`, or into annotations of HAPTIC. May throw BadValue. */
 export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling | Translated;
 
-/** A spelling. With a verdict if that depends on the value rather than on the declaration. */
+/** The annotations of HAPTIC that a value translates to. Has a verdict if that depends on the value rather than on the declaration. */
 export class Translated {
   readonly spelling: Spelling;
   readonly verdict: Verdict | undefined;
