@@ -28,6 +28,7 @@ export { redactText } from './redact-text.ts';
 export * from './render-errors.ts';
 export * from './render-input.ts';
 export * from './render-plan.ts';
+export * from './plan-rows.ts';
 export * from './renderer.ts';
 export * from './resource-source.ts';
 export * from './secret-parts.ts';

@@ -145,6 +145,8 @@ export interface FileSet {
   readonly entries: readonly FileEntry[];
   /** @throws Bug for a path that is not in the set. The caller must not change the bytes. */
   read(path: string): Uint8Array;
+  /** The same bytes in parts. Unchanged parts of successive renders are mostly identical objects. */
+  pieces?(path: string): readonly Uint8Array[];
 }
 
 /** A plan with the contents of its files. `locate` finds the template and the objects that a line comes from. */
