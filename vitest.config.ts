@@ -9,16 +9,21 @@ import TotalsReporter from './tools/totals-reporter.ts';
 const resolve = { conditions: ['source'] };
 // vitest resolves the imports of `globalSetup` in a separate environment, which does not inherit this setting.
 const shared = { resolve, ssr: { resolve }, environments: { __vitest__: { resolve } } };
-const setupFiles = 'test/seed-fast-check.ts';
+const setupFiles = 'test/before-each-file.ts';
 
 // Tests start programs hundreds of times. A cache of compiled code halves the processor time of a start. npm uses this folder, too,
 // instead of the one for temporary files.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
 
+// API servers, kubectl and Helm collect garbage less often, which trades memory for processor time.
+process.env['GOGC'] ??= '300';
+
 // One more than there are cores, since most tests wait now and then.
 const maxWorkers = availableParallelism() + 1;
-/** vitest mixes the files of projects with one order and one number of workers. */
-const mixed = { maxWorkers, sequence: { groupOrder: 1 } };
+/** A worker runs one file after another: loading the modules again for each would take longer than many tests. */
+const workers = { maxWorkers, isolate: false };
+/** Projects with one order and one number of workers share a queue. */
+const mixed = { ...workers, sequence: { groupOrder: 1 } };
 
 // vitest caches modules with resolved imports, and does not notice when a package.json exports another file.
 const manifests = createHash('sha256');
@@ -43,9 +48,7 @@ export default defineConfig({
         test: {
           setupFiles,
           name: 'unit',
-          // Loading the modules again for each file would take longer than most of these tests.
-          isolate: false,
-          maxWorkers,
+          ...workers,
           include: ['{core,agent,kube,prometheus,cli,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts'],
           exclude: ['**/*.soak.test.ts'],
           testTimeout: 120_000,

@@ -10,7 +10,7 @@ const seed = process.env['HAPTIC_SEED'] ?? String(randomInt(2 ** 31));
 console.log(`HAPTIC_SEED=${seed} repeats the random choices of this run`);
 
 const long = {
-  setupFiles: 'test/seed-fast-check.ts',
+  setupFiles: 'test/before-each-file.ts',
   env: { HAPTIC_SOAK: '1', HAPTIC_SEED: seed },
   testTimeout: 3_600_000,
   hookTimeout: 120_000,

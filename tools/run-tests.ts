@@ -1,4 +1,11 @@
-import { createVitest, parseCLI, TestsNotFoundError, type Reporter, type TestModule } from 'vitest/node';
+import {
+  createVitest,
+  parseCLI,
+  TestsNotFoundError,
+  type Reporter,
+  type TestModule,
+  type Vitest,
+} from 'vitest/node';
 import { printTotals, totalsOf } from './totals-reporter.ts';
 
 /**
@@ -37,6 +44,21 @@ const earlyErrors: Reporter = {
   },
 };
 
+/**
+ * Runs one group of projects after another, and returns the errors outside of tests. vitest itself would start the clusters of all
+ * groups at once, and idle clusters take processor time.
+ */
+async function runAll(vitest: Vitest): Promise<unknown[]> {
+  await vitest.standalone();
+  const files = await vitest.globTestSpecifications();
+  if (files.length === 0) throw new TestsNotFoundError();
+  const groups = Map.groupBy(files, ({ project }) => project.config.sequence.groupOrder);
+  const errors: unknown[] = [];
+  for (const [, group] of [...groups].toSorted(([a], [b]) => a - b))
+    errors.push(...(await vitest.runTestSpecifications(group, true)).unhandledErrors);
+  return errors;
+}
+
 async function run(args: readonly string[]): Promise<void> {
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
   Object.assign(process.env, { TEST: 'true', VITEST: 'true', NODE_ENV: process.env['NODE_ENV'] ?? 'test' });
@@ -45,7 +67,8 @@ async function run(args: readonly string[]): Promise<void> {
     watch: false,
     reporters: options.reporters ?? ['default', earlyErrors],
   });
-  const { testModules, unhandledErrors } = await vitest.start(filter);
+  const unhandledErrors =
+    args.length === 0 ? await runAll(vitest) : (await vitest.start(filter)).unhandledErrors;
   let unhandled = unhandledErrors as UnhandledError[];
   const errorsIn = ({ moduleId }: TestModule): readonly UnhandledError[] =>
     unhandled.filter(({ VITEST_TEST_PATH: path }) => path === moduleId);
@@ -53,7 +76,7 @@ async function run(args: readonly string[]): Promise<void> {
     !['passed', 'skipped'].includes(module.state()) || errorsIn(module).length > 0;
 
   const unsteady: string[] = [];
-  const failed = testModules.filter(hasFailed);
+  const failed = vitest.state.getTestModules().filter(hasFailed);
   for (const module of failed.length > MOST_REPEATED ? [] : failed) {
     const error = firstError(module, errorsIn(module));
     console.log(`\nonce more, alone: ${module.relativeModuleId}`);

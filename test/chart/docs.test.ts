@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { chart, render } from './helm.ts';
+import { hapticCommand } from '../program/index.ts';
+import { haproxyBinary } from '../../tools/haproxy/index.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -92,10 +94,20 @@ test('the Ingress of the page is served', async () => {
   )!;
   const ingressClass = (await render()).one('IngressClass');
   await writeFile(join(folder, 'ingress.yaml'), `${ingress.text}---\n${stringify(ingressClass)}`);
-  const program = ['--conditions=source', join(root, 'cli/bin/haptic.mjs')];
+  const [node, ...program] = hapticCommand;
   const out = join(folder, 'out');
-  await execa(process.execPath, [...program, 'render', `--resources=${folder}`, `--out=${out}`], {
-    cwd: root,
-  });
+  await execa(
+    node,
+    [
+      ...program,
+      'render',
+      `--resources=${folder}`,
+      `--out=${out}`,
+      `--haproxy=${await haproxyBinary('3.4')}`,
+    ],
+    {
+      cwd: root,
+    },
+  );
   expect(await readFile(join(out, 'maps/hosts.map'), 'utf8')).toContain('shop.example.com');
 });

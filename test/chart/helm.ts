@@ -34,6 +34,7 @@ export async function helm(command: readonly string[], options: HelmOptions = {}
     flags.push(`--values=${join(dir, 'values.yaml')}`);
   }
   const env = {
+    GOGC: process.env['GOGC'],
     HOME: dir,
     HELM_CACHE_HOME: dir,
     HELM_CONFIG_HOME: dir,

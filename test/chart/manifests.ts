@@ -1,4 +1,4 @@
-import { parseAllDocuments } from 'yaml';
+import { parseOnce } from '../parse-once.ts';
 
 export interface Container {
   readonly name: string;
@@ -56,11 +56,10 @@ export class Rendered {
   readonly hooks: readonly Manifest[];
 
   constructor(text: string) {
-    const objects = parseAllDocuments(text, { version: '1.1' }).flatMap((document) => {
-      for (const error of document.errors) throw error;
-      const object = document.toJS() as Manifest | null;
-      return object === null ? [] : [object];
-    });
+    // Most documents are equal in all releases.
+    const objects = text
+      .split(/^---\n/m)
+      .flatMap((document) => (parseOnce(document, '1.1') as Manifest | null) ?? []);
     this.hooks = objects.filter(({ metadata }) => metadata.annotations?.['helm.sh/hook']?.startsWith('pre-'));
     this.all = objects.filter((object) => !this.hooks.includes(object));
   }

@@ -5,6 +5,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { profiles, render } from './helm.ts';
+import { hapticCommand } from '../program/index.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -35,9 +36,9 @@ test('the tests of all libraries pass with the configuration of every profile', 
     const kind = { apiVersion: 'haproxy-haptic.org/v1alpha1', kind: 'HAProxyTemplateConfig' };
     const config = { ...kind, metadata: { name: 'profile' }, spec: JSON.parse(spec) as object };
     await writeFile(join(folder, 'config.yaml'), JSON.stringify(config));
-    const program = ['--conditions=source', join(root, 'cli/bin/haptic.mjs')];
+    const [node, ...program] = hapticCommand;
     const args = ['validate', `--config=${folder}`, `--haproxy=${haproxy}`];
-    const { exitCode, all } = await execa(process.execPath, [...program, ...args], {
+    const { exitCode, all } = await execa(node, [...program, ...args], {
       cwd: root,
       all: true,
       reject: false,

@@ -197,7 +197,7 @@ forEachVersion(
       const forCluster =
         '  leaderElection: { retryPeriod: 3s }\n  podSelector: { matchLabels: { app: haproxy } }\n';
       const config = await configFolder(forCluster);
-      expect(await haptic(['validate', judge, `--config=${config}`])).toMatchObject({
+      expect(await haptic(['validate', judge, `--config=${config}`, '--test=base-settings'])).toMatchObject({
         exitCode: 0,
         stderr: '',
       });

@@ -6,6 +6,7 @@ import { endpointSlice } from '../../examples/quickstart/origins.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { place, root } from './haptic-process.ts';
+import { hapticCommand } from '../program/index.ts';
 
 /** Documented commands that this file does not run, and what runs them. */
 const shownBy: Readonly<Record<string, string>> = {
@@ -127,7 +128,8 @@ forEachVersion(
         const slice = endpointSlice({ service, port: 3000 });
         await writeFile(join(folder, 'resources', `${service}.json`), slice);
       }
-      const PATH = [join(root, 'node_modules/.bin'), env['PATH']].join(delimiter);
+      await symlink(hapticCommand[1]!, join(folder, 'haptic'));
+      const PATH = [folder, join(root, 'node_modules/.bin'), env['PATH']].join(delimiter);
       const result = await execa('sh', ['-c', words.replace(/^npx /, '')], {
         cwd: dir,
         env: { ...env, PATH, HAPTIC_HAPROXY: binary },

@@ -9,10 +9,9 @@ import { freePort } from '../haproxy/free-port.ts';
 import { processesWhere } from '../haproxy/processes.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
-import { hapticCommand } from '../program/index.ts';
+import { hapticCommand, leanCommand } from '../program/index.ts';
 
 export const root = join(import.meta.dirname, '../..');
-const [node, ...program] = hapticCommand;
 
 /** Generous, for busy machines. */
 const START_MS = 50_000;
@@ -150,6 +149,7 @@ export async function startUp({ haproxy, resources, args = [], ...options }: UpO
   // Several runs at once must not choose the usual port for https.
   const ports = [`--http-port=${port}`, '--https-port=0'];
   const flags = [`--haproxy=${haproxy}`, ...ports, '--output=json', ...folders, ...args];
+  const [node, ...program] = leanCommand;
   const running = start(node, [...program, 'up', ...flags], at);
   const events = jsonLines(() => running.stdout()) as () => readonly UpEvent[];
   const log = jsonLines(() => running.stderr()) as () => readonly LogLine[];
@@ -178,7 +178,20 @@ export interface Result {
 }
 
 /** Runs one command to its end, in an empty folder unless told otherwise. */
-export async function haptic(args: readonly string[], cwd?: string): Promise<Result> {
+export function haptic(args: readonly string[], cwd?: string): Promise<Result> {
+  return runToEnd(hapticCommand, args, cwd);
+}
+
+/** Like `haptic`, without the validation tests of the shipped libraries. */
+export function leanHaptic(args: readonly string[]): Promise<Result> {
+  return runToEnd(leanCommand, args);
+}
+
+async function runToEnd(
+  [node, ...program]: typeof hapticCommand,
+  args: readonly string[],
+  cwd?: string,
+): Promise<Result> {
   const at = await place();
   const { exitCode, stdout, stderr } = await execa(node, [...program, ...args], {
     cwd: cwd ?? at.dir,

@@ -6,7 +6,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { hapticCommand } from '../program/index.ts';
-import { haptic, noTrace, place, start } from './haptic-process.ts';
+import { haptic, leanHaptic, noTrace, place, start } from './haptic-process.ts';
 
 const SECRET = 'very-secret-word';
 
@@ -95,7 +95,7 @@ forEachVersion(
       const folder = await configFolder(MIXED);
       const dump = join(await tempDir(), 'dump');
       const validate = (...args: readonly string[]) =>
-        haptic(['validate', judge, `--config=${folder}`, ...args]);
+        leanHaptic(['validate', judge, `--config=${folder}`, ...args]);
       const text = await validate(`--dump-rendered=${dump}`);
       const printed = await validate('--dump-rendered=-');
       for (const { stdout, stderr, exitCode } of [text, printed, await validate('--output=json')]) {

@@ -1,4 +1,4 @@
-import { afterAll, onTestFinished } from 'vitest';
+import { onTestFinished } from 'vitest';
 
 type Cleanup = () => void | Promise<void>;
 
@@ -20,5 +20,3 @@ export function onCleanup(cleanup: Cleanup): void {
 export async function cleanUp(): Promise<void> {
   for (const cleanup of ofFile.splice(0).reverse()) await cleanup();
 }
-
-if (process.env['VITEST'] === 'true') afterAll(cleanUp);

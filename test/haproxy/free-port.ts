@@ -22,6 +22,11 @@ export async function freePort(): Promise<number> {
   throw new Error('found no free port in 100 attempts');
 }
 
+/** Lets `freePort` return the ports of earlier test files again. */
+export function releasePorts(): void {
+  given.clear();
+}
+
 async function canBind(port: number): Promise<boolean> {
   const server = createServer();
   try {

@@ -3,6 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { withFileLock } from '../../tools/cache/file-lock.ts';
+import { writeLeanCopy } from './lean-copy.ts';
 
 /**
  * The programs that tests start, bundled as in the released package. Tests start them hundreds of times, and a bundle starts several
@@ -16,18 +17,25 @@ const cache = join(root, 'node_modules/.cache/programs');
  * Runs the command line without a restart of Node.js for settings that reduce memory: without compiled code an agent takes twice the
  * processor time. Children of `haptic up` have these settings.
  */
-const START = `import { main } from './main.js';\nawait main(process.argv.slice(2));\n`;
+const START = `#!/usr/bin/env node
+import { flushCompileCache } from 'node:module';
+import { main } from './main.js';
+// A killed process does not write its compile cache.
+setTimeout(flushCompileCache, 3000).unref();
+await main(process.argv.slice(2));
+`;
 const COMMAND = 'dist/program/command.js';
 
 /** The files from which the programs are made. */
 const SOURCES = [
+  'chart/**/*.*',
   'package.json',
   'package-lock.json',
   '{core,agent,kube,prometheus,cli,plugins/*}/package.json',
   '{core,agent,kube,prometheus,cli,plugins/*}/src/**/*.ts',
   'test/agent/**/*.ts',
   'tools/package/bundle.ts',
-  'test/program/index.ts',
+  'test/program/*.ts',
 ];
 
 function digest(): string {
@@ -49,8 +57,9 @@ async function bundled(): Promise<string> {
     const own = globSync('test/agent/programs/*.ts', { cwd: root });
     const named = own.map((path) => [basename(path, '.ts'), join(root, path)]);
     await writeProgram(join(unfinished, 'dist/program'), Object.fromEntries(named) as Record<string, string>);
-    await writeFile(join(unfinished, COMMAND), START);
+    await writeFile(join(unfinished, COMMAND), START, { mode: 0o755 });
     for (const name of ['chart', 'package.json']) await symlink(join(root, name), join(unfinished, name));
+    await writeLeanCopy(unfinished, join(unfinished, 'lean'));
     // Some tests start the programs as another user.
     await chmod(unfinished, 0o755);
     await rename(unfinished, folder);
@@ -72,6 +81,13 @@ const folder = await bundled();
 
 /** The command `haptic`, to which a test adds arguments. */
 export const hapticCommand: readonly [string, ...string[]] = [process.execPath, join(folder, COMMAND)];
+
+/**
+ * The same command with libraries that have no validation tests, which take three seconds of processor time for each configuration.
+ * For tests of other things. The long run keeps the validation tests.
+ */
+export const leanCommand: typeof hapticCommand =
+  process.env['HAPTIC_SOAK'] === '1' ? hapticCommand : [process.execPath, join(folder, 'lean', COMMAND)];
 
 /** The command that starts a program of `test/agent/programs`. */
 export function agentProgram(name: string): readonly [string, ...string[]] {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { mergeSources } from '@haptic/core/config';
 import type { ConfigSource, MergedConfig } from '@haptic/core/contract';
 import { tenancySchema } from '../../plugins/routing/src/tenancy.ts';
-import { parse } from 'yaml';
+import { parseOnce } from '../parse-once.ts';
 
 const folder = join(import.meta.dirname, '../../chart/libraries');
 
@@ -16,7 +16,7 @@ export async function library(
   edit: (text: string) => string = (text) => text,
 ): Promise<ConfigSource> {
   const text = await readFile(join(folder, `${name}.yaml`), 'utf8');
-  return { kind: 'library', name, spec: parse(edit(text)) as unknown };
+  return { kind: 'library', name, spec: parseOnce(edit(text)) };
 }
 
 /** Merges libraries with an operator's config. */

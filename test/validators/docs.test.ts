@@ -42,7 +42,12 @@ forEachVersion(
       const head =
         'apiVersion: haproxy-haptic.org/v1alpha1\nkind: HAProxyTemplateConfig\nmetadata: { name: page }\nspec:\n';
       await writeFile(join(folder, 'config.yaml'), head + spec.replaceAll(/^(?=.)/gm, '  '));
-      const { exitCode, stdout } = await haptic(['validate', `--config=${folder}`, `--haproxy=${binary}`]);
+      const { exitCode, stdout } = await haptic([
+        'validate',
+        `--config=${folder}`,
+        `--haproxy=${binary}`,
+        '--test=base-settings',
+      ]);
       expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
       const judged = requests.flatMap(({ files }) => files.filter((file) => file.kind === undefined));
       expect(judged.map(({ path }) => path)).toEqual(

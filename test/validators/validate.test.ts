@@ -17,6 +17,8 @@ spec:
       files: ['haproxy.cfg']
 ${more}`;
 
+const ONE_TEST = '--test=base-settings';
+
 interface Report {
   readonly failed: number;
   readonly tests: readonly {
@@ -61,14 +63,14 @@ forEachVersion(
 
     test('a validator that does not run has not judged, unless it is left out by its name', async () => {
       const missing = await socketPath();
-      const absent = await validate(config(missing));
+      const absent = await validate(config(missing), ONE_TEST);
       expect(absent.exitCode).toBe(1);
       const problem = `there is no socket ${missing}`;
       expect(absent.report.validators).toEqual([{ name: 'policy', status: 'not judged', problem }]);
-      const skipped = await validate(config(missing), '--skip-validator', 'policy');
+      const skipped = await validate(config(missing), ONE_TEST, '--skip-validator', 'policy');
       expect(skipped.exitCode).toBe(0);
       expect(skipped.report.validators).toEqual([{ name: 'policy', status: 'skipped' }]);
-      const misspelt = await validate(config(missing), '--skip-validator', 'polcy');
+      const misspelt = await validate(config(missing), ONE_TEST, '--skip-validator', 'polcy');
       expect(misspelt.exitCode).toBe(2);
       expect(misspelt.stderr).toContain('no validator "polcy", did you mean "policy"?');
     });

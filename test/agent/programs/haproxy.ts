@@ -1,3 +1,4 @@
+import { flushCompileCache } from 'node:module';
 import { parseArgs } from 'node:util';
 import { parentGone, runHaproxy } from '@haptic/agent';
 import { jsonLog } from './json-log.ts';
@@ -18,6 +19,8 @@ const stop = new AbortController();
 process.once('SIGTERM', () => stop.abort());
 process.once('SIGINT', () => stop.abort());
 
+// A killed process does not write its compile cache.
+flushCompileCache();
 await runHaproxy({
   binary: values.haproxy,
   baseDir: values['base-dir'],

@@ -8,6 +8,7 @@ import { until } from '../../haproxy/until.ts';
 import { World } from '../../kube/e2e/world.ts';
 import { chart, helm } from '../helm.ts';
 import { podSpec, type Manifest } from '../manifests.ts';
+import { hapticCommand } from '../../program/index.ts';
 
 const WAIT = { deadlineMs: 120_000 };
 
@@ -83,10 +84,10 @@ forEachCluster(
         const token = await world.kubectlRun(['create', 'token', `${name}-controller`]);
         const kubeconfig = join(world.at.dir, 'account');
         await writeFile(kubeconfig, asAccount(cluster().adminKubeconfig, token.trim()));
-        const program = ['--conditions=source', join(root, 'cli/bin/haptic.mjs')];
+        const [node, ...program] = hapticCommand;
         const flags = [`--kubeconfig=${kubeconfig}`, `--haproxy=${await haproxyBinary('3.4')}`];
         const args = [...container!.args.map(local), ...flags];
-        const controller = start(process.execPath, [...program, ...args], world.at);
+        const controller = start(node, [...program, ...args], world.at);
         await untilServing(controller, () => controller.stdout().includes('answers probes'));
         const [, port] = /"port":(\d+)[^\n]*"msg":"answers probes"/.exec(controller.stdout()) ?? [];
         const build = await fetch(`http://127.0.0.1:${port}/build`);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { parseOnce } from '../../parse-once.ts';
 
 /** The libraries that tests install, in merge order. */
 export const LIBRARIES = ['base', 'ingress'] as const;
@@ -25,7 +25,7 @@ interface Shipped {
 }
 
 function shippedLibrary(name: string): Shipped {
-  return parse(
+  return parseOnce(
     readFileSync(new URL(`../../../chart/libraries/${name}.yaml`, import.meta.url), 'utf8'),
   ) as Shipped;
 }

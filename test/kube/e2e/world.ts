@@ -40,7 +40,7 @@ export interface Controller extends Running {
   untilLogged(message: string | RegExp): Promise<void>;
 }
 
-/** Addresses of the clusters that have the CustomResourceDefinitions. */
+/** CA certificates of the clusters that have the CustomResourceDefinitions. */
 const defined = new Set<string>();
 
 /** An installation: a namespace with HAProxy pods and controllers. Everything stops when the test ends. */
@@ -105,12 +105,12 @@ export class World {
 
   /** Applies the CustomResourceDefinitions once for each cluster. */
   async #define(): Promise<void> {
-    const { server } = this.cluster.address;
-    if (defined.has(server)) return;
+    const { cert } = this.cluster.address.ca;
+    if (defined.has(cert)) return;
     const crds = join(root, 'chart/crds');
     await this.kubectlRun(['apply', '--server-side', '--force-conflicts', '-f', crds]);
     await this.kubectlRun(['wait', '--for=condition=Established', '--timeout=60s', '-f', crds]);
-    defined.add(server);
+    defined.add(cert);
   }
 
   /**

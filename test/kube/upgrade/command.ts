@@ -15,7 +15,8 @@ export async function fileWith(text: string): Promise<string> {
 /** Runs a command to its end. Returns its exit code and all output, as `0: …`. */
 export async function haptic(...args: readonly string[]): Promise<string> {
   const [node, ...program] = hapticCommand;
-  const options = { all: true, reject: false, extendEnv: false, env: { KUBECONFIG: '/dev/null' } } as const;
+  const env = { KUBECONFIG: '/dev/null', NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] };
+  const options = { all: true, reject: false, extendEnv: false, env } as const;
   const { exitCode, all } = await execa(node, [...program, ...args], options);
   return `${exitCode}: ${all}`;
 }
