@@ -9,6 +9,7 @@ interface Flags {
   readonly routes: readonly number[];
   readonly samples: number;
   readonly haproxy: string;
+  readonly certificates?: true;
   readonly compare?: true;
   readonly write?: true;
   readonly output: 'text' | 'json';
@@ -30,6 +31,7 @@ const command = new Command('npm run bench --')
   )
   .option('--samples <number>', 'changes to measure', count, 100)
   .addOption(new Option('--haproxy <version>', 'branch of HAProxy').choices(supportedVersions).default('3.4'))
+  .option('--certificates', 'give each site a certificate')
   .option('--compare', 'measure Traefik, too')
   .option('--write', 'write the table of docs/performance.md')
   .addOption(
@@ -38,6 +40,8 @@ const command = new Command('npm run bench --')
   .parse();
 const flags = command.opts<Flags>();
 const scenarios = SCENARIOS.filter((name) => command.args.includes(name));
+if (flags.compare && (scenarios.includes('corpus') || flags.certificates))
+  command.error('error: --compare works neither with corpus nor with --certificates');
 
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.once(signal, () => void cleanUp().finally(() => process.exit(130)));
@@ -47,10 +51,17 @@ for (const subject of [haptic(flags.haproxy), ...(flags.compare ? [traefik] : []
   for (const routes of flags.routes) {
     console.error(`measuring ${subject.name} with ${routes} sites`);
     await using _cleanup = { [Symbol.asyncDispose]: cleanUp };
-    results.push(...(await measure(subject, { scenarios, routes, samples: flags.samples })));
+    results.push(
+      ...(await measure(subject, {
+        scenarios,
+        routes,
+        samples: flags.samples,
+        certificates: flags.certificates ?? false,
+      })),
+    );
   }
 }
 const ordered = scenarios.flatMap((name) => results.filter(({ scenario }) => scenario === name));
 if (flags.output === 'json') for (const result of ordered) console.log(JSON.stringify(result));
 else console.table(ordered);
-if (flags.write) await writeTable(ordered, `npm run bench -- ${process.argv.slice(2).join(' ')}`);
+if (flags.write) await writeTable(ordered);

@@ -2,11 +2,11 @@ import { traffic } from '../../test/haproxy/traffic.ts';
 import { until } from '../../test/haproxy/until.ts';
 import { closedLoop, MIB, percentile, residentMemory } from '../../test/kube/scale/measure.ts';
 import { siteHost } from '../../test/kube/scale/objects.ts';
-import { coldStart, newSite, replacedPod, type Sample } from './scenarios.ts';
+import { annotatedChange, coldStart, moveEndpoints, newSite, replacedPod, type Sample } from './scenarios.ts';
 import { Sites } from './sites.ts';
 import type { Started, Subject } from './subjects.ts';
 
-export const SCENARIOS = ['start', 'propagation', 'endpoints'] as const;
+export const SCENARIOS = ['start', 'propagation', 'churn', 'endpoints', 'corpus'] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 
 /** docs/performance.md explains the fields. Null: the figure does not apply. */
@@ -29,14 +29,16 @@ export interface MeasureOptions {
   readonly scenarios: readonly Scenario[];
   readonly routes: number;
   readonly samples: number;
+  readonly certificates: boolean;
 }
 
-const CHANGES = { propagation: newSite, endpoints: replacedPod };
+const CHANGES = { propagation: newSite, churn: newSite, endpoints: replacedPod, corpus: annotatedChange };
 
 /** Measures one controller in a new cluster. The caller runs `cleanUp`. */
 export async function measure(subject: Subject, options: MeasureOptions): Promise<readonly Result[]> {
-  const { scenarios, routes } = options;
-  const sites = await Sites.open(routes, subject.classController);
+  const { scenarios, routes, certificates } = options;
+  const name = certificates ? `${subject.name}, TLS` : subject.name;
+  const sites = await Sites.open(routes, subject.classController, { certificates });
   const start = await subject.prepare(sites.world);
   let started!: Started;
   const first = await coldStart(sites, async () => (started = await start())).catch((cause: unknown) => {
@@ -50,7 +52,7 @@ export async function measure(subject: Subject, options: MeasureOptions): Promis
   await until(async () => (await haproxy?.reloads()) !== 0, { what: 'the first reload is counted' });
   const results: Omit<Result, 'reloadP50Ms'>[] = [];
   for (const scenario of scenarios) {
-    console.error(`  ${scenario}`);
+    await using _churn = scenario === 'churn' ? moveEndpoints(sites) : undefined;
     const before = scenario === 'start' ? 0 : ((await haproxy?.reloads()) ?? 0);
     const figures =
       scenario === 'start'
@@ -58,7 +60,8 @@ export async function measure(subject: Subject, options: MeasureOptions): Promis
         : await underTraffic(sites, CHANGES[scenario], options.samples);
     const reloads = haproxy === undefined ? null : (await haproxy.reloads()) - before;
     const rssMiB = Math.round((await residentMemory(controller.pid)).now / MIB);
-    results.push({ scenario, controller: subject.name, routes, ...figures, reloads, rssMiB });
+    results.push({ scenario, controller: name, routes, ...figures, reloads, rssMiB });
+    console.error(`  ${scenario}: ${figures.p50Ms} ms`);
   }
   process.kill(controller.pid, 'SIGTERM');
   await controller.ended;
@@ -71,7 +74,7 @@ type Summary = Pick<Result, 'samples' | 'p50Ms' | 'p99Ms' | 'floorP50Ms' | 'wron
 
 async function underTraffic(
   sites: Sites,
-  change: (sites: Sites) => Promise<Sample>,
+  change: (sites: Sites, sample: number) => Promise<Sample>,
   count: number,
 ): Promise<Summary & Pick<Result, 'failedRequests'>> {
   const samples: Sample[] = [];
@@ -84,7 +87,7 @@ async function underTraffic(
       keepAlive: true,
       pauseMs: 4,
     });
-    samples.push(await change(sites));
+    samples.push(await change(sites, samples.length));
     failedRequests += (await requests.stop()).failed;
   }
   return { ...summary(samples), failedRequests };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { collectionPath } from '@haptic/kube';
 import { timeUntil } from '../../test/kube/scale/measure.ts';
 import { resources } from '../../test/kube/scale/objects.ts';
+import { annotatedSite } from './corpus.ts';
 import type { Sites } from './sites.ts';
 
 export interface Sample {
@@ -12,8 +13,10 @@ export interface Sample {
   readonly wrongStatuses: number;
 }
 
-/** Each change is measured by itself, outside the debounce interval of the one before. */
-const PAUSE_MS = 150;
+/** Each change is measured by itself. */
+const PAUSE_MS = 100;
+/** Annotated sites are added and removed in groups of this size. */
+const GROUP = 20;
 
 /** From the first write of a new site to its first 200. */
 export async function newSite(sites: Sites): Promise<Sample> {
@@ -38,6 +41,32 @@ export async function replacedPod(sites: Sites): Promise<Sample> {
   return { floorMs, ...(await served(sites, 0, { since, before: [before], after })) };
 }
 
+/** From the write of an annotated site to its expected answer, or from the removal of its Ingress to the first 404. */
+export async function annotatedChange(sites: Sites, sample: number): Promise<Sample> {
+  const adds = Math.floor(sample / GROUP) % 2 === 0;
+  const site = adds ? sites.count : sites.count - GROUP + (sample % GROUP);
+  const { annotations, status = sites.origins.addresses[0]! } = annotatedSite(site);
+  const since = performance.now();
+  await (adds ? sites.add(annotations) : sites.remove(site));
+  const floorMs = performance.now() - since;
+  const [before, after] = adds ? [404, status] : [status, 404];
+  return { floorMs, ...(await served(sites, site, { since, before: [before], after })) };
+}
+
+/** Replaces the endpoint of the first site ten times a second. */
+export function moveEndpoints(sites: Sites): AsyncDisposable {
+  let moves = 0;
+  let moving = Promise.resolve();
+  const move = (): Promise<void> => sites.move(0, sites.origins.addresses[++moves % 2]!);
+  const timer = setInterval(() => (moving = moving.then(move)), 100);
+  return {
+    async [Symbol.asyncDispose]() {
+      clearInterval(timer);
+      await moving;
+    },
+  };
+}
+
 /** From the start of the controller to the first 200 of the last site. The floor is one list of all objects. */
 export async function coldStart(sites: Sites, start: () => Promise<unknown>): Promise<Sample> {
   const { services, slices, ingresses } = resources;
@@ -57,7 +86,7 @@ export async function coldStart(sites: Sites, start: () => Promise<unknown>): Pr
 interface Change {
   readonly since: number;
   readonly before: readonly (string | number)[];
-  readonly after: string;
+  readonly after: string | number;
 }
 
 async function served(

@@ -1,44 +1,64 @@
 import { collectionPath, objectPath, type Resource } from '@haptic/kube';
+import { CertificateAuthority } from '../../test/cluster/certificates.ts';
 import { currentMinor, TestCluster } from '../../test/cluster/index.ts';
 import { onCleanup } from '../../test/haproxy/cleanup.ts';
 import { request } from '../../test/haproxy/raw-request.ts';
 import { ingress, ingressClass, service, slice } from '../../test/kube/e2e/objects.ts';
 import { startOrigins, type Origins } from '../../test/kube/e2e/origins.ts';
 import { World } from '../../test/kube/e2e/world.ts';
-import { manyAtOnce, resources, siteHost, siteName } from '../../test/kube/scale/objects.ts';
+import { manyAtOnce, resources, secret, siteHost, siteName } from '../../test/kube/scale/objects.ts';
 import { kubePrograms } from '../../tools/kube/index.ts';
 
 /** A cluster of its own with numbered sites: a Service, an EndpointSlice and an Ingress each. Two servers answer with their addresses. */
 export class Sites {
   readonly world: World;
   readonly origins: Origins;
+  readonly #authority: CertificateAuthority | undefined;
   count = 0;
 
-  private constructor(world: World, origins: Origins) {
+  private constructor(world: World, origins: Origins, authority: CertificateAuthority | undefined) {
+    this.#authority = authority;
     this.world = world;
     this.origins = origins;
   }
 
-  static async open(count: number, classController: string): Promise<Sites> {
+  static async open(count: number, classController: string, { certificates = false } = {}): Promise<Sites> {
     const programs = await kubePrograms(currentMinor, { log: console.error });
     const cluster = await TestCluster.start({ minor: currentMinor, programs, controllers: false });
     onCleanup(() => cluster[Symbol.asyncDispose]());
     const { name } = await cluster.access.namespace();
     const world = await World.open(cluster.access, programs.kubectl, name);
     await world.apply({ ...ingressClass, spec: { controller: classController } });
-    const sites = new Sites(world, await startOrigins(2));
+    const authority = certificates ? await CertificateAuthority.create('sites') : undefined;
+    const sites = new Sites(world, await startOrigins(2), authority);
     await manyAtOnce(count, () => sites.add());
     return sites;
   }
 
   /** Writes the objects of one more site on the first server, one after the other like `kubectl apply`. Returns its number. */
-  async add(): Promise<number> {
+  async add(annotations: object = {}): Promise<number> {
     const site = this.count++;
     const name = siteName(site);
+    const host = siteHost(site);
+    const pair = await this.#authority?.issue({ commonName: host, names: [host] });
+    if (pair !== undefined) {
+      const data = { 'tls.crt': pair.cert, 'tls.key': pair.key };
+      await this.#create(resources.secrets, secret(name, 'kubernetes.io/tls', data));
+    }
+    const routes = ingress(name, host, name, pair && { tls: [{ hosts: [host], secretName: name }] });
     await this.#create(resources.services, service(name));
     await this.#create(resources.slices, slice(name, this.origins.addresses.slice(0, 1), this.origins.port));
-    await this.#create(resources.ingresses, ingress(name, siteHost(site), name));
+    await this.#create(resources.ingresses, { ...routes, metadata: { name, annotations } });
     return site;
+  }
+
+  /** Deletes the Ingress of a site. */
+  async remove(site: number): Promise<void> {
+    const { cluster, namespace } = this.world;
+    await cluster.api.json({
+      method: 'DELETE',
+      path: objectPath(resources.ingresses, namespace, siteName(site)),
+    });
   }
 
   /** Replaces the endpoint of a site. */

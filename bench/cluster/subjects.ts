@@ -1,7 +1,9 @@
 import { dirname, join } from 'node:path';
 import { missingFlags } from '../../cli/src/small-process.ts';
 import type { Running } from '../../test/e2e/haptic-process.ts';
+import { freePort } from '../../test/haproxy/free-port.ts';
 import { runtimeCommand } from '../../test/haproxy/runtime-command.ts';
+import { configObject, libraryObjects } from '../../test/kube/e2e/installation.ts';
 import type { World } from '../../test/kube/e2e/world.ts';
 import { counted } from '../../test/kube/scale/metrics.ts';
 import { haproxyBinary } from '../../tools/haproxy/index.ts';
@@ -21,13 +23,30 @@ export interface Started {
   readonly haproxy?: { reloads(): Promise<number>; reload(): Promise<void> };
 }
 
+/** The default libraries of the chart. */
+const LIBRARIES =
+  'base features features-access features-backends features-http ingress ssl annotations'.split(' ');
+
+async function install(world: World): Promise<void> {
+  const libraries = libraryObjects(world.namespace, 'all', LIBRARIES);
+  const settings = {
+    listeners: { i80: { bind: `127.0.0.1:${world.port}` } },
+    ssl: {
+      listeners: { 'i80-tls': { bind: `127.0.0.1:${await freePort()}` } },
+      redirect: { enabled: false },
+    },
+  };
+  await world.install();
+  await world.apply(...libraries, configObject(world.namespace, libraries, { settings }));
+}
+
 export function haptic(version: string): Subject {
   return {
     name: `HAPTIC, HAProxy ${version}`,
     classController: 'haproxy-haptic.org/ingress-controller',
     async prepare(world) {
       const haproxy = await haproxyBinary(version);
-      await world.install({}, 'all');
+      await install(world);
       const pod = await world.startPod('haproxy-0', haproxy);
       const kubeconfig = await world.controllerKubeconfig();
       const nodeArgs = missingFlags('run', 'main.js', {

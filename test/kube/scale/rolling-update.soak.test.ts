@@ -1,0 +1,109 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { objectPath } from '@haptic/kube';
+import { expect, test } from 'vitest';
+import { kubePrograms } from '../../../tools/kube/index.ts';
+import { currentMinor, TestNetwork, withOwnClusters } from '../../cluster/index.ts';
+import { onCleanup } from '../../haproxy/cleanup.ts';
+import { runtimeCommand } from '../../haproxy/runtime-command.ts';
+import { traffic } from '../../haproxy/traffic.ts';
+import { forEachVersion } from '../../haproxy/versions.ts';
+import { ingress, ingressClass, service, slice } from '../e2e/objects.ts';
+import { World } from '../e2e/world.ts';
+import { tell } from './measure.ts';
+import { resources } from './objects.ts';
+
+const PODS = 10;
+const PORT = 8080;
+/** How long a pod still answers after it is marked as terminating. */
+const PRE_STOP_MS = 200;
+
+/** A message with an address starts a server there. The second one ends it at once, with its connections. */
+const SERVERS = `
+  const servers = new Map();
+  process.on('message', (address) => {
+    const done = () => process.send(address);
+    if (servers.has(address)) return servers.get(address).close(done).closeAllConnections();
+    const server = require('node:http').createServer((request, response) => response.end(address));
+    servers.set(address, server.listen(${PORT}, address, done));
+  });
+`;
+
+async function applicationPods() {
+  const network = await TestNetwork.open(2 * PODS);
+  onCleanup(() => network[Symbol.asyncDispose]());
+  const [program, args] = network.inside(process.execPath, ['-e', SERVERS]);
+  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+  onCleanup(async () => void (child.kill() && (await once(child, 'close'))));
+  const toggle = async (address: string): Promise<void> => {
+    child.send(address);
+    await once(child, 'message');
+  };
+  return { addresses: network.addresses, start: toggle, stop: toggle };
+}
+
+async function setEndpoints(world: World, addresses: readonly string[], ending?: string): Promise<void> {
+  const endpoints = addresses.map((address) => ({
+    addresses: [address],
+    conditions: { ready: address !== ending, serving: true, terminating: address === ending },
+  }));
+  await world.cluster.api.json({
+    method: 'PATCH',
+    path: objectPath(resources.slices, world.namespace, 'app-1'),
+    contentType: 'application/merge-patch+json',
+    body: { endpoints },
+  });
+}
+
+withOwnClusters((startCluster) => {
+  forEachVersion(({ binary, minor }) => {
+    test(`a rolling update of ${PODS} pods at 1,000 requests a second loses none and keeps the worker`, async () => {
+      const { access } = await startCluster({ controllers: false });
+      const { kubectl } = await kubePrograms(currentMinor);
+      const world = await World.open(access, kubectl, (await access.namespace()).name);
+      const { addresses, start, stop } = await applicationPods();
+      const old = addresses.slice(0, PODS);
+      for (const address of old) await start(address);
+      await world.install();
+      await world.apply(
+        ingressClass,
+        service('app'),
+        slice('app', old, PORT),
+        ingress('app', 'app.test', 'app'),
+      );
+      const pod = await world.startPod('haproxy-0', binary);
+      await world.untilAnswers(
+        pod,
+        'app.test',
+        old[0]!,
+        await world.startController([pod], { haproxy: binary }),
+      );
+      const socket = join(dirname(pod.socketPath), 'worker.sock');
+      const worker = async () => /^Pid: \d+/m.exec(await runtimeCommand(socket, 'show info'))![0];
+      const before = await worker();
+
+      const since = performance.now();
+      // HAProxy does not repeat a POST that a server has received.
+      const requests = traffic({ port: pod.port, host: 'app.test', clients: 10, keepAlive: true, body: 'x' });
+      for (const [index, address] of old.entries()) {
+        const both = addresses.slice(index, index + PODS + 1);
+        await start(both.at(-1)!);
+        await setEndpoints(world, both);
+        await setEndpoints(world, both, address);
+        await sleep(PRE_STOP_MS);
+        await stop(address);
+        await sleep(PRE_STOP_MS);
+        await setEndpoints(world, both.slice(1));
+      }
+      const report = await requests.stop();
+      const perSecond = (1_000 * report.requests) / (performance.now() - since);
+
+      tell(`HAProxy ${minor}`, { requests: report.requests, perSecond, failed: report.failed });
+      expect(report.failures).toEqual([]);
+      expect(perSecond).toBeGreaterThan(1_000);
+      expect(await worker()).toBe(before);
+    });
+  });
+});
