@@ -35,6 +35,7 @@ export interface MemorySource {
 export function rigSpec(template = 'x', more: object = {}): object {
   return {
     haproxyConfig: { template },
+    controller: { debounce: '50ms' },
     watchedResources: {
       ingresses: { apiVersion: 'networking.k8s.io/v1', resources: 'ingresses' },
       slices: { apiVersion: 'discovery.k8s.io/v1', resources: 'endpointslices', debounce: '0s' },

@@ -16,7 +16,7 @@ export const controller = z.strictObject({
     .prefault({})
     .describe('The log of the controller.'),
   debounce: duration
-    .prefault('50ms')
+    .prefault('10ms')
     .describe('How long further changes of objects are collected before the next render.'),
   renderTimeout: positiveDuration
     .prefault('30s')

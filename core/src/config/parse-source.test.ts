@@ -66,7 +66,7 @@ describe('parseSource', () => {
     });
     expect(parsed.controller).toEqual({
       logging: { level: 'info' },
-      debounce: 50,
+      debounce: 10,
       renderTimeout: 30_000,
       skipTests: [],
       budgets: {},

@@ -17,6 +17,7 @@ import type { Trigger } from './changed-objects.ts';
 import { EndpointPlans } from './endpoint-plans.ts';
 import { asError } from './errors.ts';
 import { PodAttempts } from './pod-attempts.ts';
+import type { Release } from './releases.ts';
 
 export interface DeployerParts {
   readonly hooks: Pick<Hooks, 'plan' | 'deploy' | 'applied'>;
@@ -26,13 +27,13 @@ export interface DeployerParts {
   readonly log: Log;
   /** Schedules a call of `refresh` after this many milliseconds. */
   readonly retryIn: (ms: number) => void;
+  /** Called when a render is older than the endpoints of the pods, so that a newer one is needed. */
+  readonly onBehind: () => void;
   /** Called when a pod rejected a plan. */
   readonly onRejected: (rendered: Rendered, outcome: Outcome) => void;
 }
 
-export interface Wanted {
-  readonly rendered: Rendered;
-  readonly trigger: Trigger;
+export interface Wanted extends Release {
   /** False while HAProxy has not checked the render. All other judges have passed it. */
   readonly validated: boolean;
 }
@@ -44,6 +45,8 @@ export class Deployer {
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
   #wanted: Wanted | undefined;
+  /** A newer render, and the wanted one with its endpoints. Pods get that instead of the wanted one. */
+  #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
   /** `releaseId` of the last deployment. */
   #deployed: string | undefined;
@@ -67,9 +70,24 @@ export class Deployer {
 
   update(wanted: Wanted, signal: AbortSignal): void {
     this.#refused.clear();
-    this.#wanted = wanted;
+    this.#want(wanted, this.#ahead?.newer);
     this.#signal = signal;
+    if (this.#ahead?.merged !== undefined) this.#parts.onBehind();
     this.refresh();
+  }
+
+  /** The endpoints of this render stay on the pods until a newer render is deployed. */
+  updateEndpoints(newer: Release): void {
+    this.#want(this.#wanted, newer);
+    this.refresh();
+  }
+
+  #want(wanted: Wanted | undefined, newer: Release | undefined): void {
+    this.#wanted = wanted;
+    this.#ahead = undefined;
+    if (!wanted || !newer || newer.job < wanted.job || newer.input.config !== wanted.input.config) return;
+    const rendered = this.#parts.renderer.withEndpoints(wanted.rendered, newer.rendered);
+    this.#ahead = { newer, merged: rendered && { ...newer, rendered, validated: false } };
   }
 
   /** HAProxy passed the plan after its deployment: pods may mark it as their last known good. */
@@ -85,7 +103,7 @@ export class Deployer {
     const { fleet, log } = this.#parts;
     this.#refused.add(plan.id);
     this.#rollingBack.add(plan.id);
-    if (this.#wanted?.rendered.plan.id === plan.id) this.#wanted = accepted;
+    if (this.#wanted?.rendered.plan.id === plan.id) this.#want(accepted, this.#ahead?.newer);
     try {
       for (const { pod, result, message } of await fleet.revert(plan.id, signal)) {
         log.warn({ pod, result, reason: message, planId: plan.id }, 'rolled back a plan on a pod');
@@ -103,10 +121,15 @@ export class Deployer {
     return this.#attempts.planIds;
   }
 
+  get isSending(): boolean {
+    return this.#attempts.isRunning;
+  }
+
   /** Plans the deployment for all pods again, and sends what they lack. */
   refresh(): void {
-    if (this.#wanted === undefined || this.#signal?.aborted !== false) return;
-    const { rendered } = this.#wanted;
+    const wanted = this.#ahead?.merged ?? this.#wanted;
+    if (wanted === undefined || this.#signal?.aborted !== false) return;
+    const { rendered } = wanted;
     const pods = this.#parts.fleet.pods();
     this.#attempts.keepOnly(pods);
     this.#endpoints.remember(rendered);
@@ -118,8 +141,8 @@ export class Deployer {
       .filter((pod) => !this.#isLeftAlone(pod) && this.#attempts.mayTry(pod, rendered.plan))
       .map((pod) => this.#endpoints.complete(this.#diff(rendered.plan, pod), pod, rendered));
     for (const { pod, mode } of plans) if (mode === 'noop') this.#attempts.settled(pod);
-    const due = this.#due(this.#wanted, plans);
-    if (due.length > 0) this.#start(this.#wanted, due, pods, this.#signal);
+    const due = this.#due(wanted, plans);
+    if (due.length > 0) this.#start(wanted, due, pods, this.#signal);
     const next = this.#attempts.nextTry();
     if (next !== undefined) this.#parts.retryIn(next);
   }
@@ -210,6 +233,7 @@ export class Deployer {
     else if (result === 'reload' || result === 'scheduled')
       log.info({ ...fields, reasons }, 'deployed a plan to a pod');
     else if (result !== 'noop') log.info(fields, 'deployed a plan to a pod');
+    if (result === 'rejected' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
     if (result === 'rejected') this.#parts.onRejected(rendered, outcome);
     this.#parts.retryIn(0);
   }

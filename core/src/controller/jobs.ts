@@ -1,9 +1,8 @@
 import type { Clock } from '../contract/index.ts';
 import { asError } from './errors.ts';
-import type { Handler, RequeueAfter, WorkQueue } from './work-queue.ts';
+import type { Handler, Key, RequeueAfter, WorkQueue } from './work-queue.ts';
 
-export type JobName =
-  'load' | 'config' | 'contents' | 'render' | 'retry' | 'check' | 'roll back' | 'previous leader';
+export type JobName = Key | 'render' | 'roll back' | 'previous leader';
 
 /** How often a background job checks whether it may start. */
 const POLL_MS = 1_000;

@@ -41,6 +41,7 @@ export class Loop {
       load: () => configurations.load(),
       config: () => configurations.validate(),
       contents: () => reconciler.judgeContents(),
+      endpoints: () => reconciler.sendEndpoints(),
       reconcile: () => reconciler.reconcile(),
       recheck: () => reconciler.recheck(),
       retry: () => reconciler.retryQuarantined(),
@@ -150,7 +151,7 @@ export class Loop {
   /** Whether the key must wait for other work. That work always ends. */
   #waits(key: Key): boolean {
     const { isRestoring, releases, fleet } = this.#context.state;
-    if (key === 'load' || key === 'check') return false;
+    if (key === 'load' || key === 'check' || key === 'endpoints') return false;
     if (key === 'pods') {
       const { deployed } = releases;
       const isOutdated = deployed !== undefined && !isSameFleet(deployed.input.fleet, fleet);

@@ -74,6 +74,10 @@ export class PodAttempts {
     return [...this.#attempts.values()].map(({ planId }) => planId);
   }
 
+  get isRunning(): boolean {
+    return this.#attempts.values().some(({ result }) => result === undefined);
+  }
+
   /** The pod runs the deployed plan. */
   settled(pod: string): void {
     this.#attempts.delete(pod);

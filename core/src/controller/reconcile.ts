@@ -7,7 +7,7 @@ import {
   type Rendered,
   type RenderInput,
 } from '../contract/index.ts';
-import { verdictError, type FirstPhase } from '../pipeline/index.ts';
+import { verdictError, type Evaluation, type FirstPhase } from '../pipeline/index.ts';
 import {
   evaluateAround,
   retrial,
@@ -20,6 +20,7 @@ import { backoff } from '../tools/backoff.ts';
 import type { Trigger } from './changed-objects.ts';
 import type { Configurations } from './configurations.ts';
 import type { JudgedContents } from './contents.ts';
+import { sendEndpointsFirst } from './endpoints-first.ts';
 import { asError, refusalError } from './errors.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type Context, type State } from './state.ts';
@@ -39,6 +40,8 @@ interface Run {
   isRendered: boolean;
   /** HAProxy refused one of its renders. */
   isRefused: boolean;
+  /** It is not deployed before HAProxy has checked it. */
+  awaitsHaproxy?: true;
 }
 
 /** Renders the live objects, validates the result, and deploys it if it passes. */
@@ -94,6 +97,12 @@ export class Reconciler {
       failed: (error) => this.#failed(run, error),
     });
     return {};
+  }
+
+  sendEndpoints(): RequeueAfter {
+    const { serving, blocksRenders } = this.#configurations;
+    const isHeldUp = blocksRenders || this.#running.some(({ awaitsHaproxy }) => awaitsHaproxy);
+    return serving && isHeldUp ? sendEndpointsFirst(this.#context, serving, this.#rollout) : {};
   }
 
   /** Validates the unchanged state again, because a judge may give another verdict. */
@@ -193,8 +202,8 @@ export class Reconciler {
       queue.post(() => (this.#isWaiting ? { reconcile: 0 } : {}));
       const value: FirstPhase =
         validatesFirst || run.isRefused
-          ? { kind: 'complete', evaluation: await pipeline.judge(rendering, context) }
-          : await this.#completed(await pipeline.judgeFirstPhase(rendering, context), input, context);
+          ? await this.#checkedFirst(run, pipeline.judge(rendering, context))
+          : await this.#completed(run, await pipeline.judgeFirstPhase(rendering, context), input, context);
       if (value.kind === 'pending') return { value, rendered: rendering.candidate.rendered };
       const { rendered, verdict, haproxy } = checks.remember(value.evaluation);
       run.isRefused ||= haproxy.kind === 'refused';
@@ -203,7 +212,12 @@ export class Reconciler {
   }
 
   /** Completes a render with HAProxy's verdict if it must not be deployed without one, or if the verdict is known. */
-  async #completed(first: FirstPhase, input: RenderInput, context: HookContext): Promise<FirstPhase> {
+  async #completed(
+    run: Run,
+    first: FirstPhase,
+    input: RenderInput,
+    context: HookContext,
+  ): Promise<FirstPhase> {
     const { pipeline } = this.#context;
     const { contents, checks } = this.#state;
     if (first.kind === 'complete') return first;
@@ -211,10 +225,16 @@ export class Reconciler {
     const { rendered } = pending.candidate;
     // The HAProxy of a pod logs a line that it refuses, so new secret text is checked here first.
     if (contents.isUnvalidated(rendered, input.contents) || hasNewSecretText(rendered.plan, input.current))
-      return { kind: 'complete', evaluation: await pipeline.completeCheck(pending, context) };
+      return await this.#checkedFirst(run, pipeline.completeCheck(pending, context));
     const known = checks.recall(rendered);
     if (known === undefined) return first;
     return { kind: 'complete', evaluation: await pipeline.recallCheck(pending, known, context) };
+  }
+
+  async #checkedFirst(run: Run, evaluation: Promise<Evaluation>): Promise<FirstPhase> {
+    run.awaitsHaproxy = true;
+    this.#context.queue.add({ endpoints: 0 });
+    return { kind: 'complete', evaluation: await evaluation };
   }
 
   #done(run: Run, result: Around<FirstPhase> | Rendered): RequeueAfter {

@@ -6,6 +6,9 @@ import type { Release } from './releases.ts';
 import type { Context, State } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
+/** How long a check waits for the answer of the first pod. It would take processor time from the deployment. */
+const HEAD_START_MS = 20;
+
 export type Origin = Omit<Release, 'rendered'>;
 
 /** Deploys renders, publishes them once all judges passed them, and rolls back what HAProxy refuses afterwards. */
@@ -23,6 +26,7 @@ export class Rollout {
     this.#deployer = new Deployer({
       ...context,
       retryIn: (ms) => queue.add({ pods: ms }),
+      onBehind: () => queue.add({ reconcile: 0 }),
       onRejected: (rendered, outcome) => queue.post(() => this.#rejected(rendered, outcome)),
     });
   }
@@ -35,7 +39,7 @@ export class Rollout {
     this.#state.supersede(release.job);
     this.#deployer.update({ ...release, validated: false }, signal);
     checks.add(release, this.#deployer.underWay);
-    return { check: 0 };
+    return { check: this.#deployer.isSending ? HEAD_START_MS : 0 };
   }
 
   /** Accepts a render that every judge passed; a leader deploys it. */
@@ -50,6 +54,11 @@ export class Rollout {
     this.#deployer.update({ ...release, validated: true }, signal);
     checks.deployedValidated(evaluation);
     this.#publish(release, verdict);
+  }
+
+  /** Deploys only the endpoints of a render, on top of the deployed one. */
+  deployEndpoints(release: Release): void {
+    if (!this.isInDoubt) this.#deployer.updateEndpoints(release);
   }
 
   /** Enters validate-first mode until a render passes. Results of running jobs are stale, because they began without it. */

@@ -16,7 +16,7 @@ import {
 } from '../contract/index.ts';
 import type { Pipeline } from '../pipeline/index.ts';
 import type { Failure, Quarantine } from '../quarantine/index.ts';
-import { ChangedObjects } from './changed-objects.ts';
+import { ChangedObjects, type Trigger } from './changed-objects.ts';
 import { FetchedContents } from './contents.ts';
 import type { Jobs } from './jobs.ts';
 import type { FormerConfig } from '../proposals/index.ts';
@@ -71,6 +71,8 @@ export class State {
   version = 0;
   /** When the last render began, by the monotonic clock. */
   lastRender = -Infinity;
+  /** Endpoints changed after this job began, and no later render is deployed. */
+  unsentEndpoints: { readonly job: number; readonly trigger: Trigger } | undefined;
   /** Why the newest render was not accepted. */
   problem: Error | undefined;
   /** The refusal of a deployed plan. The next render finds the objects at fault. */
@@ -110,6 +112,7 @@ export class State {
   /** Marks the results of earlier jobs as stale: deploying one would undo the render of this job. */
   supersede(job: number): void {
     this.version = Math.max(this.version, job);
+    if (job > (this.unsentEndpoints?.job ?? 0)) this.unsentEndpoints = undefined;
   }
 
   /** Whether this process may deploy. */
@@ -137,10 +140,13 @@ export class State {
    */
   objectsChanged(changes: readonly StoreChange[], config: MergedConfig): RequeueAfter {
     this.changed.add(changes);
-    const watches = [...new Set(changes.map(({ watch }) => watch))];
-    const intervals = watches.map((watch) => config.watchedResources[watch]!.debounce);
-    const interval = Math.min(config.controller.debounce, ...intervals);
-    return { reconcile: Math.max(0, this.lastRender + interval - this.#options.clock.now()) };
+    const now = this.#options.clock.now();
+    const watches = [...new Set(changes.map(({ watch }) => config.watchedResources[watch]!))];
+    if (watches.some(({ resources }) => resources === 'endpointslices'))
+      this.unsentEndpoints = { job: this.#jobs, trigger: { changes: ['endpoints'], since: now } };
+    const interval = Math.min(config.controller.debounce, ...watches.map(({ debounce }) => debounce));
+    const wait = Math.max(0, this.lastRender + interval - now);
+    return { endpoints: wait, reconcile: wait };
   }
 
   /** Detects a change of the term. Returns whether there was one. */

@@ -1,4 +1,5 @@
 import { Cancelled, type Clock } from '../contract/index.ts';
+import { NOT_NEEDED } from '../tools/deadline.ts';
 
 /** The keys of the queue. Keys that are due together are handled in this order. */
 export const KEYS = [
@@ -6,6 +7,7 @@ export const KEYS = [
   'config', // validate the loaded configuration
   'pods', // deploy the current plan to pods that lack it
   'contents', // judge changed `http.fetch` contents
+  'endpoints', // deploy only the endpoints, while renders wait for HAProxy
   'reconcile', // render the objects and validate the result
   'recheck', // the same for unchanged objects: a judge may give another verdict
   'retry', // validate quarantined objects again
@@ -90,9 +92,10 @@ export class WorkQueue {
   /** Waits until the earliest key is due or an entry is added. */
   async #nextChange(signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
-    const either = AbortSignal.any([woken.signal, signal]);
-    this.#wake = () => woken.abort();
+    this.#wake = () => woken.abort(NOT_NEEDED);
+    signal.addEventListener('abort', this.#wake);
     const earliest = Math.min(...[...this.#entries.values()].map(({ at }) => at));
-    await this.#clock.sleep(earliest - this.#clock.now(), either).catch(() => undefined);
+    await this.#clock.sleep(earliest - this.#clock.now(), woken.signal).catch(() => undefined);
+    signal.removeEventListener('abort', this.#wake);
   }
 }

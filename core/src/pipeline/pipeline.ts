@@ -155,6 +155,13 @@ export class Pipeline {
     return { kind: 'complete', evaluation: await this.#answer({ ...rendering, haproxy, others }, context) };
   }
 
+  /** Renders and asks all judges but HAProxy. Undefined unless they pass the render. */
+  async renderIfOthersPass(subject: RenderSubject, context: HookContext): Promise<Rendered | undefined> {
+    const { candidate } = await this.renderCandidate(subject, context);
+    const { verdict } = await this.#judge(OTHER_JUDGES, candidate, context);
+    return verdict.kind === 'passed' ? candidate.rendered : undefined;
+  }
+
   /** Has HAProxy check a render that all other judges passed. @throws Cancelled when called off. */
   async completeCheck(pending: PendingCheck, context: HookContext): Promise<Evaluation> {
     check(context);

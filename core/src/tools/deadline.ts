@@ -4,6 +4,9 @@ import type { Clock } from '../contract/observability.ts';
 /** Time that cancelled work gets to report what it knows and to close what it opened. */
 export const CANCEL_GRACE_MS = 1_000;
 
+/** One reason for all timers that end early, since each new error collects a stack trace. */
+export const NOT_NEEDED: Cancelled = new Cancelled('the timer is not needed');
+
 export class DeadlineExceeded extends Error {
   override readonly name = 'DeadlineExceeded';
 }
@@ -52,7 +55,7 @@ export async function withDeadline<T>(
   try {
     return await Promise.race([work(told.signal), limit]);
   } finally {
-    settled.abort();
+    settled.abort(NOT_NEEDED);
     signal?.removeEventListener('abort', onAbort);
   }
 }

@@ -1,0 +1,110 @@
+import { describe, expect, it } from 'vitest';
+import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
+import { IN_PLACE_OPS, type KubeObject, type RenderPlan } from '../contract/index.ts';
+import { createController } from '../released/create-controller.ts';
+
+const CHECK_MS = 1_000;
+
+const template = `{% section "base" %}
+defaults base
+    mode http
+{% endsection %}
+{% profiles %}
+{% backend {name: "app", from: "base", servers: resources.slices.get("ns", "app").spec.servers} %}
+{% endbackend %}
+{% for ingress in resources.ingresses.list() %}
+{% backend {name: ingress.metadata.name, from: "base", objects: [ingress]} %}
+{% endbackend %}
+{% endfor %}
+`;
+
+function slice(host: number): KubeObject {
+  const servers = [{ name: `s${host}`, address: `10.0.0.${host}`, port: 80 }];
+  return { ...ingress('app', { servers }), apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice' };
+}
+
+/** The server of `app`, then the other backends. */
+function summary({ backends: { app, ...others } }: RenderPlan): string {
+  return [app!.servers[0]!.name, ...Object.keys(others)].join(' ');
+}
+
+const onPod = (rig: Rig): string => summary(rig.fleet.pods[0]!.baseline!);
+const sent = (rig: Rig): string[] => rig.fleet.deployments.map(({ rendered }) => summary(rendered.plan));
+
+async function move(rig: Rig, host: number): Promise<void> {
+  rig.source.put('slices', slice(host));
+  await rig.settle();
+}
+
+/** A controller in validate-first mode, whose slow HAProxy checks a new Ingress. It refuses the one named `bad`. */
+async function checking(name: string): Promise<Rig> {
+  const rig = await controllerRig(({ source, fleet }) => {
+    source.spec = rigSpec(template);
+    source.objects['slices'] = [slice(1)];
+    fleet.pods = [{ name: 'a', haproxyVersion: '3.4.7', ops: [...IN_PLACE_OPS] }];
+  }, createController);
+  rig.judge = async ({ rendered }, findings, signal) => {
+    await rig.clock.sleep(CHECK_MS, signal);
+    if ('bad' in rendered.plan.backends) findings.add({ severity: 'error', message: 'bad' });
+  };
+  rig.term.current = { ...rig.term.current, epoch: 2 };
+  rig.source.put('ingresses', ingress(name));
+  await rig.clock.advance(100);
+  return rig;
+}
+
+describe('endpoints, while a render waits for HAProxy,', () => {
+  it('go out at once, alone, as runtime operations, and are not published', async () => {
+    await using rig = await checking('new');
+    for (const host of [2, 3, 2, 1]) {
+      await move(rig, host);
+      expect(onPod(rig)).toBe(`s${host}`);
+      expect(rig.fleet.deployments.at(-1)).toMatchObject({
+        validated: host === 1,
+        plans: [{ mode: 'runtime' }],
+      });
+    }
+    expect(rig.released).toHaveLength(1);
+  });
+
+  it.each([
+    ['new', 's4 new'],
+    ['bad', 's4'],
+  ])('are not taken back by the older render of the Ingress %s', async (name, last) => {
+    await using rig = await checking(name);
+    for (const host of [2, 3, 4]) await move(rig, host);
+    await rig.clock.advance(20 * CHECK_MS);
+    expect(sent(rig)).toEqual(sent(rig).toSorted());
+    expect(sent(rig).join()).not.toContain('bad');
+    expect([onPod(rig), summary(rig.released.at(-1)!.plan)]).toEqual([last, last]);
+    await move(rig, 5);
+    expect(onPod(rig)).toMatch(/^s5/);
+  });
+
+  it.each(['external', 'custom'] as const)('stay out if a judge of kind %s refuses them', async (kind) => {
+    await using rig = await checking('new');
+    rig[kind] = async ({ rendered }, findings) => {
+      if (summary(rendered.plan).includes('s2')) findings.add({ severity: 'error', message: 'forbidden' });
+    };
+    await move(rig, 2);
+    await rig.clock.advance(20 * CHECK_MS);
+    expect(sent(rig).join()).not.toContain('s2');
+  });
+
+  it('are not sent again after a pod rejected them', async () => {
+    await using rig = await checking('new');
+    rig.fleet.deploy = async (_deployment, outcomes) =>
+      outcomes.add({ pod: 'a', result: 'rejected', stage: 'reload', reasons: [], durationMs: 1 });
+    await move(rig, 2);
+    delete rig.fleet.deploy;
+    await rig.clock.advance(CHECK_MS / 2);
+    expect(sent(rig)).toEqual(['s1', 's2', 's1']);
+  });
+
+  it('are not sent by a former leader', async () => {
+    await using rig = await checking('new');
+    rig.term.current = { ...rig.term.current, leader: false };
+    await move(rig, 2);
+    expect(sent(rig)).toEqual(['s1']);
+  });
+});
