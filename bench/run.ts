@@ -1,3 +1,3 @@
 /** `npm run bench` measures modules; with the name of a scenario, or a flag such as `--help`, it measures a controller in a cluster. */
-const isScenario = /^(?:start|propagation|churn|corpus|endpoints|-.*)$/.test(process.argv[2] ?? '');
+const isScenario = /^(?:start|propagation|churn|killed|corpus|endpoints|-.*)$/.test(process.argv[2] ?? '');
 await (isScenario ? import('./cluster/main.ts') : import('./modules.ts'));

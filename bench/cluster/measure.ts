@@ -6,7 +6,7 @@ import { annotatedChange, coldStart, moveEndpoints, newSite, replacedPod, type S
 import { Sites } from './sites.ts';
 import type { Started, Subject } from './subjects.ts';
 
-export const SCENARIOS = ['start', 'propagation', 'churn', 'endpoints', 'corpus'] as const;
+export const SCENARIOS = ['start', 'propagation', 'churn', 'endpoints', 'killed', 'corpus'] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 
 /** docs/performance.md explains the fields. Null: the figure does not apply. */
@@ -32,7 +32,13 @@ export interface MeasureOptions {
   readonly certificates: boolean;
 }
 
-const CHANGES = { propagation: newSite, churn: newSite, endpoints: replacedPod, corpus: annotatedChange };
+const CHANGES = {
+  propagation: newSite,
+  churn: newSite,
+  endpoints: (sites: Sites) => replacedPod(sites),
+  killed: (sites: Sites) => replacedPod(sites, { isKilled: true }),
+  corpus: annotatedChange,
+};
 
 /** Measures one controller in a new cluster. The caller runs `cleanUp`. */
 export async function measure(subject: Subject, options: MeasureOptions): Promise<readonly Result[]> {

@@ -31,13 +31,14 @@ export async function newSite(sites: Sites): Promise<Sample> {
 }
 
 /** From the write of an EndpointSlice to the first answer of its new endpoint. */
-export async function replacedPod(sites: Sites): Promise<Sample> {
+export async function replacedPod(sites: Sites, { isKilled = false } = {}): Promise<Sample> {
   await sleep(PAUSE_MS);
   const before = await sites.answer(0);
-  const after = sites.origins.addresses.find((address) => address !== before)!;
+  const after = await sites.pod.startNext();
   const since = performance.now();
-  await sites.move(0, after);
+  await sites.pod.write();
   const floorMs = performance.now() - since;
+  if (isKilled) await sites.pod.stopFormer();
   return { floorMs, ...(await served(sites, 0, { since, before: [before], after })) };
 }
 
@@ -54,10 +55,9 @@ export async function annotatedChange(sites: Sites, sample: number): Promise<Sam
 }
 
 /** Replaces the endpoint of the first site ten times a second. */
-export function moveEndpoints(sites: Sites): AsyncDisposable {
-  let moves = 0;
+export function moveEndpoints({ pod }: Sites): AsyncDisposable {
   let moving = Promise.resolve();
-  const move = (): Promise<void> => sites.move(0, sites.origins.addresses[++moves % 2]!);
+  const move = (): Promise<void> => pod.startNext().then(() => pod.write());
   const timer = setInterval(() => (moving = moving.then(move)), 100);
   return {
     async [Symbol.asyncDispose]() {

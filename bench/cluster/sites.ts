@@ -4,22 +4,28 @@ import { currentMinor, TestCluster } from '../../test/cluster/index.ts';
 import { onCleanup } from '../../test/haproxy/cleanup.ts';
 import { request } from '../../test/haproxy/raw-request.ts';
 import { ingress, ingressClass, service, slice } from '../../test/kube/e2e/objects.ts';
-import { startOrigins, type Origins } from '../../test/kube/e2e/origins.ts';
+import type { Origins } from '../../test/kube/e2e/origins.ts';
 import { World } from '../../test/kube/e2e/world.ts';
+import { applicationPods, type ApplicationPods } from '../../test/kube/scale/application-pods.ts';
 import { manyAtOnce, resources, secret, siteHost, siteName } from '../../test/kube/scale/objects.ts';
 import { kubePrograms } from '../../tools/kube/index.ts';
+import { MovingPod } from './moving-pod.ts';
 
-/** A cluster of its own with numbered sites: a Service, an EndpointSlice and an Ingress each. Two servers answer with their addresses. */
+const PORT = 8080;
+
+/** A cluster of its own with numbered sites: a Service, an EndpointSlice and an Ingress each. Servers answer with their addresses. */
 export class Sites {
   readonly world: World;
   readonly origins: Origins;
+  readonly pod: MovingPod;
   readonly #authority: CertificateAuthority | undefined;
   count = 0;
 
-  private constructor(world: World, origins: Origins, authority: CertificateAuthority | undefined) {
+  private constructor(world: World, pods: ApplicationPods, authority: CertificateAuthority | undefined) {
     this.#authority = authority;
     this.world = world;
-    this.origins = origins;
+    this.origins = { addresses: pods.addresses.slice(0, 1), port: PORT };
+    this.pod = new MovingPod(world, pods);
   }
 
   static async open(count: number, classController: string, { certificates = false } = {}): Promise<Sites> {
@@ -30,7 +36,9 @@ export class Sites {
     const world = await World.open(cluster.access, programs.kubectl, name);
     await world.apply({ ...ingressClass, spec: { controller: classController } });
     const authority = certificates ? await CertificateAuthority.create('sites') : undefined;
-    const sites = new Sites(world, await startOrigins(2), authority);
+    const pods = await applicationPods(2);
+    await pods.start(pods.addresses[0]!, PORT);
+    const sites = new Sites(world, pods, authority);
     await manyAtOnce(count, () => sites.add());
     return sites;
   }
@@ -47,7 +55,7 @@ export class Sites {
     }
     const routes = ingress(name, host, name, pair && { tls: [{ hosts: [host], secretName: name }] });
     await this.#create(resources.services, service(name));
-    await this.#create(resources.slices, slice(name, this.origins.addresses.slice(0, 1), this.origins.port));
+    await this.#create(resources.slices, slice(name, this.origins.addresses, PORT));
     await this.#create(resources.ingresses, { ...routes, metadata: { name, annotations } });
     return site;
   }
@@ -58,16 +66,6 @@ export class Sites {
     await cluster.api.json({
       method: 'DELETE',
       path: objectPath(resources.ingresses, namespace, siteName(site)),
-    });
-  }
-
-  /** Replaces the endpoint of a site. */
-  async move(site: number, address: string): Promise<void> {
-    await this.world.cluster.api.json({
-      method: 'PATCH',
-      path: objectPath(resources.slices, this.world.namespace, `${siteName(site)}-1`),
-      contentType: 'application/merge-patch+json',
-      body: slice(siteName(site), [address], this.origins.port),
     });
   }
 

@@ -1,17 +1,15 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { objectPath } from '@haptic/kube';
 import { expect, test } from 'vitest';
 import { kubePrograms } from '../../../tools/kube/index.ts';
-import { currentMinor, TestNetwork, withOwnClusters } from '../../cluster/index.ts';
-import { onCleanup } from '../../haproxy/cleanup.ts';
+import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { runtimeCommand } from '../../haproxy/runtime-command.ts';
 import { traffic } from '../../haproxy/traffic.ts';
 import { forEachVersion } from '../../haproxy/versions.ts';
 import { ingress, ingressClass, service, slice } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
+import { applicationPods } from './application-pods.ts';
 import { tell } from './measure.ts';
 import { resources } from './objects.ts';
 
@@ -19,30 +17,6 @@ const PODS = 10;
 const PORT = 8080;
 /** How long a pod still answers after it is marked as terminating. */
 const PRE_STOP_MS = 200;
-
-/** A message with an address starts a server there. The second one ends it at once, with its connections. */
-const SERVERS = `
-  const servers = new Map();
-  process.on('message', (address) => {
-    const done = () => process.send(address);
-    if (servers.has(address)) return servers.get(address).close(done).closeAllConnections();
-    const server = require('node:http').createServer((request, response) => response.end(address));
-    servers.set(address, server.listen(${PORT}, address, done));
-  });
-`;
-
-async function applicationPods() {
-  const network = await TestNetwork.open(2 * PODS);
-  onCleanup(() => network[Symbol.asyncDispose]());
-  const [program, args] = network.inside(process.execPath, ['-e', SERVERS]);
-  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-  onCleanup(async () => void (child.kill() && (await once(child, 'close'))));
-  const toggle = async (address: string): Promise<void> => {
-    child.send(address);
-    await once(child, 'message');
-  };
-  return { addresses: network.addresses, start: toggle, stop: toggle };
-}
 
 async function setEndpoints(world: World, addresses: readonly string[], ending?: string): Promise<void> {
   const endpoints = addresses.map((address) => ({
@@ -63,9 +37,9 @@ withOwnClusters((startCluster) => {
       const { access } = await startCluster({ controllers: false });
       const { kubectl } = await kubePrograms(currentMinor);
       const world = await World.open(access, kubectl, (await access.namespace()).name);
-      const { addresses, start, stop } = await applicationPods();
+      const { addresses, start, stop } = await applicationPods(2 * PODS);
       const old = addresses.slice(0, PODS);
-      for (const address of old) await start(address);
+      for (const address of old) await start(address, PORT);
       await world.install();
       await world.apply(
         ingressClass,
@@ -89,11 +63,11 @@ withOwnClusters((startCluster) => {
       const requests = traffic({ port: pod.port, host: 'app.test', clients: 10, keepAlive: true, body: 'x' });
       for (const [index, address] of old.entries()) {
         const both = addresses.slice(index, index + PODS + 1);
-        await start(both.at(-1)!);
+        await start(both.at(-1)!, PORT);
         await setEndpoints(world, both);
         await setEndpoints(world, both, address);
         await sleep(PRE_STOP_MS);
-        await stop(address);
+        await stop(address, PORT);
         await sleep(PRE_STOP_MS);
         await setEndpoints(world, both.slice(1));
       }
