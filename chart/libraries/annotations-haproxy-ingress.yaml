@@ -14,8 +14,8 @@ settings:
 annotations:
   # Hosts and paths
   haproxy-ingress.github.io/path-type: { type: enum, enum: [begin, exact, prefix, regex], means: {path-type: $(value)}, appliesTo: [ingress, service], doc: How ImplementationSpecific paths are matched., differs: 'Without it, such paths are prefixes. begin and regex paths are tried before prefixes without an access rule.' }
-  haproxy-ingress.github.io/http-header-match: { type: header-map, means: {match-headers: $(value)}, security: true, appliesTo: [ingress, service], doc: The path is taken only with these headers. }
-  haproxy-ingress.github.io/http-header-match-regex: { type: header-map, means: {match-headers-regex: $(value)}, security: true, appliesTo: [ingress, service], doc: The path is taken only with headers that contain these regular expressions. }
+  haproxy-ingress.github.io/http-header-match: { type: header-map, means: {match-headers: $(value)}, security: true, appliesTo: [ingress, service], doc: The path matches only requests with these headers. }
+  haproxy-ingress.github.io/http-header-match-regex: { type: header-map, means: {match-headers-regex: $(value)}, security: true, appliesTo: [ingress, service], doc: The path matches only requests whose headers match these regular expressions. }
   haproxy-ingress.github.io/server-alias: { type: host, means: {aliases: $(value)}, doc: A further name of the host. }
   haproxy-ingress.github.io/server-alias-regex: { type: regex, means: {aliases: ~$(value)}, doc: 'Further names of the host, as a regular expression.' }
   haproxy-ingress.github.io/rewrite-target: { type: path, syntax: haproxy-ingress-rewrite, means: {rewrite-prefix: $(value)}, appliesTo: [ingress, service], doc: Replaces the matched start of the path and keeps the rest. }
@@ -32,7 +32,7 @@ annotations:
   # Access
   haproxy-ingress.github.io/allowlist-source-range: { type: cidr-list, means: {allow-list: $(value)}, security: true, aliases: [whitelist-source-range], appliesTo: [ingress, service], doc: '403 for other sources.' }
   haproxy-ingress.github.io/denylist-source-range: { type: cidr-list, means: {deny-list: $(value)}, security: true, appliesTo: [ingress, service], doc: '403 for these sources.' }
-  haproxy-ingress.github.io/allowlist-source-header: { type: header-name, means: {source-header: $(value)}, security: true, appliesTo: [ingress, service], doc: Header that holds the source., differs: The header counts only in requests from settings.trustedProxies. }
+  haproxy-ingress.github.io/allowlist-source-header: { type: header-name, means: {source-header: $(value)}, security: true, appliesTo: [ingress, service], doc: The header with the client address., differs: The header counts only in requests from settings.trustedProxies. }
   haproxy-ingress.github.io/auth-secret: { type: secret-ref, means: {auth-secret: $(value), auth-forward: 'true'}, security: true, appliesTo: [ingress, service], doc: Turns password checks on. }
   haproxy-ingress.github.io/auth-type: { type: enum, enum: [basic], appliesTo: [ingress, service], doc: An annotation of earlier releases., unneeded: auth-secret is enough. }
   haproxy-ingress.github.io/auth-realm: { type: string, default: localhost, means: {auth-realm: $(value)}, needs: [auth-secret], appliesTo: [ingress, service], doc: Text of the password prompt. }
@@ -40,13 +40,13 @@ annotations:
   # External authentication
   haproxy-ingress.github.io/auth-url: { type: string, pattern: '\w+://\S+', accepts: 'an http or https URL, or svc://[namespace/]name:port/path', syntax: haproxy-ingress-auth-url, means: {auth-url: $(value), auth-error-status: '403'}, security: true, appliesTo: [ingress, service], doc: Asks this URL before each request. }
   haproxy-ingress.github.io/auth-method: { type: string, means: {auth-method: $(value)}, needs: [auth-url], security: true, appliesTo: [ingress, service], doc: Method of the auth request. }
-  haproxy-ingress.github.io/auth-signin: { type: string, syntax: haproxy-format, means: {auth-sign-in: $(value)}, needs: [auth-url], appliesTo: [ingress, service], doc: '302 there when auth fails.', differs: Only the common expressions of HAProxy are known. }
+  haproxy-ingress.github.io/auth-signin: { type: string, syntax: haproxy-format, means: {auth-sign-in: $(value)}, needs: [auth-url], appliesTo: [ingress, service], doc: 'Redirects to this URL with 302 when authentication fails.', differs: Only the common expressions of HAProxy are known. }
   haproxy-ingress.github.io/auth-headers-request: { type: header-name, list: commas, means: {auth-send-headers: $(value)}, needs: [auth-url], security: true, appliesTo: [ingress, service], doc: Client headers that the auth service gets. }
   haproxy-ingress.github.io/auth-headers-succeed: { type: header-name, list: commas, default: '*', means: {auth-copy-headers: $(value)}, needs: [auth-url], security: true, appliesTo: [ingress, service], doc: Headers of the auth answer that the pod gets. }
   haproxy-ingress.github.io/auth-headers-fail: { type: header-name, list: commas, default: '*', means: {auth-refusal-headers: $(value)}, needs: [auth-url], appliesTo: [ingress, service], doc: Headers of a refusing auth answer that reach the client. }
-  haproxy-ingress.github.io/auth-external-placement: { type: enum, enum: [backend, frontend], needs: [auth-url], appliesTo: [ingress, service], doc: Asks before or after the backend's rules., differs: 'The question is always asked after the routing, and only for the paths of this Ingress.' }
+  haproxy-ingress.github.io/auth-external-placement: { type: enum, enum: [backend, frontend], needs: [auth-url], appliesTo: [ingress, service], doc: Sends the auth request before or after the backend's rules., differs: 'The question is always asked after the routing, and only for the paths of this Ingress.' }
   haproxy-ingress.github.io/oauth: { type: enum, enum: [oauth2_proxy, oauth2-proxy], unless: [auth-url], means: {auth-error-status: '403', auth-refusal-headers: '-'}, security: true, appliesTo: [ingress, service], doc: Login by an oauth2-proxy that serves /oauth2 on the same host. }
-  haproxy-ingress.github.io/oauth-uri-prefix: { type: path, pattern: '(/[\w.~-]+)+', accepts: a path without a last slash, default: /oauth2, means: {auth-rule: $(value), auth-url: 'http://oauth2-proxy$(value)/auth', auth-sign-in: '$(value)/start?rd=$uri', auth-except-paths: $(value)/}, needs: [oauth], security: true, appliesTo: [ingress, service], doc: Where the oauth2-proxy is. }
+  haproxy-ingress.github.io/oauth-uri-prefix: { type: path, pattern: '(/[\w.~-]+)+', accepts: a path without a last slash, default: /oauth2, means: {auth-rule: $(value), auth-url: 'http://oauth2-proxy$(value)/auth', auth-sign-in: '$(value)/start?rd=$uri', auth-except-paths: $(value)/}, needs: [oauth], security: true, appliesTo: [ingress, service], doc: The path prefix of the oauth2-proxy. }
   haproxy-ingress.github.io/oauth-headers: { type: string, list: commas, pattern: '[\w-]+(:[\w.-]+)?', accepts: 'Header or Header:source', default: X-Auth-Request-Email, syntax: haproxy-ingress-oauth-headers, means: {auth-rename-headers: $(value)}, needs: [oauth], security: true, appliesTo: [ingress, service], doc: Headers for the pod. }
 
   # Limits
@@ -56,7 +56,7 @@ annotations:
   haproxy-ingress.github.io/proxy-body-size: { type: string, pattern: 'unlimited|\d+[kKmMgG]?', accepts: 'a number with k, m or g, or "unlimited"', values: {unlimited: {max-body-size: '0'}}, means: {max-body-size: $(value), max-body-declared-only: 'true'}, appliesTo: [ingress, service], doc: '413 for larger bodies.' }
 
   # CORS
-  haproxy-ingress.github.io/cors-enable: { type: bool, values: {'true': {cors-preflight: all, cors-all-headers: 'true'}}, appliesTo: [ingress, service], doc: Adds the headers; every OPTIONS is answered with 204. }
+  haproxy-ingress.github.io/cors-enable: { type: bool, values: {'true': {cors-preflight: all, cors-all-headers: 'true'}}, appliesTo: [ingress, service], doc: Adds the CORS headers; every OPTIONS is answered with 204. }
   haproxy-ingress.github.io/cors-allow-origin: { type: text, default: '*', syntax: haproxy-ingress-origins, means: {cors-origins: $(value)}, needs: [cors-enable], appliesTo: [ingress, service], doc: 'Allowed origins, compared exactly.', differs: 'Other origins get no header, instead of the first allowed origin.' }
   haproxy-ingress.github.io/cors-allow-origin-regex: { type: text, list: blanks, accepts: a regular expression, syntax: lines, means: {cors-origin-regexes: $(value)}, needs: [cors-enable], appliesTo: [ingress, service], doc: 'Allowed origins as regexes, unanchored.' }
   haproxy-ingress.github.io/cors-allow-methods: { type: header-name, list: commas, accepts: a method, default: 'GET, PUT, POST, DELETE, PATCH, OPTIONS', means: {cors-methods: $(value)}, needs: [cors-enable], appliesTo: [ingress, service], doc: Access-Control-Allow-Methods. }
@@ -68,7 +68,7 @@ annotations:
   # Headers
   haproxy-ingress.github.io/headers: { type: header-map, syntax: haproxy-headers, means: {request-headers: $(value)}, appliesTo: [ingress, service], doc: Request headers for the pods. }
   haproxy-ingress.github.io/hsts: { type: bool, default: true, syntax: haproxy-ingress-hsts, values: {'false': {hsts: 'off'}}, means: {hsts: $(value)}, appliesTo: [ingress, service], doc: Strict-Transport-Security on HTTPS answers. }
-  haproxy-ingress.github.io/hsts-max-age: { type: int, min: 0, default: 15768000, appliesTo: [ingress, service], doc: 'The max-age of that header, in seconds.' }
+  haproxy-ingress.github.io/hsts-max-age: { type: int, min: 0, default: 15768000, appliesTo: [ingress, service], doc: 'The max-age of Strict-Transport-Security, in seconds.' }
   haproxy-ingress.github.io/hsts-include-subdomains: { type: bool, appliesTo: [ingress, service], doc: Adds includeSubDomains. }
   haproxy-ingress.github.io/hsts-preload: { type: bool, appliesTo: [ingress, service], doc: Adds preload. }
 
@@ -120,7 +120,7 @@ annotations:
   haproxy-ingress.github.io/source-address-intf: { type: string, appliesTo: [ingress, service], doc: Source address towards the pods., unsupported: the controller does not know the interfaces of HAProxy pods; use haproxy-haptic.org/source-address }
   haproxy-ingress.github.io/use-resolver: { type: string, appliesTo: [ingress, service], doc: Resolves pods by DNS., differs: The pods come from EndpointSlices. }
   haproxy-ingress.github.io/backend-server-naming: { type: enum, enum: [sequence, ip, pod], appliesTo: [ingress, service], doc: Names of servers in logs and statistics., differs: Servers always have the names of their pods. }
-  haproxy-ingress.github.io/backend-server-slots-increment: { type: int, appliesTo: [ingress, service], doc: Spare server slots are added in such steps., unneeded: Servers are added without slots. }
+  haproxy-ingress.github.io/backend-server-slots-increment: { type: int, appliesTo: [ingress, service], doc: The number of server slots that are added at once., unneeded: Servers are added without slots. }
   haproxy-ingress.github.io/slots-min-free: { type: int, appliesTo: [ingress, service], doc: Spare slots kept., unneeded: Servers are added without slots. }
   haproxy-ingress.github.io/dynamic-scaling: { type: bool, appliesTo: [ingress, service], doc: Changes pods without a reload., unneeded: Pods always change without a reload. }
 
@@ -129,7 +129,7 @@ annotations:
   haproxy-ingress.github.io/health-check-uri: { type: path, means: {health-check-path: $(value)}, appliesTo: [ingress, service], doc: HTTP check of this URI. }
   haproxy-ingress.github.io/health-check-addr: { type: string, means: {health-check-address: $(value)}, appliesTo: [ingress, service], doc: Address of the check. }
   haproxy-ingress.github.io/health-check-port: { type: port, means: {health-check-port: $(value)}, appliesTo: [ingress, service], doc: Port of the check. }
-  haproxy-ingress.github.io/health-check-rise-count: { type: int, means: {health-check-rise: $(value)}, appliesTo: [ingress, service], doc: Successes until it is up. }
+  haproxy-ingress.github.io/health-check-rise-count: { type: int, means: {health-check-rise: $(value)}, appliesTo: [ingress, service], doc: Successful checks until a pod is up. }
   haproxy-ingress.github.io/health-check-fall-count: { type: int, means: {health-check-fall: $(value)}, appliesTo: [ingress, service], doc: Failures until a pod is down. }
   haproxy-ingress.github.io/agent-check-port: { type: port, means: {agent-check-port: $(value)}, appliesTo: [ingress, service], doc: Turns agent checks on at this port. }
   haproxy-ingress.github.io/agent-check-addr: { type: string, means: {agent-check-address: $(value)}, needs: [agent-check-port], appliesTo: [ingress, service], doc: Address of the agent. }
@@ -144,14 +144,14 @@ annotations:
   haproxy-ingress.github.io/ssl-options-host: { type: string, syntax: haproxy-bind-versions, means: {ssl-min-version: $(value)}, security: true, doc: TLS options of the host., differs: Only the options for versions have an effect. }
   haproxy-ingress.github.io/tls-alpn: { type: string, means: {ssl-alpn: $(value)}, doc: Protocols offered for the host. }
   haproxy-ingress.github.io/auth-tls-secret: { type: secret-ref, syntax: client-secret, means: {client-ca-secret: $(value), client-x-ssl-headers: 'true'}, security: true, doc: 'Asks clients for a certificate of this CA (key ca.crt, ca.crl).' }
-  haproxy-ingress.github.io/auth-tls-verify-client: { type: enum, enum: ['on', 'off', optional, optional_no_ca], values: {'on': {client-verify: required}, optional: {client-verify: optional}, optional_no_ca: {client-verify: any}}, security: true, doc: How strictly the certificate is wanted. }
-  haproxy-ingress.github.io/auth-tls-strict: { type: bool, doc: A missing CA refuses everybody instead of nobody., differs: 'A missing authority refuses all clients, also with false.' }
-  haproxy-ingress.github.io/auth-tls-error-page: { type: string, means: {client-error-page: $(value), client-error-code: '303'}, needs: [auth-tls-secret], doc: '303 there without a good certificate.' }
+  haproxy-ingress.github.io/auth-tls-verify-client: { type: enum, enum: ['on', 'off', optional, optional_no_ca], values: {'on': {client-verify: required}, optional: {client-verify: optional}, optional_no_ca: {client-verify: any}}, security: true, doc: Whether a client certificate is required or optional. }
+  haproxy-ingress.github.io/auth-tls-strict: { type: bool, doc: Refuses all clients while the CA is missing., differs: 'A missing authority refuses all clients, also with false.' }
+  haproxy-ingress.github.io/auth-tls-error-page: { type: string, means: {client-error-page: $(value), client-error-code: '303'}, needs: [auth-tls-secret], doc: 'Redirects clients without a valid certificate to this URL with 303.' }
   haproxy-ingress.github.io/auth-tls-cert-header: { type: bool, means: {client-x-ssl-certificate: $(value)}, needs: [auth-tls-secret], appliesTo: [ingress, service], doc: 'Sends the certificate as X-SSL-Client-Cert, base64 of the DER.' }
-  haproxy-ingress.github.io/ssl-fingerprint-lower: { type: bool, means: {client-x-ssl-lower-case: $(value)}, needs: [auth-tls-secret], appliesTo: [ingress, service], doc: Fingerprint header in small letters. }
+  haproxy-ingress.github.io/ssl-fingerprint-lower: { type: bool, means: {client-x-ssl-lower-case: $(value)}, needs: [auth-tls-secret], appliesTo: [ingress, service], doc: Fingerprint header in lower case. }
   haproxy-ingress.github.io/ssl-fingerprint-sha2-bits: { type: int, values: {'0': {}}, means: {client-x-ssl-sha2-bits: $(value)}, needs: [auth-tls-secret], appliesTo: [ingress, service], doc: Adds a SHA-2 fingerprint header. }
   haproxy-ingress.github.io/cert-signer: { type: string, doc: The controller orders the certificate itself., unsupported: HAPTIC orders no certificates; use cert-manager }
-  haproxy-ingress.github.io/acme-preferred-chain: { type: string, doc: Which chain is taken., unsupported: HAPTIC orders no certificates; use cert-manager }
+  haproxy-ingress.github.io/acme-preferred-chain: { type: string, doc: The preferred certificate chain of the ACME server., unsupported: HAPTIC orders no certificates; use cert-manager }
 
   # Snippets, TCP and ModSecurity
   haproxy-ingress.github.io/config-backend: { type: text, means: {backend-snippet: $(value)}, security: true, aliases: [config-backend-late], appliesTo: [ingress, service], doc: HAProxy lines at the end of the backend., differs: Needs settings.features.snippets. ACLs and variables of haproxy-ingress do not exist. }
@@ -162,7 +162,7 @@ annotations:
   haproxy-ingress.github.io/tcp-service-log-format: { type: string, doc: The log line of a TCP port., unsupported: an Ingress cannot open a port; use a TCPRoute }
   haproxy-ingress.github.io/config-tcp-service: { type: text, doc: HAProxy lines for a TCP service., unsupported: an Ingress cannot open a port; use a TCPRoute }
   haproxy-ingress.github.io/waf: { type: enum, enum: [modsecurity], security: true, appliesTo: [ingress, service], doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
-  haproxy-ingress.github.io/waf-mode: { type: enum, enum: [deny, detect], default: deny, means: {waf: $(value)}, needs: [waf], security: true, appliesTo: [ingress, service], doc: Refuses or only logs. }
+  haproxy-ingress.github.io/waf-mode: { type: enum, enum: [deny, detect], default: deny, means: {waf: $(value)}, needs: [waf], security: true, appliesTo: [ingress, service], doc: Whether the firewall blocks requests or only logs them. }
 
   # Errors and logs
   haproxy-ingress.github.io/var-namespace: { type: bool, doc: Namespace for log formats., unneeded: The log always has the namespace. }

@@ -19,7 +19,7 @@ annotations:
   # Routing and redirects
   haproxy.org/ingress.class: { type: string, doc: Chooses the controller., unsupported: the class comes from spec.ingressClassName or kubernetes.io/ingress.class }
   haproxy.org/path-rewrite: { type: string, list: lines, pattern: '\S+( +\S+)?', accepts: 'a path, or a regular expression and a path', syntax: haproxytech-rewrites, means: {rewrite-regex: $(value)}, doc: Replaces the path. }
-  haproxy.org/route-acl: { type: string, syntax: haproxytech-route-acl, means: {match-headers-regex: $(value)}, security: true, appliesTo: [service], doc: The Service gets the requests that match it., differs: 'Only one test of rand(), hdr() or cook() is known.' }
+  haproxy.org/route-acl: { type: string, syntax: haproxytech-route-acl, means: {match-headers-regex: $(value)}, security: true, appliesTo: [service], doc: The Service gets the requests that match this ACL., differs: 'Only one test of rand(), hdr() or cook() is known.' }
   haproxy.org/request-redirect: { type: string, pattern: '(https?://)?[\w.-]+(:\d+)?', accepts: 'a host, with or without scheme and port', syntax: haproxytech-redirect, means: {redirect: $(value)$request_uri}, doc: Redirects to that host with the same path. }
   haproxy.org/request-redirect-code: { type: enum, enum: ['301', '302', '303', '307', '308'], means: {redirect-code: $(value)}, needs: [request-redirect], doc: The status of request-redirect. }
   haproxy.org/ssl-redirect: { type: switch, values: {'true': {https-redirect: always}, 'false': {https-redirect: never}}, doc: 'Redirects to https. Without it, hosts with a certificate are redirected.' }
@@ -29,7 +29,7 @@ annotations:
   # Access and limits
   haproxy.org/allow-list: { type: string, list: commas, accepts: 'an address, a network or patterns/NAME', syntax: haproxytech-networks, means: {allow-list: $(value)}, security: true, aliases: [whitelist], doc: '403 for other sources.', differs: An invalid entry closes the routes. patterns/NAME needs settings.annotations.patternFiles. }
   haproxy.org/deny-list: { type: string, list: commas, accepts: 'an address, a network or patterns/NAME', syntax: haproxytech-networks, means: {deny-list: $(value)}, security: true, aliases: [blacklist], doc: '403 for these sources.', differs: An invalid entry closes the routes. patterns/NAME needs settings.annotations.patternFiles. }
-  haproxy.org/src-ip-header: { type: header-name, means: {source-header: $(value)}, security: true, doc: Header that holds the source., differs: The header counts only in requests from settings.trustedProxies. }
+  haproxy.org/src-ip-header: { type: header-name, means: {source-header: $(value)}, security: true, doc: The header with the client address., differs: The header counts only in requests from settings.trustedProxies. }
   haproxy.org/auth-type: { type: enum, enum: [basic-auth], means: {auth-secret-format: keys, auth-forward: 'true'}, security: true, doc: Turns password checks on. }
   haproxy.org/auth-secret: { type: secret-ref, required: true, means: {auth-secret: $(value)}, needs: [auth-type], security: true, doc: 'Each key of the Secret is a user, and its value the hash.' }
   haproxy.org/auth-realm: { type: string, default: Protected-Content, syntax: haproxytech-realm, means: {auth-realm: $(value)}, needs: [auth-type], doc: Text of the password prompt. }
@@ -40,7 +40,7 @@ annotations:
   haproxy.org/rate-limit-size: { type: size, doc: Entries of the counter table., unneeded: All limits share one table. }
 
   # CORS and headers
-  haproxy.org/cors-enable: { type: switch, values: {'true': {cors-all-headers: 'true'}}, doc: Adds the headers to answers of requests with an Origin. }
+  haproxy.org/cors-enable: { type: switch, values: {'true': {cors-all-headers: 'true'}}, doc: Adds the CORS headers to answers of requests with an Origin. }
   haproxy.org/cors-allow-origin: { type: text, accepts: '* or a regular expression', default: '*', values: {'*': {cors-origins: '*'}}, means: {cors-origins: '-', cors-origin-regexes: $(value)}, needs: [cors-enable], doc: Allowed origins. }
   haproxy.org/cors-allow-methods: { type: header-name, list: commas, accepts: a method or *, default: '*', syntax: upper-case, means: {cors-methods: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Methods. }
   haproxy.org/cors-allow-headers: { type: header-name, list: commas, default: '*', means: {cors-headers: $(value)}, needs: [cors-enable], doc: Access-Control-Allow-Headers. }
@@ -61,13 +61,13 @@ annotations:
   haproxy.org/check: { type: switch, means: {health-check: $(value)}, appliesTo: [ingress, service], doc: TCP health checks. }
   haproxy.org/check-http: { type: string, accepts: 'a path, or a method and a path', syntax: haproxytech-check, means: {health-check-path: $(value)}, appliesTo: [ingress, service], doc: HTTP health check. }
   haproxy.org/check-interval: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {health-check-interval: $(value)}, appliesTo: [ingress, service], doc: Time between checks. }
-  haproxy.org/timeout-check: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-check: $(value)}, appliesTo: [ingress, service], doc: Longest answer to a check. }
+  haproxy.org/timeout-check: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-check: $(value)}, appliesTo: [ingress, service], doc: Time limit for the answer to a health check. }
   haproxy.org/timeout-server: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-server: $(value)}, appliesTo: [ingress, service], doc: Longest silence of the pod. }
   haproxy.org/pod-maxconn: { type: int, values: {'0': {}}, means: {max-connections: $(value)}, appliesTo: [ingress, service], doc: 'Connections per pod, divided by the number of proxies.', differs: Each HAProxy pod may open this many; the number is not divided. }
   haproxy.org/abortonclose: { type: switch, means: {abort-on-close: $(value)}, appliesTo: [ingress, service], doc: Drops queued requests of clients that have gone. }
   haproxy.org/send-proxy-protocol: { type: enum, enum: [proxy, proxy-v1, proxy-v2, proxy-v2-ssl, proxy-v2-ssl-cn], values: {proxy: {proxy-protocol: v1}, proxy-v1: {proxy-protocol: v1}, proxy-v2: {proxy-protocol: v2}, proxy-v2-ssl: {proxy-protocol: v2-ssl}, proxy-v2-ssl-cn: {proxy-protocol: v2-ssl-cn}}, appliesTo: [ingress, service], doc: PROXY protocol to the pods. }
   haproxy.org/server-proto: { type: enum, enum: [h1, h2], values: {h1: {backend-protocol: http1}, h2: {backend-protocol: http2}}, appliesTo: [ingress, service], doc: The protocol to the pods. }
-  haproxy.org/server-ssl: { type: switch, values: {'true': {backend-tls: 'true'}}, security: true, appliesTo: [ingress, service], doc: 'TLS to the pods, unchecked.' }
+  haproxy.org/server-ssl: { type: switch, values: {'true': {backend-tls: 'true'}}, security: true, appliesTo: [ingress, service], doc: 'TLS to the pods, without verification of their certificates.' }
   haproxy.org/server-ca: { type: secret-ref, means: {backend-tls-ca-secret: $(value), backend-tls: 'true'}, security: true, appliesTo: [ingress, service], doc: CA that the pods' certificate must have. }
   haproxy.org/server-crt: { type: secret-ref, means: {backend-tls-secret: $(value), backend-tls: 'true'}, security: true, appliesTo: [ingress, service], doc: Client certificate for the pods. }
   haproxy.org/ssl-passthrough: { type: switch, means: {ssl-passthrough: $(value)}, security: true, appliesTo: [ingress, service], doc: Sends TLS through to the pods by SNI. }

@@ -64,7 +64,7 @@ annotations:
   # Limits
   nginx.ingress.kubernetes.io/limit-rps: { type: int, min: 0, syntax: nginx-rate-per-second, values: {'0': {}}, means: {rate-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests per second and source; 503 beyond. }
   nginx.ingress.kubernetes.io/limit-rpm: { type: int, min: 0, syntax: nginx-rate-per-minute, values: {'0': {}}, means: {rate-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests per minute and source. }
-  nginx.ingress.kubernetes.io/limit-burst-multiplier: { type: int, min: 1, max: 1000, default: 5, invalidThere: default, doc: 'Burst = limit × this.' }
+  nginx.ingress.kubernetes.io/limit-burst-multiplier: { type: int, min: 1, max: 1000, default: 5, invalidThere: default, doc: 'The burst size as a multiple of the rate limit.' }
   nginx.ingress.kubernetes.io/limit-connections: { type: int, min: 0, values: {'0': {}}, means: {concurrency-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests in progress per source; 503 beyond. }
   nginx.ingress.kubernetes.io/limit-allowlist: { type: cidr-list, means: {limit-exempt: $(value)}, aliases: [limit-whitelist], invalidThere: ingress-ignored, doc: Sources without limits. }
   nginx.ingress.kubernetes.io/limit-rate: { type: int, min: 0, values: {'0': {}}, means: {bandwidth: $(value)k}, invalidThere: default, doc: Kilobytes per second of each response. }
@@ -91,13 +91,13 @@ annotations:
 
   # Canaries and mirrors
   nginx.ingress.kubernetes.io/canary: { type: bool, means: {canary: $(value)}, invalidThere: default, doc: 'Makes this Ingress the alternative of another one with the same host, path and path type.' }
-  nginx.ingress.kubernetes.io/canary-by-header: { type: header-name, means: {canary-header: $(value)}, needs: [canary], invalidThere: default, doc: Header whose value always or never decides. }
-  nginx.ingress.kubernetes.io/canary-by-header-value: { type: string, means: {canary-header-value: $(value)}, needs: [canary], invalidThere: default, doc: The header must equal this instead of always. }
+  nginx.ingress.kubernetes.io/canary-by-header: { type: header-name, means: {canary-header: $(value)}, needs: [canary], invalidThere: default, doc: A header that selects the canary with `always` and avoids it with `never`. }
+  nginx.ingress.kubernetes.io/canary-by-header-value: { type: string, means: {canary-header-value: $(value)}, needs: [canary], invalidThere: default, doc: The header value that selects the canary instead of `always`. }
   nginx.ingress.kubernetes.io/canary-by-header-pattern: { type: regex, means: {canary-header-regex: $(value)}, needs: [canary], invalidThere: default, doc: 'The header must match this PCRE, unanchored.' }
-  nginx.ingress.kubernetes.io/canary-by-cookie: { type: cookie-name, means: {canary-cookie: $(value)}, needs: [canary], invalidThere: default, doc: Cookie whose value always or never decides. }
+  nginx.ingress.kubernetes.io/canary-by-cookie: { type: cookie-name, means: {canary-cookie: $(value)}, needs: [canary], invalidThere: default, doc: A cookie that selects the canary with `always` and avoids it with `never`. }
   nginx.ingress.kubernetes.io/canary-weight: { type: int, min: 0, means: {canary-weight: $(value)}, needs: [canary], invalidThere: default, doc: Share of requests for the canary. }
   nginx.ingress.kubernetes.io/canary-weight-total: { type: int, min: 0, syntax: nginx-weight-total, means: {canary-weight-total: $(value)}, needs: [canary], invalidThere: default, doc: The weight of all requests. Less than 100 counts as 100. }
-  nginx.ingress.kubernetes.io/affinity-canary-behavior: { type: enum, enum: [sticky, legacy], values: {legacy: {canary-sticky: 'false'}}, invalidThere: default, doc: 'sticky: a client once served by the canary stays there whatever the weight says.', differs: 'A second cookie keeps clients on either side, until the weight is 0 or the total.' }
+  nginx.ingress.kubernetes.io/affinity-canary-behavior: { type: enum, enum: [sticky, legacy], values: {legacy: {canary-sticky: 'false'}}, invalidThere: default, doc: 'sticky: a client once served by the canary stays there when the weight changes.', differs: 'A second cookie keeps clients on either side, until the weight is 0 or the total.' }
   nginx.ingress.kubernetes.io/mirror-target: { type: url, means: {mirror: $(value)}, invalidThere: default, doc: Sends a copy of each request there and drops the answer., differs: Requests with a body above one buffer are not copied. Hosts other than NAME.NAMESPACE.svc need settings.externalNames. }
   nginx.ingress.kubernetes.io/mirror-host: { type: host, means: {mirror-host: $(value)}, needs: [mirror-target], invalidThere: default, doc: Host header of the copy. }
   nginx.ingress.kubernetes.io/mirror-request-body: { type: enum, enum: ['on', 'off'], values: {'off': {mirror-body: 'false'}}, needs: [mirror-target], invalidThere: default, doc: Whether the body is copied. }
@@ -107,7 +107,7 @@ annotations:
   nginx.ingress.kubernetes.io/proxy-read-timeout: { type: int, min: 1, accepts: seconds without a unit, default: 60, syntax: nginx-read-timeout, means: {timeout-server: $(value), timeout-tunnel: $(value)}, invalidThere: default, doc: Longest silence of the pod; then 504. }
   nginx.ingress.kubernetes.io/proxy-send-timeout: { type: int, min: 1, accepts: seconds without a unit, invalidThere: default, doc: Longest pause while sending to the pod., differs: 'HAProxy has one time-out for both directions: the larger of this and proxy-read-timeout.' }
   nginx.ingress.kubernetes.io/proxy-next-upstream: { type: enum, enum: [error, timeout, invalid_header, http_500, http_502, http_503, http_504, http_403, http_404, http_429, non_idempotent, 'off'], list: blanks, syntax: nginx-next-upstream, means: {retry-on: $(value)}, invalidThere: default, doc: When the next pod is tried., differs: 'Only requests that fit one buffer are repeated. Without it, only failed connections are.' }
-  nginx.ingress.kubernetes.io/proxy-next-upstream-tries: { type: int, min: 0, syntax: nginx-tries, means: {retries: $(value)}, invalidThere: default, doc: Tries in all., differs: 'At most 11 tries, also with 0.' }
+  nginx.ingress.kubernetes.io/proxy-next-upstream-tries: { type: int, min: 0, syntax: nginx-tries, means: {retries: $(value)}, invalidThere: default, doc: The total number of attempts., differs: 'At most 11 tries, also with 0.' }
   nginx.ingress.kubernetes.io/proxy-next-upstream-timeout: { type: int, values: {'0': {}}, invalidThere: default, doc: Time for all tries together., unsupported: HAProxy has no such limit; tries and time-outs bound the time }
 
   # Balance and affinity
@@ -120,7 +120,7 @@ annotations:
   nginx.ingress.kubernetes.io/session-cookie-name: { type: cookie-name, default: INGRESSCOOKIE, means: {cookie: $(value)}, needs: [affinity], invalidThere: default, doc: Name of the affinity cookie. }
   nginx.ingress.kubernetes.io/session-cookie-path: { type: path, means: {cookie-path: $(value)}, needs: [affinity], invalidThere: default, doc: Path attribute., differs: HAProxy writes path=/ before it. Browsers use the last Path. }
   nginx.ingress.kubernetes.io/session-cookie-domain: { type: string, means: {cookie-domain: $(value)}, needs: [affinity], invalidThere: default, doc: Domain attribute. }
-  nginx.ingress.kubernetes.io/session-cookie-secure: { type: bool, values: {'true': {cookie-secure: 'true'}}, needs: [affinity], invalidThere: default, doc: Adds Secure whatever the request's scheme. }
+  nginx.ingress.kubernetes.io/session-cookie-secure: { type: bool, values: {'true': {cookie-secure: 'true'}}, needs: [affinity], invalidThere: default, doc: Adds the attribute Secure also over plain HTTP. }
   nginx.ingress.kubernetes.io/session-cookie-max-age: { type: int, min: 0, means: {cookie-max-age: $(value)}, needs: [affinity], invalidThere: default, doc: Max-Age attribute. }
   nginx.ingress.kubernetes.io/session-cookie-expires: { type: int, min: 0, means: {cookie-max-age: $(value)}, needs: [affinity], invalidThere: default, doc: Expires attribute that many seconds from now., differs: Written as Max-Age. session-cookie-max-age wins. }
   nginx.ingress.kubernetes.io/session-cookie-samesite: { type: enum, enum: [None, Lax, Strict], means: {cookie-same-site: $(value)}, needs: [affinity], invalidThere: default, doc: SameSite attribute. }
@@ -132,7 +132,7 @@ annotations:
   nginx.ingress.kubernetes.io/proxy-http-version: { type: enum, enum: ['1.0', '1.1'], values: {'1.1': {}}, invalidThere: default, doc: HTTP version to the pods., unsupported: HAProxy speaks HTTP/1.1 to the pods }
   nginx.ingress.kubernetes.io/proxy-ssl-secret: { type: secret-ref, syntax: nginx-proxy-secret, means: {backend-tls-secret: $(value)}, security: true, invalidThere: ingress-ignored, doc: Client certificate for the pods and the CA to check them. }
   nginx.ingress.kubernetes.io/proxy-ssl-verify: { type: enum, enum: ['on', 'off'], values: {'on': {backend-tls-ca-secret: $(proxy-ssl-secret)}}, needs: [proxy-ssl-secret], security: true, invalidThere: default, doc: Checks the pods' certificate. }
-  nginx.ingress.kubernetes.io/proxy-ssl-verify-depth: { type: int, min: 0, needs: [proxy-ssl-secret], invalidThere: default, doc: Longest chain of the pods., differs: HAProxy accepts chains of any depth. }
+  nginx.ingress.kubernetes.io/proxy-ssl-verify-depth: { type: int, min: 0, needs: [proxy-ssl-secret], invalidThere: default, doc: The longest certificate chain accepted from pods., differs: HAProxy accepts chains of any depth. }
   nginx.ingress.kubernetes.io/proxy-ssl-name: { type: string, syntax: nginx-ssl-name, means: {backend-tls-verify-host: $(value)}, needs: [proxy-ssl-secret], security: true, invalidThere: default, doc: "Name in the pods' certificate, and in SNI when that is on." }
   nginx.ingress.kubernetes.io/proxy-ssl-server-name: { type: enum, enum: ['on', 'off'], needs: [proxy-ssl-secret], invalidThere: default, doc: Sends proxy-ssl-name as the server name. }
   nginx.ingress.kubernetes.io/proxy-ssl-ciphers: { type: string, means: {backend-tls-ciphers: $(value)}, needs: [proxy-ssl-secret], invalidThere: default, doc: Ciphers to the pods. }
@@ -152,10 +152,10 @@ annotations:
   # TLS of the hosts
   nginx.ingress.kubernetes.io/ssl-passthrough: { type: bool, means: {ssl-passthrough: $(value)}, security: true, invalidThere: ingress-ignored, doc: Sends TLS through to the pods by SNI. }
   nginx.ingress.kubernetes.io/ssl-ciphers: { type: string, means: {ssl-ciphers: $(value)}, invalidThere: ingress-ignored, doc: Ciphers of the host. }
-  nginx.ingress.kubernetes.io/ssl-prefer-server-ciphers: { type: bool, invalidThere: default, doc: Server's cipher order counts., differs: The order is the same for all hosts. }
+  nginx.ingress.kubernetes.io/ssl-prefer-server-ciphers: { type: bool, invalidThere: default, doc: Prefers the cipher order of the server., differs: The order is the same for all hosts. }
   nginx.ingress.kubernetes.io/auth-tls-secret: { type: secret-ref, syntax: client-secret, means: {client-ca-secret: $(value)}, security: true, invalidThere: ingress-ignored, doc: Asks clients of the host for a certificate of this CA. }
-  nginx.ingress.kubernetes.io/auth-tls-verify-client: { type: enum, enum: ['on', 'off', optional, optional_no_ca], values: {'on': {client-verify: required}, optional: {client-verify: optional}, optional_no_ca: {client-verify: any}}, security: true, invalidThere: default, doc: How strictly the certificate is wanted. }
-  nginx.ingress.kubernetes.io/auth-tls-verify-depth: { type: int, min: 0, needs: [auth-tls-secret], invalidThere: default, doc: Longest chain accepted., differs: HAProxy accepts chains of any depth. }
+  nginx.ingress.kubernetes.io/auth-tls-verify-client: { type: enum, enum: ['on', 'off', optional, optional_no_ca], values: {'on': {client-verify: required}, optional: {client-verify: optional}, optional_no_ca: {client-verify: any}}, security: true, invalidThere: default, doc: Whether a client certificate is required or optional. }
+  nginx.ingress.kubernetes.io/auth-tls-verify-depth: { type: int, min: 0, needs: [auth-tls-secret], invalidThere: default, doc: The longest certificate chain accepted from clients., differs: HAProxy accepts chains of any depth. }
   nginx.ingress.kubernetes.io/auth-tls-match-cn: { type: regex, means: {client-subject: $(value)}, needs: [auth-tls-secret], security: true, invalidThere: ingress-ignored, doc: '403 unless the subject matches.' }
   nginx.ingress.kubernetes.io/auth-tls-error-page: { type: string, means: {client-error-page: $(value)}, needs: [auth-tls-secret], invalidThere: ingress-ignored, doc: '302 to this page when the certificate is missing or wrong.' }
   nginx.ingress.kubernetes.io/auth-tls-pass-certificate-to-upstream: { type: bool, means: {client-certificate-forward: $(value)}, needs: [auth-tls-secret], invalidThere: ingress-ignored, doc: 'Sends the PEM, URL-encoded, as ssl-client-cert.', differs: 'The PEM text is built anew, so its line breaks and escapes may differ.' }

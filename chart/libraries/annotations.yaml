@@ -44,7 +44,7 @@ annotations:
   haproxy-haptic.org/redirect-from-www: { feature: rules.redirectFrom.www, type: bool, doc: 'Redirects the name with `www.` to the one without, or the reverse if the rule has it.' }
   haproxy-haptic.org/redirect-from-code: { feature: rules.redirectFrom.code, type: enum, enum: ['301', '302', '303', '307', '308'], default: '308', syntax: number, needs: [redirect-from, redirect-from-www], doc: The status of redirects from other hosts. }
   haproxy-haptic.org/https-redirect: { feature: route.httpsRedirect.when, type: enum, enum: [always, certificate, never], security: true, doc: 'When plain requests are redirected to https. `certificate`: if the host has one. Replaces `settings.ssl.redirect`.' }
-  haproxy-haptic.org/https-redirect-code: { feature: route.httpsRedirect.status, type: enum, enum: ['301', '302', '303', '307', '308'], syntax: number, needs: [https-redirect], doc: The status of the redirect to https; 308 without it. }
+  haproxy-haptic.org/https-redirect-code: { feature: route.httpsRedirect.status, type: enum, enum: ['301', '302', '303', '307', '308'], syntax: number, needs: [https-redirect], doc: The status of the redirect to https; 308 by default. }
   haproxy-haptic.org/https-redirect-port: { feature: route.httpsRedirect.port, type: string, pattern: 'request|[1-9]\d{0,4}', accepts: a port or "request", syntax: number, needs: [https-redirect], doc: 'The port in the redirect to https. `request` keeps that of the header Host.' }
   haproxy-haptic.org/https-redirect-drop-slash: { feature: route.httpsRedirect.dropSlash, type: bool, needs: [https-redirect], doc: Drops a slash at the end of the location. }
 
@@ -56,7 +56,7 @@ annotations:
   haproxy-haptic.org/allow-list: { feature: route.allow, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'All other clients get 403. `!` before a network excludes it.' }
   haproxy-haptic.org/deny-list: { feature: route.deny, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'These clients get 403. `!` before a network excludes it.' }
   haproxy-haptic.org/source-header: { feature: route.sourceHeader, type: header-name, syntax: source-header, security: true, doc: "The header with the client's address, in requests from the networks that `settings.trustedProxies` must list." }
-  haproxy-haptic.org/waf: { feature: route.waf, type: enum, enum: [deny, detect, 'off'], syntax: waf, appliesTo: [ingress, service], security: true, doc: 'Asks the firewall of `settings.features.waf`. With `deny`, its objection is 403.' }
+  haproxy-haptic.org/waf: { feature: route.waf, type: enum, enum: [deny, detect, 'off'], syntax: waf, appliesTo: [ingress, service], security: true, doc: 'Asks the firewall of `settings.features.waf`. With `deny`, a blocked request gets 403.' }
   haproxy-haptic.org/satisfy: { feature: route.satisfy, type: enum, enum: [all, any], doc: 'With `any`, one of allow list, password and external authentication is enough.' }
   haproxy-haptic.org/auth-secret: { feature: route.basicAuth.users, type: secret-ref, syntax: users, appliesTo: [ingress, service], security: true, doc: 'Asks for a password. The key `auth` has lines `user:hash`, as htpasswd writes them.' }
   haproxy-haptic.org/auth-secret-format: { feature: route.basicAuth, type: enum, enum: [htpasswd, keys], syntax: none, appliesTo: [ingress, service], security: true, doc: 'With `keys`, each key of the Secret is a user and its value the hash.' }
@@ -67,16 +67,16 @@ annotations:
   # External authentication
   haproxy-haptic.org/auth-url: { feature: route.externalAuth, type: string, pattern: 'off|(https?|\$scheme)://[!-~]+', accepts: an http or https URL or "off", syntax: auth-url, security: true, doc: 'Asks this URL before each request; 2xx lets it pass. Hosts other than `NAME.NAMESPACE.svc` need `settings.externalNames`.' }
   haproxy-haptic.org/auth-rule: { feature: rules.authRule, type: path, security: true, needs: [auth-url], doc: 'Asks the Service of the rule with this path, on the same host and in the same namespace, instead of the host of `auth-url`.' }
-  haproxy-haptic.org/auth-method: { feature: route.externalAuth.method, type: string, pattern: '[A-Z]{1,20}|\*', accepts: a method or *, security: true, needs: [auth-url], doc: 'The method of the question; GET without it. `*` is that of the request.' }
+  haproxy-haptic.org/auth-method: { feature: route.externalAuth.method, type: string, pattern: '[A-Z]{1,20}|\*', accepts: a method or *, security: true, needs: [auth-url], doc: 'The method of the auth request; GET by default. `*` is that of the request.' }
   haproxy-haptic.org/auth-sign-in: { feature: route.externalAuth.signIn, type: string, pattern: '(/|\$|[a-z]+://)[!-~]*', accepts: a URL or a path, syntax: variables, needs: [auth-url], doc: Redirects clients that the service refuses with 401. }
   haproxy-haptic.org/auth-send-headers: { feature: route.externalAuth.sendHeaders, type: header-name, list: commas, syntax: list-or-none, security: true, needs: [auth-url], doc: 'The only headers of the client that the service gets. `*` matches any text, `-` is none.' }
-  haproxy-haptic.org/auth-set-headers: { feature: route.externalAuth.setHeaders, type: header-map, syntax: set-headers, security: true, needs: [auth-url], doc: Further headers of the question. }
+  haproxy-haptic.org/auth-set-headers: { feature: route.externalAuth.setHeaders, type: header-map, syntax: set-headers, security: true, needs: [auth-url], doc: Further headers of the auth request. }
   haproxy-haptic.org/auth-copy-headers: { feature: route.externalAuth.copyHeaders, type: header-name, list: commas, syntax: list-or-none, security: true, needs: [auth-url], doc: Headers of the answer that the application gets. Those of the client with these names are removed. }
-  haproxy-haptic.org/auth-rename-headers: { feature: route.externalAuth.renameHeaders, type: header-map, syntax: renamed-headers, security: true, needs: [auth-url], doc: 'Headers that the application gets, each with the header of the answer that has its value.' }
+  haproxy-haptic.org/auth-rename-headers: { feature: route.externalAuth.renameHeaders, type: header-map, syntax: renamed-headers, security: true, needs: [auth-url], doc: 'Headers for the application, each with the header of the auth answer that it is copied from.' }
   haproxy-haptic.org/auth-refusal-headers: { feature: route.externalAuth.refusalHeaders, type: header-name, list: commas, syntax: list-or-none, needs: [auth-url], doc: 'The client gets every refusal with its status, its body and these headers. With `-`, a plain 403.' }
-  haproxy-haptic.org/auth-error-status: { feature: route.externalAuth.errorStatus, type: int, min: 400, max: 599, needs: [auth-url], doc: The status when the service fails; 500 without it. }
+  haproxy-haptic.org/auth-error-status: { feature: route.externalAuth.errorStatus, type: int, min: 400, max: 599, needs: [auth-url], doc: The status when the service fails; 500 by default. }
   haproxy-haptic.org/auth-cookies: { feature: route.externalAuth.cookies, type: enum, enum: [success, always], needs: [auth-url], doc: Which responses carry the Set-Cookie of the service. }
-  haproxy-haptic.org/auth-except-paths: { feature: route.externalAuth.exceptPaths, type: path, list: commas, needs: [auth-url], doc: Requests whose path begins with one of these pass without a question. }
+  haproxy-haptic.org/auth-except-paths: { feature: route.externalAuth.exceptPaths, type: path, list: commas, needs: [auth-url], doc: Requests whose path begins with one of these need no authentication. }
   haproxy-haptic.org/auth-cache-key: { feature: route.externalAuth.cache.key, type: string, syntax: variables, needs: [auth-url], doc: 'Remembers answers by this key, such as `$http_authorization`.' }
   haproxy-haptic.org/auth-cache-duration: { feature: route.externalAuth.cache.durations, type: string, list: commas, pattern: '([1-5]\d\d +)*\w+', accepts: statuses and a duration such as "200 401 5m", default: 200 202 401 5m, syntax: durations-by-status, security: true, needs: [auth-cache-key], doc: How long answers are remembered. }
 
@@ -84,7 +84,7 @@ annotations:
   haproxy-haptic.org/rate-limit: { feature: route.limits.rates, type: string, list: lines, pattern: '[1-9]\d{0,8}/[\w.]+( burst \d{1,9})?', accepts: 'a rate such as "10/s", "100/5m" or "10/s burst 50"', syntax: rates, security: true, doc: 'One or two limits for the requests of each client, counted in each HAProxy pod.' }
   haproxy-haptic.org/concurrency-limit: { feature: route.limits.concurrent, type: int, min: 1, max: 1000000, security: true, doc: The most requests in progress of each client. }
   haproxy-haptic.org/limit-exempt: { feature: route.limits.exempt, type: cidr-list, needs: [rate-limit, concurrency-limit], doc: Clients without limits. }
-  haproxy-haptic.org/limit-status: { feature: route.limits.status, type: int, min: 200, max: 599, needs: [rate-limit, concurrency-limit], doc: The status beyond a limit; 429 without it. }
+  haproxy-haptic.org/limit-status: { feature: route.limits.status, type: int, min: 200, max: 599, needs: [rate-limit, concurrency-limit], doc: The status beyond a limit; 429 by default. }
   haproxy-haptic.org/max-body-size: { feature: route.maxBody.bytes, type: size, appliesTo: [ingress, service], doc: Larger request bodies get 413. 0 is no limit. }
   haproxy-haptic.org/max-body-declared-only: { feature: route.maxBody.declaredOnly, type: bool, appliesTo: [ingress, service], needs: [max-body-size], doc: Compares only Content-Length with the limit. }
   haproxy-haptic.org/bandwidth: { feature: route.bandwidth, type: size, min: 1, doc: Bytes per second of each response. }
@@ -97,7 +97,7 @@ annotations:
   haproxy-haptic.org/cors-expose-headers: { feature: route.cors.expose, type: header-name, list: commas, needs: [cors-origins], doc: Access-Control-Expose-Headers. }
   haproxy-haptic.org/cors-credentials: { feature: route.cors.credentials, type: bool, needs: [cors-origins], doc: Access-Control-Allow-Credentials. }
   haproxy-haptic.org/cors-max-age: { feature: route.cors.maxAgeSeconds, type: int, min: 0, max: 2147483647, needs: [cors-origins], doc: 'Access-Control-Max-Age, in seconds.' }
-  haproxy-haptic.org/cors-preflight: { feature: route.cors.preflight, type: enum, enum: [standard, allowed, all, none], needs: [cors-origins], doc: 'Which OPTIONS requests HAProxy answers: preflights (also without it), those of allowed origins, all, or none.' }
+  haproxy-haptic.org/cors-preflight: { feature: route.cors.preflight, type: enum, enum: [standard, allowed, all, none], needs: [cors-origins], doc: 'Which OPTIONS requests HAProxy answers: preflights (the default), those of allowed origins, all, or none.' }
   haproxy-haptic.org/cors-all-headers: { feature: route.cors.allHeaders, type: bool, needs: [cors-origins], doc: Sends the headers of a preflight with every response. }
   haproxy-haptic.org/cors-without-origin: { feature: route.cors.withoutOrigin, type: bool, needs: [cors-origins], doc: 'With the origin `*`, requests without Origin get the headers too.' }
 
@@ -122,7 +122,7 @@ annotations:
   haproxy-haptic.org/canary-header-value: { feature: rules.canary.headerValue, type: string, pattern: '.{1,500}', accepts: up to 500 characters, needs: [canary-header], doc: 'The value that chooses the canary, instead of `always` and `never`.' }
   haproxy-haptic.org/canary-header-regex: { feature: rules.canary.headerRegex, type: regex, unless: [canary-header-value], needs: [canary-header], doc: Values that contain this expression choose the canary. }
   haproxy-haptic.org/canary-cookie: { feature: rules.canary.cookie, type: cookie-name, needs: [canary], doc: 'A cookie whose value `always` or `never` decides after the header.' }
-  haproxy-haptic.org/canary-weight: { feature: rules.canary.weight, type: int, min: 0, max: 1000000, default: 0, needs: [canary], doc: The canary's part of the other requests. }
+  haproxy-haptic.org/canary-weight: { feature: rules.canary.weight, type: int, min: 0, max: 1000000, default: 0, needs: [canary], doc: The canary's share of the requests that no header or cookie assigns. }
   haproxy-haptic.org/canary-weight-total: { feature: rules.canary.total, type: int, min: 1, max: 1000000, default: 100, needs: [canary], doc: The weight of all requests. }
   haproxy-haptic.org/canary-sticky: { feature: rules.canary.sticky, type: bool, default: true, needs: [canary], doc: 'With `cookie` on the main Ingress, a client stays on the side that the weight chose, until the weight is 0 or the total.' }
   haproxy-haptic.org/pod-groups: { feature: rules.podGroups.groups, type: string, list: commas, pattern: '[\w./-]{1,316}=[\w.-]{1,63}=\d{1,6}', accepts: label=value=weight, syntax: pod-groups, appliesTo: [ingress, service], doc: 'Divides the requests between groups of pods. Needs a watch `pods`.' }
@@ -142,8 +142,8 @@ annotations:
   haproxy-haptic.org/timeout-queue: { feature: backend.timeouts.queue, type: duration, min: 1, appliesTo: [ingress, service], doc: The longest wait for a free connection; then 503. }
   haproxy-haptic.org/timeout-check: { feature: backend.timeouts.check, type: duration, min: 1, appliesTo: [ingress, service], doc: The time for the answer to a health check. }
   haproxy-haptic.org/timeout-server-fin: { feature: backend.timeouts.serverFin, type: duration, min: 1, appliesTo: [ingress, service], doc: The longest silence of the application on a half-closed connection. }
-  haproxy-haptic.org/retries: { feature: backend.retry.retries, type: int, min: 0, max: 10, appliesTo: [ingress, service], doc: Attempts after the first one; 3 without it. }
-  haproxy-haptic.org/retry-on: { feature: backend.retry.on, type: enum, enum: [connect, reset, timeout, invalid, '401', '403', '404', '408', '425', '429', '500', '501', '502', '503', '504'], list: commas, syntax: numbers, appliesTo: [ingress, service], doc: 'The failures after which another pod is tried; `connect` without it.' }
+  haproxy-haptic.org/retries: { feature: backend.retry.retries, type: int, min: 0, max: 10, appliesTo: [ingress, service], doc: Attempts after the first one; 3 by default. }
+  haproxy-haptic.org/retry-on: { feature: backend.retry.on, type: enum, enum: [connect, reset, timeout, invalid, '401', '403', '404', '408', '425', '429', '500', '501', '502', '503', '504'], list: commas, syntax: numbers, appliesTo: [ingress, service], doc: 'The failures after which another pod is tried; `connect` by default.' }
   haproxy-haptic.org/retry-non-idempotent: { feature: backend.retry.nonIdempotent, type: bool, appliesTo: [ingress, service], doc: 'Also repeats POST, PATCH and LOCK requests that a pod has got.' }
 
   # Balance and affinity
@@ -151,7 +151,7 @@ annotations:
   haproxy-haptic.org/balance-hash: { feature: backend.balance.hash, type: string, syntax: variables, appliesTo: [ingress, service], doc: 'Chooses a pod by a consistent hash of this text, such as `$remote_addr`.' }
   haproxy-haptic.org/cookie: { feature: backend.cookie.name, type: cookie-name, appliesTo: [ingress, service], doc: Keeps a client on its pod by a cookie of this name. }
   haproxy-haptic.org/cookie-mode: { feature: backend.cookie.mode, type: enum, enum: [insert, prefix, rewrite], appliesTo: [ingress, service], needs: [cookie], doc: '`prefix` and `rewrite` change a cookie of the application.' }
-  haproxy-haptic.org/cookie-value: { feature: backend.cookie.value, type: enum, enum: [hash, name], appliesTo: [ingress, service], needs: [cookie], doc: "A hash of the pod's address (also without it), or its name." }
+  haproxy-haptic.org/cookie-value: { feature: backend.cookie.value, type: enum, enum: [hash, name], appliesTo: [ingress, service], needs: [cookie], doc: "A hash of the pod's address (the default), or its name." }
   haproxy-haptic.org/cookie-path: { feature: backend.cookie.path, type: path, appliesTo: [ingress, service], needs: [cookie], doc: The attribute Path. }
   haproxy-haptic.org/cookie-path-of-rule: { feature: rules.cookie.pathOfRule, type: bool, appliesTo: [ingress, service], needs: [cookie], doc: 'Without `cookie-path`, Path is the path of the rule.' }
   haproxy-haptic.org/cookie-domain: { feature: backend.cookie.domains, type: string, list: commas, pattern: '[\w.-]{1,253}', accepts: a domain, appliesTo: [ingress, service], needs: [cookie], doc: The attribute Domain. }
@@ -162,7 +162,7 @@ annotations:
   haproxy-haptic.org/cookie-secure: { feature: backend.cookie.secure, type: enum, enum: ['true', 'false', tls], default: tls, syntax: bool-or-word, appliesTo: [ingress, service], needs: [cookie], doc: 'The attribute Secure. `tls`: in responses over TLS.' }
   haproxy-haptic.org/cookie-options: { feature: backend.cookie.options, type: enum, enum: [indirect, nocache, postonly, preserve, '-'], list: commas, syntax: list-or-none, appliesTo: [ingress, service], needs: [cookie], doc: "Options of HAProxy's `cookie`; `-` is none." }
   haproxy-haptic.org/cookie-max-idle: { feature: backend.cookie.maxIdle, type: duration, min: 1000, appliesTo: [ingress, service], needs: [cookie], doc: A cookie that was unused for so long is ignored. }
-  haproxy-haptic.org/cookie-max-life: { feature: backend.cookie.maxLife, type: duration, min: 1000, appliesTo: [ingress, service], needs: [cookie], doc: A cookie that is so old is ignored. }
+  haproxy-haptic.org/cookie-max-life: { feature: backend.cookie.maxLife, type: duration, min: 1000, appliesTo: [ingress, service], needs: [cookie], doc: A cookie older than this is ignored. }
   haproxy-haptic.org/cookie-change-on-failure: { feature: backend.cookie.changeOnFailure, type: bool, appliesTo: [ingress, service], needs: [cookie], doc: 'False keeps a client on a pod that refuses connections, until checks take it out.' }
 
   # Connections to the application
@@ -172,8 +172,8 @@ annotations:
   haproxy-haptic.org/backend-tls-secret: { feature: backend.tls.clientCertificate, type: secret-ref, syntax: key-pair, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The certificate that HAProxy shows to the pods. }
   haproxy-haptic.org/backend-tls-sni: { feature: backend.tls.sni, type: string, pattern: '\$host|[\w.-]{1,253}', accepts: a host name or $host, syntax: sni, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The server name to send and to verify. }
   haproxy-haptic.org/backend-tls-verify-host: { feature: backend.tls.verifyHost, type: host, appliesTo: [ingress, service], security: true, needs: [backend-tls-ca-secret], doc: The name to verify if none is sent. }
-  haproxy-haptic.org/backend-tls-min-version: { feature: backend.tls.minVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The lowest version towards the pods. }
-  haproxy-haptic.org/backend-tls-max-version: { feature: backend.tls.maxVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], appliesTo: [ingress, service], needs: [backend-tls], doc: The highest version towards the pods. }
+  haproxy-haptic.org/backend-tls-min-version: { feature: backend.tls.minVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The lowest TLS version towards the pods. }
+  haproxy-haptic.org/backend-tls-max-version: { feature: backend.tls.maxVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], appliesTo: [ingress, service], needs: [backend-tls], doc: The highest TLS version towards the pods. }
   haproxy-haptic.org/backend-tls-ciphers: { feature: backend.tls.ciphers, type: string, pattern: '[\w:+!@=.-]+', accepts: a cipher list of OpenSSL, syntax: ciphers, appliesTo: [ingress, service], needs: [backend-tls], doc: Ciphers up to TLS 1.2 towards the pods. }
   haproxy-haptic.org/backend-tls-cipher-suites: { feature: backend.tls.cipherSuites, type: string, pattern: '(TLS_(AES_128_(GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)(:|$))+', accepts: names such as TLS_AES_128_GCM_SHA256 with colons between them, appliesTo: [ingress, service], needs: [backend-tls], doc: Ciphers of TLS 1.3 towards the pods. }
   haproxy-haptic.org/fastcgi-index: { feature: backend.fastcgi.index, type: string, pattern: '[\w.-]+', accepts: a file name, appliesTo: [ingress, service], doc: The script for paths that end with a slash. }
@@ -191,7 +191,7 @@ annotations:
   haproxy-haptic.org/backend-snippet: { feature: backend.snippet, type: text, list: lines, syntax: snippet, appliesTo: [ingress, service], security: true, doc: "Lines of HAProxy's configuration for the backend. Needs `settings.features.snippets`." }
 
   # Health checks
-  haproxy-haptic.org/health-check: { feature: backend.healthCheck, type: bool, syntax: switch-or-false, appliesTo: [ingress, service], doc: Checks the pods every two seconds; each annotation below does so too. False ends all checks. }
+  haproxy-haptic.org/health-check: { feature: backend.healthCheck, type: bool, syntax: switch-or-false, appliesTo: [ingress, service], doc: Checks the pods every two seconds; any other `health-check-` annotation does so too. False ends all checks. }
   haproxy-haptic.org/health-check-interval: { feature: backend.healthCheck.interval, type: duration, min: 100, appliesTo: [ingress, service], doc: The time between checks. }
   haproxy-haptic.org/health-check-rise: { feature: backend.healthCheck.rise, type: int, min: 1, max: 100, appliesTo: [ingress, service], doc: Good checks until a pod gets requests again. }
   haproxy-haptic.org/health-check-fall: { feature: backend.healthCheck.fall, type: int, min: 1, max: 100, appliesTo: [ingress, service], doc: Failed checks until a pod gets no requests. }
@@ -202,14 +202,14 @@ annotations:
   haproxy-haptic.org/health-check-host: { feature: backend.healthCheck.http.host, type: host, appliesTo: [ingress, service], needs: [health-check-path], doc: The header Host of the checks. }
   haproxy-haptic.org/agent-check-port: { feature: backend.agentCheck.port, type: port, appliesTo: [ingress, service], doc: Asks an agent at this port of each pod for its state and weight. }
   haproxy-haptic.org/agent-check-address: { feature: backend.agentCheck.address, type: string, pattern: '[\da-fA-F.:]+', accepts: an IP address, syntax: outside-address, appliesTo: [ingress, service], needs: [agent-check-port], doc: 'The address of the agent. Needs `settings.externalNames`.' }
-  haproxy-haptic.org/agent-check-interval: { feature: backend.agentCheck.interval, type: duration, min: 100, appliesTo: [ingress, service], needs: [agent-check-port], doc: The time between questions to the agent. }
+  haproxy-haptic.org/agent-check-interval: { feature: backend.agentCheck.interval, type: duration, min: 100, appliesTo: [ingress, service], needs: [agent-check-port], doc: The time between agent checks. }
   haproxy-haptic.org/agent-check-send: { feature: backend.agentCheck.send, type: string, appliesTo: [ingress, service], needs: [agent-check-port], doc: Text that the agent gets. }
 
   # TLS of the hosts
   haproxy-haptic.org/ssl-passthrough: { feature: tls.passthrough, type: bool, security: true, doc: 'Passes TLS connections on to the pods without decrypting them. Access rules cannot apply, and close the host.' }
   haproxy-haptic.org/ssl-passthrough-http-port: { feature: rules.plainPort, type: port, needs: [ssl-passthrough], doc: 'The port of the Service for plain requests, which are otherwise redirected to https.' }
-  haproxy-haptic.org/ssl-min-version: { feature: tls.minVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], security: true, doc: The lowest version for the hosts. }
-  haproxy-haptic.org/ssl-max-version: { feature: tls.maxVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], doc: The highest version for the hosts. }
+  haproxy-haptic.org/ssl-min-version: { feature: tls.minVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], security: true, doc: The lowest TLS version for the hosts. }
+  haproxy-haptic.org/ssl-max-version: { feature: tls.maxVersion, type: enum, enum: [TLSv1.0, TLSv1.1, TLSv1.2, TLSv1.3], doc: The highest TLS version for the hosts. }
   haproxy-haptic.org/ssl-ciphers: { feature: tls.ciphers, type: string, pattern: '[\w:+!@=.-]+', accepts: a cipher list of OpenSSL, syntax: ciphers, doc: Ciphers up to TLS 1.2 for the hosts. }
   haproxy-haptic.org/ssl-cipher-suites: { feature: tls.cipherSuites, type: string, pattern: '(TLS_(AES_128_(GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)(:|$))+', accepts: names such as TLS_AES_128_GCM_SHA256 with colons between them, doc: Ciphers of TLS 1.3 for the hosts. }
   haproxy-haptic.org/ssl-alpn: { feature: tls.alpn, type: string, pattern: '[\w/.-]+(,[\w/.-]+)*', accepts: 'protocols such as h2,http/1.1', doc: The protocols that the hosts offer. }
@@ -218,7 +218,7 @@ annotations:
   haproxy-haptic.org/client-subject: { feature: tls.clientCertificates.subject, type: regex, security: true, needs: [client-ca-secret], doc: Clients whose subject does not contain this expression get 403. }
   haproxy-haptic.org/client-certificate-forward: { feature: tls.clientCertificates.forward, type: bool, needs: [client-ca-secret], doc: Sends the certificate to the application as ssl-client-cert. }
   haproxy-haptic.org/client-error-page: { feature: tls.clientCertificates.errorPage, type: string, pattern: '(/|https?://)[!-~]*', accepts: a URL or a path, needs: [client-ca-secret], doc: Redirects refused clients. }
-  haproxy-haptic.org/client-error-code: { feature: tls.clientCertificates.errorStatus, type: enum, enum: ['302', '303'], syntax: number, needs: [client-error-page], doc: The status of that redirect. }
+  haproxy-haptic.org/client-error-code: { feature: tls.clientCertificates.errorStatus, type: enum, enum: ['302', '303'], syntax: number, needs: [client-error-page], doc: The status of the redirect to `client-error-page`. }
   haproxy-haptic.org/client-x-ssl-headers: { feature: tls.clientCertificates.xSslHeaders, type: bool, syntax: switch, needs: [client-ca-secret], doc: 'Sends X-SSL-Client-CN, -DN and -SHA1 to the application. Refused clients get 495 or 496 instead of 400.' }
   haproxy-haptic.org/client-x-ssl-certificate: { feature: tls.clientCertificates.xSslHeaders.certificate, type: bool, needs: [client-x-ssl-headers], doc: Also sends X-SSL-Client-Cert. }
   haproxy-haptic.org/client-x-ssl-lower-case: { feature: tls.clientCertificates.xSslHeaders.lowerCase, type: bool, needs: [client-x-ssl-headers], doc: Writes fingerprints in lower case. }
@@ -227,9 +227,9 @@ annotations:
   # Errors and logs
   haproxy-haptic.org/access-log: { feature: route.accessLog, type: bool, doc: False keeps the requests out of the access log. }
   haproxy-haptic.org/log-capture: { feature: route.capture.texts, type: string, list: lines, syntax: lines-with-variables, doc: 'Texts for the field `capture` of the JSON log, such as `$http_user_agent`.' }
-  haproxy-haptic.org/log-capture-length: { feature: route.capture.length, type: int, min: 1, max: 1024, needs: [log-capture], doc: The most bytes of each such text; 128 without it. }
+  haproxy-haptic.org/log-capture-length: { feature: route.capture.length, type: int, min: 1, max: 1024, needs: [log-capture], doc: The most bytes of each text of `log-capture`; 128 by default. }
   haproxy-haptic.org/fallback-service: { feature: route.fallback, type: service-ref, syntax: service, doc: Gets the requests while the Service of a rule has no endpoints. }
-  haproxy-haptic.org/error-service: { feature: route.errorService.backend, type: service-ref, syntax: service, doc: 'Its answer replaces responses with one of `error-statuses`.' }
+  haproxy-haptic.org/error-service: { feature: route.errorService.backend, type: service-ref, syntax: service, doc: 'A Service whose answer replaces responses with one of `error-statuses`.' }
   haproxy-haptic.org/error-statuses: { feature: route.errorService.statuses, type: int, min: 400, max: 599, list: commas, default: '502, 503, 504', needs: [error-service], doc: The statuses that the error service replaces. }
   haproxy-haptic.org/error-service-own-only: { feature: route.errorService.ownOnly, type: bool, needs: [error-service], doc: 'Replaces only errors of HAProxy, not those of the application.' }
   haproxy-haptic.org/error-service-headers: { feature: route.errorService.headers, type: header-map, syntax: set-headers, needs: [error-service], doc: Further headers that the error service gets. }
