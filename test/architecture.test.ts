@@ -15,10 +15,10 @@ const COMMON_EDGES = ['@haptic/core/contract', '@haptic/core/tools'];
 /** What a package may import of other packages besides. */
 const edges: Readonly<Record<string, readonly string[]>> = {
   core: [],
-  agent: ['@haptic/core/host', '@haptic/core/tls', '@haptic/prometheus'],
+  agent: ['@haptic/core/host', '@haptic/tls', '@haptic/prometheus'],
   'plugins/renderer': ['@haptic/core/fakes'],
   'plugins/metrics': ['@haptic/prometheus'],
-  'plugins/deploy-agent': ['@haptic/core/tls', '@haptic/agent/protocol'],
+  'plugins/deploy-agent': ['@haptic/tls', '@haptic/agent/protocol'],
   'plugins/gateway': ['@haptic/routing', '@haptic/publish'],
   'plugins/ingress': ['@haptic/routing'],
   'plugins/inspect': ['@haptic/routing'],
@@ -28,14 +28,14 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/pod-discovery': ['@haptic/kube'],
   'plugins/state-kube': ['@haptic/kube'],
   'plugins/publish': ['@haptic/kube'],
-  'plugins/admission': ['@haptic/core/tls', '@haptic/kube'],
-  'plugins/certificates': ['@haptic/core/tls', '@haptic/kube'],
+  'plugins/admission': ['@haptic/tls', '@haptic/kube'],
+  'plugins/certificates': ['@haptic/tls', '@haptic/kube'],
   'plugins/validator-external': ['@haptic/core/fakes'],
 };
 
-/** Import paths of the core that bring modules of shipped plugins along, as released. */
+/** Import paths of the core that bring modules of other packages along, as released. */
 const COMPATIBLE = /^core\/src\/released\//;
-const BROUGHT_ALONG = /^@haptic\/(renderer\b|validator-external\/testing$)/;
+const BROUGHT_ALONG = /^@haptic\/(renderer\b|tls$|validator-external\/testing$)/;
 
 /** What a folder of the core may import of the others, besides `contract` and `tools`. */
 const layers: Readonly<Record<string, readonly string[]>> = {
@@ -44,7 +44,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   config: [],
   store: ['config'],
   host: ['config'],
-  tls: [],
   pipeline: ['config', 'host', 'store'],
   quarantine: ['config', 'store', 'pipeline'],
   'validation-tests': ['config', 'store', 'pipeline'],

@@ -123,7 +123,8 @@ test('the lockfile names the public registry only', async () => {
   const resolved = [...(await read('package-lock.json')).matchAll(/"resolved": "([^"]+)"/g)].map(
     ([, url]) => url ?? '',
   );
-  const isOurs = (url: string): boolean => /^(?:core|agent|kube|prometheus|cli|plugins\/[\w-]+)$/.test(url);
+  const isOurs = (url: string): boolean =>
+    /^(?:core|agent|kube|prometheus|tls|cli|plugins\/[\w-]+)$/.test(url);
   expect(resolved.filter((url) => !isOurs(url) && !url.startsWith('https://registry.npmjs.org/'))).toEqual(
     [],
   );

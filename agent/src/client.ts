@@ -1,7 +1,7 @@
 import { request, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { Retry } from '@haptic/core/contract';
-import { clientTlsOptions, readCredentials, type CredentialFiles } from '@haptic/core/tls';
+import { clientTlsOptions, readCredentials, type CredentialFiles } from '@haptic/tls';
 import { connectionMismatch, hasCode, LIMITS, stateSchema, type AgentState } from './protocol/index.ts';
 import type { ListenAddress } from './api/listen.ts';
 

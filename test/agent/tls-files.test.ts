@@ -2,7 +2,7 @@ import { appendFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { Refused } from '@haptic/core/contract';
-import { FollowedCredentials, readCredentials } from '@haptic/core/tls';
+import { FollowedCredentials, readCredentials } from '@haptic/tls';
 import { fakeClock, memoryLog, type FakeClock, type MemoryLog } from '@haptic/core/testing';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { askState } from '@haptic/agent';
 import { systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
-import { FollowedCredentials } from '@haptic/core/tls';
+import { FollowedCredentials } from '@haptic/tls';
 import { AgentClient } from '../../plugins/deploy-agent/src/agent-client.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TlsOptions } from 'node:tls';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { FollowedCredentials } from '@haptic/core/tls';
+import { FollowedCredentials } from '@haptic/tls';
 import { systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
 import { AgentClient } from '../../plugins/deploy-agent/src/agent-client.ts';

@@ -24,6 +24,7 @@ test('has the sources of the package and nothing else, the same each time', asyn
     'package.json',
     'plugins',
     'prometheus',
+    'tls',
     'tools',
     'tsconfig.base.json',
     'tsconfig.json',

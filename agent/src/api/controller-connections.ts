@@ -3,7 +3,7 @@ import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Clock, Log } from '@haptic/core/contract';
-import { hasName, sameAuthorities, type Credentials, type FollowedCredentials } from '@haptic/core/tls';
+import { hasName, sameAuthorities, type Credentials, type FollowedCredentials } from '@haptic/tls';
 import { contextOptions } from './tls-options.ts';
 
 export interface ConnectionOptions {

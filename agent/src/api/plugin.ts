@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { API_VERSION, type PluginContext, type PluginDefinition } from '@haptic/core/contract';
-import { FollowedCredentials } from '@haptic/core/tls';
+import { FollowedCredentials } from '@haptic/tls';
 import type { AgentHooks } from '../hooks.ts';
 import { AGENT } from '../services.ts';
 import {

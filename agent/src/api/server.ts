@@ -4,7 +4,7 @@ import { finished } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify';
 import { Cancelled, Refused, type Log } from '@haptic/core/contract';
-import type { FollowedCredentials } from '@haptic/core/tls';
+import type { FollowedCredentials } from '@haptic/tls';
 import type { z } from 'zod';
 import { SocketFailure } from '../haproxy/exchange.ts';
 import {

@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { z } from 'zod';
-import type { Credentials } from '@haptic/core/tls';
+import type { Credentials } from '@haptic/tls';
 
 /** Default DNS names in the certificates of controllers and agents. */
 export const CONTROLLER_NAME = 'haptic-controller';

@@ -9,7 +9,7 @@ import {
   z,
   type PluginContext,
 } from '@haptic/core/contract';
-import { FollowedCredentials } from '@haptic/core/tls';
+import { FollowedCredentials } from '@haptic/tls';
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
 import { judgeReview } from './judge-review.ts';
 import { createServer } from './server.ts';

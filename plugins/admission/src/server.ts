@@ -2,7 +2,7 @@ import fastify, { type FastifyInstance } from 'fastify';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { redactText, type Log, type Meter, type MetricDefinition } from '@haptic/core/contract';
-import { sameAuthorities, type Credentials, type FollowedCredentials } from '@haptic/core/tls';
+import { sameAuthorities, type Credentials, type FollowedCredentials } from '@haptic/tls';
 import { boundRequests } from './bounded-requests.ts';
 import { KindLabels } from './kind-labels.ts';
 import { redacted, reviewBody, reviewSchema, type ReviewAnswer, type ReviewRequest } from './review.ts';

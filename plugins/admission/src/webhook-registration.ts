@@ -9,7 +9,7 @@ import {
   type ObjectInterests,
   type RenderInput,
 } from '@haptic/core/contract';
-import type { Credentials } from '@haptic/core/tls';
+import type { Credentials } from '@haptic/tls';
 import {
   applyObject,
   Backoff,

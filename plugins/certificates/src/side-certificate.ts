@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { Refused } from '@haptic/core/contract';
-import { hasName, parseCredentials } from '@haptic/core/tls';
+import { hasName, parseCredentials } from '@haptic/tls';
 import { isSignedBy, timeProblem, type KeyPair } from './key-pair.ts';
 
 /** Keys of a Secret with the certificate of one side. */

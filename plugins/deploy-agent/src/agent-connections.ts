@@ -1,6 +1,6 @@
 import { Pool, type Dispatcher } from 'undici';
 import { connectionMismatch, hasCode } from '@haptic/agent/protocol';
-import { clientTlsOptions, type FollowedCredentials } from '@haptic/core/tls';
+import { clientTlsOptions, type FollowedCredentials } from '@haptic/tls';
 
 export interface AgentTls {
   readonly credentials: FollowedCredentials;

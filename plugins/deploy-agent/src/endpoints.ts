@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { FoundPod, PluginContext } from '@haptic/core/contract';
-import { FollowedCredentials } from '@haptic/core/tls';
+import { FollowedCredentials } from '@haptic/tls';
 import type { AgentEndpoint } from './agent-client.ts';
 import type { AgentTls } from './agent-connections.ts';
 import { isSecure, type DiscoverOptions, type StaticOptions, type TlsOptions } from './options.ts';

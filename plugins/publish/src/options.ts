@@ -24,8 +24,6 @@ export const options = z
   .refine(({ addresses, service: of }) => addresses === undefined || of === undefined, {
     message: 'either addresses or service, not both',
   });
-export type PublishOptions = z.output<typeof options>;
-
 /** Key of the config kind. */
 export const PUBLISH_KEY = 'publish';
 

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { connect } from 'node:tls';
 import { fakeClock, memoryLog, memoryMeter, type FakeClock, type MemoryLog } from '@haptic/core/testing';
-import { FollowedCredentials, type CredentialFiles } from '@haptic/core/tls';
+import { FollowedCredentials, type CredentialFiles } from '@haptic/tls';
 import type { ReviewAnswer, ReviewRequest } from '../../../plugins/admission/src/review.ts';
 import { createServer } from '../../../plugins/admission/src/server.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';

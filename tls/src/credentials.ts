@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { Refused, type Problem } from '../contract/errors.ts';
+import { Refused, type Problem } from '@haptic/core/contract';
 
 /** Paths of PEM files, often links into a mounted Secret. */
 export interface CredentialFiles {

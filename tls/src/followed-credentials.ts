@@ -1,5 +1,4 @@
-import { Refused, type Problem } from '../contract/errors.ts';
-import type { Clock, Log } from '../contract/observability.ts';
+import { Refused, type Clock, type Log, type Problem } from '@haptic/core/contract';
 import {
   digestOfTexts,
   parseCredentials,
