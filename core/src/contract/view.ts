@@ -29,6 +29,8 @@ export interface WatchView {
 export interface StoreView {
   /** Rises with every change of the store. Equal revisions mean equal snapshots. An overlay keeps the revision of its base. */
   readonly revision: number;
+  /** The same object for all snapshots of one store and their overlays: a key for caches. Undefined for fixtures. */
+  readonly store?: object | undefined;
   readonly watches: readonly string[];
   /** @throws Refused for an undeclared watch */
   watch(name: string): WatchView;

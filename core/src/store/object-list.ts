@@ -27,6 +27,16 @@ function lowerBound(chunk: Chunk, namespace: string, name: string): number {
   return low;
 }
 
+/** The items of each list that the other one lacks. */
+function unshared<T>(a: readonly T[], b: readonly T[]): readonly [T[], T[]] {
+  let [head, tail] = [0, 0];
+  const most = Math.min(a.length, b.length);
+  while (head < most && a[head] === b[head]) head++;
+  while (head + tail < most && a[a.length - 1 - tail] === b[b.length - 1 - tail]) tail++;
+  const rest = new Set(b.slice(head, b.length - tail));
+  return [a.slice(head, a.length - tail).filter((item) => !rest.delete(item)), [...rest]];
+}
+
 /**
  * An immutable list of objects, ordered by namespace and name (code units). A changed copy shares all chunks but one with the
  * original, so that old snapshots take hardly any memory.
@@ -72,17 +82,14 @@ export class ObjectList {
 
   /** Returns the same frozen array at every call. */
   toArray(): readonly KubeObject[] {
-    this.#flat ??= Object.freeze(this.#chunks.flat());
+    this.#flat ??= Object.freeze(([] as KubeObject[]).concat(...this.#chunks));
     return this.#flat;
   }
 
   /** The objects that only one of the two lists has. Shared chunks are not read. */
   difference(other: ObjectList): readonly KubeObject[] {
-    const found = new Set<KubeObject>();
-    for (const chunk of new Set(this.#chunks).symmetricDifference(new Set(other.#chunks))) {
-      for (const object of chunk) if (!found.delete(object)) found.add(object);
-    }
-    return [...found];
+    const [own, others] = unshared(this.#chunks, other.#chunks);
+    return unshared(([] as Chunk).concat(...own), ([] as Chunk).concat(...others)).flat();
   }
 
   /** Index of the chunk for the name; the number of chunks if the name comes after all of them. */

@@ -11,7 +11,10 @@ export function recordingView(view: StoreView): StoreView {
   if (!(view instanceof Snapshot)) return view;
   if (!views.has(view)) {
     const watch = (name: string): WatchView => recordingWatch(view.watch(name));
-    views.set(view, Object.freeze({ revision: view.revision, watches: view.watches, watch }));
+    views.set(
+      view,
+      Object.freeze({ revision: view.revision, store: view.store, watches: view.watches, watch }),
+    );
   }
   return views.get(view)!;
 }

@@ -29,8 +29,10 @@ export class Snapshot implements StoreView {
   readonly revision: number;
   readonly watches: readonly string[];
   readonly tables: Tables;
+  readonly store: object | undefined;
 
-  constructor(tables: Tables, revision: number) {
+  constructor(tables: Tables, revision: number, store?: object) {
+    this.store = store;
     this.tables = tables;
     this.revision = revision;
     this.watches = Object.freeze([...tables.keys()].sort());
@@ -55,7 +57,7 @@ export function overlay(view: StoreView, proposals: readonly Overlay[]): StoreVi
   for (const proposal of proposals) {
     tables.set(proposal.watch, proposed(tableOf(tables, proposal.watch), proposal));
   }
-  return new Snapshot(tables, view.revision);
+  return new Snapshot(tables, view.revision, view.store);
 }
 
 function proposed(table: WatchTable, proposal: Overlay): WatchTable {

@@ -9,6 +9,7 @@ type Step = { readonly table: WatchTable; readonly change?: StoreChange };
 export class Store implements StoreSink {
   readonly #tables = new Map<string, WatchTable>();
   readonly #listeners = new Set<Listener>();
+  readonly #identity = {};
   #snapshot: Snapshot | undefined;
 
   constructor(watches: Readonly<Record<string, WatchShape>>) {
@@ -18,7 +19,7 @@ export class Store implements StoreSink {
 
   /** Returns a snapshot, the same one until an object changes. It copies no objects. */
   view(): StoreView {
-    this.#snapshot ??= new Snapshot(new Map(this.#tables), nextRevision());
+    this.#snapshot ??= new Snapshot(new Map(this.#tables), nextRevision(), this.#identity);
     return this.#snapshot;
   }
 

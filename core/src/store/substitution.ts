@@ -32,7 +32,7 @@ export class Substitutions {
     for (const [watch, own] of Map.groupBy(proposals, (proposal) => proposal.watch)) {
       tables.set(watch, this.#table(view, watch, own));
     }
-    const substituted = new Snapshot(tables, nextRevision());
+    const substituted = new Snapshot(tables, nextRevision(), view.store);
     this.#last = { below: view, proposals, view: substituted };
     return substituted;
   }

@@ -15,7 +15,7 @@ import { gatewayGlobal } from './haproxy/global.ts';
 import { sourcePorts } from './haproxy/source-ports.ts';
 import { ModelReader } from './model.ts';
 import { policyInterest } from './policies/route-policy.ts';
-import { statusesOf } from './status/statuses.ts';
+import { Statuses } from './status/statuses.ts';
 
 export { POLICY_KIND, routePolicySpec } from './policies/route-policy.ts';
 
@@ -45,10 +45,11 @@ export default definePlugin({
     for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
     for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
     context.tryUse(OBJECT_INTERESTS)?.add(policyInterest);
+    const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
         const model = reader.read(input);
-        return model ? statusesOf(model) : [];
+        return model ? statuses.of(model) : [];
       },
       resources(input) {
         const topology = reader.topology(input);

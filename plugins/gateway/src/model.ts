@@ -1,21 +1,14 @@
 import type { RenderInput, StoreView } from '@haptic/core/contract';
-import type { Listener, Route, RouteSet, RouteWarning } from '@haptic/routing';
+import { joined, perStore, type Listener, type RouteSet, type RouteWarning } from '@haptic/routing';
 import { isFault } from './api/common.ts';
-import { ROUTE_WATCHES } from './api/route.ts';
 import { reachabilityOf, type Reachability } from './gateways/addresses.ts';
 import type { Gateway } from './gateways/gateway.ts';
 import { TopologyReader, type Topology } from './gateways/topology.ts';
-import { watchOf } from './reading/cluster.ts';
-import { Stamps, Translations } from './reading/lookups.ts';
 import { routeListener } from './routes/http-rule.ts';
+import { RouteLists, type TranslatedRoutes } from './routes/route-lists.ts';
 import { withinBudget } from './routes/stream-budget.ts';
 import type { Stream } from './routes/stream-rule.ts';
-import {
-  translateRoute,
-  translateUnavailable,
-  warningsOf,
-  type TranslatedRoute,
-} from './routes/translate.ts';
+import { warningsOf, type TranslatedRoute } from './routes/translate.ts';
 import { readSettings } from './settings.ts';
 
 /** All objects of Gateway API in one view, translated. */
@@ -26,25 +19,11 @@ export interface Model extends RouteSet {
   readonly reachability: ReadonlyMap<Gateway, Reachability>;
 }
 
-/** The watches in which translations of routes look up objects. */
-const REFERENCED = [
-  'services',
-  'referencegrants',
-  'backendtlspolicies',
-  'haproxyroutepolicies',
-  'gatewayNamespaces',
-  'gatewaySecrets',
-  'gatewayConfigMaps',
-  'gatewaySlices',
-];
-
 type Input = Pick<RenderInput, 'view' | 'config'>;
 
 export class ModelReader {
   readonly #topology: TopologyReader;
-  readonly #routes = new Translations(translateRoute);
-  readonly #unavailable = new Translations(translateUnavailable);
-  readonly #stamps = new Stamps();
+  readonly #routesOf = perStore(() => new RouteLists());
   readonly #models = new WeakMap<StoreView, { readonly config: object; readonly model: Model | undefined }>();
 
   /** @param impliedClass A class that is served without a GatewayClass. */
@@ -65,43 +44,20 @@ export class ModelReader {
       const budget = Number(config.controller.budgets['routes'] ?? Infinity);
       this.#models.set(view, {
         config,
-        model: topology && modelOf(topology, this.#translate(topology), budget),
+        model: topology && modelOf(topology, this.#routesOf(view).read(topology), budget),
       });
     }
     return this.#models.get(view)!.model;
   }
-
-  #translate(topology: Topology): readonly TranslatedRoute[] {
-    const { settings, gateways, sockets } = topology;
-    const watches = REFERENCED.map((name) => watchOf(topology, name));
-    // A dummy lookup: in a watch without any recorded lookup, every change would start a render.
-    for (const watch of watches) watch.get('', '');
-    const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));
-    const stamp = this.#stamps.of([settings, ...watches, ...gateways, ...keys]);
-    const translated: TranslatedRoute[] = [];
-    for (const name of Object.values(ROUTE_WATCHES)) {
-      const watch = watchOf(topology, name);
-      for (const object of watch.list()) translated.push(this.#routes.of(object, topology, stamp));
-      for (const object of watch.unavailable())
-        translated.push(this.#unavailable.of(object, topology, stamp));
-    }
-    return translated;
-  }
 }
 
-function modelOf(topology: Topology, translated: readonly TranslatedRoute[], budget: number): Model {
+function modelOf(topology: Topology, lists: TranslatedRoutes, budget: number): Model {
   const { gateways, sockets, ignored } = topology;
-  const routes: Route[] = [];
-  const streams: Stream[] = [];
+  const { translated, routes, streams } = lists;
   const warnings = [
     ...[...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
     ...gateways.flatMap((gateway) => gatewayWarnings(gateway, topology)),
   ];
-  for (const one of translated) {
-    for (const route of one.routes) routes.push(route);
-    for (const stream of one.streams) streams.push(stream);
-    for (const warning of one.warnings) warnings.push(warning);
-  }
   // Only the status needs it. It is read here because a change of a Service starts a render only if renders look it up.
   const reachability = new Map(
     gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
@@ -112,7 +68,7 @@ function modelOf(topology: Topology, translated: readonly TranslatedRoute[], bud
     translated,
     routes,
     streams: allowed.streams,
-    warnings: warnings.concat(allowed.warnings),
+    warnings: joined([warnings, lists.warnings, allowed.warnings]),
     reachability,
     listeners: listenersOf(topology),
   };

@@ -11,11 +11,11 @@ export interface Resolved {
 /** Resolves backends of Ingresses in one namespace to Services. */
 export class Destinations {
   readonly #namespace: string;
-  readonly #services: WatchView;
+  readonly #services: Pick<WatchView, 'get'>;
   readonly #externalNames: boolean;
 
   /** @param externalNames Whether Services of type ExternalName are served. */
-  constructor(namespace: string, services: WatchView, externalNames: boolean) {
+  constructor(namespace: string, services: Pick<WatchView, 'get'>, externalNames: boolean) {
     this.#namespace = namespace;
     this.#services = services;
     this.#externalNames = externalNames;

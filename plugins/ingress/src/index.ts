@@ -6,7 +6,7 @@ import {
   SECURITY_FIELDS,
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
-import { ROUTES } from '@haptic/routing';
+import { joined, ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { DeclaredNames } from './annotations/declared-names.ts';
 import { ingressCheck } from './ingress-check.ts';
@@ -17,7 +17,7 @@ export * from './annotations/index.ts';
 export { classOf } from './ingress-class.ts';
 export { readIngress, type IngressSpec } from './ingress-object.ts';
 export { IngressReader } from './model.ts';
-export type { IngressModel } from './with-annotations.ts';
+export type { IngressModel } from './served-ingress.ts';
 
 /** Translates Ingresses (networking.k8s.io/v1) into routes. */
 export default definePlugin({
@@ -39,11 +39,8 @@ export default definePlugin({
     context.use(ROUTES).add({
       name: 'ingress',
       routes(input) {
-        const { ingresses, unavailable, ...rest } = reader.read(input);
-        return {
-          routes: [...ingresses.flatMap(({ routes }) => routes), ...unavailable],
-          ...rest,
-        };
+        const { routes, unavailable, ingresses: _, ...rest } = reader.read(input);
+        return { routes: joined([routes, unavailable]), ...rest };
       },
     });
     context.tryUse(OBJECT_CHECKS)?.add(ingressCheck);

@@ -1,13 +1,13 @@
 import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/contract';
 import { featuredServers, profileFeatures, type ProfileFeatures } from './features/profile.ts';
 import { featureKeywords } from './features/server-keywords.ts';
+import { Input, ListInput, WatchInput } from './incremental/index.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from './kube-objects.ts';
-import { sameItems } from './same-items.ts';
 import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from './quoted.ts';
 import type { BackendRef } from './route.ts';
 import { portOf, type ServicePort } from './service-port.ts';
-import { changedServices, serviceLabel, sliceFinder, type ServiceWatches } from './service-slices.ts';
+import { serviceLabel, ServiceSlices } from './service-slices.ts';
 import { isSticky, trafficKeywords } from './service-traffic.ts';
 import type { RouteWarning } from './service.ts';
 import type { UsedBackend } from './used-backend.ts';
@@ -41,9 +41,6 @@ export interface ResolvedBackends {
 }
 
 interface Resolved {
-  readonly used: UsedBackend;
-  readonly service: KubeObject;
-  readonly slices: readonly KubeObject[];
   readonly backend?: RoutedBackend;
   readonly warning?: RouteWarning;
 }
@@ -53,9 +50,17 @@ interface Resolved {
  * for a route to an unknown backend, so the route need not change when the Service appears.
  */
 export class BackendResolver {
-  #before = new Map<string, Resolved>();
-  #watches: ServiceWatches | undefined;
-  #keywords: readonly string[] = [];
+  readonly #wanted = new ListInput<UsedBackend>();
+  readonly #services = new WatchInput();
+  readonly #slices = new ServiceSlices();
+  readonly #keywords = new Input<readonly string[]>();
+  readonly #resolved = this.#wanted.map((used) => {
+    const { namespace, service: name } = used.ref;
+    const service = this.#services.get(namespace, name);
+    return service && resolve(used, service, this.#slices.of(namespace, name), this.#keywords.value);
+  });
+  readonly #backends = this.#resolved.map(({ backend }) => backend);
+  readonly #warnings = this.#resolved.map(({ warning }) => warning);
 
   /** @param keywords Words that every server line begins with. */
   resolve(
@@ -63,35 +68,11 @@ export class BackendResolver {
     view: StoreView,
     keywords: readonly string[] = [],
   ): ResolvedBackends {
-    if (!sameItems(this.#keywords, keywords)) this.#before.clear();
-    this.#keywords = keywords;
-    const watches = { services: view.watch('services'), slices: view.watch('endpointslices') };
-    const changed = this.#watches && changedServices(watches, this.#watches);
-    const slicesOf = sliceFinder(watches.slices);
-    const current = (used: UsedBackend): Resolved | undefined => {
-      const kept = this.#before.get(used.name);
-      const { namespace, service: name } = used.ref;
-      if (kept?.used === used && changed?.has(name) === false) return kept;
-      const service = watches.services.get(namespace, name);
-      if (service === undefined) return undefined;
-      const slices = slicesOf(namespace, name);
-      const isSame = kept?.used === used && kept.service === service && sameItems(kept.slices, slices);
-      return isSame ? kept : { used, service, slices, ...resolve(used, service, slices, keywords) };
-    };
-    const now = new Map<string, Resolved>();
-    for (const one of wanted) {
-      const resolved = current(one);
-      if (resolved !== undefined) now.set(one.name, resolved);
-    }
-    this.#before = now;
-    this.#watches = watches;
-    const backends: RoutedBackend[] = [];
-    const warnings: RouteWarning[] = [];
-    for (const { backend, warning } of now.values()) {
-      if (backend !== undefined) backends.push(backend);
-      if (warning !== undefined) warnings.push(warning);
-    }
-    return { backends, warnings };
+    this.#wanted.set(wanted);
+    this.#services.set(view.watch('services'));
+    this.#slices.set(view.watch('endpointslices'));
+    this.#keywords.setUnlessEqual(keywords);
+    return { backends: this.#backends.toArray(), warnings: this.#warnings.toArray() };
   }
 }
 
@@ -100,7 +81,7 @@ function resolve(
   object: KubeObject,
   slices: readonly KubeObject[],
   keywords: readonly string[],
-): Pick<Resolved, 'backend' | 'warning'> {
+): Resolved {
   const service = readService(object);
   if (service === undefined) return {};
   const { type, externalName } = service.spec;

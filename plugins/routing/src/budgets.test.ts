@@ -1,5 +1,6 @@
+import type { JsonObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { withinBudgets } from './budgets.ts';
+import { RouteCompiler } from './compiler.ts';
 import { anyHost } from './host.ts';
 import type { Route } from './route.ts';
 
@@ -25,6 +26,16 @@ const get: Partial<Route> = {
   path: { kind: 'prefix', value: '/' },
   conditions: [{ kind: 'method', value: 'GET' }],
 };
+
+function withinBudgets(routes: readonly Route[], budgets: JsonObject) {
+  const compiled = new RouteCompiler().compile({ routes, listeners: [], tenancy: 'shared', budgets });
+  const { beyond = [], lost = [] } = Object.groupBy(compiled.shadowed, ({ reason }) =>
+    reason === 'BudgetExceeded' ? 'beyond' : 'lost',
+  );
+  const served = compiled.tables.flatMap((table) => table.routes.map((one) => one.route));
+  const admitted = new Set([...served, ...lost].map(({ origin }) => origin));
+  return { routes: routes.filter(({ origin }) => admitted.has(origin)), shadowed: beyond };
+}
 
 test.each([
   ['routes', { routes: 2 }, [route('c', 3), route('a', 1), route('b', 2)], ['c']],

@@ -1,7 +1,8 @@
 import type { JsonObject } from '@haptic/core/contract';
 import { featureEntries } from './features/route-entries.ts';
+import type { Input, List } from './incremental/index.ts';
 import { compareAge } from './precedence.ts';
-import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
+import type { PreparedRoute } from './prepared-route.ts';
 import type { Route } from './route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
 
@@ -40,23 +41,35 @@ function usesOf(prepared: PreparedRoute): Uses {
 
 /** The namespace's counter that a use adds to: lists are counted for each host and path. */
 function counterOf(key: keyof Uses, { route, table, pathKey }: PreparedRoute): string {
-  const { namespace } = route.origin.object;
-  if (key !== 'listLength') return `${key} ${namespace}`;
-  return `${key} ${namespace} ${table} ${route.path.kind === 'regex' ? '' : pathKey}`;
+  if (key !== 'listLength') return key;
+  return `${table} ${route.path.kind === 'regex' ? '' : pathKey}`;
 }
 
 /** The routes that fit into the budgets of their namespaces, oldest first; the others are reported and get no traffic. */
 export function withinBudgets(
-  routes: readonly Route[],
-  budgets: JsonObject,
-): { readonly routes: readonly Route[]; readonly shadowed: readonly Shadowed[] } {
+  routes: List<PreparedRoute>,
+  budgets: Input<JsonObject>,
+): { readonly routes: List<PreparedRoute>; readonly shadowed: List<Shadowed> } {
+  const refusals = routes
+    .when(() => budgets.ask(hasLimits))
+    .groupBy(({ route }) => route.origin.object.namespace)
+    .flatMap((ofNamespace) => refusalsOf(ofNamespace, budgets.value));
+  const refused = refusals.groupBy(({ route }) => route);
+  return {
+    routes: routes.filter((route) => !budgets.ask(hasLimits) || !refused.has(route)),
+    shadowed: refusals.map(({ shadowed }) => shadowed),
+  };
+}
+
+function hasLimits(budgets: JsonObject): boolean {
+  return KEYS.some((key) => budgets[key] !== undefined);
+}
+
+function refusalsOf(routes: readonly PreparedRoute[], budgets: JsonObject) {
   const limited = KEYS.filter((key) => budgets[key] !== undefined);
-  if (limited.length === 0) return { routes, shadowed: [] };
   const used = new Map<string, number>();
-  const refused = new Set<Route>();
-  const shadowed: Shadowed[] = [];
-  const prepared = routes.map(prepareRoute).filter((route): route is PreparedRoute => !('problem' in route));
-  for (const candidate of prepared.toSorted(compareAge)) {
+  const refusals: { readonly route: PreparedRoute; readonly shadowed: Shadowed }[] = [];
+  for (const candidate of routes.toSorted(compareAge)) {
     const uses = usesOf(candidate);
     const sums = limited.map((key) => {
       const counter = counterOf(key, candidate);
@@ -66,11 +79,11 @@ export function withinBudgets(
     if (beyond === undefined) {
       for (const { counter, sum } of sums) used.set(counter, sum);
     } else {
-      refused.add(candidate.route);
-      shadowed.push(beyondBudget(candidate.route, beyond.key, Number(budgets[beyond.key])));
+      const shadowed = beyondBudget(candidate.route, beyond.key, Number(budgets[beyond.key]));
+      refusals.push({ route: candidate, shadowed });
     }
   }
-  return { routes: routes.filter((route) => !refused.has(route)), shadowed };
+  return refusals;
 }
 
 function beyondBudget(route: Route, key: keyof Uses, limit: number): Shadowed {

@@ -17,7 +17,7 @@ export interface Compilation extends Pick<CompiledRoutes, 'tables'> {
 
 /** The compiled routes of each render, for as long as its input is in use. */
 export class Compilations {
-  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, CompiledRoutes>>();
+  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, Compilation['tables']>>();
 
   readonly #sources: ReadonlyMap<string, RouteSource>;
 
@@ -25,13 +25,13 @@ export class Compilations {
     this.#sources = sources;
   }
 
-  add({ config, view }: Input, compiled: CompiledRoutes): void {
-    this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, compiled));
+  add({ config, view }: Input, tables: Compilation['tables']): void {
+    this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, tables));
   }
 
   /** Undefined if the templates do not read the global `routing`. */
   of(input: Input): Compilation | undefined {
-    const { tables } = this.#known.get(input.config)?.get(input.view) ?? {};
+    const tables = this.#known.get(input.config)?.get(input.view);
     return (
       tables && {
         tables,

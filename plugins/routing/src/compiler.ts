@@ -1,15 +1,15 @@
 import type { JsonObject } from '@haptic/core/contract';
-import { Arrivals } from './arrivals.ts';
 import { withinBudgets } from './budgets.ts';
 import { HostTables } from './host-tables.ts';
-import { Listeners } from './listeners.ts';
-import { joinEntries, uniqueEntries, type MapEntry } from './map-entry.ts';
+import { Input, lastResult, ListInput, type List } from './incremental/index.ts';
+import { listenerKey, Listeners } from './listeners.ts';
+import type { MapEntry } from './map-entry.ts';
+import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 import type { Listener, Route } from './route.ts';
-import { sameItems } from './same-items.ts';
-import type { Shadowed } from './shadow.ts';
-import type { Table } from './table.ts';
-import type { Tenancy } from './tenancy.ts';
-import { BackendUses, type UsedBackend } from './used-backend.ts';
+import { describeRoute, type Shadowed } from './shadow.ts';
+import { compileTable, type Table } from './table.ts';
+import { ownedRoutes, type Tenancy } from './tenancy.ts';
+import { mergedUses, type UsedBackend } from './used-backend.ts';
 
 export interface RoutesToCompile {
   readonly routes: readonly Route[];
@@ -17,6 +17,8 @@ export interface RoutesToCompile {
   readonly tenancy: Tenancy['hosts'];
   /** `controller.budgets`; none when absent. */
   readonly budgets?: JsonObject;
+  /** A backend that is needed also without a route. */
+  readonly defaultBackend?: UsedBackend | undefined;
 }
 
 /** Map entries and backends. Unchanged parts are the same objects as in the last compilation. */
@@ -30,55 +32,99 @@ export interface CompiledRoutes {
   readonly backends: readonly UsedBackend[];
   readonly shadowed: readonly Shadowed[];
   readonly tables: readonly Table[];
-  /** The tables of hosts with conditions, weights, redirects, features or shadowed routes. */
-  readonly elaborate: readonly Table[];
+  /** The routes in force that have features. */
+  readonly featured: readonly PreparedRoute[];
 }
 
-/**
- * Compiles routes to map entries. Tables with unchanged routes are reused from the last call; the result is the same as without
- * that cache.
- */
+/** Compiles routes to map entries. Only tables whose routes differ from the last call are compiled again. */
 export class RouteCompiler {
-  readonly #hosts = new HostTables();
-  readonly #backends = new BackendUses();
-  #arrivals: Arrivals | undefined;
-  #listeners = { list: [] as readonly Listener[], served: new Listeners([]) };
+  readonly #routes = new ListInput<Route>();
+  readonly #defaultBackend = new ListInput<UsedBackend>();
+  readonly #listeners = new Input<Listeners>();
+  readonly #tenancy = new Input<Tenancy['hosts']>();
+  readonly #budgets = new Input<JsonObject>();
+  readonly #listenersOf = lastResult((listeners: readonly Listener[]) => new Listeners(listeners));
 
-  compile({ routes, listeners, tenancy, budgets = {} }: RoutesToCompile): CompiledRoutes {
-    const served = this.#served(listeners, routes);
-    const allowed = withinBudgets(routes, budgets);
-    const arrivals = this.#arrivals?.tenancy === tenancy ? this.#arrivals : new Arrivals(tenancy);
-    // An update that throws must not leave half of its work to the next one.
-    this.#arrivals = undefined;
-    const { slots, shadowed } = arrivals.update(allowed.routes, served);
-    this.#arrivals = arrivals;
-    const { entries: hosts, partial } = this.#hosts.build(slots, arrivals.byName, served);
-    const hostTables = slots.map(({ table }) => table);
-    const tables = hostTables.concat([...partial]);
-    const elaborate = slots.filter(({ isPlain }) => !isPlain).map(({ table }) => table);
-    const entriesOf = (map: 'lists' | 'weights' | 'redirects' | 'routeIds'): readonly MapEntry[] =>
-      uniqueEntries([...elaborate, ...partial].map((table) => table[map]));
+  readonly #firstOfListeners = this.#routes.unique(({ listener }) => listener);
+  readonly #prepared = this.#routes.map((route) => prepared(route));
+  readonly #allowed = withinBudgets(this.#prepared.filter(isPrepared), this.#budgets);
+  readonly #placed = this.#allowed.routes.map((route) => placed(route, this.#listeners.value));
+  readonly #byTable = this.#placed.filter(isPrepared).groupBy(({ table }) => table);
+  readonly #own = this.#byTable.map((routes) => hostTable(routes, this.#tenancy.value));
+  readonly #hosts = new HostTables(this.#own, this.#byTable, this.#listeners);
+  readonly #tables = this.#own.concat(this.#hosts.partial);
+  readonly #elaborate = this.#tables.filter(isElaborate);
+
+  readonly #paths = this.#tables.flatMap(({ paths }) => paths);
+  readonly #lists = this.#entries('lists');
+  readonly #weights = this.#entries('weights');
+  readonly #redirects = this.#entries('redirects');
+  readonly #ids = this.#tables.flatMap(({ keyIds }) => keyIds).concat(this.#entries('routeIds'));
+  readonly #inForce = this.#own.flatMap(({ routes }) => routes);
+  readonly #featured = this.#inForce.filter(({ features }) => features !== undefined);
+  readonly #backends = this.#inForce
+    .flatMap(({ backends }) => backends)
+    .concat(this.#defaultBackend)
+    .groupBy(({ name }) => name)
+    .map(mergedUses);
+  readonly #shadowed = this.#allowed.shadowed.concat(
+    this.#prepared.filter(isShadowed),
+    this.#placed.filter(isShadowed),
+    this.#elaborate.flatMap(({ shadowed }) => shadowed),
+  );
+
+  compile({ routes, listeners, tenancy, budgets = {}, defaultBackend }: RoutesToCompile): CompiledRoutes {
+    this.#routes.set(routes);
+    this.#defaultBackend.set(defaultBackend ? [defaultBackend] : []);
+    this.#tenancy.set(tenancy);
+    this.#budgets.setUnlessEqual(budgets);
+    const ofRoutes = this.#firstOfListeners.toArray().map(({ listener }) => listener);
+    this.#listeners.set(this.#listenersOf([...new Set([...listeners, ...ofRoutes])]));
     return {
-      hosts,
-      paths: joinEntries(tables.map(({ paths }) => paths)),
-      lists: entriesOf('lists'),
-      weights: entriesOf('weights'),
-      redirects: entriesOf('redirects'),
-      ids: joinEntries([...tables.map(({ keyIds }) => keyIds), entriesOf('routeIds')]),
-      backends: this.#backends.merge(hostTables.map(({ backends }) => backends)),
-      shadowed: [...allowed.shadowed, ...shadowed, ...elaborate.flatMap((table) => table.shadowed)],
-      tables,
-      elaborate,
+      hosts: this.#hosts.update(),
+      paths: this.#paths.toArray(),
+      lists: this.#lists.toArray(),
+      weights: this.#weights.toArray(),
+      redirects: this.#redirects.toArray(),
+      ids: this.#ids.toArray(),
+      backends: this.#backends.toArray(),
+      shadowed: this.#shadowed.toArray(),
+      tables: this.#tables.toArray(),
+      featured: this.#featured.toArray(),
     };
   }
 
-  /** Returns the same object for the same listeners. */
-  #served(listeners: readonly Listener[], routes: readonly Route[]): Listeners {
-    const all = new Set(listeners);
-    let last: Listener | undefined;
-    for (const { listener } of routes) if (listener !== last) all.add((last = listener));
-    const list = [...all];
-    if (!sameItems(this.#listeners.list, list)) this.#listeners = { list, served: new Listeners(list) };
-    return this.#listeners.served;
+  /** Their keys are digests, so entries with equal keys are equal. */
+  #entries(map: 'lists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
+    return this.#elaborate.flatMap((table) => table[map]).unique(({ key }) => key);
   }
+}
+
+type Outcome = PreparedRoute | Shadowed;
+const isPrepared = (outcome: Outcome) => 'route' in outcome;
+const isShadowed = (outcome: Outcome) => 'reason' in outcome;
+
+function prepared(route: Route): Outcome {
+  const result = prepareRoute(route);
+  return 'problem' in result ? unserved(route, 'RouteInvalid', result.problem) : result;
+}
+
+function placed(one: PreparedRoute, listeners: Listeners): Outcome {
+  if (listeners.ownerOf(one.covering) === listenerKey(one.route.listener)) return one;
+  return unserved(one.route, 'OtherListener', 'a more specific listener of its port serves the host');
+}
+
+function unserved(route: Route, reason: Shadowed['reason'], why: string): Shadowed {
+  return { origin: route.origin, reason, message: `${describeRoute(route)} gets no traffic: ${why}` };
+}
+
+function hostTable(routes: readonly PreparedRoute[], tenancy: Tenancy['hosts']): Table {
+  const owned = ownedRoutes(routes, tenancy);
+  const table = compileTable(routes[0]!.table, owned.routes);
+  return owned.shadowed.length === 0 ? table : { ...table, shadowed: [...owned.shadowed, ...table.shadowed] };
+}
+
+/** False for most tables, whose paths lead straight to backends. */
+function isElaborate({ lists, weights, redirects, routeIds, shadowed }: Table): boolean {
+  return lists.length + weights.length + redirects.length + routeIds.length + shadowed.length > 0;
 }

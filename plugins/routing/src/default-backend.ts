@@ -5,31 +5,24 @@ import { isExternalName, servicePort } from './service-port.ts';
 import type { RouteWarning } from './service.ts';
 import type { UsedBackend } from './used-backend.ts';
 
-interface WithDefault {
-  /** The backends of routes, and the default backend. */
-  readonly backends: readonly UsedBackend[];
-  /** The backend for requests that match no route; undefined if they are answered 404. */
-  readonly name?: string;
+export interface DefaultBackend {
+  /** For requests that match no route; undefined if they are answered 404. */
+  readonly backend?: UsedBackend;
   readonly warnings: readonly RouteWarning[];
 }
 
-/** Adds the Service of `settings.defaultBackend` to the backends. */
-export function withDefaultBackend(
-  backends: readonly UsedBackend[],
-  input: Pick<GlobalInput, 'settings' | 'view'>,
-): WithDefault {
+/** The Service of `settings.defaultBackend`. */
+export function defaultBackend(input: Pick<GlobalInput, 'settings' | 'view'>): DefaultBackend {
   const setting = input.settings['defaultBackend'] ?? '';
-  if (setting === '') return { backends, warnings: [] };
+  if (setting === '') return { warnings: [] };
   const ref = parseReference(setting);
   const problem = problemOf(ref, input);
   if (problem !== undefined) {
     const object = { apiVersion: 'v1', kind: 'Service', namespace: ref.namespace, name: ref.service };
     const message = `settings.defaultBackend: ${problem}; requests without a rule are answered 404`;
-    return { backends, warnings: [{ object, reason: 'DefaultBackendMissing', message }] };
+    return { warnings: [{ object, reason: 'DefaultBackendMissing', message }] };
   }
-  const name = backendName(ref);
-  const isUsed = backends.some((used) => used.name === name);
-  return { backends: isUsed ? backends : [...backends, { name, ref, objects: [] }], name, warnings: [] };
+  return { backend: { name: backendName(ref), ref, objects: [] }, warnings: [] };
 }
 
 function parseReference(setting: unknown): BackendRef {

@@ -12,6 +12,7 @@ export { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 export { backendName } from './backend.ts';
 export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
+export * from './incremental/index.ts';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
@@ -26,7 +27,7 @@ export type * from './features/model.ts';
 export { featuresProblem, featuresSchema } from './features/schema.ts';
 export { tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
-export type { Routing } from './global.ts';
+export type { Routing } from './routing.ts';
 export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';
 export type {

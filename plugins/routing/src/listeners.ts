@@ -3,6 +3,7 @@ import type { Listener } from './route.ts';
 
 /** Finds the listener of a host: the one of its port with the most specific host. */
 export class Listeners {
+  readonly all: readonly (readonly [key: string, covering: readonly string[]])[];
   /** Keys of listeners, with the tables of `coveringTables` for their hosts. */
   readonly #covering = new Map<string, readonly string[]>();
   /** Whether any listener has a host. If none has, each port has one listener, found by the last covering table. */
@@ -17,10 +18,7 @@ export class Listeners {
       if (listener.ownsConnections) this.#owningConnections.add(key);
       this.#specific ||= listener.host.kind !== 'any';
     }
-  }
-
-  get all(): Iterable<readonly [key: string, covering: readonly string[]]> {
-    return this.#covering;
+    this.all = [...this.#covering];
   }
 
   /** The TLS context of the hosts with these covering tables, if their listener has its own. */

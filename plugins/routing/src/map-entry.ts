@@ -1,6 +1,7 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import { NONE } from './incremental/index.ts';
 
-/** An entry of a map, and the objects that it comes from. */
+/** An entry of a map, and the objects that it comes from. The renderer does not read a frozen entry again. */
 export interface MapEntry {
   readonly key: string;
   readonly value: string;
@@ -8,17 +9,11 @@ export interface MapEntry {
 }
 
 /** Joins lists whose keys are digests of their values: of entries with equal keys, the first is kept. */
-export function uniqueEntries(lists: Iterable<readonly MapEntry[]>): readonly MapEntry[] {
+export function uniqueEntries(lists: readonly (readonly MapEntry[])[]): readonly MapEntry[] {
+  if (lists.every(({ length }) => length === 0)) return NONE;
   const byKey = new Map<string, MapEntry>();
   for (const list of lists) {
-    for (const entry of list) if (!byKey.has(entry.key)) byKey.set(entry.key, entry);
+    for (const entry of list) if (!byKey.has(entry.key)) byKey.set(entry.key, Object.freeze(entry));
   }
   return [...byKey.values()];
-}
-
-/** Joins lists that have no key in common. */
-export function joinEntries(lists: Iterable<readonly MapEntry[]>): readonly MapEntry[] {
-  const joined: MapEntry[] = [];
-  for (const list of lists) for (const entry of list) joined.push(entry);
-  return joined;
 }

@@ -1,3 +1,4 @@
+import type { ObjectRef } from '@haptic/core/contract';
 import { backendName, backendProblem } from './backend.ts';
 import { conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
 import { digest } from './digest.ts';
@@ -9,6 +10,7 @@ import { quoted } from './quoted.ts';
 import { redirectProblem, redirectText } from './redirect.ts';
 import type { BackendRef, Destination, Route, Target } from './route.ts';
 import { routeName } from './shadow.ts';
+import type { UsedBackend } from './used-backend.ts';
 import { letterShares, mostTargets } from './weights.ts';
 
 const objectName = /^[A-Za-z0-9._:-]{1,253}$/;
@@ -38,7 +40,9 @@ export interface PreparedRoute {
   readonly rule: string;
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
-  readonly backends: readonly { readonly name: string; readonly ref: BackendRef }[];
+  readonly backends: readonly UsedBackend[];
+  /** The object of the route. */
+  readonly objects: readonly ObjectRef[];
   /** Undefined for a route without features. */
   readonly features: RouteFeatures | undefined;
 }
@@ -60,6 +64,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   if (problem !== undefined) return { problem };
   const { origin, listener, host, path, conditions } = route;
   const { object, rule } = origin;
+  const objects = [object];
   const redirects = route.targets.flatMap(({ to }) => {
     return to.kind === 'redirect' ? [redirectText(to.redirect, path)] : [];
   });
@@ -85,8 +90,9 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     value: target.value,
     rule: `${[...regex, ...(text === '' ? [] : [text])].join('&')}>${encodeText(target.tagged)}`,
     weights: target.weights,
-    redirects: redirects.map((value) => ({ key: id, value, objects: [object] })),
-    backends: backendsOf(route, features).map((ref) => ({ name: backendName(ref), ref })),
+    redirects: redirects.map((value) => ({ key: id, value, objects })),
+    backends: backendsOf(route, features).map((ref) => ({ name: backendName(ref), ref, objects })),
+    objects,
     features,
   };
   if (result.rule.length > longestRule) return { problem: 'its conditions are too long together' };

@@ -1,44 +1,39 @@
 import { Refused, type KubeObject, type WatchView } from '@haptic/core/contract';
+import { changedKeys, Input, objectKey } from './incremental/index.ts';
 
 export const serviceLabel = 'kubernetes.io/service-name';
 const INDEX = String.raw`metadata.namespace,metadata.labels.kubernetes\.io/service-name`;
 
-export interface ServiceWatches {
-  readonly services: WatchView;
-  readonly slices: WatchView;
-}
-
 type SlicesOf = (namespace: string, service: string) => readonly KubeObject[];
 
 /** Finds the EndpointSlices of Services. With the index of the library `base`, slices of other Services cause no render. */
-export function sliceFinder(slices: WatchView): SlicesOf {
+function sliceFinder(slices: WatchView): SlicesOf {
   try {
     slices.by(INDEX, '', '');
     return (namespace, service) => slices.by(INDEX, namespace, service);
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    const groups = Map.groupBy(
-      slices.list(),
-      (slice) => `${slice.metadata.namespace ?? ''}/${serviceOf(slice)}`,
-    );
-    return (namespace, service) => groups.get(`${namespace}/${service}`) ?? [];
+    const groups = Map.groupBy(slices.list(), serviceKey);
+    return (namespace, service) => groups.get(objectKey(namespace, service)) ?? [];
   }
 }
 
-/** Names of the Services, of any namespace, that changed or whose slices changed. Undefined: all may have changed. */
-export function changedServices(
-  now: ServiceWatches,
-  before: ServiceWatches,
-): ReadonlySet<string> | undefined {
-  const services = now.services.changedSince?.(before.services);
-  const slices = now.slices.changedSince?.(before.slices);
-  return (
-    services &&
-    slices &&
-    new Set([...services.map(({ metadata }) => metadata.name), ...slices.map(serviceOf)])
-  );
+/** EndpointSlices, which the functions of lists look up by Service. */
+export class ServiceSlices {
+  readonly #finder = new Input<SlicesOf>();
+  #watch: WatchView | undefined;
+
+  set(watch: WatchView): void {
+    if (watch !== this.#watch)
+      this.#finder.set(sliceFinder(watch), changedKeys(watch, this.#watch, serviceKey));
+    this.#watch = watch;
+  }
+
+  of(namespace: string, service: string): readonly KubeObject[] {
+    return this.#finder.ask((find) => find(namespace, service), objectKey(namespace, service));
+  }
 }
 
-function serviceOf(slice: KubeObject): string {
-  return slice.metadata.labels?.[serviceLabel] ?? '';
+function serviceKey({ metadata }: KubeObject): string {
+  return objectKey(metadata.namespace, metadata.labels?.[serviceLabel] ?? '');
 }

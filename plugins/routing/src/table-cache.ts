@@ -18,7 +18,9 @@ export class TableCache {
     return this.#known.get(name)!.table;
   }
 
-  keepOnly(used: ReadonlySet<Table>): void {
+  keepOnly(tables: readonly Table[]): void {
+    if (tables.length === this.#known.size) return;
+    const used = new Set(tables);
     for (const [name, { table }] of this.#known) if (!used.has(table)) this.#known.delete(name);
   }
 }

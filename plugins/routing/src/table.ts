@@ -3,7 +3,6 @@ import { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 import { decisionList, type DecisionList } from './decision-list.ts';
 import { uniqueEntries, type MapEntry } from './map-entry.ts';
 import { parentPrefix } from './path.ts';
-import { usedBackends, type UsedBackend } from './used-backend.ts';
 import { compareAge, compareConditions, compareRegexes } from './precedence.ts';
 import type { PreparedRoute } from './prepared-route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
@@ -29,7 +28,6 @@ export interface Table {
   readonly keyIds: readonly MapEntry[];
   /** Entries of `ids.map` for route ids in values. Several tables may have the same ones. */
   readonly routeIds: readonly MapEntry[];
-  readonly backends: readonly UsedBackend[];
   readonly shadowed: readonly Shadowed[];
 }
 
@@ -54,7 +52,6 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
     ...entries,
     weights: uniqueEntries(inForce.map(({ weights }) => weights)),
     redirects: uniqueEntries(inForce.map(({ redirects }) => redirects)),
-    backends: usedBackends(inForce),
     shadowed,
   };
 }
@@ -184,6 +181,7 @@ function taggedId(candidate: PreparedRoute): MapEntry {
   return { key: candidate.id, value: candidate.name, objects: objectsOf([candidate]) };
 }
 
-function objectsOf(routes: readonly PreparedRoute[]): readonly ObjectRef[] {
+export function objectsOf(routes: readonly PreparedRoute[]): readonly ObjectRef[] {
+  if (routes.length === 1) return routes[0]!.objects;
   return [...new Set(routes.map(({ route }) => route.origin.object))];
 }

@@ -1,5 +1,13 @@
 import type { GlobalInput } from '@haptic/core/contract';
-import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/routing';
+import {
+  NONE,
+  objectRef,
+  orBefore,
+  type HostTls,
+  type List,
+  type Route,
+  type RouteWarning,
+} from '@haptic/routing';
 import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
@@ -12,62 +20,55 @@ import { AnnotationTables } from './tables.ts';
 
 /** An Ingress after its annotations, and those of others on its hosts, took effect. */
 export interface Annotated {
+  readonly plain: PlainIngress;
+  /** `plain.routes` itself if no annotation affects the Ingress. */
   readonly routes: readonly Route[];
   readonly hostTls: readonly HostTls[];
   readonly warnings: readonly RouteWarning[];
 }
 
-interface Kept {
-  readonly annotated: Annotated;
+interface Kept extends Annotated {
   readonly isAffected: boolean;
   readonly answers: readonly (readonly [question: (hosts: Hosts) => unknown, answer: unknown])[];
 }
 
 /** Applies annotations to routes, for one configuration. An unchanged Ingress keeps its result. */
 export class Annotator {
-  readonly #tables: AnnotationTables;
+  readonly ingresses: List<Annotated>;
   readonly #readings: Readings;
-  readonly #isStrict: boolean;
-  readonly #kept = new WeakMap<ReadIngress, Kept>();
 
   /** @throws Refused for mistakes in declarations and settings */
-  constructor({ config, settings }: GlobalInput) {
-    this.#tables = new AnnotationTables(config.annotations, settings);
-    this.#readings = new Readings(this.#tables);
-    this.#isStrict = (config.owned['tenancy'] as { hosts?: string } | undefined)?.hosts === 'strict';
+  constructor(ingresses: List<PlainIngress>, { config, settings }: GlobalInput) {
+    const tables = new AnnotationTables(config.annotations, settings);
+    this.#readings = new Readings(tables);
+    const read = ingresses.map((plain) => this.#readings.read(plain));
+    const hosts = new Hosts(read, {
+      isStrict: (config.owned['tenancy'] as { hosts?: string } | undefined)?.hosts === 'strict',
+      crossNamespace: tables.settings.crossNamespace,
+    });
+    this.ingresses = read.map<Kept>((ingress, before) => {
+      const { plain, routes, rules } = ingress;
+      const isAffected = rules.some(({ route }) => hosts.affects(route));
+      if (before?.isAffected === isAffected && before.answers.every(([ask, answer]) => ask(hosts) === answer))
+        return before;
+      if (isAffected || rules.some(({ effect }) => effect !== NO_EFFECT))
+        return build(ingress, hosts, isAffected, tables);
+      return { plain, routes, warnings: NONE, hostTls: NONE, isAffected, answers: NONE };
+    });
   }
 
-  /** One result for each Ingress; undefined for those that no annotation affects. */
-  apply(ingresses: readonly PlainIngress[], view: GlobalInput['view']): readonly (Annotated | undefined)[] {
-    const read = this.#readings.readAll(ingresses, view);
-    const hosts = new Hosts(read, {
-      isStrict: this.#isStrict,
-      crossNamespace: this.#tables.settings.crossNamespace,
-    });
-    return read.map((ingress) => {
-      const isAffected = ingress.rules.some(({ route }) => hosts.affects(route));
-      if (!isAffected && ingress.rules.every(({ effect }) => effect === NO_EFFECT)) return undefined;
-      let kept = this.#kept.get(ingress);
-      if (
-        kept?.isAffected !== isAffected ||
-        kept.answers.some(([question, answer]) => question(hosts) !== answer)
-      ) {
-        kept = build(ingress, hosts, isAffected, this.#tables);
-        this.#kept.set(ingress, kept);
-      }
-      return kept.annotated;
-    });
+  setView(view: GlobalInput['view']): void {
+    this.#readings.setView(view);
   }
 }
 
 function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: AnnotationTables): Kept {
   const answers: Kept['answers'][number][] = [];
   const warnings = [...eventsOf(ingress)];
-  let current: Hosts | undefined = hosts;
   const work: Work = {
     ingress,
     ask(question) {
-      const answer = question(current!);
+      const answer = question(hosts);
       answers.push([question, answer]);
       return answer;
     },
@@ -83,10 +84,15 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
     isAffected ? [...some, ...aliasRoutes(some, model, work)] : some;
   const routes = withAliases([...own, ...further]).map((route) => Object.freeze(route));
   const unserved = withAliases(Array.from(yielding, ({ route }) => route));
-  // The recorded queries are closures that outlive this render. They must not keep its Ingresses in memory.
-  current = undefined;
   const hostTls = hostTlsOf(ingress.rules, [...routes, ...unserved], tables);
   const port = model.rules?.plainPort;
   const served = port === undefined ? routes : routes.map((route) => onPlainPort(route, port));
-  return { annotated: { routes: served, warnings, hostTls }, isAffected, answers };
+  return {
+    plain: ingress.plain,
+    routes: served,
+    warnings: orBefore(warnings),
+    hostTls,
+    isAffected,
+    answers: orBefore(answers),
+  };
 }

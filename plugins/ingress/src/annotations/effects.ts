@@ -8,15 +8,10 @@ export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
 
 export const NO_EFFECT: Effect = Object.freeze({ model: {}, closed: false, outcomes: [] });
 
-export type Lookup = readonly [
-  kind: NamedKind,
-  namespace: string,
-  name: string,
-  found: KubeObject | undefined,
-];
+type Lookup = readonly [kind: NamedKind, namespace: string, name: string, found: KubeObject | undefined];
 
 /** Adds each call of `find` to `lookups`. */
-export function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
+function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
   return (kind, namespace, name) => {
     const found = find(kind, namespace, name);
     lookups.push([kind, namespace, name, found]);

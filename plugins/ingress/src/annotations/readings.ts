@@ -1,17 +1,25 @@
-import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
-import { objectRef, parseHost, sameItems, type Listener, type Route } from '@haptic/routing';
-import { changedNames } from '../changed-names.ts';
+import type { KubeObject, StoreView } from '@haptic/core/contract';
+import {
+  objectRef,
+  optionalWatch,
+  parseHost,
+  WatchInput,
+  type Listener,
+  type Route,
+  type RouteWarning,
+} from '@haptic/routing';
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
 import { ageOf } from '../translate.ts';
-import type { NamedKind } from './context.ts';
-import { Effects, recording, type Effect, type Lookup } from './effects.ts';
+import type { Subject } from './context.ts';
+import { Effects, type Effect } from './effects.ts';
 import type { AnnotationTables } from './tables.ts';
 
-/** An Ingress with the routes of its spec. `routes` is the same list while they are unchanged. */
+/** An Ingress with the routes of its spec. */
 export interface PlainIngress {
   readonly object: KubeObject;
   readonly spec: IngressSpec;
   readonly routes: readonly Route[];
+  readonly warnings: readonly RouteWarning[];
   readonly listeners: readonly Listener[];
   readonly isQuarantined: boolean;
 }
@@ -26,67 +34,32 @@ export interface ReadRule {
   readonly isBare?: boolean;
 }
 
-export interface ReadIngress extends PlainIngress {
+export interface ReadIngress extends Pick<PlainIngress, 'object' | 'spec' | 'routes' | 'isQuarantined'> {
+  readonly plain: PlainIngress;
   readonly rules: readonly ReadRule[];
 }
 
-const WATCHES = {
-  Service: 'services',
-  Secret: 'annotationSecrets',
-  ConfigMap: 'annotationConfigMaps',
-} as const;
-const KINDS = Object.keys(WATCHES) as NamedKind[];
-
-type Watches = readonly (WatchView | undefined)[];
-
-/** Reads the annotations of Ingresses, again only when an object that was looked up has changed. */
+/** Reads the annotations of Ingresses, as the function of a list. */
 export class Readings {
   readonly #effects: Effects;
-  readonly #kept = new WeakMap<
-    readonly Route[],
-    { watches: Watches; lookups: readonly Lookup[]; read: ReadIngress }
-  >();
-  #watches: Watches = [];
+  readonly #watches = { Service: new WatchInput(), Secret: new WatchInput(), ConfigMap: new WatchInput() };
+  readonly #find: Subject['find'] = (kind, namespace, name) => this.#watches[kind].get(namespace, name);
 
   constructor(tables: AnnotationTables) {
     this.#effects = new Effects(tables);
   }
 
-  readAll(ingresses: readonly PlainIngress[], view: StoreView): readonly ReadIngress[] {
-    const watches = KINDS.map((kind) =>
-      view.watches.includes(WATCHES[kind]) ? view.watch(WATCHES[kind]) : undefined,
-    );
-    const former = this.#watches;
-    const changed = changedNames(watches, former);
-    if (!sameItems(watches, former)) this.#watches = watches;
-    return ingresses.map((ingress) => this.#unchanged(ingress, former, changed) ?? this.#read(ingress));
+  setView(view: StoreView): void {
+    this.#watches.Service.set(optionalWatch(view, 'services'));
+    this.#watches.Secret.set(optionalWatch(view, 'annotationSecrets'));
+    this.#watches.ConfigMap.set(optionalWatch(view, 'annotationConfigMaps'));
   }
 
-  #find(kind: NamedKind, namespace: string, name: string): KubeObject | undefined {
-    return this.#watches[KINDS.indexOf(kind)]?.get(namespace, name);
-  }
-
-  #unchanged(
-    { routes }: PlainIngress,
-    former: Watches,
-    changed: ReadonlySet<string> | undefined,
-  ): ReadIngress | undefined {
-    const kept = this.#kept.get(routes);
-    if (kept === undefined || kept.watches === this.#watches) return kept?.read;
-    for (const [kind, namespace, name, found] of kept.lookups) {
-      const isUntouched = kept.watches === former && changed?.has(name) === false;
-      if (!isUntouched && this.#find(kind, namespace, name) !== found) return undefined;
-    }
-    kept.watches = this.#watches;
-    return kept.read;
-  }
-
-  #read(ingress: PlainIngress): ReadIngress {
-    const { object, spec, routes } = ingress;
-    const lookups: Lookup[] = [];
-    const find = recording((...named) => this.#find(...named), lookups);
+  read(plain: PlainIngress): ReadIngress {
+    const { object, spec, routes, isQuarantined } = plain;
+    const find = this.#find;
     const byService = new Map<string | undefined, Pick<ReadRule, 'service' | 'effect'>>();
-    const rules = routes.map((route) => {
+    const rules = routes.map((route): ReadRule => {
       const written = spec.rules?.[route.origin.rule]?.http?.paths[route.origin.index];
       const name = (written?.backend ?? spec.defaultBackend)?.service?.name;
       if (!byService.has(name)) {
@@ -94,12 +67,11 @@ export class Readings {
           name === undefined ? undefined : find('Service', object.metadata.namespace ?? '', name);
         byService.set(name, { service, effect: this.#effects.of({ ingress: object, service, find }) });
       }
-      return { route, written, ...byService.get(name)! };
+      const { service, effect } = byService.get(name)!;
+      return { route, written, service, effect };
     });
-    const bare = bareHostRules(ingress, () => this.#effects.of({ ingress: object, find }));
-    const read = { ...ingress, rules: [...rules, ...bare] };
-    this.#kept.set(routes, { watches: this.#watches, lookups, read });
-    return read;
+    const bare = bareHostRules(plain, () => this.#effects.of({ ingress: object, find }));
+    return { plain, object, spec, routes, isQuarantined, rules: rules.concat(bare) };
   }
 }
 

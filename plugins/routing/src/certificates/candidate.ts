@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { KubeObject, WatchView } from '@haptic/core/contract';
+import type { KubeObject } from '@haptic/core/contract';
 import { digest } from '../digest.ts';
 import { parseHost } from '../host.ts';
+import { orEqual } from '../incremental/index.ts';
 import { compareObjects } from '../precedence.ts';
 import { quoted } from '../quoted.ts';
 import type { RouteWarning } from '../service.ts';
@@ -32,23 +32,13 @@ export interface Judged {
 /** Files have names of at most 200 characters, and some get a suffix. */
 const LONGEST_NAME = 195;
 
-const judged = new WeakMap<CertificateClaim, Judged & { readonly secret: KubeObject | undefined }>();
-
-/** Checks the certificate of a claim, or returns the last result for the same claim and Secret. */
-export function judgeClaim(claim: CertificateClaim, secrets: WatchView, lastGood: LastGood): Judged {
-  if (claim.secret === undefined) return {};
-  const secret = secrets.get(claim.secret.namespace, claim.secret.name);
-  const before = judged.get(claim);
-  if (before !== undefined && before.secret === secret) return before;
-  const now = { ...judge(claim, secret, lastGood), secret };
-  if (now.valid && before?.valid && isDeepStrictEqual(now.valid.candidate, before.valid.candidate)) {
-    now.valid = { ...now.valid, candidate: before.valid.candidate };
-  }
-  judged.set(claim, now);
-  return now;
-}
-
-function judge(claim: CertificateClaim, secret: KubeObject | undefined, lastGood: LastGood): Judged {
+/** Checks the certificate of a claim. @param before The result for the former revision of the Secret. */
+export function judgeClaim(
+  claim: CertificateClaim,
+  secret: KubeObject | undefined,
+  lastGood: LastGood,
+  before?: Judged,
+): Judged {
   const servedWith = (which: string): string =>
     `${hostList(claim.hosts)} served with the ${which} certificate`;
   if (secret === undefined) {
@@ -62,10 +52,14 @@ function judge(claim: CertificateClaim, secret: KubeObject | undefined, lastGood
   if ('problem' in pair) {
     const former = lastGood(secret);
     const message = `${pair.problem}; ${servedWith(former ? 'last valid' : 'default')}`;
-    return { ...(former && judge(claim, former, lastGood)), ...warned(claim, 'CertificateInvalid', message) };
+    return {
+      ...(former && judgeClaim(claim, former, lastGood, before)),
+      ...warned(claim, 'CertificateInvalid', message),
+    };
   }
   const hosts = claim.hosts.length > 0 ? claim.hosts : hostsOf(pair);
-  const valid = { candidate: { claim, name: fileName(secret), keyType: pair.keyType, hosts }, secret, pair };
+  const candidate = { claim, name: fileName(secret), keyType: pair.keyType, hosts };
+  const valid = { candidate: orEqual(candidate, before?.valid?.candidate), secret, pair };
   const strange = hosts.find(({ name }) => !covers(pair.names, name));
   if (strange === undefined) return { valid };
   const message = `clients refuse it for ${strange.name}, which is none of its names`;

@@ -1,17 +1,17 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, WatchView } from '@haptic/core/contract';
+import { Input, ListInput, WatchInput } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
-import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';
-import { judgeClaim, warned, type Candidate, type Valid } from './candidate.ts';
+import { judgeClaim, warned, type Judged, type Valid } from './candidate.ts';
 import type { CertificateClaim } from './claim.ts';
-import { crtLines, DEFAULT, type CrtLines } from './crt-lines.ts';
+import { CrtList, DEFAULT, type CrtLines, type NamedLines } from './crt-lines.ts';
 import { exceptionsIn } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import { assignHosts, secureHosts, type MayServe } from './hosts.ts';
 import type { LastGood } from './last-good.ts';
 import { isStapled, type OcspSetting } from './ocsp.ts';
+import type { HostsBelow } from './rule-hosts.ts';
 
 /** A certificate in the template global `routing`. */
 export interface ServedCertificate extends CrtLines {
@@ -22,7 +22,7 @@ export interface ServedCertificate extends CrtLines {
   readonly ocsp: boolean;
 }
 
-/** The functions are the same objects as long as their results stay. */
+/** The functions are the same objects in each render, and read only inputs and groups of lists. */
 export interface CertificatesToServe {
   readonly claims: readonly CertificateClaim[];
   readonly secrets: WatchView;
@@ -30,9 +30,9 @@ export interface CertificatesToServe {
   /** `controller.budgets.certificates` */
   readonly budget: number | undefined;
   readonly ocsp: OcspSetting;
-  readonly mayServe: MayServe;
-  /** All hosts with rules. */
-  readonly ruleHosts: () => Iterable<string>;
+  /** Undefined if every namespace may. */
+  readonly mayServe: MayServe | undefined;
+  readonly ruleHosts: HostsBelow;
   readonly hostOptions: ReadonlyMap<string, HandshakeOptions>;
   /** Milliseconds since the epoch. Only warnings depend on it. */
   readonly now: number;
@@ -47,110 +47,97 @@ export interface ServedCertificates {
   readonly warnings: readonly RouteWarning[];
 }
 
-/** Which host gets which certificate, and the inputs of this decision. A renewal changes none of them. */
-interface Layout extends Pick<CertificatesToServe, 'budget' | 'mayServe' | 'hostOptions'> {
-  readonly candidates: readonly Candidate[];
-  /** Undefined if it was not called. */
-  readonly ruleHosts: CertificatesToServe['ruleHosts'] | undefined;
-  readonly lines: ReadonlyMap<string, CrtLines>;
-  readonly secureHosts: readonly MapEntry[];
-  readonly warnings: readonly RouteWarning[];
-}
-
 /** Decides which certificates are served for which hosts. Unchanged certificates are the same objects as in the last render. */
 export class CertificateTable {
-  readonly #bySecret = new WeakMap<KubeObject, ServedCertificate>();
-  #layout: Layout | undefined;
-  #last: { readonly input: CertificatesToServe; readonly served: ServedCertificates } | undefined;
-  #nextExpiry = Infinity;
+  readonly #claims = new ListInput<CertificateClaim>();
+  readonly #secrets = new WatchInput();
+  readonly #lastGood = new Input<LastGood>();
+  readonly #budget = new Input<number | undefined>();
+  readonly #ocsp = new Input<OcspSetting>();
+  readonly #mayServe = new Input<MayServe | undefined>();
+  readonly #ruleHosts = new Input<HostsBelow>();
+  /** The time. It counts as changed when a certificate has expired. */
+  readonly #clock = new Input<{ now: number; nextExpiry: number } | undefined>();
+  readonly #below: HostsBelow = (wildcard) => this.#ruleHosts.value(wildcard);
+
+  readonly #judged = this.#claims.map<Judged>((claim, before) => {
+    if (claim.secret === undefined) return undefined;
+    const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
+    return judgeClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
+  });
+  // A renewal changes no candidate, and so nothing from here to the crt-list.
+  readonly #allowed = withinCertificateBudget(
+    this.#judged.map(({ valid }) => valid?.candidate),
+    this.#budget,
+  );
+  readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe);
+  readonly #secureHosts = secureHosts(this.#assignment.assigned, this.#below);
+  readonly #crtList = new CrtList(
+    this.#assignment,
+    exceptionsIn(this.#assignment, this.#mayServe, this.#below),
+    this.#below,
+  );
+
+  readonly #byName = this.#judged.groupBy(({ valid }) => valid?.candidate.name);
+  readonly #certificates = this.#crtList.certificates.map<ServedCertificate>((lines, before) =>
+    this.#certificate(lines, before),
+  );
+  readonly #defaultLines = this.#crtList.certificates.filter(({ certificate }) => certificate === DEFAULT);
+  readonly #warnings = this.#judged
+    .flatMap(({ valid, warning }) =>
+      [warning, valid && this.#expiry(valid)].filter((one) => one !== undefined),
+    )
+    .concat(
+      this.#allowed.warnings,
+      this.#assignment.assigned.flatMap(({ warnings }) => warnings),
+    );
 
   serve(input: CertificatesToServe): ServedCertificates {
-    if (this.#last === undefined || !this.#isUnchanged(this.#last.input, input))
-      this.#last = { input, served: this.#serve(input) };
-    return this.#last.served;
-  }
-
-  #isUnchanged(before: CertificatesToServe, input: CertificatesToServe): boolean {
-    const layout = this.#layout!;
-    return (
-      before.secrets === input.secrets &&
-      before.ocsp === input.ocsp &&
-      input.now < this.#nextExpiry &&
-      sameItems(before.claims, input.claims) &&
-      isFor(layout, layout.candidates, input)
-    );
-  }
-
-  #serve(input: CertificatesToServe): ServedCertificates {
-    this.#nextExpiry = Infinity;
-    const warnings: RouteWarning[] = [];
-    const candidates: Candidate[] = [];
-    const byName = new Map<string, Valid>();
-    for (const claim of input.claims) {
-      const { valid, warning } = judgeClaim(claim, input.secrets, input.lastGood);
-      if (warning !== undefined) warnings.push(warning);
-      if (valid === undefined) continue;
-      if (valid.pair.expires <= input.now) warnings.push(expired(valid));
-      else this.#nextExpiry = Math.min(this.#nextExpiry, valid.pair.expires);
-      candidates.push(valid.candidate);
-      byName.set(valid.candidate.name, valid);
-    }
-    if (!this.#layout || !isFor(this.#layout, candidates, input)) this.#layout = layOut(candidates, input);
-    const certificates: ServedCertificate[] = [];
-    for (const [name, lines] of this.#layout.lines) {
-      if (name !== DEFAULT) certificates.push(this.#certificate(byName.get(name)!, lines, input.ocsp));
-    }
+    this.#claims.set(input.claims);
+    this.#secrets.set(input.secrets);
+    this.#lastGood.set(input.lastGood);
+    this.#budget.set(input.budget);
+    this.#ocsp.set(input.ocsp);
+    this.#mayServe.set(input.mayServe);
+    this.#ruleHosts.set(input.ruleHosts);
+    this.#crtList.setOptions(input.hostOptions);
+    this.#setTime(input.now);
+    const { lines = [], options = [] } = this.#defaultLines.toArray()[0] ?? {};
     return {
-      certificates,
-      defaultLines: this.#layout.lines.get(DEFAULT) ?? { lines: [], options: [] },
-      secureHosts: this.#layout.secureHosts,
-      warnings: [...warnings, ...this.#layout.warnings],
+      certificates: this.#certificates.toArray(),
+      defaultLines: { lines, options },
+      secureHosts: this.#secureHosts.toArray(),
+      warnings: this.#warnings.toArray(),
     };
   }
 
-  #certificate({ candidate, secret, pair }: Valid, lines: CrtLines, setting: OcspSetting): ServedCertificate {
-    const ocsp = isStapled(pair.responder, setting);
-    const before = this.#bySecret.get(secret);
-    if (before?.ocsp === ocsp && sameLines(before, lines)) return before;
-    // HAProxy cannot turn OCSP on or off for a loaded certificate, so such a renewal is another file.
-    const name = ocsp ? `${candidate.name}_ocsp` : candidate.name;
-    const certificate = Object.freeze({ name, secret, ocsp, ...lines });
-    this.#bySecret.set(secret, certificate);
-    return certificate;
+  #setTime(now: number): void {
+    const clock = this.#clock.value;
+    if (clock !== undefined && now >= clock.now && now < clock.nextExpiry) clock.now = now;
+    else this.#clock.set({ now, nextExpiry: Infinity });
   }
-}
 
-function layOut(candidates: readonly Candidate[], input: CertificatesToServe): Layout {
-  const { budget, mayServe, hostOptions } = input;
-  const warnings: RouteWarning[] = [];
-  let called: Layout['ruleHosts'];
-  const ruleHosts = (): Iterable<string> => {
-    called = input.ruleHosts;
-    return called();
-  };
-  const assigned = assignHosts(withinCertificateBudget(candidates, budget, warnings), mayServe, warnings);
-  const lines = crtLines(assigned, exceptionsIn(assigned, mayServe, ruleHosts), hostOptions, ruleHosts);
-  const result = { lines, secureHosts: secureHosts(assigned, ruleHosts), warnings };
-  return { ...result, candidates, budget, mayServe, hostOptions, ruleHosts: called };
-}
+  #expiry(valid: Valid): RouteWarning | undefined {
+    const clock = this.#clock.value!;
+    if (valid.pair.expires <= clock.now) return expired(valid);
+    if (valid.pair.expires < clock.nextExpiry) clock.nextExpiry = valid.pair.expires;
+    return undefined;
+  }
 
-function isFor(layout: Layout, candidates: readonly Candidate[], input: CertificatesToServe): boolean {
-  return (
-    layout.budget === input.budget &&
-    layout.mayServe === input.mayServe &&
-    (layout.ruleHosts ?? input.ruleHosts) === input.ruleHosts &&
-    sameItems(layout.candidates, candidates) &&
-    isDeepStrictEqual(layout.hostOptions, input.hostOptions)
-  );
+  #certificate(
+    { certificate, lines, options }: NamedLines,
+    before: ServedCertificate | undefined,
+  ): ServedCertificate | undefined {
+    if (certificate === DEFAULT) return undefined;
+    const { secret, pair } = this.#byName.get(certificate)[0]!.valid!;
+    const ocsp = isStapled(pair.responder, this.#ocsp.value);
+    if (before?.secret === secret && before.ocsp === ocsp) return before;
+    // HAProxy cannot turn OCSP on or off for a loaded certificate, so such a renewal is another file.
+    return Object.freeze({ name: ocsp ? `${certificate}_ocsp` : certificate, secret, ocsp, lines, options });
+  }
 }
 
 function expired({ candidate, pair }: Valid): RouteWarning {
   const message = `clients refuse it, because it expired at ${new Date(pair.expires).toISOString()}`;
   return warned(candidate.claim, 'CertificateExpired', message).warning;
-}
-
-function sameLines(a: CrtLines, b: CrtLines): boolean {
-  if (a.lines === b.lines) return true;
-  const sameOptions = sameItems(a.options, b.options) || isDeepStrictEqual(a.options, b.options);
-  return sameOptions && a.lines.every((line, at) => sameItems(line, b.lines[at]!));
 }

@@ -1,14 +1,26 @@
+import {
+  Input,
+  joined,
+  lastResult,
+  ListInput,
+  NONE,
+  orEqual,
+  type Groups,
+  type List,
+} from '../incremental/index.ts';
+import { compareText } from '../precedence.ts';
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
-import type { Assigned } from './hosts.ts';
-import { wildcardOf } from './wildcard.ts';
+import type { Assignment } from './hosts.ts';
+import type { HostsBelow } from './rule-hosts.ts';
+import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** The lines of one certificate in the crt-list. */
 export interface CrtLines {
   /** Its hosts, by line. `!a.shop.test` excepts a host from the wildcard of the same line. */
-  readonly lines: (readonly string[])[];
+  readonly lines: readonly (readonly string[])[];
   /** By line. */
-  readonly options: HandshakeOptions[];
+  readonly options: readonly HandshakeOptions[];
 }
 
 /** The name of the default certificate. Those of Secrets hold a `_`. */
@@ -24,78 +36,104 @@ interface Use {
   readonly exceptions: readonly string[];
 }
 
-/** The lines of the crt-list, by the name of the certificate. A host with options has lines of its own. */
-export function crtLines(
-  assigned: readonly Assigned[],
-  exceptionsOf: ExceptionsOf,
-  hostOptions: ReadonlyMap<string, HandshakeOptions>,
-  ruleHosts: () => Iterable<string>,
-): ReadonlyMap<string, CrtLines> {
-  const options = withHostsBelow(hostOptions, ruleHosts);
-  const groups = assigned.map(({ candidate, hosts }) =>
-    hosts.map(({ name: host }): Use => {
-      return { certificate: candidate.name, host, exceptions: exceptionsOf(host, candidate) };
-    }),
-  );
-  if (options.size > 0) groups.push(...borrowed(groups.flat(), options).map((use) => [use]));
-  const found = new Map<string, CrtLines>();
-  for (const uses of groups) {
-    if (uses[0] === undefined) continue;
-    const own = found.get(uses[0].certificate) ?? { lines: [], options: [] };
-    found.set(uses[0].certificate, own);
+export interface NamedLines extends CrtLines {
+  readonly certificate: string;
+}
+
+type HostOptions = readonly [host: string, options: HandshakeOptions];
+
+/** The lines of the crt-list. A host with options has lines of its own. */
+export class CrtList {
+  /** One item for each certificate. */
+  readonly certificates: List<NamedLines>;
+  readonly #given = new ListInput<HostOptions>();
+  readonly #entriesOf = lastResult((options: ReadonlyMap<string, HandshakeOptions>) => [...options]);
+  readonly #hasOptions = new Input<boolean>();
+  readonly #options: Groups<string, HostOptions>;
+  /** All hosts with lines, by their wildcard. */
+  readonly #below: Groups<string, Use>;
+
+  constructor({ assigned, winners }: Assignment, exceptionsOf: ExceptionsOf, ruleHosts: HostsBelow) {
+    // The options of a wildcard are not for hosts with rules of their own.
+    const exempt = this.#given
+      .flatMap(([host]) => (isWildcard(host) ? ruleHosts(host) : NONE))
+      .map((host): HostOptions => [host, NO_OPTIONS]);
+    this.#options = this.#given.concat(exempt).groupBy(([host]) => host);
+    const own = assigned.map<readonly Use[]>(({ candidate, hosts }, before) => {
+      const uses = hosts.map(({ name: host }) => ({
+        certificate: candidate.name,
+        host,
+        exceptions: exceptionsOf(host, candidate),
+      }));
+      return uses.length === 0 ? undefined : orEqual(uses, before);
+    });
+    const wildcards = own
+      .flatMap((uses) => uses.filter(({ host }) => isWildcard(host)))
+      .groupBy(({ host }) => host);
+    const borrowing = this.#options
+      .map((options) => options[0]![0])
+      .filter((host) => !winners.has(host))
+      .toSorted(compareText)
+      .flatMap((host) => borrowed(host, wildcards.get(wildcardOf(host))).map((use): readonly Use[] => [use]));
+    const all = own.concat(borrowing);
+    this.#below = all.flatMap((uses) => uses).groupBy(({ host }) => wildcardOf(host));
+    this.certificates = all
+      .map<NamedLines>((uses, before) => orEqual(this.#linesOf(uses), before))
+      .groupBy(({ certificate }) => certificate)
+      .map(joinedLines);
+  }
+
+  setOptions(byHost: ReadonlyMap<string, HandshakeOptions>): void {
+    this.#given.set(this.#entriesOf(byHost));
+    this.#hasOptions.set(byHost.size > 0);
+  }
+
+  #optionsOf(host: string): HandshakeOptions | undefined {
+    return this.#hasOptions.value ? this.#options.get(host)[0]?.[1] : undefined;
+  }
+
+  #linesOf(uses: readonly Use[]): NamedLines {
+    const lines: (readonly [hosts: readonly string[], options?: HandshakeOptions | undefined])[] = [];
     const plain: string[] = [];
     for (const use of uses) {
-      const special =
-        options.size === 0 ? undefined : (options.get(use.host) ?? options.get(wildcardOf(use.host)));
-      const exceptions =
-        special && use.host.startsWith('*') ? hostsBelow(use.host, groups, options) : use.exceptions;
+      const special = this.#optionsOf(use.host) ?? this.#optionsOf(wildcardOf(use.host));
+      const exceptions = special && isWildcard(use.host) ? this.#hostsBelow(use.host) : use.exceptions;
       if (special === undefined && exceptions.length === 0) plain.push(use.host);
-      else add(own, [use.host, ...exceptions.map((host) => `!${host}`)], special);
+      else lines.push([[use.host, ...exceptions.map((host) => `!${host}`)], special]);
     }
     for (let at = 0; at < plain.length; at += HOSTS_OF_A_LINE)
-      add(own, plain.slice(at, at + HOSTS_OF_A_LINE));
+      lines.push([plain.slice(at, at + HOSTS_OF_A_LINE)]);
+    return {
+      certificate: uses[0]!.certificate,
+      lines: lines.map(([hosts]) => hosts),
+      options: lines.map(([, options = NO_OPTIONS]) => options),
+    };
   }
-  return found;
+
+  /**
+   * The hosts with lines of their own below a wildcard. A client can choose the wildcard's line by the key types that it offers, and
+   * would be checked against the wrong authorities. So hosts that check clients are never left out.
+   */
+  #hostsBelow(wildcard: string): readonly string[] {
+    return [...new Set(this.#below.get(wildcard).map(({ host }) => host))]
+      .filter((host) => host !== wildcard)
+      .toSorted()
+      .filter((host, index) => index < MOST_EXCEPTIONS || this.#optionsOf(host)?.ca !== undefined);
+  }
 }
 
-function add(to: CrtLines, hosts: readonly string[], options = NO_OPTIONS): void {
-  to.lines.push(hosts);
-  to.options.push(options);
+/** A host with options but no certificate of its own repeats those of its wildcard, or the default certificate. */
+function borrowed(host: string, ofWildcard: readonly Use[]): readonly Use[] {
+  const wide = ofWildcard.filter(({ exceptions }) => !exceptions.includes(host));
+  const names = wide.length > 0 ? wide.map(({ certificate }) => certificate) : [DEFAULT];
+  return names.map((certificate) => ({ certificate, host, exceptions: NONE }));
 }
 
-/** The options of a wildcard are not for hosts with rules of their own. */
-function withHostsBelow(
-  options: ReadonlyMap<string, HandshakeOptions>,
-  ruleHosts: () => Iterable<string>,
-): ReadonlyMap<string, HandshakeOptions> {
-  if (!options.keys().some((host) => host.startsWith('*'))) return options;
-  const below = [...ruleHosts()].filter((host) => !options.has(host) && options.has(wildcardOf(host)));
-  return new Map([...options, ...below.map((host) => [host, NO_OPTIONS] as const)]);
-}
-
-/** Hosts with options but no certificate of their own repeat that of their wildcard, or the default certificate. */
-function borrowed(uses: readonly Use[], options: ReadonlyMap<string, HandshakeOptions>): readonly Use[] {
-  const byHost = Map.groupBy(uses, ({ host }) => host);
-  return [...options.keys()].toSorted().flatMap((host) => {
-    if (byHost.has(host)) return [];
-    const wide = byHost.get(wildcardOf(host))?.filter(({ exceptions }) => !exceptions.includes(host)) ?? [];
-    const names = wide.length > 0 ? wide.map(({ certificate }) => certificate) : [DEFAULT];
-    return names.map((certificate) => ({ certificate, host, exceptions: [] }));
-  });
-}
-
-/**
- * The hosts with lines of their own below a wildcard. A client can choose the wildcard's line by the key types that it offers, and
- * would be checked against the wrong authorities. So hosts that check clients are never left out.
- */
-function hostsBelow(
-  wildcard: string,
-  groups: readonly (readonly Use[])[],
-  options: ReadonlyMap<string, HandshakeOptions>,
-): readonly string[] {
-  const hosts = new Set(groups.flat().map(({ host }) => host));
-  return [...hosts]
-    .filter((host) => host !== wildcard && wildcardOf(host) === wildcard)
-    .toSorted()
-    .filter((host, index) => index < MOST_EXCEPTIONS || options.get(host)?.ca !== undefined);
+function joinedLines(parts: readonly NamedLines[]): NamedLines {
+  if (parts.length === 1) return parts[0]!;
+  return {
+    certificate: parts[0]!.certificate,
+    lines: joined(parts.map(({ lines }) => lines)),
+    options: joined(parts.map(({ options }) => options)),
+  };
 }

@@ -1,6 +1,8 @@
+import { NONE, type Input } from '../incremental/index.ts';
 import type { Candidate } from './candidate.ts';
-import type { Assigned, MayServe } from './hosts.ts';
-import { wildcardOf } from './wildcard.ts';
+import type { Assignment, MayServe } from './hosts.ts';
+import type { HostsBelow } from './rule-hosts.ts';
+import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** HAProxy prefers a certificate of an earlier key type, even if only the later one is for the exact host. */
 const PREFERRED = ['ec', 'rsa'];
@@ -10,42 +12,33 @@ export const MOST_EXCEPTIONS = 1000;
 /** Finds the hosts below a wildcard that must not get its certificate. */
 export type ExceptionsOf = (wildcard: string, candidate: Candidate) => readonly string[];
 
-/**
- * Excepts hosts whose own certificates have a less preferred key type, and hosts for which tenancy forbids the certificate.
- *
- * @param ruleHosts All hosts with rules, such as `a.shop.test`.
- */
+/** Excepts hosts whose own certificates have a less preferred key type, and hosts for which tenancy forbids the certificate. */
 export function exceptionsIn(
-  assigned: readonly Assigned[],
-  mayServe: MayServe,
-  ruleHosts: () => Iterable<string>,
+  { winners }: Assignment,
+  tenancy: Input<MayServe | undefined>,
+  ruleHosts: HostsBelow,
 ): ExceptionsOf {
-  if (!assigned.some(({ hosts }) => hosts.some(({ name }) => name.startsWith('*')))) return () => [];
-  const names = assigned.flatMap(({ candidate, hosts }) => {
-    return hosts.map(({ name }) => ({ name, rank: rankOf(candidate) }));
-  });
   /** By wildcard: the hosts below it, with the best rank of their own certificates. */
-  const below = new Map<string, Map<string, number>>();
-  for (const { name } of names) if (name.startsWith('*')) below.set(name, new Map());
-  const hostsBeside = (host: string): Map<string, number> | undefined =>
-    host.startsWith('*') ? undefined : below.get(wildcardOf(host));
-  for (const { name, rank } of names) {
-    const hosts = hostsBeside(name);
-    hosts?.set(name, Math.min(rank, hosts.get(name) ?? rank));
-  }
-  for (const host of ruleHosts()) {
-    const hosts = hostsBeside(host);
-    // Hosts without a certificate of their own get that of the wildcard.
-    if (hosts?.has(host) === false) hosts.set(host, -1);
-  }
-  return (wildcard, candidate) =>
-    [...(below.get(wildcard) ?? [])]
-      .filter(([host, rank]) => {
-        return rank > rankOf(candidate) || !mayServe(host, candidate.claim.object.namespace);
-      })
-      .map(([host]) => host)
-      .toSorted()
+  const ranked = winners
+    .map((offers) => ({
+      host: offers[0]!.host,
+      rank: Math.min(...offers.map(({ candidate }) => rankOf(candidate))),
+    }))
+    .groupBy(({ host }) => wildcardOf(host));
+  return (wildcard, candidate) => {
+    if (!isWildcard(wildcard)) return NONE;
+    const [below, own, mayServe] = [ranked.get(wildcard), rankOf(candidate), tenancy.value];
+    const outranked = below.filter(({ rank }) => rank > own).map(({ host }) => host);
+    const forbidden = mayServe
+      ? [...below.map(({ host }) => host), ...ruleHosts(wildcard)].filter(
+          (host) => !mayServe(host, candidate.claim.object.namespace),
+        )
+      : NONE;
+    return [...new Set([...outranked, ...forbidden])]
+      .filter((host) => !isWildcard(host))
+      .sort()
       .slice(0, MOST_EXCEPTIONS);
+  };
 }
 
 function rankOf({ keyType }: Candidate): number {

@@ -1,9 +1,11 @@
 import { describeRef } from '@haptic/core/contract';
+import { joined, NONE, type Groups, type Input, type List } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
-import { wildcardOf } from './wildcard.ts';
+import type { HostsBelow } from './rule-hosts.ts';
+import { isWildcard, wildcardOf } from './wildcard.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;
@@ -11,6 +13,19 @@ export interface Assigned {
   readonly hosts: readonly SecureHost[];
   /** All hosts of the claim that have its certificate, also those for which another claim with the same Secret brings it. */
   readonly secured: readonly SecureHost[];
+  readonly warnings: readonly RouteWarning[];
+}
+
+/** A certificate for one host. */
+export interface Offer {
+  readonly host: string;
+  readonly candidate: Candidate;
+}
+
+export interface Assignment {
+  readonly assigned: List<Assigned>;
+  /** The certificates that are served, by host. */
+  readonly winners: Groups<string, Offer>;
 }
 
 /** Whether tenancy lets a namespace bring the certificate of a host. */
@@ -19,37 +34,43 @@ export type MayServe = (host: string, namespace: string) => boolean;
 /**
  * Gives each host one certificate of each key type. If several objects name different Secrets for a host, the oldest object decides.
  */
-export function assignHosts(
-  candidates: readonly Candidate[],
-  mayServe: MayServe,
-  warnings: RouteWarning[],
-): readonly Assigned[] {
-  /** By key type and host. */
-  const winners = new Map<string, Map<string, Candidate>>();
-  for (const candidate of candidates) {
-    const { claim, keyType, hosts } = candidate;
-    const byHost = winners.get(keyType) ?? new Map<string, Candidate>();
-    winners.set(keyType, byHost);
-    for (const { name } of hosts) {
-      const other = byHost.get(name);
-      const isFirst = other === undefined || compareClaims(candidate, other) < 0;
-      if (isFirst && mayServe(name, claim.object.namespace)) byHost.set(name, candidate);
-    }
+export function assignHosts(candidates: List<Candidate>, mayServe: Input<MayServe | undefined>): Assignment {
+  const winners = candidates
+    .flatMap((candidate) => candidate.hosts.map(({ name }) => ({ host: name, candidate })))
+    .groupBy(({ host }) => host)
+    .flatMap((offers) => oldestOffers(offers, mayServe.value))
+    .groupBy(({ host }) => host);
+  return { winners, assigned: candidates.map((candidate) => assign(candidate, winners)) };
+}
+
+function oldestOffers(offers: readonly Offer[], mayServe: MayServe | undefined): readonly Offer[] {
+  const byKeyType = new Map<string, Offer>();
+  for (const offer of offers) {
+    const { host, candidate } = offer;
+    const other = byKeyType.get(candidate.keyType);
+    const isFirst = other === undefined || compareClaims(candidate, other.candidate) < 0;
+    if (isFirst && mayServe?.(host, candidate.claim.object.namespace) !== false)
+      byKeyType.set(candidate.keyType, offer);
   }
-  return candidates.map((candidate) => {
-    const { keyType, hosts } = candidate;
-    const winnerOf = ({ name }: SecureHost): Candidate | undefined => winners.get(keyType)!.get(name);
-    if (hosts.every((host) => winnerOf(host) === candidate)) return { candidate, hosts, secured: hosts };
-    const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
-    const lost = candidate.hosts.find((host) => !isSecured(host));
-    if (lost !== undefined)
-      warnings.push(shadowed(candidate, lost, winnerOf(lost)), ...contested(candidate, lost, winnerOf(lost)));
-    return {
-      candidate,
-      hosts: candidate.hosts.filter((host) => winnerOf(host) === candidate),
-      secured: candidate.hosts.filter(isSecured),
-    };
-  });
+  return [...byKeyType.values()];
+}
+
+function assign(candidate: Candidate, winners: Assignment['winners']): Assigned {
+  const { keyType, hosts } = candidate;
+  const winnerOf = ({ name }: SecureHost): Candidate | undefined =>
+    winners.get(name).find((offer) => offer.candidate.keyType === keyType)?.candidate;
+  if (hosts.every((host) => winnerOf(host) === candidate))
+    return { candidate, hosts, secured: hosts, warnings: NONE };
+  const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
+  const lost = hosts.find((host) => !isSecured(host));
+  return {
+    candidate,
+    hosts: hosts.filter((host) => winnerOf(host) === candidate),
+    secured: hosts.filter(isSecured),
+    warnings: lost
+      ? [shadowed(candidate, lost, winnerOf(lost)), ...contested(candidate, lost, winnerOf(lost))]
+      : NONE,
+  };
 }
 
 function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate | undefined): RouteWarning {
@@ -74,43 +95,22 @@ function contested(
   return [warned(winner.claim, 'CertificateContested', message).warning];
 }
 
-/**
- * The hosts of rules that have a certificate, with the value `yes`. Hosts without one below such a wildcard have the value `no`.
- *
- * @param ruleHosts All hosts with rules, such as `a.shop.test`.
- */
-export function secureHosts(
-  assigned: readonly Assigned[],
-  ruleHosts: () => Iterable<string>,
-): readonly MapEntry[] {
-  const entries = new Map<string, MapEntry>();
-  let hasWildcard = false;
-  for (const one of assigned) {
-    for (const entry of entriesOf(one)) {
-      hasWildcard ||= entry.key.startsWith('*');
-      if (!entries.has(entry.key)) entries.set(entry.key, entry);
-    }
-  }
-  if (!hasWildcard) return [...entries.values()];
-  for (const key of ruleHosts()) {
-    if (entries.has(key)) continue;
-    const wildcard = entries.get(wildcardOf(key));
-    if (wildcard !== undefined) entries.set(key, { ...wildcard, key, value: 'no' });
-  }
-  return [...entries.values()];
+/** The hosts of rules that have a certificate, with the value `yes`. Hosts without one below such a wildcard have the value `no`. */
+export function secureHosts(assigned: List<Assigned>, ruleHosts: HostsBelow): List<MapEntry> {
+  const byHost = assigned.flatMap(entriesOf).groupBy(({ key }) => key);
+  const secure = byHost.map((entries) => entries[0]);
+  const insecure = secure
+    .flatMap(({ key }) => (isWildcard(key) ? ruleHosts(key) : NONE))
+    .map<MapEntry>((key) => {
+      const [wildcard] = byHost.has(key) ? NONE : byHost.get(wildcardOf(key));
+      return wildcard && Object.freeze({ ...wildcard, key, value: 'no' });
+    });
+  return secure.concat(insecure);
 }
 
-/** The renderer checks an entry once while it is the same object. */
-const known = new WeakMap<Assigned['secured'], readonly MapEntry[]>();
-
 function entriesOf({ candidate, secured }: Assigned): readonly MapEntry[] {
-  let entries = known.get(secured);
-  if (entries === undefined) {
-    const objects = [candidate.claim.object];
-    entries = secured.flatMap(({ rules }) =>
-      rules.map((key) => Object.freeze({ key, value: 'yes', objects })),
-    );
-    known.set(secured, entries);
-  }
-  return entries;
+  const objects = [candidate.claim.object];
+  return joined(secured.map(({ rules }) => rules)).map((key) =>
+    Object.freeze({ key, value: 'yes', objects }),
+  );
 }

@@ -1,6 +1,8 @@
 import type { HostPattern } from '../host.ts';
+import { ListInput } from '../incremental/index.ts';
 import type { Listener, Route } from '../route.ts';
 import type { Table } from '../table.ts';
+import { wildcardOf } from './wildcard.ts';
 
 /** Whether `settings.ssl` is for this route. Listeners of Gateways bring their own certificates. */
 export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boolean {
@@ -19,30 +21,28 @@ export function hostName(host: HostPattern): string {
   return host.kind === 'exact' ? host.name : `*.${host.parent}`;
 }
 
-/** The hosts with rules in force. The index is built on first use, because most renders need none. */
+/** Finds the hosts with rules that a wildcard covers, itself included. */
+export type HostsBelow = (wildcard: string) => readonly string[];
+
+/** The hosts with rules in force, for the functions of lists. */
 export class RuleHosts {
-  readonly tables: readonly Table[];
-  #byHost: Map<string, Table> | undefined;
+  readonly tables = new ListInput<Table>();
+  readonly #byHost = this.tables
+    .filter(({ routes }) => routes.some(({ route }) => isOnSharedListener(route)))
+    .groupBy(hostOf);
+  readonly #byWildcard = this.#byHost.map(([table]) => hostOf(table!)).groupBy(wildcardOf);
 
-  constructor(tables: readonly Table[]) {
-    this.tables = tables;
-  }
-
-  readonly all = (): Iterable<string> => this.#index().keys();
-
-  readonly has = (host: string): boolean => this.#index().has(host);
+  readonly below: HostsBelow = (wildcard) => this.#byWildcard.get(wildcard);
 
   /** With `strict` tenancy, a host's table has only routes of the namespace that owns it. */
   readonly isOpenTo = (host: string, namespace: string): boolean =>
-    this.#index().get(host)?.namespaces.has(namespace) !== false;
+    this.#byHost.get(host).at(-1)?.namespaces.has(namespace) !== false;
 
-  #index(): ReadonlyMap<string, Table> {
-    if (this.#byHost !== undefined) return this.#byHost;
-    this.#byHost = new Map();
-    for (const table of this.tables) {
-      const route = table.routes.find((one) => isOnSharedListener(one.route))?.route;
-      if (route !== undefined) this.#byHost.set(hostName(route.host), table);
-    }
-    return this.#byHost;
+  has(host: string): boolean {
+    return this.#byHost.has(host);
   }
+}
+
+function hostOf({ routes }: Table): string {
+  return hostName(routes[0]!.route.host);
 }

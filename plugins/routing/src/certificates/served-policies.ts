@@ -1,8 +1,7 @@
 import type { MapEntry } from '../map-entry.ts';
-import { BackendUses, type UsedBackend } from '../used-backend.ts';
+import { mergedUses, type UsedBackend } from '../used-backend.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { HostPolicies, HostPolicy } from './host-policies.ts';
-import type { RuleHosts } from './rule-hosts.ts';
 
 /** The policies of hosts as HAProxy needs them. */
 export interface ServedPolicies {
@@ -16,22 +15,22 @@ export interface ServedPolicies {
 
 export function servedPolicies(
   policies: HostPolicies,
-  ruleHosts: RuleHosts,
+  hosts: readonly string[],
   minVersion: string,
 ): ServedPolicies {
-  // Requests for a host without a rule in force go to the rules of a wildcard, whose policy must apply.
-  const served = [...policies].filter(([host]) => ruleHosts.has(host));
+  const served = hosts.map((host) => [host, policies.get(host)!] as const);
   const options = new Map<string, HandshakeOptions>();
   for (const [host, { keywords, clients }] of served) {
     if (keywords.size === 0 && clients?.ca === undefined) continue;
     options.set(host, { words: wordsOf(keywords, minVersion), ca: clients?.ca, crl: clients?.crl });
   }
   const passed = served.flatMap(([, { passthrough }]) => passthrough ?? []);
-  const backends = new BackendUses().merge([passed.flatMap(({ backend }) => backend ?? [])]);
+  const uses = passed.flatMap(({ backend }) => backend ?? []);
+  const backends = Array.from(Map.groupBy(uses, ({ name }) => name).values(), mergedUses);
   return {
     // Wildcards are spelled as in `hosts.map`, where a request can name such a key as its host.
     entries: served.map(([host, policy]) => {
-      return { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
+      return Object.freeze({ key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects });
     }),
     options,
     passthrough: passed.length === 0 ? undefined : backends,

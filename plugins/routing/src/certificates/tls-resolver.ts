@@ -1,8 +1,7 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
+import { joined, lastResult, ListInput, optionalWatch, orEqual } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
-import { isIncluded, passthroughObstacle } from '../replaced-snippets.ts';
-import type { Listener, Route } from '../route.ts';
-import { sameItems } from '../same-items.ts';
+import type { Listener } from '../route.ts';
 import type { RouteWarning } from '../service.ts';
 import type { Table } from '../table.ts';
 import type { UsedBackend } from '../used-backend.ts';
@@ -10,9 +9,7 @@ import { warned } from './candidate.ts';
 import { CertificateTable, type ServedCertificate } from './certificate-table.ts';
 import type { CertificateClaim } from './claim.ts';
 import { DEFAULT } from './crt-lines.ts';
-import { guardedRoutes } from './guarded-routes.ts';
-import { hostPolicies, type HostPolicies } from './host-policies.ts';
-import type { HostTls } from './host-tls.ts';
+import type { HostPolicies } from './host-policies.ts';
 import { readKeyPair } from './key-pair.ts';
 import { lastGoodIn, type LastGood } from './last-good.ts';
 import { isStapled } from './ocsp.ts';
@@ -22,8 +19,8 @@ import { selfSignedCertificate } from './self-signed.ts';
 import { servedPolicies } from './served-policies.ts';
 import { tlsSettings } from './settings.ts';
 
-/** The watch and a map of the library `ssl`. */
-const [WATCH, POLICY_MAP] = ['certificates', 'tls-hosts'];
+/** The watch of the library `ssl`. */
+const WATCH = 'certificates';
 /** For installations that may not read all Secrets of their own namespace. */
 const SHARED_WATCH = 'sharedsecret';
 
@@ -72,80 +69,72 @@ const NOTHING: ResolvedTls = {
   warnings: [],
 };
 
-const everyNamespace = (): boolean => true;
+/** What is served in place of an invalid or missing certificate. All renders of a process share it. */
+export interface StandIns {
+  readonly lastGood: LastGood;
+  readonly selfSigned: () => string;
+}
 
-/** Decides the policies of hosts, and closes routes that would lack their client check. Runs before the routes are compiled. */
-export function applyHostTls(
-  wanted: readonly HostTls[],
-  routes: readonly Route[],
-  { config, settings }: GlobalInput,
-): {
-  readonly policies: HostPolicies;
-  readonly routes: readonly Route[];
-  readonly warnings: readonly RouteWarning[];
-} {
-  const warnings: RouteWarning[] = [];
-  if (wanted.length === 0) return { policies: new Map(), routes, warnings };
-  const options = tlsSettings(settings);
-  const isOn = options.isOn && Object.hasOwn(config.maps, POLICY_MAP);
-  const notIncluded = isIncluded(config, 'frontend-before-')
-    ? undefined
-    : 'the frontend does not include "frontend-before-*"';
-  const noOptions = isOn ? notIncluded : 'no listener speaks TLS (settings.ssl.listeners)';
-  const noPassthrough = options.passthrough
-    ? passthroughObstacle(config)
-    : 'settings.ssl.passthrough is false';
-  const allowed = wanted.filter(({ object, passthrough }) => {
-    const why = noOptions ?? (passthrough && noPassthrough);
-    if (why === undefined) return true;
-    warnings.push({ object, reason: 'TlsOptionIgnored', message: `TLS options are ignored: ${why}` });
-    return false;
-  });
-  const policies = hostPolicies(allowed, routes, warnings);
-  return { policies, routes: guardedRoutes(routes, wanted, policies, warnings), warnings };
+/** @param accepted The objects of the last accepted render. */
+export function standIns(accepted: () => StoreView | undefined): StandIns {
+  return {
+    lastGood: lastGoodIn(() => {
+      const view = accepted();
+      return view && optionalWatch(view, WATCH);
+    }),
+    selfSigned: lastResult(() => selfSignedCertificate('HAPTIC default certificate', Date.now())),
+  };
 }
 
 /** Chooses the certificates of a render. */
 export class TlsResolver {
+  readonly #standIns: StandIns;
   readonly #table = new CertificateTable();
-  readonly #lastGood: LastGood;
-  #ruleHosts = new RuleHosts([]);
-  #selfSigned: string | undefined;
+  readonly #ruleHosts = new RuleHosts();
+  readonly #settings = lastResult(tlsSettings);
+  readonly #policies = lastResult(servedPolicies);
+  readonly #policyHosts = new ListInput<string>();
+  // Requests for a host without a rule in force go to the rules of a wildcard, whose policy must apply.
+  readonly #servedHosts = this.#policyHosts.filter((host) => this.#ruleHosts.has(host));
+  readonly #claims = new ListInput<CertificateClaim>();
+  readonly #offWarnings = this.#claims.map(tlsIsOff);
+  readonly #selfSignedWarnings = this.#claims.map((claim) =>
+    claim.secret ? undefined : isSelfSigned(claim),
+  );
+  #own: { readonly tls: Tls['tls']; readonly warnings: readonly RouteWarning[] } | undefined;
 
-  /** @param accepted The objects of the last accepted render. */
-  constructor(accepted: () => StoreView | undefined) {
-    this.#lastGood = lastGoodIn(() => {
-      const view = accepted();
-      return view?.watches.includes(WATCH) ? view.watch(WATCH) : undefined;
-    });
+  constructor(shared: StandIns) {
+    this.#standIns = shared;
   }
 
   resolve({ view, config, settings, claims, listeners, policies, tables, isStrict }: TlsInput): ResolvedTls {
     if (!view.watches.includes(WATCH)) return NOTHING;
-    const options = tlsSettings(settings);
-    if (!options.isOn) return { ...NOTHING, warnings: claims.map(tlsIsOff) };
-    if (!sameItems(this.#ruleHosts.tables, tables)) this.#ruleHosts = new RuleHosts(tables);
+    const options = this.#settings(settings);
+    this.#claims.set(claims);
+    if (!options.isOn) return { ...NOTHING, warnings: this.#offWarnings.toArray() };
+    this.#ruleHosts.tables.set(tables);
+    this.#policyHosts.set([...policies.keys()]);
+    const { lastGood, selfSigned } = this.#standIns;
     const secrets = view.watch(WATCH);
-    const hosts = servedPolicies(policies, this.#ruleHosts, options.minVersion);
+    const hosts = this.#policies(policies, this.#servedHosts.toArray(), options.minVersion);
     const { certificates, secureHosts, ...served } = this.#table.serve({
       claims,
       secrets,
-      lastGood: this.#lastGood,
+      lastGood,
       budget: config.controller.budgets['certificates'] as number | undefined,
       ocsp: options.ocsp,
-      mayServe: isStrict ? this.#ruleHosts.isOpenTo : everyNamespace,
-      ruleHosts: this.#ruleHosts.all,
+      mayServe: isStrict ? this.#ruleHosts.isOpenTo : undefined,
+      ruleHosts: this.#ruleHosts.below,
       hostOptions: hosts.options,
       now: Date.now(),
     });
-    const warnings = [...served.warnings];
+    const warnings: RouteWarning[] = [];
     const shared = sharedSecret(
       options.sharedSecret,
       view.watch(view.watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH),
       warnings,
     );
-    const chosen = defaultSecret(options.defaultCertificate, secrets, this.#lastGood, warnings);
-    if (chosen === undefined) warnings.push(...claims.filter(({ secret }) => !secret).map(isSelfSigned));
+    const chosen = defaultSecret(options.defaultCertificate, secrets, lastGood, warnings);
     const pair = chosen && readKeyPair(chosen);
     const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
     const tls = {
@@ -156,13 +145,13 @@ export class TlsResolver {
       defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
       ticketKeys: options.tickets && !hosts.checksClients ? shared.ticketKeys : undefined,
     };
-    const defaultCertificate = chosen ?? shared.certificate ?? this.#ownCertificate();
-    const members = { certificates, defaultCertificate, secureHosts, tls };
-    return { members, passthrough: hosts.passthrough ?? [], warnings };
-  }
-
-  #ownCertificate(): string {
-    return (this.#selfSigned ??= selfSignedCertificate('HAPTIC default certificate', Date.now()));
+    const own = (this.#own = orEqual({ tls, warnings }, this.#own));
+    const defaultCertificate = chosen ?? shared.certificate ?? selfSigned();
+    return {
+      members: { certificates, defaultCertificate, secureHosts, tls: own.tls },
+      passthrough: hosts.passthrough ?? [],
+      warnings: joined([served.warnings, own.warnings, chosen ? [] : this.#selfSignedWarnings.toArray()]),
+    };
   }
 }
 

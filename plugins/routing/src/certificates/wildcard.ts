@@ -2,3 +2,7 @@
 export function wildcardOf(host: string): string {
   return `*${host.slice(host.indexOf('.'))}`;
 }
+
+export function isWildcard(host: string): boolean {
+  return host.startsWith('*');
+}

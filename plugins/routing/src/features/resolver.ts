@@ -1,15 +1,22 @@
-import { positiveDuration, Refused, type GlobalInput, type StoreView } from '@haptic/core/contract';
+import {
+  positiveDuration,
+  Refused,
+  type GlobalInput,
+  type JsonObject,
+  type MergedConfig,
+} from '@haptic/core/contract';
 import { z } from 'zod';
 import type { RoutedBackend } from '../backends.ts';
-import { uniqueEntries, type MapEntry } from '../map-entry.ts';
+import { Input, lastResult, ListInput, optionalWatch, WatchInput, type List } from '../incremental/index.ts';
+import type { MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
 import { isIncluded } from '../replaced-snippets.ts';
+import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
-import type { Table } from '../table.ts';
 import type { FastcgiApplication } from './profile.ts';
-import { entryKinds, featureEntries, type FeatureEntries } from './route-entries.ts';
-import { mayWarn, notIncludedWarning, warningsOf } from './warnings.ts';
+import { featureEntries, type FeatureEntries } from './route-entries.ts';
+import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
 /** `routing.features` in templates. */
 export interface RoutingFeatures extends FeatureEntries {
@@ -34,16 +41,8 @@ const settingsSchema = z.object({
   ssl: z.object({ redirect: z.object({ port: z.coerce.number() }) }).catch({ redirect: { port: 443 } }),
 });
 
-/** Collects what the features of all served routes add to the files, and the warnings about them. */
-export function resolveFeatures(
-  tables: readonly Table[],
-  backends: readonly RoutedBackend[],
-  { config, settings, view }: GlobalInput,
-): {
-  readonly features: RoutingFeatures;
-  readonly backends: readonly RoutedBackend[];
-  readonly warnings: readonly RouteWarning[];
-} {
+/** @throws Refused */
+function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: boolean) {
   // Without the library, `settings.features` may belong to an operator's templates and is not parsed.
   const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
   const { data, error } = settingsSchema.safeParse(hasLibrary ? settings : {});
@@ -51,55 +50,104 @@ export function resolveFeatures(
     throw new Refused(
       error.issues.map(({ path, message }) => ({ where: `settings.${path.join('.')}`, message })),
     );
-  const routes: PreparedRoute[] = [];
-  for (const table of tables) for (const route of table.routes) if (route.features) routes.push(route);
-  const permissions = data.features && {
-    ...data.features,
-    externalNames: settings['externalNames'] === true,
-  };
-  const lacksRules = hasLibrary && routes.length > 0 && !isIncluded(config, 'frontend-routed-');
-  const applications = new Map<string, FastcgiApplication>();
-  for (const { features } of backends)
-    if (features?.application) applications.set(features.application.name, features.application);
+  const externalNames = settings['externalNames'] === true;
   return {
-    features: {
-      ...entriesOf(routes),
-      applications: [...applications.values()].sort((a, b) => compareText(a.name, b.name)),
-      callTimeout: data.features?.callTimeout ?? 0,
-      httpsPort: data.ssl.redirect.port,
-    },
-    backends:
-      routes.length === 0
-        ? backends
-        : backends
-            // A feature may name a Service that no source has checked.
-            .filter(({ external }) => external === undefined || permissions?.externalNames)
-            .map((backend) => withSelectedPods(backend, view)),
-    warnings: [
-      ...(permissions ? routes.filter(mayWarn) : routes).flatMap((route) =>
-        warningsOf(route, permissions, view),
-      ),
-      ...(lacksRules ? routes.flatMap(notIncludedWarning) : []),
-    ],
+    permissions: data.features && { ...data.features, externalNames, watchesPods },
+    lacksRules: hasLibrary && !isIncluded(config, 'frontend-routed-'),
+    members: { callTimeout: data.features?.callTimeout ?? 0, httpsPort: data.ssl.redirect.port },
   };
 }
 
-function entriesOf(routes: readonly PreparedRoute[]): FeatureEntries {
-  const all = [...new Set(routes.map(featureEntries))];
-  const entries = entryKinds.map((kind) => [kind, uniqueEntries(all.map((one) => one[kind]))]);
-  const found = Object.fromEntries(entries) as Record<keyof FeatureEntries, MapEntry[]>;
-  // These become lines of the configuration, where another order would cause a reload.
-  for (const lines of [found.userlist, found.authorities, found.certificates])
-    lines.sort((a, b) => compareText(a.key, b.key));
-  return found;
+interface ResolvedFeatures {
+  readonly features: RoutingFeatures;
+  readonly backends: readonly RoutedBackend[];
+  readonly warnings: readonly RouteWarning[];
 }
 
-function withSelectedPods(backend: RoutedBackend, view: StoreView): RoutedBackend {
+/** Collects what the features of all served routes add to the files, and the warnings about them. */
+export class FeatureResolver {
+  readonly #routes = new ListInput<PreparedRoute>();
+  readonly #backends = new ListInput<RoutedBackend>();
+  readonly #services = new WatchInput();
+  readonly #pods = new WatchInput();
+  readonly #permissions = new Input<Permissions | undefined>();
+  readonly #lacksRules = new Input<boolean>();
+  readonly #options = lastResult(optionsOf);
+
+  readonly #entries = this.#routes.map(featureEntries).unique((entries) => entries);
+  readonly #programs = this.#entriesOf('programs');
+  readonly #users = this.#entriesOf('users');
+  // These become lines of the configuration, where another order would cause a reload.
+  readonly #userlist = this.#entriesOf('userlist').toSorted(byKey);
+  readonly #authorities = this.#entriesOf('authorities').toSorted(byKey);
+  readonly #certificates = this.#entriesOf('certificates').toSorted(byKey);
+  readonly #applications = this.#backends
+    .map(({ features }) => features?.application)
+    .unique(({ name }) => name)
+    .toSorted((a, b) => compareText(a.name, b.name));
+  readonly #served = this.#backends.map((backend) =>
+    // A feature may name a Service that no source has checked.
+    backend.external && !this.#permissions.value?.externalNames
+      ? undefined
+      : withSelectedPods(backend, this.#pods),
+  );
+  readonly #warnings = this.#routes
+    .flatMap((route) => {
+      const permissions = this.#permissions.value;
+      return permissions && !mayWarn(route) ? [] : warningsOf(route, permissions, this.#services);
+    })
+    .concat(this.#routes.when(() => this.#lacksRules.value).flatMap(notIncludedWarning));
+  #features: RoutingFeatures | undefined;
+
+  /** @param routes The routes with features. */
+  resolve(
+    routes: readonly PreparedRoute[],
+    backends: readonly RoutedBackend[],
+    { config, settings, view }: GlobalInput,
+  ): ResolvedFeatures {
+    const { permissions, lacksRules, members } = this.#options(
+      config,
+      settings,
+      view.watches.includes('pods'),
+    );
+    this.#routes.set(routes);
+    this.#backends.set(routes.length === 0 ? [] : backends);
+    this.#services.set(view.watch('services'));
+    this.#pods.set(optionalWatch(view, 'pods'));
+    this.#permissions.setUnlessEqual(permissions);
+    this.#lacksRules.set(lacksRules);
+    const features = {
+      programs: this.#programs.toArray(),
+      users: this.#users.toArray(),
+      userlist: this.#userlist.toArray(),
+      authorities: this.#authorities.toArray(),
+      certificates: this.#certificates.toArray(),
+      applications: this.#applications.toArray(),
+      ...members,
+    };
+    if (!this.#features || !sameItems(Object.values(features), Object.values(this.#features)))
+      this.#features = features;
+    return {
+      features: this.#features,
+      backends: routes.length === 0 ? backends : this.#served.toArray(),
+      warnings: this.#warnings.toArray(),
+    };
+  }
+
+  #entriesOf(kind: keyof FeatureEntries): List<MapEntry> {
+    return this.#entries.flatMap((entries) => entries[kind]).unique(({ key }) => key);
+  }
+}
+
+function byKey(a: MapEntry, b: MapEntry): number {
+  return compareText(a.key, b.key);
+}
+
+function withSelectedPods(backend: RoutedBackend, pods: WatchInput): RoutedBackend {
   const { podLabels, podWeights } = backend.features ?? {};
   if (podLabels === undefined && podWeights === undefined) return backend;
-  const pods = view.watches.includes('pods') ? view.watch('pods') : undefined;
   const servers = backend.servers.flatMap((server) => {
-    const labels = pods?.get(backend.namespace, server.name)?.metadata.labels;
+    const labels = pods.get(backend.namespace, server.name)?.metadata.labels;
     if (!Object.entries(podLabels ?? {}).every(([key, value]) => labels?.[key] === value)) return [];
     if (podWeights === undefined) return server;
     return {
@@ -107,5 +155,5 @@ function withSelectedPods(backend: RoutedBackend, view: StoreView): RoutedBacken
       weight: podWeights.find(({ label, value }) => labels?.[label] === value)?.weight ?? 0,
     };
   });
-  return { ...backend, servers };
+  return Object.freeze({ ...backend, servers });
 }

@@ -4,8 +4,9 @@ import { userEntries } from './passwords.ts';
 import { tlsFiles } from './tls-files.ts';
 
 /** `features.map`, `features-users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
-export const entryKinds = ['programs', 'users', 'userlist', 'authorities', 'certificates'] as const;
-export type FeatureEntries = Readonly<Record<(typeof entryKinds)[number], readonly MapEntry[]>>;
+export type FeatureEntries = Readonly<
+  Record<'programs' | 'users' | 'userlist' | 'authorities' | 'certificates', readonly MapEntry[]>
+>;
 
 const none: FeatureEntries = { programs: [], users: [], userlist: [], authorities: [], certificates: [] };
 const known = new WeakMap<object, FeatureEntries>();
@@ -26,16 +27,15 @@ export function featureEntries(route: PreparedRoute): FeatureEntries {
   return entries;
 }
 
-function entriesOf({ route, id, features, backends }: PreparedRoute): FeatureEntries {
+function entriesOf({ objects, id, features, backends }: PreparedRoute): FeatureEntries {
   const compiled = (features?.compiled ?? []).filter((one) => one !== undefined);
-  const objects = [route.origin.object];
-  const owned = (entry: Omit<MapEntry, 'objects'>): MapEntry => ({ ...entry, objects });
+  const owned = (entry: Omit<MapEntry, 'objects'>): MapEntry => Object.freeze({ ...entry, objects });
   const lists = compiled.flatMap(({ features: { basicAuth } }) =>
     basicAuth ? userEntries(id, basicAuth.users) : [],
   );
   const files = backends.flatMap(({ ref }) => (ref.features?.tls ? tlsFiles(ref.features.tls) : []));
   return {
-    programs: compiled.flatMap(({ program }) => program.entries),
+    programs: compiled.flatMap(({ program }) => program.entries).map((entry) => Object.freeze(entry)),
     users: lists.flatMap(({ users }) => users).map(owned),
     userlist: lists.flatMap(({ userlist }) => userlist).map(owned),
     authorities: files.flatMap(({ authorities }) => authorities).map(owned),

@@ -1,4 +1,4 @@
-import type { StoreView } from '@haptic/core/contract';
+import type { WatchView } from '@haptic/core/contract';
 import type { PreparedRoute } from '../prepared-route.ts';
 import type { BackendRef } from '../route.ts';
 import { isExternalName, servicePort } from '../service-port.ts';
@@ -7,7 +7,11 @@ import { describeRoute } from '../shadow.ts';
 import type { Call } from './callee.ts';
 
 /** The settings that allow features. The library enforces them. */
-type Permissions = Readonly<Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf', boolean>>;
+export type Permissions = Readonly<
+  Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf' | 'watchesPods', boolean>
+>;
+
+type Services = Pick<WatchView, 'get'>;
 
 /** False for most routes, whose features depend on no setting and no further object. */
 export function mayWarn({ features, backends }: PreparedRoute): boolean {
@@ -22,7 +26,7 @@ export function mayWarn({ features, backends }: PreparedRoute): boolean {
 export function warningsOf(
   { route, features, backends }: PreparedRoute,
   permissions: Permissions | undefined,
-  view: StoreView,
+  services: Services,
 ): readonly RouteWarning[] {
   const { object } = route.origin;
   const warning = (reason: string, effect: string, why: string | undefined): RouteWarning[] => {
@@ -42,13 +46,13 @@ export function warningsOf(
     ),
     ...warning('FeatureInvalid', 'answers 503', features?.problem),
     ...backends.flatMap(({ ref }) =>
-      warning('FeatureUnavailable', 'answers 503', whyRefused(ref, permissions, view)),
+      warning('FeatureUnavailable', 'answers 503', whyRefused(ref, permissions)),
     ),
     ...calls.flatMap((call) => {
       return warning(
         'FeatureUnavailable',
         `cannot reach its ${call.role}`,
-        whyUnreachable(call, object.namespace, permissions, view),
+        whyUnreachable(call, object.namespace, permissions, services),
       );
     }),
   ];
@@ -63,12 +67,11 @@ export function notIncludedWarning({ route, features }: PreparedRoute): readonly
 
 function whyRefused(
   { features = {} }: BackendRef,
-  { snippets }: Permissions,
-  view: StoreView,
+  { snippets, watchesPods }: Permissions,
 ): string | undefined {
   if (features.snippet && !snippets)
     return 'it has a snippet, which settings.features.snippets does not allow';
-  if ((features.podLabels ?? features.podWeights) && !view.watches.includes('pods'))
+  if ((features.podLabels ?? features.podWeights) && !watchesPods)
     return 'it selects pods by label, but there is no watch "pods"';
   return undefined;
 }
@@ -77,12 +80,12 @@ function whyUnreachable(
   { backend, namespace }: Call,
   from: string,
   permissions: Permissions,
-  view: StoreView,
+  services: Services,
 ): string | undefined {
   if (namespace !== undefined && namespace !== from && !permissions.otherNamespaces) {
     return `settings.features.otherNamespaces does not allow the namespace ${namespace}`;
   }
-  const service = backend && view.watch('services').get(backend.namespace, backend.service);
+  const service = backend && services.get(backend.namespace, backend.service);
   if (backend === undefined || (service && isExternalName(service))) {
     return permissions.externalNames
       ? undefined

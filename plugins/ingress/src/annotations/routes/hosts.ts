@@ -1,4 +1,4 @@
-import type { HostPattern, Route, Rule } from '@haptic/routing';
+import { NONE, type Groups, type HostPattern, type List, type Route, type Rule } from '@haptic/routing';
 import type { ReadIngress, ReadRule } from '../readings.ts';
 import { protectionsOf, type Protections } from './protections.ts';
 
@@ -38,32 +38,41 @@ interface Host {
   ruling?: Map<string, ReadRule>;
   /** The oldest rule with aliases, by the same keys. */
   aliasing?: Map<string, ReadRule>;
+  /** By the same keys; filled on demand. */
+  protections?: Map<string, Protections>;
 }
 
-/** Answers what annotations need to know of the other Ingresses. */
+/** How a rule affects the other rules of its host. */
+interface Influence {
+  readonly role: 'aliasing' | 'ruling' | 'canary' | 'regexes';
+  readonly rule: ReadRule;
+}
+
+interface HostIndex {
+  has(name: string): boolean;
+  get(name: string): Host | undefined;
+}
+
+/** Answers what annotations need to know of the other Ingresses, for the functions of lists. */
 export class Hosts {
-  readonly #ingresses: readonly ReadIngress[];
   readonly #options: HostOptions;
   /** Hosts with rules that affect other rules: canaries, aliases, `host-regex` or `host-rules`. Most clusters have few. */
-  readonly #affecting = new Map<string, Host>();
-  readonly #protections = new Map<string, Protections>();
-  #all: Map<string, Host> | undefined;
+  readonly #affecting: HostIndex;
+  readonly #served: HostIndex;
 
-  constructor(ingresses: readonly ReadIngress[], options: HostOptions) {
-    this.#ingresses = ingresses;
+  constructor(ingresses: List<ReadIngress>, options: HostOptions) {
     this.#options = options;
-    for (const { rules, isQuarantined } of ingresses) {
-      const [first] = rules;
-      if (first?.effect.model.rules?.aliases && !isCanary(first)) this.#keepOldest('aliasing', first);
-      for (const rule of rules) {
-        if (!isCanary(rule) && hostRulesOf(rule)) this.#keepOldest('ruling', rule);
-        if (isCanary(rule)) {
-          if (!isQuarantined && !rule.effect.closed) add(this.#affecting, rule);
-        } else if (rule.effect.model.rules?.pathType === 'host-regex') {
-          (hostOf(this.#affecting, rule).regexes ??= new Set()).add(namespaceOf(rule.route));
-        }
-      }
-    }
+    const influences = ingresses.flatMap(influencesOf).groupBy(({ rule }) => hostName(rule.route.host));
+    this.#affecting = hostIndex(influences, (host, { role, rule }) => {
+      if (role === 'canary') add(host, rule);
+      else if (role === 'regexes') (host.regexes ??= new Set()).add(namespaceOf(rule.route));
+      else this.#keepOldest((host[role] ??= new Map()), rule);
+    });
+    const served = ingresses.flatMap(({ rules }) => rules).filter((rule) => !isCanary(rule));
+    this.#served = hostIndex(
+      served.groupBy(({ route }) => hostName(route.host)),
+      add,
+    );
   }
 
   affects({ host }: Route): boolean {
@@ -91,13 +100,14 @@ export class Hosts {
 
   /** The access checks of all rules with the host and namespace of a route. */
   protections(own: Route): Protections {
-    const [name, reach] = [hostName(own.host), this.#reach(own)];
-    const key = `${name} ${reach}`;
-    if (!this.#protections.has(key)) {
-      const rules = [...(this.#served().get(name)?.rules.values() ?? [])].flat();
-      this.#protections.set(key, protectionsOf(rules.filter(({ route }) => this.#reach(route) === reach)));
+    const [host, reach] = [this.#served.get(hostName(own.host)), this.#reach(own)];
+    if (host === undefined) return protectionsOf(NONE);
+    host.protections ??= new Map();
+    if (!host.protections.has(reach)) {
+      const rules = [...host.rules.values()].flat();
+      host.protections.set(reach, protectionsOf(rules.filter(({ route }) => this.#reach(route) === reach)));
     }
-    return this.#protections.get(key)!;
+    return host.protections.get(reach)!;
   }
 
   /** The oldest canary with the host and path of a route. */
@@ -106,17 +116,17 @@ export class Hosts {
   }
 
   hasMain(canary: Route): boolean {
-    return this.#partner(this.#served(), canary) !== undefined;
+    return this.#partner(this.#served, canary) !== undefined;
   }
 
   isTaken(name: string): boolean {
-    return this.#served().has(name);
+    return this.#served.has(name);
   }
 
   /** Whether a rule of the route's host matches every path. */
   hasCatchAll({ host }: Route): boolean {
     return (
-      this.#served()
+      this.#served
         .get(hostName(host))
         ?.rules.get('/')
         ?.some(({ route, isBare }) => route.path.kind === 'prefix' && !isBare) === true
@@ -125,7 +135,7 @@ export class Hosts {
 
   /** Whether another Ingress of the namespace has the exact path `/` on the route's host. */
   hasExactRoot(own: Route): boolean {
-    const rules = this.#served().get(hostName(own.host))?.rules.get('/') ?? [];
+    const rules = this.#served.get(hostName(own.host))?.rules.get('/') ?? [];
     return rules.some(
       ({ route }) =>
         route.path.kind === 'exact' &&
@@ -136,13 +146,12 @@ export class Hosts {
 
   /** A route with this path in the same host and namespace. */
   routeAt(beside: Route, path: string): Route | undefined {
-    const rules = this.#served().get(hostName(beside.host))?.rules;
+    const rules = this.#served.get(hostName(beside.host))?.rules;
     const candidates = [...(rules?.get(path) ?? []), ...(rules?.get(`${path}/`) ?? [])];
     return candidates.find(({ route }) => namespaceOf(route) === namespaceOf(beside))?.route;
   }
 
-  #keepOldest(role: 'ruling' | 'aliasing', rule: ReadRule): void {
-    const oldest = (hostOf(this.#affecting, rule)[role] ??= new Map<string, ReadRule>());
+  #keepOldest(oldest: Map<string, ReadRule>, rule: ReadRule): void {
     const other = oldest.get(this.#reach(rule.route));
     if (other === undefined || age(rule) < age(other)) oldest.set(this.#reach(rule.route), rule);
   }
@@ -151,7 +160,7 @@ export class Hosts {
     return this.#options.crossNamespace && !this.#options.isStrict ? '' : namespaceOf(route);
   }
 
-  #partner(hosts: ReadonlyMap<string, Host>, own: Route): ReadRule | undefined {
+  #partner(hosts: HostIndex, own: Route): ReadRule | undefined {
     const { crossNamespace, isStrict } = this.#options;
     return hosts
       .get(hostName(own.host))
@@ -162,25 +171,40 @@ export class Hosts {
       )
       .toSorted((a, b) => age(a) - age(b))[0];
   }
+}
 
-  #served(): ReadonlyMap<string, Host> {
-    if (this.#all === undefined) {
-      this.#all = new Map();
-      for (const { rules } of this.#ingresses)
-        for (const rule of rules) if (!isCanary(rule)) add(this.#all, rule);
+function influencesOf({ rules, isQuarantined }: ReadIngress): readonly Influence[] {
+  const found: Influence[] = [];
+  for (const rule of rules) {
+    const { model, closed } = rule.effect;
+    if (isCanary(rule)) {
+      if (!isQuarantined && !closed) found.push({ role: 'canary', rule });
+      continue;
     }
-    return this.#all;
+    if (rule === rules[0] && model.rules?.aliases) found.push({ role: 'aliasing', rule });
+    if (hostRulesOf(rule)) found.push({ role: 'ruling', rule });
+    if (model.rules?.pathType === 'host-regex') found.push({ role: 'regexes', rule });
   }
+  return found;
 }
 
-function hostOf(hosts: Map<string, Host>, { route }: ReadRule): Host {
-  const name = hostName(route.host);
-  if (!hosts.has(name)) hosts.set(name, { rules: new Map() });
-  return hosts.get(name)!;
+/** Builds a host from its group when it is first asked for. */
+function hostIndex<T>(groups: Groups<string, T>, include: (host: Host, item: T) => void): HostIndex {
+  const known = new WeakMap<readonly T[], Host>();
+  return {
+    has: (name) => groups.has(name),
+    get(name) {
+      const items = groups.get(name);
+      if (items.length === 0 || known.has(items)) return known.get(items);
+      const host: Host = { rules: new Map() };
+      for (const item of items) include(host, item);
+      known.set(items, host);
+      return host;
+    },
+  };
 }
 
-function add(hosts: Map<string, Host>, rule: ReadRule): void {
-  const { rules } = hostOf(hosts, rule);
+function add({ rules }: Host, rule: ReadRule): void {
   const { value } = rule.route.path;
   if (rules.get(value)?.push(rule) === undefined) rules.set(value, [rule]);
 }

@@ -1,0 +1,86 @@
+import type { KubeObject } from '@haptic/core/contract';
+import {
+  changedKeys,
+  Input,
+  joined,
+  ListInput,
+  sameItems,
+  type Route,
+  type RouteWarning,
+} from '@haptic/routing';
+import { isFault, namespaceOf } from '../api/common.ts';
+import { ROUTE_WATCHES } from '../api/route.ts';
+import type { Topology } from '../gateways/topology.ts';
+import { watchOf } from '../reading/cluster.ts';
+import type { Stream } from './stream-rule.ts';
+import { translateRoute, translateUnavailable, type TranslatedRoute } from './translate.ts';
+
+/** The watches in which translations of routes look up objects by name, and those that they read by namespace. */
+const BY_NAME = [
+  'services',
+  'haproxyroutepolicies',
+  'gatewayNamespaces',
+  'gatewaySecrets',
+  'gatewayConfigMaps',
+  'gatewaySlices',
+];
+const BY_NAMESPACE = ['referencegrants', 'backendtlspolicies'];
+
+export interface TranslatedRoutes {
+  readonly translated: readonly TranslatedRoute[];
+  readonly routes: readonly Route[];
+  readonly streams: readonly Stream[];
+  readonly warnings: readonly RouteWarning[];
+}
+
+/** The routes of one store. A route is translated again when it, or something that it refers to, has changed. */
+export class RouteLists {
+  readonly #topology = new Input<Topology>();
+  readonly #kinds = Object.values(ROUTE_WATCHES).map((watch) => ({
+    watch,
+    objects: new ListInput<KubeObject>(),
+    quarantined: new ListInput<KubeObject>(),
+  }));
+  readonly #translated = new ListInput<TranslatedRoute>().concat(
+    ...this.#kinds.flatMap(({ objects, quarantined }) => [
+      objects.map((object) => translateRoute(object, this.#topology)),
+      quarantined.map((object) => translateUnavailable(object, this.#topology)),
+    ]),
+  );
+  readonly #routes = this.#translated.flatMap(({ routes }) => routes);
+  readonly #streams = this.#translated.flatMap(({ streams }) => streams);
+  readonly #warnings = this.#translated.flatMap(({ warnings }) => warnings);
+
+  read(topology: Topology): TranslatedRoutes {
+    // Until its first lookup, every change in a watch starts a render.
+    for (const name of [...BY_NAME, ...BY_NAMESPACE]) watchOf(topology, name).get('', '');
+    this.#topology.set(topology, changedObjects(topology, this.#topology.value));
+    for (const { watch, objects, quarantined } of this.#kinds) {
+      objects.set(watchOf(topology, watch).list());
+      quarantined.set(watchOf(topology, watch).unavailable());
+    }
+    return {
+      translated: this.#translated.toArray(),
+      routes: this.#routes.toArray(),
+      streams: this.#streams.toArray(),
+      warnings: this.#warnings.toArray(),
+    };
+  }
+}
+
+/** The keys of the lookups that may have another answer. Undefined: all. */
+function changedObjects(now: Topology, before: Topology | undefined): readonly string[] | undefined {
+  if (before === undefined || !sameItems(unkeyed(now), unkeyed(before))) return undefined;
+  const keys = [
+    ...BY_NAME.map((name) => changedKeys(watchOf(now, name), watchOf(before, name))),
+    ...BY_NAMESPACE.map((name) => changedKeys(watchOf(now, name), watchOf(before, name), namespaceOf)),
+  ];
+  return keys.every((some) => some !== undefined) ? joined(keys) : undefined;
+}
+
+/** All that lookups without a key depend on. */
+function unkeyed(topology: Topology): readonly unknown[] {
+  const { settings, gateways, sockets } = topology;
+  const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));
+  return [settings, ...gateways, ...keys, ...watchOf(topology, 'backendtlspolicies').unavailable()];
+}

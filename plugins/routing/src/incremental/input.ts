@@ -1,0 +1,64 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
+import { changes, Source } from './reads.ts';
+
+const whole = <S>(state: S): S => state;
+
+/** A value that the functions of lists may read. It must be set before the first read. */
+export class Input<S> {
+  #state!: S;
+  readonly #source = new Source(() => this.#state);
+
+  get value(): S {
+    return this.ask(whole);
+  }
+
+  /** Depends only on the answer. The question is repeated after `set` has named its key, or was called without keys. */
+  ask<T>(question: (state: S) => T, key?: string): T {
+    return this.#source.ask(question, key);
+  }
+
+  set(state: S, changedKeys?: readonly string[]): void {
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#source.announce(changedKeys);
+    changes.count += 1;
+  }
+
+  /** For plain data that each render makes anew. */
+  setUnlessEqual(state: S): void {
+    if (!isDeepStrictEqual(state, this.#state)) this.set(state);
+  }
+}
+
+/** The key for questions about one object. */
+export function objectKey(namespace: string | undefined, name: string): string {
+  return `${namespace ?? ''}/${name}`;
+}
+
+/** The keys of the objects that differ between two states of a watch. Undefined: all may differ. */
+export function changedKeys(
+  now: WatchView | undefined,
+  before: WatchView | undefined,
+  keyOf = ({ metadata }: KubeObject): string => objectKey(metadata.namespace, metadata.name),
+): readonly string[] | undefined {
+  return now === before ? [] : before && now?.changedSince?.(before)?.map(keyOf);
+}
+
+/** A watch in which the functions of lists look up objects by name. */
+export class WatchInput {
+  readonly #watch = new Input<WatchView | undefined>();
+
+  set(watch: WatchView | undefined): void {
+    this.#watch.set(watch, changedKeys(watch, this.#watch.value));
+  }
+
+  get(namespace: string, name: string): KubeObject | undefined {
+    return this.#watch.ask((watch) => watch?.get(namespace, name), objectKey(namespace, name));
+  }
+}
+
+/** Undefined if the configuration has no such watch. */
+export function optionalWatch(view: StoreView, name: string): WatchView | undefined {
+  return view.watches.includes(name) ? view.watch(name) : undefined;
+}

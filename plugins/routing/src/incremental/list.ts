@@ -1,0 +1,151 @@
+import { cut, joined, NONE, orBefore, type Chunks } from './chunks.ts';
+import { Grouping } from './grouping.ts';
+import { Mapping } from './mapping.ts';
+import { changes, Reader, Source } from './reads.ts';
+import { lastResult } from './reuse.ts';
+
+/**
+ * A list that follows its inputs at the cost of their changes. Derive lists once, set the inputs in each render, and call `toArray`.
+ * A list that is never read costs nothing.
+ *
+ * The functions of `map`, `filter` and `flatMap` run for new items, and again when something that they have read from an `Input` or
+ * from `Groups` has changed. They must depend on no other changing state. Functions for keys depend on the item alone.
+ */
+export class List<T> {
+  readonly #update: () => Chunks<T>;
+  #updatedAt = -1;
+  #chunks: Chunks<T> = NONE;
+  #flat: { readonly chunks: Chunks<T>; readonly items: readonly T[] } | undefined;
+
+  constructor(update: () => Chunks<T>) {
+    this.#update = update;
+  }
+
+  /** The same array while the items are the same objects. Not for the functions of other lists. */
+  toArray(): readonly T[] {
+    const chunks = this.chunks();
+    if (this.#flat?.chunks !== chunks)
+      this.#flat = { chunks, items: orBefore(joined(chunks), this.#flat?.items) };
+    return this.#flat.items;
+  }
+
+  /** Undefined results are left out. `before` is the former result for the item, which `compute` may return again. */
+  map<U>(compute: (item: T, before: U | undefined) => U | undefined): List<U> {
+    const mapping = new Mapping(compute, defined<U>);
+    return new List(() => mapping.update(this.chunks()));
+  }
+
+  filter<U extends T>(keeps: (item: T) => item is U): List<U>;
+  filter(keeps: (item: T) => boolean): List<T>;
+  filter(keeps: (item: T) => boolean): List<T> {
+    return this.map((item) => (keeps(item) ? item : undefined));
+  }
+
+  flatMap<U>(compute: (item: T) => readonly U[]): List<U> {
+    const mapping = new Mapping((item: T) => orBefore(compute(item)), flattened<U>);
+    return new List(() => mapping.update(this.chunks()));
+  }
+
+  /** Empty, and without any cost, while the condition is false. The condition reads inputs. */
+  when(condition: () => boolean): List<T> {
+    return new List(() => (condition() ? this.chunks() : NONE));
+  }
+
+  concat(...others: readonly List<T>[]): List<T> {
+    return new List(() => joined([this, ...others].map((list) => list.chunks())));
+  }
+
+  /** Sorts all items again after each change: for short lists. */
+  toSorted(compare: (a: T, b: T) => number): List<T> {
+    const sort = lastResult((items: readonly T[]) => cut(items.toSorted(compare), NONE));
+    return new List(() => sort(this.toArray()));
+  }
+
+  groupBy<K>(keyOf: (item: T) => K): Groups<K, T> {
+    return new Groups(() => this.chunks(), new Grouping(keyOf, 'all'));
+  }
+
+  /** The first item with each key. */
+  unique(keyOf: (item: T) => unknown): List<T> {
+    return new Groups(() => this.chunks(), new Grouping(keyOf, 'first')).map((items) => items[0]);
+  }
+
+  protected chunks(): Chunks<T> {
+    if (this.#updatedAt !== changes.count) {
+      this.#chunks = orBefore(Reader.record(undefined, this.#update), this.#chunks);
+      this.#updatedAt = changes.count;
+    }
+    return this.#chunks;
+  }
+}
+
+/** The groups of a list, in the order of their first items. */
+export class Groups<K, T> extends List<readonly T[]> {
+  readonly #source: Source<Pick<Grouping<K, T>, 'get'>>;
+
+  constructor(input: () => Chunks<T>, grouping: Grouping<K, T>) {
+    super(() => {
+      this.#source.announce(grouping.update(input()));
+      return grouping.output;
+    });
+    this.#source = new Source(() => {
+      this.chunks();
+      return grouping;
+    });
+  }
+
+  get(key: K): readonly T[] {
+    return this.#source.ask(itemsOf, key);
+  }
+
+  has(key: K): boolean {
+    return this.#source.ask(hasItems, key);
+  }
+}
+
+/** A list that is set from an array. Changes are found by comparing its items by identity. */
+export class ListInput<T> extends List<T> {
+  #items: readonly T[] = NONE;
+  #isCut = true;
+  #cut: Chunks<T> = NONE;
+
+  constructor() {
+    super(() => {
+      if (!this.#isCut) this.#cut = cut(unfrozen(this.#items), this.#cut);
+      this.#isCut = true;
+      return this.#cut;
+    });
+  }
+
+  set(items: readonly T[]): void {
+    if (items === this.#items && (items === NONE || Object.isFrozen(items))) return;
+    this.#isCut = false;
+    this.#items = items;
+    changes.count += 1;
+  }
+}
+
+/** V8 reads frozen arrays slowly, and all arrays in code that has met one. */
+function unfrozen<T>(items: readonly T[]): readonly T[] {
+  return Object.isFrozen(items) ? [...items] : items;
+}
+
+function itemsOf<K, T>(grouping: Pick<Grouping<K, T>, 'get'>, key: K): readonly T[] {
+  return grouping.get(key);
+}
+
+function hasItems<K>(grouping: Pick<Grouping<K, unknown>, 'get'>, key: K): boolean {
+  return grouping.get(key).length > 0;
+}
+
+function defined<T>(values: readonly (T | undefined)[]): readonly T[] {
+  return values.includes(undefined)
+    ? values.filter((value) => value !== undefined)
+    : (values as readonly T[]);
+}
+
+function flattened<T>(lists: readonly (readonly T[])[]): readonly T[] {
+  const all: T[] = [];
+  for (const list of lists) for (let index = 0; index < list.length; index += 1) all.push(list[index]!);
+  return all;
+}

@@ -1,0 +1,99 @@
+import { sameItems } from '../same-items.ts';
+import { NONE } from './chunks.ts';
+
+/** Counts the changes of all inputs. A list that was updated at this count is current. */
+export const changes = { count: 0 };
+
+/** A question that was asked for one item of a list. Its result holds while the answer stays. */
+export interface Read {
+  readonly source: Source<unknown>;
+  readonly key: unknown;
+  question(state: unknown, key: unknown): unknown;
+  readonly answer: unknown;
+}
+
+/** With more changed keys than this, all questions are asked again. */
+const MOST_KEYS = 2000;
+
+let active: Reader | undefined;
+
+/** Records what the function of one list reads, and learns which of it has changed. */
+export class Reader {
+  readonly sources = new Set<Source<unknown>>();
+  /** Undefined: any key may have changed. */
+  changed: Set<unknown> | undefined = new Set();
+  #reads: Read[] = [];
+  #last: readonly Read[] = NONE;
+
+  static record<T>(reader: Reader | undefined, work: () => T): T {
+    const outer = active;
+    active = reader;
+    if (reader) reader.#reads = [];
+    try {
+      return work();
+    } finally {
+      active = outer;
+    }
+  }
+
+  add(read: Read): void {
+    if (this.#reads.at(-1) !== read) this.#reads.push(read);
+  }
+
+  /** The reads since the last call. Items with the same reads share one array. */
+  take(): readonly Read[] {
+    if (this.#reads.length === 0) return NONE;
+    if (!sameItems(this.#reads, this.#last)) this.#last = this.#reads.slice();
+    // Setting the length would give up the array's memory.
+    while (this.#reads.length > 0) this.#reads.pop();
+    return this.#last;
+  }
+
+  holds(reads: readonly Read[]): boolean {
+    if (this.changed?.size === 0) return true;
+    for (const read of reads) {
+      if (this.changed?.has(read.key) === false) continue;
+      if (!isSameAnswer(read.question(read.source.current(), read.key), read.answer)) return false;
+    }
+    return true;
+  }
+}
+
+export function isSameAnswer(a: unknown, b: unknown): boolean {
+  return a === b || (Array.isArray(a) && Array.isArray(b) && sameItems(a, b));
+}
+
+/** A state that the functions of lists may depend on. */
+export class Source<S> {
+  /** The state, brought up to date. The call is not recorded. */
+  readonly current: () => S;
+  readonly #readers = new Set<Reader>();
+  #last: Read | undefined;
+
+  constructor(current: () => S) {
+    this.current = current;
+  }
+
+  ask<T, K>(question: (state: S, key: K) => T, key: K): T {
+    const answer = question(this.current(), key);
+    if (active === undefined) return answer;
+    if (!this.#readers.has(active)) {
+      this.#readers.add(active);
+      active.sources.add(this);
+    }
+    if (this.#last?.question !== question || this.#last.key !== key || this.#last.answer !== answer)
+      this.#last = { source: this, key, question, answer };
+    active.add(this.#last);
+    return answer;
+  }
+
+  /** @param keys Those of the questions that may have another answer. Undefined: all. */
+  announce(keys: readonly unknown[] | undefined): void {
+    for (const reader of this.#readers) {
+      const { changed } = reader;
+      if (keys && changed && changed.size + keys.length <= MOST_KEYS)
+        for (const key of keys) changed.add(key);
+      else reader.changed = undefined;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { StoreView } from '@haptic/core/contract';
+import { isSameAnswer } from './reads.ts';
+
+/** Returns the last result again while the arguments are the same objects, or arrays of the same objects. */
+export function lastResult<A extends readonly unknown[], R>(compute: (...args: A) => R): (...args: A) => R {
+  let last: { readonly args: A; readonly result: R } | undefined;
+  return (...args) => {
+    const holds =
+      last?.args.length === args.length && last.args.every((arg, at) => isSameAnswer(arg, args[at]));
+    last = { args, result: holds ? last!.result : compute(...args) };
+    return last.result;
+  };
+}
+
+/** `before` if it is equal, so that later steps see no change. */
+export function orEqual<T>(value: T, before: T | undefined): T {
+  return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
+}
+
+const FIXTURES = {};
+
+/** One state for the views of each store, and one for all others. So a validation test does not empty the lists of a cluster. */
+export function perStore<T>(create: () => T): (view: StoreView) => T {
+  const states = new WeakMap<object, T>();
+  return ({ store = FIXTURES }) => {
+    if (!states.has(store)) states.set(store, create());
+    return states.get(store)!;
+  };
+}

@@ -1,0 +1,186 @@
+import { deepStrictEqual } from 'node:assert';
+import {
+  mergeJson,
+  TEMPLATE_NAMES,
+  type GlobalInput,
+  type JsonObject,
+  type KubeObject,
+  type MergedConfig,
+  type PluginDefinition,
+  type StoreView,
+} from '@haptic/core/contract';
+import { createHooks, Host, offer } from '@haptic/core/host';
+import { createNames } from '@haptic/core/templates';
+import { memoryLog } from '@haptic/core/testing';
+import gateway from '@haptic/gateway';
+import ingress from '@haptic/ingress';
+import { PUBLICATIONS, type Publication } from '@haptic/publish';
+import routing, { type Routing } from '@haptic/routing';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fixtureView, overlay, recordingView, Store } from '../../core/src/store/index.ts';
+import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
+import { gatewayClass } from '../gateway/objects.ts';
+import { ingressClass, site } from '../render/sites.ts';
+import { library, merged, sha256 } from './libraries.ts';
+import { gatewayObjects, ingressObjects } from './random-objects.ts';
+import { rsaPair, tlsSecret } from './tls-secrets.ts';
+
+const FEATURES = ['features', 'features-access', 'features-backends', 'features-http'];
+const NAMES = ['base', ...FEATURES, 'ingress', 'ssl', 'annotations', 'annotations-ingress-nginx', 'gateway'];
+const libraries = await Promise.all(NAMES.map((name) => library(name)));
+const ssl = { listeners: { 'i80-tls': { bind: '127.0.0.1:8443' } }, passthrough: true };
+const specs: readonly JsonObject[] = [
+  {},
+  { tenancy: { hosts: 'strict' }, settings: { defaultBackend: 'default/a:80', serverKeywords: 'check' } },
+  {
+    controller: { budgets: { routes: 4, certificates: 1 } },
+    settings: { annotations: { crossNamespace: true } },
+  },
+];
+const configs = specs.map((spec) => merged(libraries, mergeJson({ settings: { ssl } }, spec)));
+const { watchedResources } = configs[0]!;
+
+/** Starts the plugins. The result gives all that templates and the status writer get of them. */
+async function models(plugins: readonly PluginDefinition[] = [routing, ingress, gateway]) {
+  const names = createNames(sha256);
+  const publications: Publication[] = [];
+  const host = await Host.start({
+    hooks: createHooks(),
+    observers: [],
+    plugins: plugins.map((plugin) => ({ plugin })),
+    log: memoryLog(),
+    services: [
+      offer(TEMPLATE_NAMES, names),
+      offer(PUBLICATIONS, { add: (one) => void publications.push(one) }),
+    ],
+  });
+  await host.close();
+  return (view: StoreView, config: MergedConfig) => {
+    const input = { view, config, settings: config.settings } as GlobalInput;
+    const build = (name: string) => names.globals.get(name)!.build(input, undefined);
+    // Each process makes its own.
+    const { defaultCertificate: _, ...tables } = build('routing') as Routing;
+    const statuses = publications[0]!.statuses(input).map(({ object, content }) => ({ object, content }));
+    return { tables, ingress: build('ingress'), gateway: build('gateway'), statuses };
+  };
+}
+
+function watchesOf({ kind }: KubeObject): readonly string[] {
+  return Object.entries(watchedResources).flatMap(([watch, { resources, labelSelector }]) =>
+    resources === pluralOf(kind) && !labelSelector ? watch : [],
+  );
+}
+
+function put(store: Store, objects: readonly KubeObject[]): Store {
+  for (const object of objects)
+    for (const watch of watchesOf(object)) store.apply(watch, { upserts: [object], deletes: [] });
+  return store;
+}
+
+/** A view whose lookups by name throw after some have succeeded. */
+function failing(view: StoreView, successes: number): StoreView {
+  return {
+    ...view,
+    watch(name) {
+      const watch = view.watch(name);
+      return {
+        served: true,
+        list: () => watch.list(),
+        by: (...keys) => watch.by(...keys),
+        unavailable: () => watch.unavailable(),
+        get(...keys) {
+          if (successes-- <= 0) throw new RangeError('lookup failed');
+          return watch.get(...keys);
+        },
+      };
+    },
+  };
+}
+
+const actions = fc.constantFrom(
+  'put',
+  'put',
+  'put',
+  'put',
+  'put',
+  'delete',
+  'propose',
+  'quarantine',
+  'fail',
+  'test',
+  'configure',
+);
+
+test.each([
+  ['Ingresses with TLS and annotations', ingressObjects],
+  ['Gateway API', gatewayObjects],
+])(
+  '%s: after each edit, and between other renders, the models equal those of a new process',
+  async (_, objects) => {
+    const steps = fc.array(fc.tuple(actions, objects, fc.nat(40)), { minLength: 25, maxLength: 25 });
+    const start = fc.array(objects, { minLength: 25, maxLength: 25 });
+    const property = fc.asyncProperty(
+      start,
+      steps,
+      fc.constantFrom(...configs),
+      async (first, edits, config) => {
+        const store = put(new Store(watchedResources), [ingressClass, gatewayClass, ...first]);
+        const warm = await models();
+        const expectCold = async (view: StoreView, of: MergedConfig, found = warm(recordingView(view), of)) =>
+          deepStrictEqual(found, (await models())(view, of));
+        let live = warm(recordingView(store.view()), config);
+        store.onChange((changes) => {
+          if (!changes.every((change) => store.isUnread(change)))
+            live = warm(recordingView(store.view()), config);
+        });
+        for (const [action, object, number] of edits) {
+          const { namespace = '', name } = object.metadata;
+          const watches = watchesOf(object);
+          const proposed = overlay(
+            store.view(),
+            watches.map((watch) =>
+              action === 'quarantine' ? { watch, unavailable: object } : { watch, object },
+            ),
+          );
+          if (action === 'put') put(store, [object]);
+          if (action === 'delete')
+            for (const watch of watches) store.apply(watch, { upserts: [], deletes: [{ namespace, name }] });
+          if (action === 'put' || action === 'delete') await expectCold(store.view(), config, live);
+          else if (action === 'configure') await expectCold(store.view(), configs[number % configs.length]!);
+          else if (action === 'test')
+            await expectCold(fixtureView(watchedResources, { [watches[0]!]: [object] }), config);
+          else if (action !== 'fail') await expectCold(proposed, config);
+          else
+            await Promise.try(warm, failing(proposed, number), config).catch((error: unknown) =>
+              expect(error).toBeInstanceOf(RangeError),
+            );
+        }
+      },
+    );
+    await fc.assert(property, { numRuns: process.env['HAPTIC_SOAK'] === '1' ? 200 : 10, endOnFailure: true });
+  },
+);
+
+test('a change makes new objects only for what it touches, also after a proposal and a validation test', async () => {
+  const [config, build, pair] = [configs[0]!, await models(), await rsaPair('site', ['*.example.test'])];
+  const secure = (name: string) => [...site(name, { tls: true }), tlsSecret('default', name, pair)];
+  const store = put(new Store(watchedResources), [
+    ingressClass,
+    ...Array.from({ length: 150 }, (_, at) => secure(`app-${at}`)).flat(),
+  ]);
+  const before = build(store.view(), config).tables;
+  const members = Object.keys(before) as (keyof typeof before)[];
+  const same = build(store.view(), config).tables;
+  expect(members.filter((member) => same[member] !== before[member])).toEqual([]);
+
+  build(fixtureView(watchedResources, {}), config);
+  build(overlay(store.view(), [{ watch: 'ingresses', object: site('proposed')[0]! }]), config);
+  const after = build(put(store, secure('app-7-new')).view(), config).tables;
+  for (const member of ['hosts', 'paths', 'ids', 'backends', 'certificates', 'secureHosts'] as const) {
+    expect(
+      new Set<object>(after[member]).symmetricDifference(new Set<object>(before[member])).size,
+      member,
+    ).toBe(1);
+  }
+});
