@@ -1,9 +1,16 @@
-import { traffic } from '../../test/haproxy/traffic.ts';
 import { until } from '../../test/haproxy/until.ts';
 import { closedLoop, MIB, percentile, residentMemory } from '../../test/kube/scale/measure.ts';
-import { siteHost } from '../../test/kube/scale/objects.ts';
-import { annotatedChange, coldStart, moveEndpoints, newSite, replacedPod, type Sample } from './scenarios.ts';
+import {
+  annotatedChange,
+  coldStart,
+  killedPod,
+  moveEndpoints,
+  newSite,
+  replacedPod,
+  type Sample,
+} from './scenarios.ts';
 import { Sites } from './sites.ts';
+import { SteadyRequests } from './steady-requests.ts';
 import type { Started, Subject } from './subjects.ts';
 
 export const SCENARIOS = ['start', 'propagation', 'churn', 'endpoints', 'killed', 'corpus'] as const;
@@ -32,11 +39,13 @@ export interface MeasureOptions {
   readonly certificates: boolean;
 }
 
+type Change = (sites: Sites, sample: number, requests: SteadyRequests) => Promise<Sample>;
+
 const CHANGES = {
   propagation: newSite,
   churn: newSite,
-  endpoints: (sites: Sites) => replacedPod(sites),
-  killed: (sites: Sites) => replacedPod(sites, { isKilled: true }),
+  endpoints: replacedPod,
+  killed: killedPod,
   corpus: annotatedChange,
 };
 
@@ -80,23 +89,13 @@ type Summary = Pick<Result, 'samples' | 'p50Ms' | 'p99Ms' | 'floorP50Ms' | 'wron
 
 async function underTraffic(
   sites: Sites,
-  change: (sites: Sites, sample: number) => Promise<Sample>,
+  change: Change,
   count: number,
 ): Promise<Summary & Pick<Result, 'failedRequests'>> {
   const samples: Sample[] = [];
-  let failedRequests = 0;
-  while (samples.length < count) {
-    const requests = traffic({
-      port: sites.world.port,
-      host: siteHost(0),
-      clients: 1,
-      keepAlive: true,
-      pauseMs: 4,
-    });
-    samples.push(await change(sites, samples.length));
-    failedRequests += (await requests.stop()).failed;
-  }
-  return { ...summary(samples), failedRequests };
+  using requests = new SteadyRequests(sites);
+  while (samples.length < count) samples.push(await change(sites, samples.length, requests));
+  return { ...summary(samples), failedRequests: await requests.failed() };
 }
 
 function summary(samples: readonly Sample[]): Summary {

@@ -4,6 +4,7 @@ import { timeUntil } from '../../test/kube/scale/measure.ts';
 import { resources } from '../../test/kube/scale/objects.ts';
 import { annotatedSite } from './corpus.ts';
 import type { Sites } from './sites.ts';
+import type { SteadyRequests } from './steady-requests.ts';
 
 export interface Sample {
   readonly ms: number;
@@ -31,15 +32,25 @@ export async function newSite(sites: Sites): Promise<Sample> {
 }
 
 /** From the write of an EndpointSlice to the first answer of its new endpoint. */
-export async function replacedPod(sites: Sites, { isKilled = false } = {}): Promise<Sample> {
+export async function replacedPod(sites: Sites): Promise<Sample> {
   await sleep(PAUSE_MS);
   const before = await sites.answer(0);
   const after = await sites.pod.startNext();
   const since = performance.now();
   await sites.pod.write();
   const floorMs = performance.now() - since;
-  if (isKilled) await sites.pod.stopFormer();
   return { floorMs, ...(await served(sites, 0, { since, before: [before], after })) };
+}
+
+/** The same, but the former pod ends when the write is answered. Only the steady requests are sent, so that their failures count. */
+export async function killedPod({ pod }: Sites, _sample: number, requests: SteadyRequests): Promise<Sample> {
+  await sleep(PAUSE_MS);
+  const answered = requests.untilAnswerOf(await pod.startNext());
+  const since = performance.now();
+  await pod.write();
+  const floorMs = performance.now() - since;
+  await Promise.all([pod.stopFormer(), answered]);
+  return { floorMs, ms: performance.now() - since, wrongStatuses: 0 };
 }
 
 /** From the write of an annotated site to its expected answer, or from the removal of its Ingress to the first 404. */

@@ -1,8 +1,8 @@
 import { collectionPath, objectPath, type Resource } from '@haptic/kube';
+import { Pool } from 'undici';
 import { CertificateAuthority } from '../../test/cluster/certificates.ts';
 import { currentMinor, TestCluster } from '../../test/cluster/index.ts';
 import { onCleanup } from '../../test/haproxy/cleanup.ts';
-import { request } from '../../test/haproxy/raw-request.ts';
 import { ingress, ingressClass, service, slice } from '../../test/kube/e2e/objects.ts';
 import type { Origins } from '../../test/kube/e2e/origins.ts';
 import { World } from '../../test/kube/e2e/world.ts';
@@ -19,10 +19,13 @@ export class Sites {
   readonly origins: Origins;
   readonly pod: MovingPod;
   readonly #authority: CertificateAuthority | undefined;
+  readonly #client: Pool;
   count = 0;
 
   private constructor(world: World, pods: ApplicationPods, authority: CertificateAuthority | undefined) {
     this.#authority = authority;
+    this.#client = new Pool(`http://127.0.0.1:${world.port}`, { headersTimeout: 10_000 });
+    onCleanup(() => this.#client.destroy());
     this.world = world;
     this.origins = { addresses: pods.addresses.slice(0, 1), port: PORT };
     this.pod = new MovingPod(world, pods);
@@ -71,8 +74,17 @@ export class Sites {
 
   /** The address of the server that answers, or the status of an error; 0 without an answer. */
   async answer(site: number): Promise<string | number> {
-    const response = await request(this.world.port, { host: siteHost(site) }).catch(() => undefined);
-    return response?.status === 200 ? response.body.toString() : (response?.status ?? 0);
+    try {
+      const { statusCode, body } = await this.#client.request({
+        method: 'GET',
+        path: '/',
+        headers: { host: siteHost(site) },
+      });
+      const text = await body.text();
+      return statusCode === 200 ? text : statusCode;
+    } catch {
+      return 0;
+    }
   }
 
   async #create(resource: Resource, body: object): Promise<void> {
