@@ -9,10 +9,16 @@ import {
   type RenderInput,
 } from '../contract/index.ts';
 import { verdictError, type Evaluation } from '../pipeline/index.ts';
-import { evaluateAround, evaluating, type Draft, type Quarantine } from '../quarantine/index.ts';
+import {
+  evaluateAround,
+  evaluating,
+  refusalError,
+  type Draft,
+  type Quarantine,
+} from '../quarantine/index.ts';
 import { refuseFailures, testConfig } from '../validation-tests/index.ts';
 import type { FetchedContents } from './contents.ts';
-import { ConfigRefusal, refusalError } from './errors.ts';
+import { ConfigRefusal } from './errors.ts';
 import type { LoopOptions } from './state.ts';
 import type { Watching } from '../store/index.ts';
 

@@ -22,18 +22,11 @@ import {
 } from '../contract/index.ts';
 import { noMeter, type EnabledPlugin, type Host } from '../host/index.ts';
 import { RelayMeter } from '../host/meter.ts';
-import type { Pipeline } from '../pipeline/index.ts';
+import { renderOnce, type OnceOptions, type Pipeline, type RenderedOnce } from '../pipeline/index.ts';
 import { Quarantine, type SecurityFieldsOfKinds } from '../quarantine/index.ts';
 import { FormerConfig, judgeProposal } from '../proposals/index.ts';
+import { validateOnce, type Validated, type ValidateOptions } from '../validation-tests/index.ts';
 import { Loop } from './loop.ts';
-import {
-  renderOnce,
-  validateOnce,
-  type OnceOptions,
-  type RenderedOnce,
-  type Validated,
-  type ValidateOptions,
-} from './once.ts';
 
 export interface ControllerOptions {
   /** With their options, in order; `createController` sets them up. */

@@ -1,48 +1,25 @@
 import {
   Cancelled,
-  hasNewSecretText,
   Refused,
   type HookContext,
   type Refusal,
   type Rendered,
   type RenderInput,
 } from '../contract/index.ts';
-import { verdictError, type Evaluation, type FirstPhase } from '../pipeline/index.ts';
-import {
-  evaluateAround,
-  retrial,
-  type Around,
-  type Attempt,
-  type Draft,
-  type Failure,
-} from '../quarantine/index.ts';
+import { verdictError, type FirstPhase } from '../pipeline/index.ts';
+import { refusalError, retrial, type Around, type Draft } from '../quarantine/index.ts';
 import { backoff } from '../tools/backoff.ts';
-import type { Trigger } from './changed-objects.ts';
 import type { Configurations } from './configurations.ts';
 import type { JudgedContents } from './contents.ts';
 import { sendEndpointsFirst } from './endpoints-first.ts';
-import { asError, refusalError } from './errors.ts';
+import { asError } from './errors.ts';
+import { evaluateRun, type Run } from './render-job.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type Context, type State } from './state.ts';
 import { sooner, type RequeueAfter } from './work-queue.ts';
 
 /** Shortest pause between two retries of quarantined objects, also after a retry without a verdict. Milliseconds. */
 const RETRY_PAUSE_MS = 1_000;
-
-interface Run {
-  readonly job: number;
-  readonly input: RenderInput;
-  readonly trigger: Trigger;
-  readonly signal: AbortSignal;
-  /** The refusal of a deployed plan. This render finds the objects at fault. */
-  readonly lateFailure: Failure | undefined;
-  /** The templates have run. The job only waits for judges. */
-  isRendered: boolean;
-  /** HAProxy refused one of its renders. */
-  isRefused: boolean;
-  /** It is not deployed before HAProxy has checked it. */
-  awaitsHaproxy?: true;
-}
 
 /** Renders the live objects, validates the result, and deploys it if it passes. */
 export class Reconciler {
@@ -84,7 +61,9 @@ export class Reconciler {
       signal,
       run: (signal) => {
         const context = { signal, caller: 'reconcile' } as const;
-        return isLeading ? this.#evaluate(run, context) : this.#follow(run, context);
+        const startNext = (): void =>
+          this.#context.queue.post(() => (this.#isWaiting ? { reconcile: 0 } : {}));
+        return isLeading ? evaluateRun(this.#context, run, context, startNext) : this.#follow(run, context);
       },
       done: (result) => {
         try {
@@ -174,67 +153,6 @@ export class Reconciler {
   #follow({ input }: Run, context: HookContext): Promise<Rendered> {
     const { pipeline, quarantine } = this.#context;
     return pipeline.render({ ...input, view: quarantine.effective(input) }, context);
-  }
-
-  /** Renders without the refused objects, including those of an earlier deployment. */
-  async #evaluate(run: Run, context: HookContext): Promise<Around<FirstPhase>> {
-    const { quarantine } = this.#context;
-    const { input, lateFailure } = run;
-    const attempt = this.#attempt(run, context);
-    if (lateFailure !== undefined) {
-      const around = await evaluateAround(quarantine.draft(input), input, attempt, lateFailure);
-      if (around.kind === 'evaluated' || around.failure !== lateFailure) return around;
-    }
-    return await evaluateAround(quarantine.draft(input), input, attempt);
-  }
-
-  /**
-   * Renders and validates once. All judges answer in validate-first mode and after a refusal; otherwise HAProxy's check may be
-   * left for later.
-   */
-  #attempt(run: Run, context: HookContext): Attempt<FirstPhase> {
-    const { pipeline, queue } = this.#context;
-    const { checks } = this.#state;
-    const validatesFirst = checks.validateFirstReason !== undefined;
-    return async (input) => {
-      const rendering = await pipeline.renderCandidate(input, context);
-      run.isRendered = true;
-      queue.post(() => (this.#isWaiting ? { reconcile: 0 } : {}));
-      const value: FirstPhase =
-        validatesFirst || run.isRefused
-          ? await this.#checkedFirst(run, pipeline.judge(rendering, context))
-          : await this.#completed(run, await pipeline.judgeFirstPhase(rendering, context), input, context);
-      if (value.kind === 'pending') return { value, rendered: rendering.candidate.rendered };
-      const { rendered, verdict, haproxy } = checks.remember(value.evaluation);
-      run.isRefused ||= haproxy.kind === 'refused';
-      return { value, rendered, verdict };
-    };
-  }
-
-  /** Completes a render with HAProxy's verdict if it must not be deployed without one, or if the verdict is known. */
-  async #completed(
-    run: Run,
-    first: FirstPhase,
-    input: RenderInput,
-    context: HookContext,
-  ): Promise<FirstPhase> {
-    const { pipeline } = this.#context;
-    const { contents, checks } = this.#state;
-    if (first.kind === 'complete') return first;
-    const { pending } = first;
-    const { rendered } = pending.candidate;
-    // The HAProxy of a pod logs a line that it refuses, so new secret text is checked here first.
-    if (contents.isUnvalidated(rendered, input.contents) || hasNewSecretText(rendered.plan, input.current))
-      return await this.#checkedFirst(run, pipeline.completeCheck(pending, context));
-    const known = checks.recall(rendered);
-    if (known === undefined) return first;
-    return { kind: 'complete', evaluation: await pipeline.recallCheck(pending, known, context) };
-  }
-
-  async #checkedFirst(run: Run, evaluation: Promise<Evaluation>): Promise<FirstPhase> {
-    run.awaitsHaproxy = true;
-    this.#context.queue.add({ endpoints: 0 });
-    return { kind: 'complete', evaluation: await evaluation };
   }
 
   #done(run: Run, result: Around<FirstPhase> | Rendered): RequeueAfter {

@@ -4,3 +4,4 @@ export { evaluateAround, evaluating, type Around, type Attempt, type Culprit } f
 export { Quarantine, type QuarantineOptions } from './quarantine.ts';
 export { retrial, type Retrial } from './retrial.ts';
 export { SecurityFieldsOfKinds } from './security-fields.ts';
+export { refusalError } from './refusal-error.ts';

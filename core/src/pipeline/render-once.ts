@@ -1,11 +1,13 @@
 import type { Fleet, FleetFacts, Hooks, JudgeBinary, MergedConfig, Rendered } from '../contract/index.ts';
-import type { ResourceSource, Verdict } from '../contract/index.ts';
+import type { Clock, Log, ResourceSource, Verdict } from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
-import { testConfig, type TestObserver, type TestReport } from '../validation-tests/index.ts';
 import { Watching } from '../store/index.ts';
-import type { LoopOptions } from './state.ts';
+import type { Pipeline } from './pipeline.ts';
 
-export interface OnceOptions extends Pick<LoopOptions, 'pipeline' | 'clock' | 'log'> {
+export interface OnceOptions {
+  readonly pipeline: Pipeline;
+  readonly clock: Clock;
+  readonly log: Log;
   readonly hooks: Pick<Hooks, 'validate'>;
   readonly fleet: Fleet | undefined;
   /** Undefined without a HAProxy program. */
@@ -20,18 +22,6 @@ export interface RenderedOnce {
   readonly verdict?: Verdict;
 }
 
-export interface ValidateOptions {
-  /** Only these tests. */
-  readonly only?: readonly string[] | undefined;
-  readonly observer?: TestObserver | undefined;
-}
-
-/** A configuration that merges and compiles, with the results of its tests. */
-export interface Validated {
-  readonly config: MergedConfig;
-  readonly report: TestReport;
-}
-
 /** The folders of HAProxy in pods of the chart. */
 const paths: FleetFacts['paths'] = Object.freeze({
   base: '/etc/haproxy',
@@ -41,7 +31,7 @@ const paths: FleetFacts['paths'] = Object.freeze({
 /** The newest supported version, used without a HAProxy program. */
 const NEWEST = '3.4.0';
 
-async function fleetFacts({ fleet, judge }: OnceOptions): Promise<FleetFacts> {
+export async function fleetFacts({ fleet, judge }: OnceOptions): Promise<FleetFacts> {
   const facts = fleet?.facts() ?? { paths };
   const haproxyVersion = facts.haproxyVersion ?? (await judge?.version()) ?? NEWEST;
   return Object.freeze({ ...facts, haproxyVersion });
@@ -67,21 +57,4 @@ export async function renderOnce(
   } finally {
     watching.stop();
   }
-}
-
-/** Loads, merges and compiles the configuration, and runs its tests, which use only their fixtures. @throws Refused */
-export async function validateOnce(
-  options: OnceOptions,
-  signal: AbortSignal,
-  { only, observer }: ValidateOptions,
-): Promise<Validated> {
-  const { pipeline, hooks, judge, clock } = options;
-  const context = { signal, caller: 'validate' } as const;
-  const merged = pipeline.merge(await pipeline.load(context));
-  const fleet = await fleetFacts({ ...options, fleet: undefined });
-  // Tests may use every kind of object, because fixtures need no API server.
-  const served = (): boolean => true;
-  const under = { pipeline, hooks, clock, merged, served, fleet, judge };
-  const selected = { ...(only && { only }), ...(observer && { observer }) };
-  return { config: merged, report: await testConfig({ ...under, ...selected }, context) };
 }

@@ -1,0 +1,72 @@
+import { hasNewSecretText, type HookContext, type RenderInput } from '../contract/index.ts';
+import type { Evaluation, FirstPhase, Rendering } from '../pipeline/index.ts';
+import { evaluateAround, type Around, type Attempt, type Failure } from '../quarantine/index.ts';
+import type { Trigger } from './changed-objects.ts';
+import type { Context } from './state.ts';
+
+export interface Run {
+  readonly job: number;
+  readonly input: RenderInput;
+  readonly trigger: Trigger;
+  readonly signal: AbortSignal;
+  /** The refusal of a deployed plan. This render finds the objects at fault. */
+  readonly lateFailure: Failure | undefined;
+  /** The templates have run. The job only waits for judges. */
+  isRendered: boolean;
+  /** HAProxy refused one of its renders. */
+  isRefused: boolean;
+  /** It is not deployed before HAProxy has checked it. */
+  awaitsHaproxy?: true;
+}
+
+/** Renders without the refused objects, including those of an earlier deployment. */
+export async function evaluateRun(
+  context: Context,
+  run: Run,
+  call: HookContext,
+  onRendered: () => void,
+): Promise<Around<FirstPhase>> {
+  const { quarantine, pipeline, queue, state } = context;
+  const { input, lateFailure } = run;
+  const validatesFirst = state.checks.validateFirstReason !== undefined;
+
+  const checkedFirst = async (evaluation: Promise<Evaluation>): Promise<FirstPhase> => {
+    run.awaitsHaproxy = true;
+    queue.add({ endpoints: 0 });
+    return { kind: 'complete', evaluation: await evaluation };
+  };
+
+  /** Leaves HAProxy's check for later, unless the render must not be deployed without it, or the verdict is known. */
+  const judge = async (rendering: Rendering): Promise<FirstPhase> => {
+    if (validatesFirst || run.isRefused) return await checkedFirst(pipeline.judge(rendering, call));
+    const first = await pipeline.judgeFirstPhase(rendering, call);
+    if (first.kind === 'complete') return first;
+    const { rendered } = rendering.candidate;
+    // The HAProxy of a pod logs a line that it refuses, so new secret text is checked here first.
+    if (
+      state.contents.isUnvalidated(rendered, input.contents) ||
+      hasNewSecretText(rendered.plan, input.current)
+    )
+      return await checkedFirst(pipeline.completeCheck(first.pending, call));
+    const known = state.checks.recall(rendered);
+    if (known === undefined) return first;
+    return { kind: 'complete', evaluation: await pipeline.recallCheck(first.pending, known, call) };
+  };
+
+  const attempt: Attempt<FirstPhase> = async (subject) => {
+    const rendering = await pipeline.renderCandidate(subject, call);
+    run.isRendered = true;
+    onRendered();
+    const value = await judge(rendering);
+    if (value.kind === 'pending') return { value, rendered: rendering.candidate.rendered };
+    const { rendered, verdict, haproxy } = state.checks.remember(value.evaluation);
+    run.isRefused ||= haproxy.kind === 'refused';
+    return { value, rendered, verdict };
+  };
+
+  if (lateFailure !== undefined) {
+    const around = await evaluateAround(quarantine.draft(input), input, attempt, lateFailure);
+    if (around.kind === 'evaluated' || around.failure !== lateFailure) return around;
+  }
+  return await evaluateAround(quarantine.draft(input), input, attempt);
+}
