@@ -123,6 +123,7 @@ function driven(parts: Pick<DeployerParts, 'hooks' | 'fleet' | 'log'>, signal: A
     renderer: { withEndpoints: (before, next) => withEndpoints(before, next, memo) },
     clock: systemClock,
     retryIn: refreshIn,
+    onBehind: () => {},
     onRejected: () => {},
   });
   parts.fleet.onChange(() => refreshIn(0));

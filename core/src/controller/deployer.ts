@@ -33,7 +33,9 @@ export interface DeployerParts {
   readonly onRejected: (rendered: Rendered, outcome: Outcome) => void;
 }
 
-export interface Wanted extends Release {
+export interface Wanted extends Partial<Release> {
+  readonly rendered: Rendered;
+  readonly trigger: Trigger;
   /** False while HAProxy has not checked the render. All other judges have passed it. */
   readonly validated: boolean;
 }
@@ -85,7 +87,8 @@ export class Deployer {
   #want(wanted: Wanted | undefined, newer: Release | undefined): void {
     this.#wanted = wanted;
     this.#ahead = undefined;
-    if (!wanted || !newer || newer.job < wanted.job || newer.input.config !== wanted.input.config) return;
+    if (!wanted || !newer || newer.job < (wanted.job ?? 0) || newer.input.config !== wanted.input?.config)
+      return;
     const rendered = this.#parts.renderer.withEndpoints(wanted.rendered, newer.rendered);
     this.#ahead = { newer, merged: rendered && { ...newer, rendered, validated: false } };
   }
