@@ -1,76 +1,52 @@
 import {
   filePath,
   MAIN_CONFIG,
-  type Digest,
-  type FileEntry,
   type MergedConfig,
+  type Provenance,
   type Rendered,
   type RenderInput,
-  type RenderPlan,
 } from '@haptic/core/contract';
-import { canonicalJson, frozenRecord, sha256 } from '@haptic/core/tools';
+import { frozenRecord } from '@haptic/core/tools';
 import type { RenderOutput } from '../templates/output.ts';
-import type { BuiltSection } from './backend-section.ts';
-import { buildCrtLists } from './crt-list.ts';
-import { fileSet, locator, sectionLocator } from './file-set.ts';
-import { buildFiles, filePart, type FilePart } from './file-part.ts';
-import { buildMaps, type BuiltMap } from './map-file.ts';
+import { entriesByMap, linesByCrtList } from '../templates/runtime/declared.ts';
+import { buildCrtLists, crtListPart } from './crt-list.ts';
+import { buildFiles, withProvenance, type DeclaredFiles } from './declared-files.ts';
+import { filesDigest, idsOf } from './digests.ts';
+import { byPath, fileSet, type Contents, type FilePart } from './file-set.ts';
+import { mainText, type MainText } from './main-text.ts';
+import { buildMaps, mapPart } from './map-file.ts';
 import type { PlanMemo } from './memo.ts';
-import { withNamedDefaultsFirst } from './named-defaults.ts';
+import { planOf } from './plan-of.ts';
 import { Problems } from './problems.ts';
-import { buildResources, distinct } from './resources.ts';
+import { profileRecords } from './profiles.ts';
+import { buildResources } from './resources.ts';
+import { noteProfileUse } from './retained-profiles.ts';
+import { sectionLocator } from './section-locator.ts';
 import { layOut } from './sections.ts';
 import { assignSpareBackends, SPARES_MAP } from './spare-backends.ts';
-import { stampSection } from './stamp.ts';
+import { encoded } from './text-facts.ts';
 
-function mainConfig(sections: readonly BuiltSection[], memo: PlanMemo): FilePart {
-  const content = memo.mainConfig.of(sections);
-  const file = { path: MAIN_CONFIG, kind: 'config', reloadOnChange: true, secret: false } as const;
-  return filePart(file, content, { text: () => content.text, locate: sectionLocator(sections) });
-}
+/* The functions of a render are made outside of `assemble`, so that they keep neither the memo nor earlier plans alive. */
 
-function mapPart(name: string, map: BuiltMap): FilePart {
-  const { secret } = map.content;
-  const file = { path: filePath('map', name), kind: 'map', reloadOnChange: true, secret } as const;
-  return filePart(file, map, {
-    text: () => map.text,
-    locate: (line) => map.written[line - 1]?.provenance,
-  });
-}
-
-/** Identity of everything a pod receives. For the main configuration the digest without the stamp counts. */
-export function planId(
-  textId: Digest,
-  entries: readonly FileEntry[],
-  binds: RenderPlan['binds'],
-  memo: PlanMemo,
-): Digest {
-  const files = memo.fileDigests.digest(entries.filter(({ path }) => path !== MAIN_CONFIG));
-  return sha256([textId, files, canonicalJson(binds)].join('\n'));
-}
-
-function digestsOf(
-  entries: readonly FileEntry[],
-  kind: FileEntry['kind'],
-): Readonly<Record<string, { readonly digest: Digest }>> {
-  return frozenRecord(
-    entries
-      .filter((entry) => entry.kind === kind)
-      .map(({ path, digest }) => [path, Object.freeze({ digest })]),
-  );
-}
-
-/**
- * Returns a check whether a path belongs to a file of this render. The set is built on first use, because most renders never ask.
- */
-function filesAmong(parts: readonly FilePart[], maps: Iterable<string>): (path: string) => boolean {
-  let paths: Set<string> | undefined;
+function reader(parts: readonly FilePart[], declared: DeclaredFiles): Contents['piecesOf'] {
   return (path) => {
-    paths ??= new Set([
-      ...parts.map(({ entry }) => entry.path),
-      ...[...maps].map((name) => filePath('map', name)),
-    ]);
-    return paths.has(path);
+    const file = declared.byPath.get(path);
+    return file ? [encoded(file.text)] : parts.find(({ entry }) => entry.path === path)?.pieces();
+  };
+}
+
+function locator(main: MainText, parts: readonly FilePart[], declared: DeclaredFiles): Rendered['locate'] {
+  const inMain = sectionLocator(main);
+  let firsts: ReadonlyMap<string, Provenance> | undefined;
+  return (path, line) => {
+    if (path === MAIN_CONFIG) return inMain(line);
+    if (!declared.byPath.has(path)) return parts.find(({ entry }) => entry.path === path)?.locate(line);
+    firsts ??= new Map(
+      withProvenance(declared)
+        .toReversed()
+        .map(({ entry, provenance }) => [entry.path, provenance]),
+    );
+    return firsts.get(path);
   };
 }
 
@@ -78,6 +54,35 @@ function filesAmong(parts: readonly FilePart[], maps: Iterable<string>): (path: 
 export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current' | 'dispatched'> {
   /** Number of spare backends for each profile, for HAProxy versions that cannot add backends at run time. */
   readonly spareBackends?: number;
+}
+
+/** The steps that can find problems. @throws Refused with all of them. */
+function buildParts(
+  output: RenderOutput,
+  config: Pick<MergedConfig, 'maps'>,
+  memo: PlanMemo,
+  { retainedProfiles = [], current, dispatched = current, spareBackends = 0 }: Carried,
+) {
+  const problems = new Problems();
+  const declared = buildFiles(output, memo, problems);
+  const crtLists = buildCrtLists(linesByCrtList(output), declared, memo, problems);
+  const isFile = (path: string): boolean =>
+    declared.byPath.has(path) ||
+    crtLists.some(({ entry }) => entry.path === path) ||
+    Object.keys(config.maps).some((name) => filePath('map', name) === path);
+  const laidOut = layOut(output.pieces, { retained: retainedProfiles, isFile }, memo, problems);
+  const hasSpares = spareBackends > 0 && Object.hasOwn(config.maps, SPARES_MAP) && problems.count === 0;
+  const spares = hasSpares
+    ? assignSpareBackends(laidOut, { count: spareBackends, current: dispatched })
+    : undefined;
+  const entries = entriesByMap(output);
+  if (spares) entries.set(SPARES_MAP, [...(entries.get(SPARES_MAP) ?? []), ...spares.entries]);
+  const maps = [...buildMaps(config.maps, entries, memo, problems).values()];
+  const resources = buildResources(output.k8sResources, memo, problems);
+  problems.refuse();
+  const { profiles, users, frame } = laidOut;
+  const use = { core: frame.digest, used: spares ? profiles : users };
+  return { declared, crtLists, layout: spares?.layout ?? laidOut, profiles, use, maps, resources };
 }
 
 /**
@@ -90,65 +95,46 @@ export function assemble(
   output: RenderOutput,
   config: Pick<MergedConfig, 'maps'>,
   memo: PlanMemo,
-  { retainedProfiles = [], current, dispatched = current, spareBackends = 0 }: Carried = {},
+  carried: Carried = {},
 ): Rendered {
   memo.turn();
-  const problems = new Problems();
-  const files = buildFiles(output, memo, problems);
-  const crtLists = buildCrtLists(output, memo, problems);
-  const isFile = filesAmong([...files, ...crtLists], Object.keys(config.maps));
-  const laidOut = layOut(
-    withNamedDefaultsFirst(output.pieces),
-    { retained: retainedProfiles, isFile },
+  const { declared, crtLists, layout, profiles, use, maps, resources } = buildParts(
+    output,
+    config,
     memo,
-    problems,
+    carried,
   );
-  const { layout, entries: slotEntries } =
-    spareBackends > 0 && Object.hasOwn(config.maps, SPARES_MAP) && problems.count === 0
-      ? assignSpareBackends(laidOut, { count: spareBackends, current: dispatched })
-      : { layout: laidOut.layout, entries: [] };
-  const maps = buildMaps(config.maps, [...output.entries, ...slotEntries], memo, problems);
-  const resources = buildResources(output.k8sResources, problems);
-  problems.refuse();
-
-  const textId = memo.sectionDigests.digest(layout.sections.map(({ section }) => section));
-  const sections = [stampSection(textId), ...layout.sections];
-  const parts = [
-    mainConfig(sections, memo),
-    ...[...maps].map(([name, map]) => mapPart(name, map)),
-    ...files,
-    ...crtLists,
-  ].sort((a, b) => (a.entry.path < b.entry.path ? -1 : 1));
-  const entries = Object.freeze(parts.map(({ entry }) => entry));
-  const binds = Object.freeze(distinct(output.binds.map(({ address }) => ({ address }))));
-  const id = planId(textId, entries, binds, memo);
-  const moving = {
+  const main = (memo.main = mainText(layout.sections, memo.main));
+  const parts = [...maps.map(mapPart), ...crtLists.map(crtListPart)];
+  const others = byPath(declared.entries).with({ removed: [], added: parts.map(({ entry }) => entry) });
+  memo.filesDigest = filesDigest(others.items, memo.filesDigest);
+  const files = fileSet(others.items, { main, piecesOf: reader(parts, declared) });
+  const lists = {
+    binds: memo.binds.of(output.binds.map(({ address }) => ({ address }))),
     k8sResources: resources.all,
-    statuses: Object.freeze(distinct(output.statuses)),
-    events: Object.freeze(distinct(output.events)),
+    statuses: memo.statuses.of(output.statuses),
+    events: memo.events.of(output.events),
   };
-  const plan: RenderPlan = Object.freeze({
-    schema: 1,
-    id,
-    releaseId: sha256(canonicalJson({ id, ...moving })),
-    textId,
-    sections: Object.freeze(sections.map(({ section }) => section)),
-    profiles: layout.profiles,
-    backends: layout.backends,
-    maps: frozenRecord([...maps].map(([name, { file }]) => [filePath('map', name), file])),
-    crtLists: frozenRecord(crtLists.map(({ entry, record }) => [entry.path, record])),
-    certificates: digestsOf(entries, 'certificate'),
-    caFiles: digestsOf(entries, 'ca'),
-    binds,
-    files: entries,
-    ...moving,
-  });
+  const plan = planOf(
+    {
+      schema: 1,
+      ...idsOf(main.textId, memo.filesDigest, lists),
+      sections: main.sections,
+      profiles: profileRecords(profiles),
+      maps: frozenRecord(maps.map(({ entry, file }) => [entry.path, file])),
+      crtLists: frozenRecord(crtLists.map(({ entry, record }) => [entry.path, record])),
+      files: files.entries,
+      ...lists,
+    },
+    { backends: layout.rows, certificates: declared.certificateRows.items, caFiles: declared.caRows.items },
+  );
+  noteProfileUse(plan, use);
   const { requests } = output;
   return Object.freeze({
     plan,
-    files: fileSet(parts),
+    files,
     resources: resources.byTemplate,
-    locate: locator(parts),
+    locate: locator(main, parts, declared),
     ...(requests && { requests }),
   });
 }

@@ -2,7 +2,7 @@ import type { Backend, Section, Server } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 import type { BackendPiece } from '../templates/output.ts';
 import { readBody, type Body } from './backend-body.ts';
-import type { TextFacts } from './text-facts.ts';
+import { factsOf, type TextFacts } from './text-facts.ts';
 import type { Problems } from './problems.ts';
 import type { BaseHarm } from './proxy-lines.ts';
 import type { Recent } from './recent.ts';
@@ -63,12 +63,23 @@ export interface BuiltProfile extends BuiltSection {
   readonly base: string;
 }
 
+/** A profile without the provenance, which its first user gives it. */
+export interface SharedProfile extends TextFacts {
+  readonly name: string;
+  readonly text: string;
+}
+
 export interface BuiltBackend extends BuiltSection {
+  readonly piece: BackendPiece;
   readonly record: Backend;
   /** Undefined for a static backend, which keeps its directives in its own section. */
-  readonly profile?: BuiltProfile;
+  readonly profile: SharedProfile | undefined;
   /** Limits that the backend inherits from its `defaults` section. */
   readonly base: BaseHarm;
+}
+
+export function isBackend(built: BuiltSection | undefined): built is BuiltBackend {
+  return built !== undefined && 'piece' in built;
 }
 
 /** HAProxy's limit for the length of a guid. */
@@ -77,8 +88,7 @@ const LONGEST_GUID = 127;
 /** Results that backends share; see `PlanMemo`. */
 export interface BackendMemo {
   readonly bodies: Recent<Body>;
-  readonly profiles: Recent<{ readonly name: string; readonly text: string; readonly facts: TextFacts }>;
-  factsOf(text: string): TextFacts;
+  readonly profiles: Recent<SharedProfile>;
 }
 
 function guidOf(kind: 'be' | 'srv', name: string): string {
@@ -118,25 +128,25 @@ function check(piece: BackendPiece, { refusals }: Body, problems: Problems): voi
   }
 }
 
-function sectionOf(
+export function sectionOf(
   kind: 'profile' | 'backend',
   name: string,
-  facts: TextFacts,
+  { digest, length }: TextFacts,
   { secret, provenance }: BackendPiece,
 ): Section {
-  return Object.freeze({ kind, name, ...facts, provenance, ...(secret && { secret }) });
+  const section = { kind, name, digest, length, provenance };
+  return Object.freeze(secret ? { ...section, secret } : section);
 }
 
 /** The `defaults` section that all backends with this base, mode and body share. */
-function buildProfile(piece: BackendPiece, body: string, memo: BackendMemo): BuiltProfile {
+function buildProfile(piece: BackendPiece, body: string, memo: BackendMemo): SharedProfile {
   const { from: base } = piece;
-  const { name, text, facts } = memo.profiles.get(`${base}\n${body}`, () => {
+  return memo.profiles.get(`${base}\n${body}`, () => {
     // The name derives from base and body, so equal profiles have equal names in all renders.
     const name = `be-${sha256(`${base}\n${body}`).slice(0, 16)}`;
     const text = `defaults ${name} from ${base}\n${body}`;
-    return { name, text, facts: memo.factsOf(text) };
+    return { name, text, ...factsOf(text) };
   });
-  return { section: sectionOf('profile', name, facts, piece), text, base };
 }
 
 /**
@@ -158,22 +168,22 @@ export function buildBackend(
   const serversReason = body.serversReason ?? base.servers;
   const directives = `    mode ${piece.mode}\n${body.text}`;
   const profile = shapeReason === undefined ? buildProfile(piece, directives, memo) : undefined;
-  const from = profile?.section.name ?? piece.from;
+  const from = profile?.name ?? piece.from;
   const guid = guidOf('be', piece.name);
   const head = `backend ${piece.name} from ${from}\n    guid ${guid}\n`;
   const own = head + (profile === undefined ? directives : '');
   const text = own + servers.map(serverLine).join('');
-  const section = sectionOf('backend', piece.name, memo.factsOf(text), piece);
+  const section = sectionOf('backend', piece.name, factsOf(text), piece);
   const record: Backend = Object.freeze({
     profile: from,
     mode: piece.mode,
     guid,
     ...(shapeReason === undefined
       ? { shape: 'dynamic' }
-      : { shape: 'static', shapeReason, directives: memo.factsOf(own).digest }),
+      : { shape: 'static', shapeReason, directives: factsOf(own).digest }),
     ...(serversReason !== undefined && { serversReason }),
     servers,
     digest: section.digest,
   });
-  return { section, text, record, base, ...(profile && { profile }) };
+  return { section, text, record, base, piece, profile };
 }

@@ -1,6 +1,6 @@
 import type { SectionPiece } from '../templates/output.ts';
 import type { BuiltSection } from './backend-section.ts';
-import type { TextFacts } from './text-facts.ts';
+import { factsOf } from './text-facts.ts';
 import type { Problems } from './problems.ts';
 import { proxyLines, type ProxyLine } from './proxy-lines.ts';
 
@@ -9,17 +9,13 @@ export interface BuiltCore extends BuiltSection {
 }
 
 /** A section with the text that its template wrote. */
-export function buildCore(
-  piece: SectionPiece,
-  memo: { factsOf(text: string): TextFacts },
-  problems: Problems,
-): BuiltCore {
+export function buildCore(piece: SectionPiece, problems: Problems): BuiltCore {
   const { name, text, provenance } = piece;
   const secret = piece.secret ? { secret: true } : {};
   const section = Object.freeze({
     kind: 'core' as const,
     name,
-    ...memo.factsOf(text),
+    ...factsOf(text),
     provenance,
     ...secret,
   });

@@ -1,8 +1,12 @@
-import { didYouMean, filePath, type CrtList, type CrtListLine } from '@haptic/core/contract';
-import type { CrtLineDeclaration, RenderOutput } from '../templates/output.ts';
-import { fileNameFault, filePart, type FilePart } from './file-part.ts';
+import { didYouMean, filePath, type CrtList, type CrtListLine, type FileEntry } from '@haptic/core/contract';
+import { changesIn, mapSplices, spliced, splices } from '../lists/splices.ts';
+import type { CrtLineDeclaration } from '../templates/output.ts';
+import { crtIndex } from './crt-index.ts';
+import { fileNameFault, type DeclaredFiles } from './declared-files.ts';
+import { fileEntry, type FilePart } from './file-set.ts';
+import { lineFormat, lineText, NO_LINES, piecesOf, type LineText } from './line-text.ts';
 import type { Problems } from './problems.ts';
-import { factsOf, type TextFacts } from './text-facts.ts';
+import { CRT_DECLARATIONS } from './same-declaration.ts';
 
 /** crt-lists have neither quotes nor escapes. Brackets are special everywhere and can hang HAProxy's parser. */
 const FILTER = /^!?[A-Za-z0-9_.*/-]+$/;
@@ -22,87 +26,89 @@ function crtLineFault({ options, sni, certificate }: CrtLineDeclaration): string
 }
 
 /** Expects a valid line. */
-function lineText({ certificate, options, sni }: CrtListLine): string {
+function textOf({ certificate, options, sni }: CrtListLine): string {
   return `${certificate}${options && ` [${options}]`}${sni.length > 0 ? ' ' : ''}${sni.join(' ')}\n`;
 }
 
-export interface BuiltCrtList extends FilePart {
+const FORMAT = lineFormat(({ certificate, sni }) => sni[0] ?? certificate, textOf);
+
+export interface BuiltCrtList {
+  readonly declared: readonly CrtLineDeclaration[];
+  /** The certificates among which those of all lines were found. */
+  readonly certificates: DeclaredFiles['certificateRows'];
   readonly record: CrtList;
+  readonly text: LineText;
+  readonly entry: FileEntry;
 }
 
-/** Compares by identity first, because a memo returns identical objects. */
-const known = new WeakMap<CrtLineDeclaration, CrtListLine>();
-const valid = new WeakSet<CrtLineDeclaration>();
-
-function lineOf(declaration: CrtLineDeclaration): CrtListLine {
-  const line = known.get(declaration);
-  if (line !== undefined) return line;
-  const { certificate, options, sni } = declaration;
-  const fresh = Object.freeze({
+function lineOf(declaration: CrtLineDeclaration, problems: Problems): CrtListLine {
+  const { list, certificate, options, sni, provenance } = declaration;
+  const fault = fileNameFault(list) ?? crtLineFault(declaration);
+  if (fault !== undefined) problems.add(provenance, `line of crt-list "${list}": ${fault}`);
+  return Object.freeze({
     certificate: filePath('certificate', certificate),
     options: options.trim(),
     sni: Object.freeze([...sni]),
   });
-  known.set(declaration, fresh);
-  return fresh;
 }
 
-/** A list with its text. */
-export interface WrittenCrtList {
-  readonly record: CrtList;
-  readonly text: string;
-  readonly facts: TextFacts;
+function reportMissing(
+  declared: readonly CrtLineDeclaration[],
+  files: DeclaredFiles,
+  problems: Problems,
+): void {
+  const names = new Set(files.certificates.map(({ name }) => name));
+  for (const { list, certificate, provenance } of declared) {
+    if (names.has(certificate)) continue;
+    problems.add(
+      provenance,
+      `crt-list "${list}": no certificate is named "${certificate}"${didYouMean(certificate, names)}`,
+    );
+  }
 }
 
-interface CrtListMemo {
-  /** By name. */
-  readonly crtLists: Map<string, WrittenCrtList>;
-}
-
-/** Returns the list of the last render if it is equal, as after the renewal of a certificate. */
-function written(lines: readonly CrtListLine[], before: WrittenCrtList | undefined): WrittenCrtList {
-  const old = before?.record.lines;
-  const isSame =
-    old?.length === lines.length &&
-    lines.every((line, at) => line === old[at] || lineText(line) === lineText(old[at]!));
-  if (isSame) return before!;
-  const text = lines.map(lineText).join('');
-  const facts = factsOf(text);
-  return { text, facts, record: Object.freeze({ lines: Object.freeze(lines), digest: facts.digest }) };
-}
-
-function build(name: string, declared: readonly CrtLineDeclaration[], memo: CrtListMemo): BuiltCrtList {
-  const list = written(declared.map(lineOf), memo.crtLists.get(name));
-  memo.crtLists.set(name, list);
-  const { text, facts, record } = list;
+function build(
+  name: string,
+  declared: readonly CrtLineDeclaration[],
+  files: DeclaredFiles,
+  known: BuiltCrtList | undefined,
+  problems: Problems,
+): BuiltCrtList {
+  const before = known?.record.lines ?? [];
+  const changed = splices(known?.declared ?? [], declared, CRT_DECLARATIONS);
+  const edits = mapSplices(changed, before, (line) => lineOf(line, problems));
+  const lines = spliced(before, edits);
+  const certificates = files.certificateRows;
+  const named = crtIndex(lines, before).certificates;
+  const isMissing = (path: string): boolean => !certificates.has(path) && named.has(path);
+  const { removed } = changesIn(splices((known?.certificates ?? certificates).items, certificates.items));
+  if (
+    removed.some(([path]) => isMissing(path)) ||
+    changesIn(edits).added.some((line) => isMissing(line.certificate))
+  )
+    reportMissing(declared, files, problems);
+  if (known !== undefined && edits.length === 0) return { ...known, declared, certificates };
+  const text = lineText(known?.text ?? NO_LINES, edits, lines, FORMAT);
   const path = filePath('crt-list', name);
-  const file = { path, kind: 'crt-list', reloadOnChange: true, secret: false } as const;
-  const content = { text: () => text, locate: (line: number) => declared[line - 1]?.provenance };
-  return { ...filePart(file, facts, content), record };
+  const entry = fileEntry({ path, kind: 'crt-list', reloadOnChange: true, secret: false }, text);
+  return { declared, certificates, record: Object.freeze({ lines, digest: text.digest }), text, entry };
+}
+
+export function crtListPart({ entry, text, declared }: BuiltCrtList): FilePart {
+  return { entry, pieces: () => piecesOf(text), locate: (line) => declared[line - 1]?.provenance };
 }
 
 export function buildCrtLists(
-  output: RenderOutput,
-  memo: CrtListMemo,
+  lists: ReadonlyMap<string, readonly CrtLineDeclaration[]>,
+  files: DeclaredFiles,
+  { crtLists: known }: { readonly crtLists: Map<string, BuiltCrtList> },
   problems: Problems,
 ): readonly BuiltCrtList[] {
-  const certificates = new Set(output.certificates.map(({ name }) => name));
-  const lists = new Map<string, CrtLineDeclaration[]>();
-  for (const line of output.crtLines) {
-    const fault = valid.has(line) ? undefined : (fileNameFault(line.list) ?? crtLineFault(line));
-    if (fault === undefined) valid.add(line);
-    else problems.add(line.provenance, `line of crt-list "${line.list}": ${fault}`);
-    if (!certificates.has(line.certificate)) {
-      const hint = didYouMean(line.certificate, certificates);
-      problems.add(
-        line.provenance,
-        `crt-list "${line.list}": no certificate is named "${line.certificate}"${hint}`,
-      );
-    }
-    const lines = lists.get(line.list);
-    if (lines === undefined) lists.set(line.list, [line]);
-    else lines.push(line);
-  }
-  for (const name of memo.crtLists.keys()) if (!lists.has(name)) memo.crtLists.delete(name);
-  return [...lists].map(([name, lines]) => build(name, lines, memo));
+  for (const name of known.keys()) if (!lists.has(name)) known.delete(name);
+  return Array.from(lists, ([name, declared]) => {
+    const { count } = problems;
+    const list = build(name, declared, files, known.get(name), problems);
+    if (problems.count === count) known.set(name, list);
+    return list;
+  });
 }

@@ -1,63 +1,75 @@
-import { Bug, type FileSet, type ObjectRef, type Provenance, type Section } from '@haptic/core/contract';
-import type { BuiltSection } from './backend-section.ts';
-import type { FilePart } from './file-part.ts';
+import { Bug, MAIN_CONFIG, type FileEntry, type FileSet, type Provenance } from '@haptic/core/contract';
+import { Table } from '../lists/table.ts';
+import type { MainText } from './main-text.ts';
+import type { TextFacts } from './text-facts.ts';
 
-const encoder = new TextEncoder();
-
-/** Encodes each file on first read, because most renders change few files and only those are read. */
-export function fileSet(parts: readonly FilePart[]): FileSet {
-  const byPath = new Map(parts.map((part) => [part.entry.path, part]));
-  const bytes = new Map<string, Uint8Array>();
-  return Object.freeze({
-    entries: Object.freeze(parts.map(({ entry }) => entry)),
-    read(path: string): Uint8Array {
-      const known = bytes.get(path);
-      if (known !== undefined) return known;
-      const part = byPath.get(path);
-      if (part === undefined) throw new Bug(`the file set has no file "${path}"`);
-      const encoded = encoder.encode(part.text());
-      bytes.set(path, encoded);
-      return encoded;
-    },
-  });
+/** A file that is written from declarations, with the provenance of its lines. */
+export interface FilePart {
+  readonly entry: FileEntry;
+  pieces(): readonly Uint8Array[];
+  locate(line: number): Provenance | undefined;
 }
 
-function lineCount(text: string): number {
-  let lines = 0;
-  for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) lines++;
-  return lines;
+export type FileTraits = Omit<FileEntry, 'digest' | 'size' | 'secret'> & { readonly secret: boolean };
+
+export function fileEntry(
+  { path, kind, reloadOnChange, secret }: FileTraits,
+  { digest, length: size }: TextFacts,
+): FileEntry {
+  return Object.freeze(
+    secret
+      ? { path, kind, digest, size, reloadOnChange, secret }
+      : { path, kind, digest, size, reloadOnChange },
+  );
 }
 
-/** A section with the profile that it inherits from, if any. */
-type Located = BuiltSection & { readonly profile?: BuiltSection };
-
-/** Finds the section of a line. Lines are counted on first use, because a render without errors needs none. */
-export function sectionLocator(sections: readonly Located[]): (line: number) => Provenance | undefined {
-  let ends: readonly number[] | undefined;
-  return (line) => {
-    if (ends === undefined) {
-      let last = 0;
-      ends = sections.map(({ text }) => (last += lineCount(text)));
-    }
-    const index = ends.findIndex((end) => line <= end);
-    const section = line < 1 ? undefined : sections[index]?.section;
-    if (section?.kind === 'profile') return provenanceOfUsers(section, sections);
-    return section?.kind === 'stamp' ? undefined : section?.provenance;
-  };
+/** @param entries Sorted by path. */
+export function byPath(entries: readonly FileEntry[]): Table<FileEntry> {
+  return new Table(({ path }) => path, entries);
 }
 
-/** Names the objects of all backends that use the profile, because an error in it affects them all. */
-function provenanceOfUsers({ name, provenance }: Section, sections: readonly Located[]): Provenance {
-  const objects = new Map<string, ObjectRef>();
-  for (const { section, profile } of sections) {
-    if (profile?.section.name !== name) continue;
-    for (const ref of section.provenance.objects) {
-      objects.set(`${ref.apiVersion}\0${ref.kind}\0${ref.namespace}\0${ref.name}`, ref);
-    }
+function joinedBytes(pieces: readonly Uint8Array[]): Uint8Array {
+  if (pieces.length === 1) return pieces[0]!;
+  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    whole.set(piece, at);
+    at += piece.length;
   }
-  return Object.freeze({ ...provenance, objects: Object.freeze([...objects.values()]) });
+  return whole;
 }
 
-export function locator(parts: readonly FilePart[]): (path: string, line: number) => Provenance | undefined {
-  return (path, line) => parts.find(({ entry }) => entry.path === path)?.locate(line);
+/** The contents of a file set. */
+export interface Contents {
+  readonly main: MainText;
+  /** Of all other files; undefined for an unknown path. */
+  readonly piecesOf: (path: string) => readonly Uint8Array[] | undefined;
+}
+
+const CONTENTS = Symbol('contents');
+
+/** Undefined for a set that a plugin has made. */
+export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }): Contents | undefined {
+  return files[CONTENTS];
+}
+
+/** Joins each file on first read, because most renders change few files and only those are read. */
+export function fileSet(others: readonly FileEntry[], contents: Contents): FileSet {
+  const bytes = new Map<string, Uint8Array>();
+  const pieces = (path: string): readonly Uint8Array[] => {
+    const found = path === MAIN_CONFIG ? contents.main.pieces : contents.piecesOf(path);
+    if (found === undefined) throw new Bug(`the file set has no file "${path}"`);
+    return found;
+  };
+  const files: FileSet = {
+    entries: byPath(others).with({ removed: [], added: [contents.main.entry] }).items,
+    read(path) {
+      if (!bytes.has(path)) bytes.set(path, joinedBytes(pieces(path)));
+      return bytes.get(path)!;
+    },
+  };
+  // Not enumerable, so that a copy with another `read` does not inherit them.
+  return Object.freeze(
+    Object.defineProperties(files, { pieces: { value: pieces }, [CONTENTS]: { value: contents } }),
+  );
 }

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { MapContent } from '@haptic/core/contract';
 import { provenanceOf } from '../testing/render-output.ts';
 import type { EntryDeclaration } from '../templates/output.ts';
-import { buildMaps, type BuiltMap } from './map-file.ts';
+import { piecesOf } from './line-text.ts';
+import { buildMaps } from './map-file.ts';
 import { PlanMemo } from './memo.ts';
 import { Problems } from './problems.ts';
 
@@ -15,11 +16,17 @@ function entry(key: string, value = 'v', object = key): EntryDeclaration {
   return { map: 'm', key, value, provenance: provenanceOf(object) };
 }
 
-function build(entries: readonly EntryDeclaration[], map = content(), memo = new PlanMemo()): BuiltMap {
+function build(entries: readonly EntryDeclaration[], map = content(), memo = new PlanMemo()) {
   const problems = new Problems();
-  const built = buildMaps({ m: map }, entries, memo, problems);
+  const built = buildMaps(
+    { m: map },
+    Map.groupBy(entries, (one) => one.map),
+    memo,
+    problems,
+  );
   problems.refuse();
-  return built.get('m')!;
+  const { file, text } = built.get('m')!;
+  return { file, text: Buffer.concat(piecesOf(text)).toString(), length: text.length };
 }
 
 describe('order', () => {
@@ -105,7 +112,7 @@ describe('an unchanged map', () => {
     const provenance = provenanceOf('x');
     const declare = (): EntryDeclaration[] =>
       ['a', 'b'].map((key) => ({ map: 'm', key, value: 'v', provenance }));
-    expect(build(declare(), map, memo)).toBe(build(declare(), map, memo));
+    expect(build(declare(), map, memo).file).toBe(build(declare(), map, memo).file);
   });
 
   it('is refused again', () => {

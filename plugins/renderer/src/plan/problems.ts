@@ -40,6 +40,22 @@ export class Problems {
     this.#put(second, message, [...first.objects, ...second.objects]);
   }
 
+  /** Reports each item that has the key of an earlier one. */
+  duplicates<T extends { readonly provenance: Provenance }>(
+    items: readonly T[],
+    keyOf: (item: T) => string,
+    what: (key: string) => string,
+    isAllowed: (first: T, second: T) => boolean = () => false,
+  ): void {
+    const seen = new Map<string, T>();
+    for (const item of items) {
+      const key = keyOf(item);
+      const first = seen.get(key);
+      if (first === undefined) seen.set(key, item);
+      else if (!isAllowed(first, item)) this.twice(what(key), first.provenance, item.provenance);
+    }
+  }
+
   /** @throws Refused when anything was added. */
   refuse(): void {
     if (this.#list.length === 0) return;

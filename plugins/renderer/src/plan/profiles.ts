@@ -1,36 +1,66 @@
 import { Bug, type Profile } from '@haptic/core/contract';
-import type { Piece } from '../templates/output.ts';
-import type { BuiltProfile } from './backend-section.ts';
 import { frozenRecord } from '@haptic/core/tools';
-import type { Problems } from './problems.ts';
+import type { Changes } from '../lists/splices.ts';
+import {
+  isBackend,
+  sectionOf,
+  type BuiltBackend,
+  type BuiltProfile,
+  type BuiltSection,
+} from './backend-section.ts';
 
 export type BuiltProfiles = ReadonlyMap<string, BuiltProfile>;
 
-/** Index of `{% profiles %}`; -1 without one. */
-export function placeOfProfiles(pieces: readonly Piece[], problems: Problems): number {
-  const places = pieces.flatMap((piece, index) => (piece.kind === 'profiles' ? [index] : []));
-  for (const index of places.slice(1)) {
-    problems.add(pieces[index]!.provenance, 'this is a second {% profiles %}');
+/** The first backend of each profile, by the profile's name and in the order of the file. */
+export type FirstUsers = ReadonlyMap<string, BuiltBackend>;
+
+function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers {
+  const users = new Map<string, BuiltBackend>();
+  for (const backend of built) {
+    if (!isBackend(backend) || backend.profile === undefined) continue;
+    const { name, digest } = backend.profile;
+    const first = users.get(name);
+    if (first === undefined) users.set(name, backend);
+    else if (first.profile!.digest !== digest) throw new Bug(`two profiles are named ${name}`);
   }
-  return places[0] ?? -1;
+  return users;
+}
+
+/** Reads all backends only if a profile gets another first user. */
+export function firstUsers(
+  built: readonly (BuiltSection | undefined)[],
+  { removed, added }: Changes<BuiltBackend>,
+  known: FirstUsers,
+): FirstUsers {
+  const wasFirst = (backend: BuiltBackend): boolean => known.get(backend.record.profile) === backend;
+  const isFirst = (backend: BuiltBackend): boolean => {
+    const first = known.get(backend.record.profile);
+    return (
+      first?.profile!.digest !== backend.profile!.digest || built.indexOf(backend) <= built.indexOf(first)
+    );
+  };
+  return removed.some(wasFirst) || firstUsersIn(added).values().some(isFirst) ? firstUsersIn(built) : known;
+}
+
+/** Keeps the section of a profile the identical object. */
+const byFirstUser = new WeakMap<BuiltBackend, BuiltProfile>();
+
+function profileOf(user: BuiltBackend): BuiltProfile {
+  const { piece } = user;
+  const shared = user.profile!;
+  if (!byFirstUser.has(user))
+    byFirstUser.set(user, {
+      section: sectionOf('profile', shared.name, shared, piece),
+      text: shared.text,
+      base: piece.from,
+    });
+  return byFirstUser.get(user)!;
 }
 
 /** Used profiles in order of first use, followed by unused ones. */
-export function profilesOf(
-  built: readonly ({ readonly profile?: BuiltProfile | undefined } | undefined)[],
-  retained: readonly BuiltProfile[],
-): BuiltProfiles {
+export function profilesOf(users: FirstUsers, retained: readonly BuiltProfile[]): BuiltProfiles {
   const profiles = new Map<string, BuiltProfile>();
-  let last: BuiltProfile['section'] | undefined;
-  for (const item of built) {
-    const profile = item?.profile;
-    // Neighbouring backends mostly share a profile, so the previous one is checked first.
-    if (profile === undefined || profile.section.name === last?.name) continue;
-    last = profile.section;
-    const known = profiles.get(last.name);
-    if (known === undefined) profiles.set(last.name, profile);
-    else if (known.section.digest !== last.digest) throw new Bug(`two profiles are named ${last.name}`);
-  }
+  for (const [name, user] of users) profiles.set(name, profileOf(user));
   for (const profile of retained) {
     if (!profiles.has(profile.section.name)) profiles.set(profile.section.name, profile);
   }

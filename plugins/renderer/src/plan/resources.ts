@@ -10,6 +10,7 @@ import {
 } from '@haptic/core/contract';
 import type { RenderOutput } from '../templates/output.ts';
 import type { Problems } from './problems.ts';
+import { sameItems } from './same-declaration.ts';
 
 interface Identified {
   readonly key: string;
@@ -50,6 +51,7 @@ function parse(
 }
 
 export interface BuiltResources {
+  readonly declared: RenderOutput['k8sResources'];
   /** All objects in canonical order. */
   readonly all: readonly JsonObject[];
   /** The objects of each template, in order of declaration. */
@@ -57,7 +59,15 @@ export interface BuiltResources {
 }
 
 /** Parses the Kubernetes objects that templates declare. */
-export function buildResources(declared: RenderOutput['k8sResources'], problems: Problems): BuiltResources {
+export function buildResources(
+  declared: RenderOutput['k8sResources'],
+  memo: { resources: BuiltResources | undefined },
+  problems: Problems,
+): BuiltResources {
+  const known = memo.resources;
+  if (known && sameItems(known.declared, declared, (a, b) => a.name === b.name && a.text === b.text))
+    return known;
+  const { count } = problems;
   const found = new Map<string, Identified>();
   const byTemplate = new Map<string, readonly JsonObject[]>();
   for (const declaration of declared) {
@@ -70,11 +80,7 @@ export function buildResources(declared: RenderOutput['k8sResources'], problems:
     }
   }
   const all = [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ resource }) => resource);
-  return { all: Object.freeze(all), byTemplate };
-}
-
-/** Sorts values canonically and drops duplicates, because several routes may declare the same status or event. */
-export function distinct<T>(values: readonly T[]): readonly T[] {
-  const byText = new Map(values.map((value) => [canonicalJson(value), value]));
-  return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
+  const built = { declared, all: Object.freeze(all), byTemplate };
+  if (problems.count === count) memo.resources = built;
+  return built;
 }

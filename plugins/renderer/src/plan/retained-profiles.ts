@@ -1,7 +1,9 @@
 import {
   RETAINED_PROFILE,
   type Digest,
+  rowsOf,
   type Rendered,
+  type RenderPlan,
   type RetainedProfile,
   type Section,
   mainSections,
@@ -31,6 +33,29 @@ export function coreDigest(sections: readonly Section[]): Digest {
       .filter(({ kind }) => kind === 'core')
       .map(({ digest }) => digest)
       .join('\n'),
+  );
+}
+
+/** Facts about a plan that take a pass over all of it. */
+export interface ProfileUse {
+  readonly core: Digest;
+  /** Names of the profiles that backends inherit from. */
+  readonly used: Pick<ReadonlySet<string>, 'has'>;
+}
+
+const uses = new WeakMap<RenderPlan, ProfileUse>();
+
+/** For the maker of a plan, who knows the facts without that pass. */
+export function noteProfileUse(plan: RenderPlan, use: ProfileUse): void {
+  uses.set(plan, use);
+}
+
+export function profileUse(plan: RenderPlan): ProfileUse {
+  return (
+    uses.get(plan) ?? {
+      core: coreDigest(plan.sections),
+      used: new Set(rowsOf(plan, 'backends').map(([, { profile }]) => profile)),
+    }
   );
 }
 
@@ -73,12 +98,11 @@ export function retainProfiles(
 ): ProfileRetention {
   const { plan } = rendered;
   const inFile = Object.keys(plan.profiles);
-  const used = new Set(Object.values(plan.backends).map(({ profile }) => profile));
+  const { used, core } = profileUse(plan);
   const inUse = new Set(inFile.filter((name) => used.has(name)));
   const lastUse = new Map([...previous.lastUse, ...[...inUse].map((name) => [name, now] as const)]);
   const stays = kept(lastUse, inUse, now);
   for (const name of lastUse.keys()) if (!stays.has(name)) lastUse.delete(name);
-  const core = coreDigest(plan.sections);
   const known = new Map(previous.profiles.map((profile) => [profile.name, profile]));
   const isCurrent = (name: string): boolean => known.get(name)?.core === core || !inUse.has(name);
   if (stays.size === known.size && [...stays].every((name) => known.has(name) && isCurrent(name))) {

@@ -1,12 +1,21 @@
 import type { ObjectRef, Provenance, Server } from '@haptic/core/contract';
-import type { BackendPiece, EntryDeclaration, Piece, SectionPiece } from '../templates/output.ts';
+import type { Equality } from '../lists/splices.ts';
+import type {
+  BackendPiece,
+  CertificateDeclaration,
+  CrtLineDeclaration,
+  EntryDeclaration,
+  FileDeclaration,
+  Piece,
+  SectionPiece,
+} from '../templates/output.ts';
 
 /**
  * Comparison of declarations by value. Templates without a memo create new objects in each render, and equal ones need not be
  * built again.
  */
 
-function sameItems<T>(a: readonly T[], b: readonly T[], same: (a: T, b: T) => boolean): boolean {
+export function sameItems<T>(a: readonly T[], b: readonly T[], same: (a: T, b: T) => boolean): boolean {
   return a === b || (a.length === b.length && a.every((item, index) => same(item, b[index]!)));
 }
 
@@ -46,11 +55,35 @@ function sameBackendPiece(a: BackendPiece, b: BackendPiece): boolean {
   return same && sameItems(a.servers, b.servers, sameServer) && sameProvenance(a.provenance, b.provenance);
 }
 
-export function sameEntry(a: EntryDeclaration, b: EntryDeclaration): boolean {
-  if (a === b) return true;
-  return a.key === b.key && a.value === b.value && sameProvenance(a.provenance, b.provenance);
-}
+export const PIECES: Equality<Piece> = {
+  keyOf: (piece) => (piece.kind === 'profiles' ? '' : piece.name),
+  same: samePiece,
+};
 
-export function sameEntries(a: readonly EntryDeclaration[], b: readonly EntryDeclaration[]): boolean {
-  return sameItems(a, b, sameEntry);
-}
+/* The following ones ignore the provenance: no result contains it, and lines are located in the latest declarations. */
+
+export const ENTRIES: Equality<EntryDeclaration> = {
+  keyOf: ({ key }) => key,
+  same: (a, b) => a.key === b.key && a.value === b.value,
+};
+
+export const FILES: Equality<FileDeclaration> = {
+  keyOf: ({ name }) => name,
+  same: (a, b) =>
+    a.name === b.name &&
+    a.kind === b.kind &&
+    a.text === b.text &&
+    a.secret === b.secret &&
+    a.reloadOnChange === b.reloadOnChange,
+};
+
+export const CERTIFICATES: Equality<CertificateDeclaration> = {
+  keyOf: ({ name }) => name,
+  same: (a, b) => a.name === b.name && a.pem === b.pem,
+};
+
+export const CRT_DECLARATIONS: Equality<CrtLineDeclaration> = {
+  keyOf: ({ certificate, sni }) => sni[0] ?? certificate,
+  same: (a, b) =>
+    a.certificate === b.certificate && a.options === b.options && sameItems(a.sni, b.sni, Object.is),
+};

@@ -1,10 +1,12 @@
-import { RETAINED_PROFILE, type Backend, type RenderPlan } from '@haptic/core/contract';
-import { frozenRecord, sha256 } from '@haptic/core/tools';
+import { backendOf, RETAINED_PROFILE, rowsOf, type Backend, type RenderPlan } from '@haptic/core/contract';
+import { sha256 } from '@haptic/core/tools';
+import { changesIn, splices, type Equality } from '../lists/splices.ts';
+import { keyOfRow, Table } from '../lists/table.ts';
 import type { EntryDeclaration } from '../templates/output.ts';
 import type { BuiltBackend, BuiltProfile, BuiltSection } from './backend-section.ts';
 import { byteLength } from './text-facts.ts';
-import { coreDigest } from './retained-profiles.ts';
-import { layoutOf, type Built, type LaidOut, type Layout } from './sections.ts';
+import { profileUse } from './retained-profiles.ts';
+import type { LaidOut, Layout } from './sections.ts';
 
 /** Maps names of backends to the spare backends that serve for them. */
 export const SPARES_MAP = 'spares';
@@ -39,15 +41,15 @@ function headOf(spare: string, profile: string): string {
   return `backend ${spare} from ${profile}\n    guid be:${spare}\n`;
 }
 
-interface Empty extends BuiltSection {
+interface Spare extends BuiltSection {
   readonly record: Backend;
 }
 
-const emptyBackends = new WeakMap<BuiltProfile, Map<string, Empty>>();
+const emptyBackends = new WeakMap<BuiltProfile, Map<string, Spare>>();
 
-function empty(profile: BuiltProfile, spare: string): Empty {
+function empty(profile: BuiltProfile, spare: string): Spare {
   let known = emptyBackends.get(profile);
-  if (known === undefined) emptyBackends.set(profile, (known = new Map<string, Empty>()));
+  if (known === undefined) emptyBackends.set(profile, (known = new Map<string, Spare>()));
   const found = known.get(spare);
   if (found !== undefined) return found;
   const { name } = profile.section;
@@ -79,23 +81,33 @@ function empty(profile: BuiltProfile, spare: string): Empty {
  * connections.
  */
 function slotsOf(
-  { backends }: RenderPlan,
+  plan: RenderPlan,
   spares: ReadonlySet<string>,
 ): { readonly slots: Map<string, string>; readonly free: Set<string> } {
   const slots = new Map<string, string>();
   const free = new Set<string>();
   for (const spare of spares) {
-    const record = Object.hasOwn(backends, spare) ? backends[spare] : undefined;
+    const record = backendOf(plan, spare);
     if (record?.spareFor === '') free.add(spare);
     else if (record?.spareFor !== undefined) slots.set(record.spareFor, spare);
   }
   return { slots, free };
 }
 
-/** Whether the plan contains the backend unchanged under its own name. */
-function hasUnchanged({ backends }: RenderPlan, name: string, { profile, shape }: Backend): boolean {
-  const record = Object.hasOwn(backends, name) ? backends[name] : undefined;
-  return record?.profile === profile && record.shape === shape && record.spareFor === undefined;
+type Row = Layout['rows'][number];
+
+/** Backends that differ in no way that needs a slot. */
+const LOADED: Equality<Row> = {
+  keyOf: keyOfRow,
+  same: ([name, a], [other, b]) =>
+    name === other && a.profile === b.profile && a.shape === b.shape && a.spareFor === b.spareFor,
+};
+
+const rows = new WeakMap<Spare, Row>();
+
+function rowOf(spare: Spare): Row {
+  if (!rows.has(spare)) rows.set(spare, [spare.section.name, spare.record]);
+  return rows.get(spare)!;
 }
 
 function namesOfSpares(profiles: Iterable<string>, count: number): ReadonlySet<string> {
@@ -110,20 +122,20 @@ function namesOfSpares(profiles: Iterable<string>, count: number): ReadonlySet<s
  * Assigns new backends to slots if that avoids a reload. If a reload is necessary anyway, no slot is used, because the reload
  * creates all backends under their own names.
  */
-function findSlots({ pieces, built, core, profiles }: LaidOut, { count, current }: SpareOptions): Slots {
+function findSlots(laidOut: LaidOut, { count, current }: SpareOptions): Slots {
+  const { built, frame, profiles, backends } = laidOut;
   const none: Slots = new Map();
-  if (current === undefined || coreDigest(current.sections) !== core) return none;
-  const before = slotsOf(current, namesOfSpares(Object.keys(current.profiles), count));
+  if (current === undefined || profileUse(current).core !== frame.digest) return none;
+  const spares = namesOfSpares(Object.keys(current.profiles), count);
+  const { removed, added } = changesIn(splices(rowsOf(current, 'backends'), laidOut.rows, LOADED));
+  if (added.length > spares.size || removed.some(([name]) => !spares.has(name) || backends.has(name)))
+    return none;
+  const before = slotsOf(current, spares);
   const free = [...before.free];
   const slots = new Map<string, string>();
-  const names = new Set<string>();
-  for (const [index, piece] of pieces.entries()) {
-    if (piece.kind !== 'backend') continue;
-    const { record } = built[index] as BuiltBackend;
-    names.add(piece.name);
-    if (hasUnchanged(current, piece.name, record)) continue;
-    const isChanged = Object.hasOwn(current.backends, piece.name);
-    if (isChanged || record.shape === 'static' || !profiles.has(record.profile)) return none;
+  for (const index of added.map(([name]) => built.indexOf(backends.get(name))).sort((a, b) => a - b)) {
+    const { piece, record } = built[index] as BuiltBackend;
+    if (record.shape === 'static' || !profiles.has(record.profile)) return none;
     const prefix = `spare-${record.profile}-`;
     const old = before.slots.get(piece.name);
     const isKept = old?.startsWith(prefix) === true;
@@ -132,9 +144,7 @@ function findSlots({ pieces, built, core, profiles }: LaidOut, { count, current 
     if (slot === undefined) return none;
     slots.set(piece.name, slot);
   }
-  const spares = namesOfSpares(Object.keys(current.profiles), count);
-  const isGone = (name: string): boolean => !names.has(name) && !spares.has(name);
-  return Object.keys(current.backends).some(isGone) ? none : slots;
+  return slots;
 }
 
 /** Adds spare backends to the layout, with the map entries for assigned slots. */
@@ -142,32 +152,24 @@ export function assignSpareBackends(
   laidOut: LaidOut,
   options: SpareOptions,
 ): { readonly layout: Layout; readonly entries: readonly EntryDeclaration[] } {
-  const { pieces, built, profiles, names } = laidOut;
-  const { count } = options;
+  const { frame, profiles, backends } = laidOut;
   const slots = findSlots(laidOut, options);
-  const taken = new Set(slots.values());
-  const entries: EntryDeclaration[] = [];
-  const withSlots = pieces.map((piece, index): Built => {
-    const slot = piece.kind === 'backend' ? slots.get(piece.name) : undefined;
-    if (piece.kind !== 'backend' || slot === undefined) return built[index];
-    entries.push({ map: SPARES_MAP, key: piece.name, value: slot, provenance: piece.provenance });
-    return writtenInSlot(built[index] as BuiltBackend, piece.name, slot);
-  });
+  const taken = new Set([...slots.values(), ...frame.names]);
   const empties = [...profiles.values()].flatMap((profile) =>
-    [...namesOfSpares([profile.section.name], count)]
-      .filter((spare) => !taken.has(spare) && !names.has(spare))
+    [...namesOfSpares([profile.section.name], options.count)]
+      .filter((spare) => !taken.has(spare) && !backends.has(spare))
       .map((spare) => empty(profile, spare)),
   );
-  const layout = layoutOf(pieces, withSlots, profiles);
-  return {
-    layout: {
-      ...layout,
-      sections: [...layout.sections, ...empties],
-      backends: frozenRecord([
-        ...Object.entries(layout.backends),
-        ...empties.map(({ section, record }) => [section.name, record] as const),
-      ]),
-    },
-    entries,
-  };
+  const sections = laidOut.sections.concat(empties);
+  const changes = { removed: [] as Row[], added: empties.map(rowOf) };
+  const entries: EntryDeclaration[] = [];
+  for (const [name, slot] of slots) {
+    const backend = backends.get(name)!;
+    const written = writtenInSlot(backend, name, slot);
+    sections[sections.indexOf(backend)] = written;
+    changes.removed.push([name, backend.record]);
+    changes.added.push(rowOf(written));
+    entries.push({ map: SPARES_MAP, key: name, value: slot, provenance: backend.piece.provenance });
+  }
+  return { layout: { sections, rows: new Table<Row>(keyOfRow, laidOut.rows).with(changes).items }, entries };
 }

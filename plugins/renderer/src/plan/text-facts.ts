@@ -9,8 +9,12 @@ export interface TextFacts {
 
 const encoder = new TextEncoder();
 
+export function encoded(text: string): Uint8Array {
+  return encoder.encode(text);
+}
+
 export function byteLength(text: string): number {
-  return encoder.encode(text).length;
+  return /[^\0-\x7f]/.test(text) ? encoded(text).length : text.length;
 }
 
 export function factsOf(text: string): TextFacts {

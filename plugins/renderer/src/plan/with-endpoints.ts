@@ -1,17 +1,14 @@
-import {
-  MAIN_CONFIG,
-  type Backend,
-  type FileEntry,
-  type Rendered,
-  mainSections,
-  type SectionBytes,
-} from '@haptic/core/contract';
-import { canonicalJson, frozenRecord, sha256 } from '@haptic/core/tools';
-import { planId } from './assemble.ts';
+import { MAIN_CONFIG, mainSections, rowsOf, type Backend, type Rendered } from '@haptic/core/contract';
+import { canonicalJson } from '@haptic/core/tools';
+import { changesIn, spliced, splices, type Equality } from '../lists/splices.ts';
+import { keyOfRow } from '../lists/table.ts';
+import type { BuiltSection } from './backend-section.ts';
+import { filesDigest, idsOf } from './digests.ts';
+import { byPath, contentsOf, fileSet, type Contents } from './file-set.ts';
+import { mainText } from './main-text.ts';
 import type { PlanMemo } from './memo.ts';
-import { stampSection } from './stamp.ts';
-
-const encoder = new TextEncoder();
+import { planOf } from './plan-of.ts';
+import { noteProfileUse, profileUse } from './retained-profiles.ts';
 
 /** Whether the pod's files suffice for every server of `next`: its keywords are known from a previous server, or name no file. */
 function areUsual(next: Backend, before: Backend): boolean {
@@ -23,8 +20,8 @@ function areUsual(next: Backend, before: Backend): boolean {
 }
 
 /** Whether only the servers of the backend changed, and they can change at run time. */
-function differsInServers(next: Backend | undefined, before: Backend | undefined): boolean {
-  if (next === undefined || before === undefined || next.servers === before.servers) return false;
+function differsInServers(next: Backend, before: Backend): boolean {
+  if (next.servers === before.servers) return false;
   const rest = ({ profile, mode, guid, shape, directives, spareFor }: Backend): string =>
     canonicalJson({ profile, mode, guid, shape, directives, spareFor });
   const isFixed = next.serversReason !== undefined || before.serversReason !== undefined;
@@ -32,19 +29,48 @@ function differsInServers(next: Backend | undefined, before: Backend | undefined
   return !isFixed && isMoved && rest(next) === rest(before) && areUsual(next, before);
 }
 
-function own(backends: Readonly<Record<string, Backend>>, name: string): Backend | undefined {
-  return Object.hasOwn(backends, name) ? backends[name] : undefined;
+/** Reads the text again if a plugin has made or changed the render. */
+function contentsIn({ plan, files }: Rendered): Contents {
+  const known = contentsOf(files);
+  if (known?.main.sections === plan.sections) return known;
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  const built = Array.from(mainSections({ plan, files }), ({ section, bytes }) => ({
+    section,
+    text: decoder.decode(bytes),
+  }));
+  return { main: mainText(built.slice(1)), piecesOf: (path) => [files.read(path)] };
 }
 
-function joined(pieces: readonly SectionBytes[]): Uint8Array {
-  const whole = new Uint8Array(pieces.reduce((sum, { bytes }) => sum + bytes.byteLength, 0));
-  let at = 0;
-  for (const { bytes } of pieces) {
-    whole.set(bytes, at);
-    at += bytes.byteLength;
-  }
-  return whole;
+/** The earlier list, in which wanted items of the next one replace those of the same key. */
+function takenFrom<T>(
+  before: readonly T[],
+  next: readonly T[],
+  equality: Equality<T>,
+  isWanted: (now: T, old: T) => boolean,
+): { readonly items: readonly T[]; readonly keys: ReadonlySet<unknown> } {
+  const changed = splices(before, next, equality);
+  const offered = new Map(changesIn(changed).added.map((item) => [equality.keyOf(item), item]));
+  const edits = changed.flatMap(({ at, removed }) =>
+    removed.flatMap((old, index) => {
+      const now = offered.get(equality.keyOf(old));
+      return now !== undefined && isWanted(now, old) ? { at: at + index, removed: [old], added: [now] } : [];
+    }),
+  );
+  return { items: spliced(before, edits), keys: new Set(changesIn(edits).added.map(equality.keyOf)) };
 }
+
+const ROWS: Equality<readonly [string, Backend]> = {
+  keyOf: keyOfRow,
+  same: ([, a], [, b]) => a.digest === b.digest,
+};
+
+const SECTIONS: Equality<BuiltSection> = {
+  keyOf: ({ section }) => `${section.kind} ${section.name}`,
+  same: (a, b) => a.section.digest === b.section.digest,
+};
+
+/** The result is never validated, so no finding asks for its lines. */
+const locate = (): undefined => undefined;
 
 /**
  * The earlier render with the endpoints of the next one, in backends that are otherwise equal. A pod receives it while it must
@@ -52,48 +78,24 @@ function joined(pieces: readonly SectionBytes[]): Uint8Array {
  */
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;
-  const names = new Set(
-    Object.keys(plan.backends).filter((name) =>
-      differsInServers(own(next.plan.backends, name), plan.backends[name]),
-    ),
+  const moved = takenFrom(rowsOf(plan, 'backends'), rowsOf(next.plan, 'backends'), ROWS, ([, now], [, old]) =>
+    differsInServers(now, old),
   );
-  if (names.size === 0) return undefined;
-  const isMoved = ({ section: { kind, name } }: SectionBytes): boolean =>
-    kind === 'backend' && names.has(name);
-  const moved = new Map([...mainSections(next)].filter(isMoved).map((piece) => [piece.section.name, piece]));
-  const [, ...rest] = [...mainSections(before)].map((piece) =>
-    isMoved(piece) ? (moved.get(piece.section.name) ?? piece) : piece,
+  if (moved.keys.size === 0) return undefined;
+  const contents = contentsIn(before);
+  const isMoved = ({ section }: BuiltSection): boolean =>
+    section.kind === 'backend' && moved.keys.has(section.name);
+  const built = takenFrom(contents.main.built, contentsIn(next).main.built, SECTIONS, isMoved);
+  const main = mainText(built.items, contents.main);
+  const others = plan.files.toSpliced(byPath(plan.files).placeOf(MAIN_CONFIG), 1);
+  memo.filesDigest = filesDigest(others, memo.filesDigest);
+  const files = fileSet(others, { ...contents, main });
+  const { schema, profiles, maps, crtLists, binds, k8sResources, statuses, events } = plan;
+  const kept = { schema, profiles, maps, crtLists, binds, k8sResources, statuses, events };
+  const made = planOf(
+    { ...kept, ...idsOf(main.textId, memo.filesDigest, plan), sections: main.sections, files: files.entries },
+    { backends: moved.items, certificates: rowsOf(plan, 'certificates'), caFiles: rowsOf(plan, 'caFiles') },
   );
-  const textId = memo.sectionDigests.digest(rest.map(({ section }) => section));
-  const stamp = stampSection(textId);
-  const pieces = [{ section: stamp.section, bytes: encoder.encode(stamp.text) }, ...rest];
-  const bytes = joined(pieces);
-  const files = plan.files.map((entry): FileEntry =>
-    entry.path === MAIN_CONFIG
-      ? Object.freeze({ ...entry, digest: sha256(bytes), size: bytes.byteLength })
-      : entry,
-  );
-  const id = planId(textId, files, plan.binds, memo);
-  const { k8sResources, statuses, events } = plan;
-  const backends = Object.entries(plan.backends).map(([name, backend]): [string, Backend] => [
-    name,
-    names.has(name) ? next.plan.backends[name]! : backend,
-  ]);
-  return Object.freeze({
-    plan: Object.freeze({
-      ...plan,
-      id,
-      releaseId: sha256(canonicalJson({ id, k8sResources, statuses, events })),
-      textId,
-      sections: Object.freeze(pieces.map(({ section }) => section)),
-      backends: frozenRecord(backends),
-      files: Object.freeze(files),
-    }),
-    files: Object.freeze({
-      entries: files,
-      read: (path: string) => (path === MAIN_CONFIG ? bytes : before.files.read(path)),
-    }),
-    // Never validated, so no finding asks for its lines.
-    locate: () => undefined,
-  });
+  noteProfileUse(made, profileUse(plan));
+  return Object.freeze({ plan: made, files, locate });
 }

@@ -23,6 +23,8 @@ export interface Program {
 interface Compiled {
   readonly program: Program;
   readonly lines: TemplateLines;
+  /** One for each configuration, so that the tests of a proposed one do not displace the results of the serving one. */
+  readonly memo: PlanMemo;
 }
 
 /** @throws Refused with all problems of the templates. */
@@ -39,19 +41,21 @@ function spareBackends({ config, fleet }: RenderInput): number {
 export class Renderer {
   readonly #compile: Compile;
   readonly #clock: Clock;
-  readonly #memo: PlanMemo;
   readonly #programs = new WeakMap<MergedConfig, Compiled>();
 
   constructor(compile: Compile, clock: Clock) {
     this.#compile = compile;
     this.#clock = clock;
-    this.#memo = new PlanMemo();
   }
 
   /** @throws Refused */
   prepare(config: MergedConfig, dropped: readonly DroppedContent[]): void {
     if (this.#programs.has(config)) return;
-    this.#programs.set(config, { program: this.#compile(config, dropped), lines: new TemplateLines(config) });
+    this.#programs.set(config, {
+      program: this.#compile(config, dropped),
+      lines: new TemplateLines(config),
+      memo: new PlanMemo(),
+    });
   }
 
   async render(input: RenderInput, { signal }: HookContext): Promise<Rendered> {
@@ -63,7 +67,7 @@ export class Renderer {
     const { standIn } = input;
     const declared = standIn === undefined ? output : atStandIn(output, standIn);
     const carried = { ...input, spareBackends: spareBackends(input) };
-    return tracedToSnippets(assemble(declared, input.config, this.#memo, carried), compiled.lines);
+    return tracedToSnippets(assemble(declared, input.config, compiled.memo, carried), compiled.lines);
   }
 }
 

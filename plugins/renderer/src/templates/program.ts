@@ -14,7 +14,8 @@ import {
 } from '@haptic/core/contract';
 import type { Pool } from './codegen/pool.ts';
 import type { RenderOutput } from './output.ts';
-import type { Memo } from './runtime/memo.ts';
+import { outputOf } from './runtime/declared.ts';
+import type { MemoResults } from './runtime/memo.ts';
 import { limits } from './runtime/limits.ts';
 import { Runtime } from './runtime/runtime.ts';
 import { withoutSecretValues } from './runtime/secret-values.ts';
@@ -58,7 +59,7 @@ export class Program {
   readonly #pool: Pool;
   readonly #warnings: readonly PlannedEvent[];
   /** The memo of the last complete render. */
-  #memo: Memo | undefined;
+  #memo: MemoResults | undefined;
 
   /** @param warnings About the configuration itself; part of every render. */
   constructor(config: MergedConfig, roots: Roots, pool: Pool, warnings: readonly PlannedEvent[] = []) {
@@ -97,27 +98,26 @@ export class Program {
         rt.resume();
       }
     };
-    rt.declarations.output.events.push(...this.#warnings);
+    for (const warning of this.#warnings) rt.log.add('events', warning);
     try {
       await run(this.#roots.main);
       for (const file of this.#roots.files) this.#file(rt, file, await run(file.run));
       for (const file of this.#roots.certificates) this.#certificate(rt, file, await run(file.run));
       for (const file of this.#roots.resources) {
         const resource = { name: file.name, text: await run(file.run), provenance: startOf(file.source) };
-        rt.declarations.output.k8sResources.push(resource);
+        rt.log.add('k8sResources', resource);
       }
     } catch (error) {
       throw this.#translated(error, rt, { deadlineMs, view: input.view });
     }
-    this.#memo = rt.memo;
-    const requests = rt.contents.list();
-    return requests.length === 0 ? rt.declarations.output : { ...rt.declarations.output, requests };
+    this.#memo = rt.memo.results;
+    return outputOf(rt.log.runs, rt.contents.list());
   }
 
   #file(rt: Runtime, { name, source }: FileRoot, text: string): void {
     const { reloadOnChange } = this.#config.files[name]!;
     const provenance = startOf(source);
-    rt.declarations.output.files.push({
+    rt.log.add('files', {
       kind: 'file',
       name,
       text,
@@ -131,7 +131,7 @@ export class Program {
     const why = pemRefusal(pem);
     if (why !== undefined) throw new RenderError(source.problem(0, `the certificate ${why}`), []);
     const text = pem.endsWith('\n') ? pem : `${pem}\n`;
-    rt.declarations.output.certificates.push({ name, pem: text, provenance: startOf(source) });
+    rt.log.add('certificates', { name, pem: text, provenance: startOf(source) });
   }
 
   /** Translates an error at a site into a message for authors of templates. */

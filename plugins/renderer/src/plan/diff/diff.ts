@@ -26,8 +26,8 @@ export function diff({ next, pod }: PlanInput): DeployPlan {
   const isLoaded = (profile: string): boolean =>
     pod.loadedProfiles?.has(profile) ?? Object.hasOwn(baseline.profiles, profile);
   compareSections(next, baseline, { steps, isLoaded });
-  const window = differingFiles(next, baseline);
-  compareFiles(window, next, baseline, steps);
+  const changes = differingFiles(next, baseline);
+  compareFiles(changes, next, baseline, steps);
   if (canonicalJson(binds) !== canonicalJson(baseline.binds)) steps.reload('binds_changed');
   if (steps.isEmpty) steps.note('layout_changed');
   return {
@@ -36,7 +36,7 @@ export function diff({ next, pod }: PlanInput): DeployPlan {
     ops: [],
     inPlaceOps: [],
     ...steps.result(),
-    files: missingFiles(window),
+    files: missingFiles(changes),
     binds,
   };
 }

@@ -1,4 +1,5 @@
 import type { CrtListLine, RenderPlan } from '@haptic/core/contract';
+import { hasDistinctFilters } from '../crt-index.ts';
 
 type CrtLists = RenderPlan['crtLists'];
 
@@ -52,6 +53,7 @@ export interface LineBeforeEqual {
  */
 export function linesBeforeEquals(lists: CrtLists): readonly LineBeforeEqual[] {
   return Object.values(lists).flatMap(({ lines }) => {
+    if (hasDistinctFilters(lines)) return [];
     if (!known.has(lines)) known.set(lines, beforeEqualsIn(lines));
     return known.get(lines)!;
   });

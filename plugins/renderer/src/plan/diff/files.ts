@@ -1,37 +1,38 @@
-import {
-  filePath,
-  type FileEntry,
-  type RenderPlan,
-  type CrtList,
-  type CrtListLine,
-  type MapFile,
-} from '@haptic/core/contract';
+import { filePath, type FileEntry, type RenderPlan, type MapFile } from '@haptic/core/contract';
+import { changesIn, splices, type Changes } from '../../lists/splices.ts';
+import { keyOfRow } from '../../lists/table.ts';
+import { changeOf, compareSorted } from './changes.ts';
+import { compareCrtList } from './crt-lists.ts';
 import { lookup } from './lookup.ts';
 import type { Steps } from './steps.ts';
 import { TlsFiles } from './tls-files.ts';
-import { changeOf, compareSorted, differing } from '../window.ts';
 import { isUnordered } from '../map-file.ts';
 
 const TICKET_KEYS = filePath('ticket-keys', '');
 
+/** The digest of the main configuration is expensive; `differingFiles` compares that file by `textId` first. */
+function sameContent(a: FileEntry, b: FileEntry | undefined): boolean {
+  return a.kind !== 'config' && a.digest === b?.digest;
+}
+
 function sameFile(a: FileEntry, b: FileEntry): boolean {
-  return (
-    a === b ||
-    (a.digest === b.digest && a.path === b.path && a.kind === b.kind && a.reloadOnChange === b.reloadOnChange)
+  return a.path === b.path && a.kind === b.kind && a.reloadOnChange === b.reloadOnChange && sameContent(a, b);
+}
+
+export function differingFiles(next: RenderPlan, before: RenderPlan): Changes<FileEntry> {
+  const same = (a: FileEntry, b: FileEntry): boolean =>
+    a.kind === 'config' && b.kind === 'config'
+      ? next.textId === before.textId && a.digest === b.digest
+      : sameFile(a, b);
+  return changesIn(
+    splices(before.files, next.files, { keyOf: ({ path }) => path, same: (a, b) => a === b || same(a, b) }),
   );
 }
 
-export function differingFiles(
-  next: RenderPlan,
-  before: RenderPlan,
-): ReturnType<typeof differing<FileEntry>> {
-  return differing(next.files, before.files, sameFile);
-}
-
 /** Changed files that the pod lacks. */
-export function missingFiles({ next, before }: ReturnType<typeof differingFiles>): readonly FileEntry[] {
-  const present = new Map(before.map(({ path, digest }) => [path, digest]));
-  return next.filter(({ path, digest }) => present.get(path) !== digest);
+export function missingFiles({ removed, added }: Changes<FileEntry>): readonly FileEntry[] {
+  const present = new Map(removed.map((file) => [file.path, file]));
+  return added.filter((file) => !sameContent(file, present.get(file.path)));
 }
 
 /** Compares a file by digest only. For maps, crt-lists and TLS files the plan knows the content. */
@@ -45,14 +46,14 @@ function compareWhole(next: FileEntry | undefined, before: FileEntry | undefined
 
 /** Compares all files except the main configuration, whose sections are compared one by one. */
 export function compareFiles(
-  window: ReturnType<typeof differingFiles>,
+  changes: Changes<FileEntry>,
   next: RenderPlan,
   before: RenderPlan,
   steps: Steps,
 ): void {
   const tls = new TlsFiles(next, before, steps);
   compareSorted(
-    window,
+    changes,
     ({ path }) => path,
     sameFile,
     (now, old) => {
@@ -74,91 +75,14 @@ export function compareFiles(
   tls.mentions();
 }
 
-function keyOf({ certificate, options, sni }: CrtListLine): string {
-  return `${certificate} [${options}] ${sni.join(' ')}`;
-}
-
-function sameLine(a: CrtListLine, b: CrtListLine): boolean {
-  return a === b || keyOf(a) === keyOf(b);
-}
-
-/** Lines whose filters depend on the lines before them. */
-class LinesBehind {
-  readonly #filters = new Set<string>();
-  #count = 0;
-  #isUnclear = false;
-
-  add({ sni }: CrtListLine): void {
-    this.#count++;
-    // A line without filters answers for the names in its certificate, which are not known here. Negative filters refer to other
-    // lines.
-    this.#isUnclear ||= sni.length === 0 || sni.some((filter) => filter.startsWith('!'));
-    for (const filter of sni) this.#filters.add(filter.toLowerCase());
-  }
-
-  /** Whether the line would have another effect at the end of the list. */
-  overlaps({ sni }: CrtListLine): boolean {
-    if (this.#count === 0) return false;
-    if (this.#isUnclear || sni.length === 0) return true;
-    return sni.some((filter) => filter.startsWith('!') || this.#filters.has(filter.toLowerCase()));
-  }
-}
-
-/**
- * HAProxy appends lines that are added at run time. Returns whether that would be wrong for one of these: among equal filters the
- * first line wins.
- */
-function placeMatters(
-  next: CrtList,
-  end: number,
-  window: readonly CrtListLine[],
-  old: ReadonlySet<string>,
-): boolean {
-  const behind = new LinesBehind();
-  for (const line of next.lines.slice(end)) behind.add(line);
-  for (const line of window.toReversed()) {
-    if (old.has(keyOf(line))) behind.add(line);
-    else if (behind.overlaps(line)) return true;
-  }
-  return false;
-}
-
-/** Whether the first line, which is the default certificate, has changed. */
-function hasOtherDefault(next: CrtList, before: CrtList): boolean {
-  const [a] = next.lines;
-  const [b] = before.lines;
-  return a === undefined || b === undefined || !sameLine(a, b);
-}
-
-function compareCrtList(list: string, next: CrtList, before: CrtList, steps: Steps): void {
-  const reason = `crt-list_changed:${list}`;
-  const window = differing(next.lines, before.lines, sameLine);
-  const now = new Set(window.next.map(keyOf));
-  const old = new Set(window.before.map(keyOf));
-  const kept = window.next.map(keyOf).filter((key) => old.has(key));
-  const keptBefore = window.before.map(keyOf).filter((key) => now.has(key));
-  const isTwice = now.size < window.next.length || old.size < window.before.length;
-  const isMoved = kept.length !== keptBefore.length || kept.some((key, index) => key !== keptBefore[index]);
-  if (
-    isTwice ||
-    isMoved ||
-    hasOtherDefault(next, before) ||
-    placeMatters(next, window.end, window.next, old)
-  ) {
-    return steps.reload(reason);
-  }
-  for (const line of window.next) {
-    if (!old.has(keyOf(line))) steps.run('crt-lines', reason, { op: 'crtlist.add', list, line });
-  }
-  for (const line of window.before) {
-    if (!now.has(keyOf(line))) steps.run('crt-lines-gone', reason, { op: 'crtlist.del', list, line });
-  }
-}
-
 type Entry = MapFile['entries'][number];
 
 function sameEntry(a: Entry, b: Entry): boolean {
   return a === b || (a[0] === b[0] && a[1] === b[1]);
+}
+
+function differingEntries(next: MapFile, before: MapFile): Changes<Entry> {
+  return changesIn(splices<Entry>(before.entries, next.entries, { keyOf: keyOfRow, same: sameEntry }));
 }
 
 /** Entries are removed late, because requests in flight may have read an entry that refers to them. */
@@ -174,9 +98,9 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
   // Beside paths, a whole key counts as the longest prefix: it may restrict the access to them.
   const whole = layer === 'path' ? Number.MAX_SAFE_INTEGER : 0;
   const rank = (key: string): number => (match === 'beg' ? key.length : whole);
-  const window = differing(next.entries, before.entries, sameEntry);
+  const changes = differingEntries(next, before);
   compareSorted(
-    window,
+    changes,
     ([key]) => key,
     sameEntry,
     (now, old) => {
@@ -194,7 +118,7 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
 
 /** Replaces the whole map at once, because the order of entries matters. Runs late if entries are only removed. */
 function replaceAll(map: string, next: MapFile, before: MapFile, steps: Steps): void {
-  const { next: now } = differing(next.entries, before.entries, sameEntry);
+  const { added: now } = differingEntries(next, before);
   const phase = now.length > 0 ? (`map-${next.layer}` as const) : (`map-${next.layer}-gone` as const);
   steps.run(phase, `map_changed:${map}`, { op: 'map.replace', map });
 }

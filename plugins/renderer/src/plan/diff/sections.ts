@@ -1,12 +1,13 @@
-import type { RenderPlan, Section, Backend } from '@haptic/core/contract';
-import { lookup } from './lookup.ts';
-import { changeOf, differing, type Change } from '../window.ts';
+import { backendOf, type Backend, type RenderPlan, type Section } from '@haptic/core/contract';
+import { changesIn, splices, type Equality } from '../../lists/splices.ts';
+import { changeOf, type Change } from './changes.ts';
 import { compareServers, runtimeServer } from './servers.ts';
 import type { Steps } from './steps.ts';
 
-function sameSection(a: Section, b: Section): boolean {
-  return a === b || (a.digest === b.digest && a.kind === b.kind && a.name === b.name);
-}
+const SECTIONS: Equality<Section> = {
+  keyOf: ({ digest }) => digest,
+  same: (a, b) => a.kind === b.kind && (a.kind === 'stamp' || (a.digest === b.digest && a.name === b.name)),
+};
 
 /** Key by name and number, because core sections need not have distinct names. */
 function byName(sections: readonly Section[], kind: Section['kind']): ReadonlyMap<string, Section> {
@@ -40,14 +41,11 @@ function sameOrder(next: ReadonlyMap<string, Section>, before: ReadonlyMap<strin
 /** Compares the sections of both plans, except the stamp, which depends on the others. */
 export function compareSections(next: RenderPlan, before: RenderPlan, worker: Worker): void {
   const { steps, isLoaded } = worker;
-  const window = differing(next.sections, before.sections, (a, b) => a.kind === 'stamp' || sameSection(a, b));
-  const of = (
-    kind: Section['kind'],
-  ): readonly [ReadonlyMap<string, Section>, ReadonlyMap<string, Section>] => [
-    byName(window.next, kind),
-    byName(window.before, kind),
-  ];
-  const cores = of('core');
+  const changes = changesIn(splices(before.sections, next.sections, SECTIONS));
+  const of = (kind: Section['kind'], lists = changes) =>
+    [byName(lists.added, kind), byName(lists.removed, kind)] as const;
+  const isCoreTouched = of('core').some(({ size }) => size > 0);
+  const cores = of('core', isCoreTouched ? { removed: before.sections, added: next.sections } : changes);
   compare(...cores, (change, name) => steps.reload(`core_${change}:${name}`));
   // The order of core sections matters; the order of profiles and backends does not.
   if (cores[0].size === cores[1].size && !sameOrder(...cores)) steps.reload('layout_changed');
@@ -57,7 +55,7 @@ export function compareSections(next: RenderPlan, before: RenderPlan, worker: Wo
     else steps.reload(change === 'added' ? `profile_new:${name}` : `profile_changed:${name}`);
   });
   compare(...of('backend'), (_, name) =>
-    compareBackend(name, lookup(next.backends, name), lookup(before.backends, name), worker),
+    compareBackend(name, backendOf(next, name), backendOf(before, name), worker),
   );
 }
 

@@ -1,7 +1,7 @@
 import type { Backend, Operation, RuntimeServer, Server } from '@haptic/core/contract';
 import { hasHealthChecks, saidByKeywords, whyNotAddable } from '../server-keywords.ts';
 import type { Steps } from './steps.ts';
-import { compareSorted } from '../window.ts';
+import { compareSorted } from './changes.ts';
 
 /** HAProxy's default weight; a draining server has weight 0. */
 function weightOf({ state, weight = 1 }: Server): number {
@@ -100,7 +100,7 @@ export function compareServers(
   const fixed = before.serversReason !== undefined || next.serversReason !== undefined;
   const compared = { ...about, fixed, emptied: next.servers.length === 0 };
   compareSorted(
-    { next: next.servers, before: before.servers },
+    { added: next.servers, removed: before.servers },
     ({ name }) => name,
     (a, b) => a === b,
     (a, b) => {

@@ -1,19 +1,24 @@
 import type { CrtListLine, FileEntry, RenderPlan } from '@haptic/core/contract';
+import { changesIn, splices } from '../../lists/splices.ts';
+import { CRT_LINES, crtIndex } from '../crt-index.ts';
 import { linesBeforeEquals, type LineBeforeEqual } from './equal-filters.ts';
 import { lookup } from './lookup.ts';
 import type { Steps } from './steps.ts';
-import { changeOf } from '../window.ts';
+import { changeOf } from './changes.ts';
 
 type CrtLists = RenderPlan['crtLists'];
 
-function* linesOf(lists: CrtLists): Iterable<CrtListLine> {
-  for (const { lines } of Object.values(lists)) yield* lines;
+function names({ crtLists }: RenderPlan, path: string): boolean {
+  return Object.values(crtLists).some(({ lines }) => crtIndex(lines).certificates.has(path));
 }
 
-function certificatesOf(lists: CrtLists): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const { certificate } of linesOf(lists)) found.add(certificate);
-  return found;
+/** Certificates that the crt-lists of one plan name and those of the other do not. */
+function namedOnlyIn(plan: RenderPlan, other: RenderPlan): readonly string[] {
+  const fresh = Object.entries(plan.crtLists).flatMap(
+    ([path, { lines }]) =>
+      changesIn(splices(lookup(other.crtLists, path)?.lines ?? [], lines, CRT_LINES)).added,
+  );
+  return [...new Set(fresh.map(({ certificate }) => certificate))].filter((path) => !names(other, path));
 }
 
 function mentions({ options }: CrtListLine, path: string): boolean {
@@ -21,20 +26,11 @@ function mentions({ options }: CrtListLine, path: string): boolean {
 }
 
 function mentionsCa(lists: CrtLists, path: string): boolean {
-  for (const line of linesOf(lists)) if (mentions(line, path)) return true;
-  return false;
+  return Object.values(lists).some(({ lines }) => crtIndex(lines).words.has(path));
 }
 
 function unless(isNamed: boolean): { readonly ifLoaded?: true } {
   return isNamed ? {} : { ifLoaded: true };
-}
-
-function sameLists(next: CrtLists, before: CrtLists): boolean {
-  const paths = Object.keys(next);
-  return (
-    paths.length === Object.keys(before).length &&
-    paths.every((path) => next[path]!.digest === lookup(before, path)?.digest)
-  );
 }
 
 /**
@@ -46,7 +42,6 @@ export class TlsFiles {
   readonly #next: RenderPlan;
   readonly #before: RenderPlan;
   readonly #steps: Steps;
-  #names: readonly [next: ReadonlySet<string>, before: ReadonlySet<string>] | undefined;
   #beforeEquals: readonly LineBeforeEqual[] | undefined;
 
   constructor(next: RenderPlan, before: RenderPlan, steps: Steps) {
@@ -57,16 +52,16 @@ export class TlsFiles {
 
   certificate(path: string, now: FileEntry | undefined, old: FileEntry | undefined): void {
     const reason = `certificate_${changeOf(now, old)}:${path}`;
-    const [named, namedBefore] = this.#namedCertificates();
+    const [named, namedBefore] = [names(this.#next, path), names(this.#before, path)];
     if (now === undefined || old === undefined) {
       // `mentions` handles files that crt-lists name.
-      if (!(now === undefined ? namedBefore : named).has(path)) this.#steps.reload(reason);
+      if (!(now === undefined ? namedBefore : named)) this.#steps.reload(reason);
     } else if (now.digest === old.digest) {
       return;
     } else if (this.#isBeforeEqual(({ line, ofAnother }) => ofAnother && line.certificate === path)) {
       this.#steps.reload(reason);
-    } else if (named.has(path) === namedBefore.has(path)) {
-      this.#steps.run('tls', reason, { op: 'cert.set', path, ...unless(named.has(path)) });
+    } else if (named === namedBefore) {
+      this.#steps.run('tls', reason, { op: 'cert.set', path, ...unless(named) });
     }
   }
 
@@ -89,27 +84,14 @@ export class TlsFiles {
 
   /** Handles certificates that crt-lists start or stop to mention. */
   mentions(): void {
-    if (sameLists(this.#next.crtLists, this.#before.crtLists)) return;
-    const [now, old] = this.#namedCertificates();
-    for (const path of now) {
-      if (!old.has(path)) this.#steps.run('tls', `certificate_added:${path}`, { op: 'cert.add', path });
-    }
-    for (const path of old) {
-      if (!now.has(path))
-        this.#steps.run('tls-gone', `certificate_removed:${path}`, { op: 'cert.del', path });
-    }
+    for (const path of namedOnlyIn(this.#next, this.#before))
+      this.#steps.run('tls', `certificate_added:${path}`, { op: 'cert.add', path });
+    for (const path of namedOnlyIn(this.#before, this.#next))
+      this.#steps.run('tls-gone', `certificate_removed:${path}`, { op: 'cert.del', path });
   }
 
   #isBeforeEqual(condition: (entry: LineBeforeEqual) => boolean): boolean {
     this.#beforeEquals ??= linesBeforeEquals(this.#next.crtLists);
     return this.#beforeEquals.some(condition);
-  }
-
-  #namedCertificates(): readonly [next: ReadonlySet<string>, before: ReadonlySet<string>] {
-    if (this.#names !== undefined) return this.#names;
-    const [next, before] = [this.#next.crtLists, this.#before.crtLists];
-    const named = certificatesOf(next);
-    this.#names = [named, sameLists(next, before) ? named : certificatesOf(before)];
-    return this.#names;
   }
 }

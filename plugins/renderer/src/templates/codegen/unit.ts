@@ -13,6 +13,7 @@ import { assign } from './assignment.ts';
 import { DeclarationCompiler } from './declaration-tags.ts';
 import { ExpressionCompiler } from './expressions.ts';
 import type { Flow } from './flow.ts';
+import { addTurn, memoOfItem, overMissingItems } from './memo-loop.ts';
 import { Scope } from './scope.ts';
 import { shapeOf } from './shape.ts';
 import { checkOutput, TextWriter } from './text-writer.ts';
@@ -215,7 +216,12 @@ export class UnitCompiler {
     const binding = isPairs
       ? `${first} = pairKey(l${id}, i${id}), ${second} = pairValue(l${id}, i${id}, ${site})`
       : `${first} = l${id}[i${id}]`;
-    const body = this.#loopBody(node, inner, before);
+    const memo = memoOfItem(node);
+    const body = this.#loopBody(node, before, () =>
+      memo === undefined
+        ? this.#statements(node.body, inner)
+        : this.#memo(memo, inner, (kept) => addTurn(id, kept)),
+    );
     const grows = this.#writer === undefined ? '' : checkOutput(site);
     const after = this.#state();
     this.#setState(before);
@@ -223,17 +229,22 @@ export class UnitCompiler {
       node.otherwise === undefined ? '' : `if (n${id} === 0) ${this.#block(node.otherwise, scope)}`;
     if (node.otherwise !== undefined) this.#join(node, [after, this.#state()]);
     else this.#setState(after);
-    return `{ const l${id} = ${list}, n${id} = l${id}.length;
-for (let i${id} = 0; i${id} < n${id}; i${id}++) { if (++rt.steps >= rt.check && rt.tick(${site})) yield; ${grows}
-let ${binding}; ${body} } ${otherwise} }`;
+    const turns = `for (let i${id} = 0; i${id} < n${id}; i${id}++) { if (++rt.steps >= rt.check && rt.tick(${site})) yield; ${grows}
+let ${binding}; ${body} }`;
+    const others = memo?.keys.filter(({ name }) => name !== node.names[0]!.name);
+    const isText = this.#writer !== undefined;
+    const loop = others
+      ? overMissingItems(turns, { id, key: this.#memoKey(others, scope), site, isText })
+      : turns;
+    return `{ const l${id} = ${list}, n${id} = l${id}.length; ${loop} ${otherwise} }`;
   }
 
-  #loopBody(node: ForNode, scope: Scope, before: TextState): string {
+  #loopBody(node: ForNode, before: TextState, compile: () => string): string {
     const outer = this.#loop;
     this.#loop = node;
     const start = this.#flow.enter(node, before, this.#context.mode);
     this.#setState(start);
-    const code = this.#statements(node.body, scope);
+    const code = compile();
     const { continues, breaks } = this.#flow.exits(node);
     if (this.#writer !== undefined) {
       this.#join(node, [start, this.#state(), ...continues]);
@@ -288,21 +299,24 @@ let ${binding}; ${body} } ${otherwise} }`;
   }
 
   /** The text of a memo consists of whole lines, so that it does not depend on the text before it. */
-  #memo(node: MemoNode, scope: Scope): string {
-    const keys = node.keys.map(({ name, start, end }) =>
-      this.#expressions.compile({ kind: 'name', name, start, end }, scope),
-    );
+  #memo(node: MemoNode, scope: Scope, use?: (kept: string) => string): string {
+    const keyCode = this.#memoKey(node.keys, scope);
     const [known, key, begun] = [0, 1, 2].map(() => this.#context.variable());
     const site = this.#context.site({ start: node.start, end: node.start });
     const isText = this.#writer !== undefined;
     if (isText && !node.alone) this.#context.problem(node, '{% memo %} stands alone on its line');
     const body = this.#context.memo(node, (reads) => this.#memoBody(node, new Scope(scope, reads)));
-    const keep = `${known} = rt.memo.keep(${key}, ${begun}, ${isText ? 't' : '""'}, rt);`;
+    const keep = `${known} = rt.memo.keep(${key}, ${begun}, ${isText ? 'withLineEnd(t)' : '""'});`;
     const write = isText ? this.#writer!.lines({ ...node, alone: true }, `${known}.text`) : '';
-    return `{ const ${key} = rt.memo.key(${this.#context.pool.memo()}, [${keys.map(({ code }) => code).join(', ')}], rt);
-let ${known} = rt.memo.find(${key}, rt, ${site});
-if (${known} === undefined) { const ${begun} = rt.memo.begin(rt); let t; { ${body} ${isText ? 't = o;' : ''} } ${keep} }
-${write} }`;
+    return `{ const ${key} = ${keyCode};
+let ${known} = rt.memo.find(${key}, ${site});
+if (${known} === undefined) { const ${begun} = rt.log.mark(); let t; { ${body} ${isText ? 't = o;' : ''} } ${keep} }
+${use?.(known!) ?? write} }`;
+  }
+
+  #memoKey(keys: MemoNode['keys'], scope: Scope): string {
+    const values = keys.map((key) => this.#expressions.compile({ ...key, kind: 'name' }, scope).code);
+    return `rt.memo.key(${this.#context.pool.memo()}, [${values.join(', ')}], rt.declarations.objects)`;
   }
 
   #memoBody({ body }: MemoNode, scope: Scope): string {

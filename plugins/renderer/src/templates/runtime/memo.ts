@@ -1,47 +1,29 @@
-import type { RenderInput } from '@haptic/core/contract';
-import type { Declared, Declarations, DeclaredCounts } from './declarations.ts';
+import type { ObjectRef, RenderInput } from '@haptic/core/contract';
+import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
+import type { EntryList } from './entries.ts';
+import { asKey, MemoLoop, type LoopResults } from './memo-loop.ts';
 
-/** The result of the body of a memo. */
-export interface Kept {
-  readonly text: string;
-  readonly declared: Declared;
-  /** Steps that the body used. Reusing the result costs the same, so that limits do not depend on memos. */
-  readonly steps: number;
-}
-
-/** Identifies a result: the number of the memo and the values of its keys. */
+/** Identifies a result: its tag and the values of its keys. */
 export type MemoKey = readonly unknown[];
 
-/** Counters of the render at the beginning of a memo. */
-export interface Begun {
-  readonly steps: number;
-  readonly counts: DeclaredCounts;
-}
-
-interface Counted {
-  steps: number;
-  charge(steps: number, site: number): void;
-  readonly declarations: Declarations;
-}
-
-/** Results by keys, compared like `Object.is`: a tree of maps, one level a key. */
-class Results {
+/** Results by keys: a tree of maps, one level a key. */
+class Results<V> {
   readonly #root = new Map<unknown, unknown>();
 
-  get(key: MemoKey): Kept | undefined {
+  get(key: MemoKey): V | undefined {
     let at: unknown = this.#root;
     for (const part of key) at = (at as Map<unknown, unknown> | undefined)?.get(part);
-    return at as Kept | undefined;
+    return at as V | undefined;
   }
 
-  set(key: MemoKey, kept: Kept): void {
+  set(key: MemoKey, result: V): void {
     let at = this.#root;
     for (const part of key.slice(0, -1)) {
       let next = at.get(part) as Map<unknown, unknown> | undefined;
       if (next === undefined) at.set(part, (next = new Map()));
       at = next;
     }
-    at.set(key.at(-1), kept);
+    at.set(key.at(-1), result);
   }
 }
 
@@ -57,49 +39,67 @@ function isSameBasis(a: Basis, b: Basis): boolean {
   );
 }
 
-/** A `Map` treats 0 and -0 as equal. */
-const NEGATIVE_ZERO = Symbol('-0');
+/** The results of one render. Later renders only read them. */
+export interface MemoResults extends Basis {
+  readonly bodies: Results<Kept>;
+  readonly loops: Results<LoopResults>;
+  readonly entries: Results<EntryList>;
+}
 
 /**
  * The memos of one render. It reuses results of the previous render and passes on only those that it used, so unused results are
  * freed.
  */
 export class Memo {
-  readonly #basis: Basis;
-  readonly #before: Results | undefined;
-  readonly #now = new Results();
+  readonly results: MemoResults;
+  readonly #before: MemoResults | undefined;
+  readonly #log: DeclarationLog;
 
-  constructor(basis: Basis, before: Memo | undefined) {
-    this.#basis = basis;
-    this.#before = before !== undefined && isSameBasis(before.#basis, basis) ? before.#now : undefined;
+  constructor(basis: Basis, before: MemoResults | undefined, log: DeclarationLog) {
+    this.results = { ...basis, bodies: new Results(), loops: new Results(), entries: new Results() };
+    this.#before = before !== undefined && isSameBasis(before, basis) ? before : undefined;
+    this.#log = log;
   }
 
-  /** The objects of the section around the memo are part of the key, because declarations name them. */
-  key(memo: number, values: readonly unknown[], rt: Counted): MemoKey {
-    const parts = values.map((value) => (Object.is(value, -0) ? NEGATIVE_ZERO : value));
-    return [memo, rt.declarations.objects.length, ...rt.declarations.objects, ...parts];
+  /** The objects of the section around the tag are part of the key, because declarations name them. */
+  key(tag: unknown, values: readonly unknown[], objects: readonly ObjectRef[]): MemoKey {
+    return [tag, objects.length, ...objects, ...values.map(asKey)];
   }
 
   /** Returns a known result and repeats its declarations. */
-  find(key: MemoKey, rt: Counted, site: number): Kept | undefined {
-    let kept = this.#now.get(key);
+  find(key: MemoKey, site: number): Kept | undefined {
+    let kept = this.results.bodies.get(key);
     if (kept === undefined) {
-      kept = this.#before?.get(key);
+      kept = this.#before?.bodies.get(key);
       if (kept === undefined) return undefined;
-      this.#now.set(key, kept);
+      this.results.bodies.set(key, kept);
     }
-    rt.charge(kept.steps, site);
-    rt.declarations.again(kept.declared, site);
+    this.#log.repeat(kept, site);
     return kept;
   }
 
-  begin(rt: Counted): Begun {
-    return { steps: rt.steps, counts: rt.declarations.counts() };
+  keep(key: MemoKey, start: Mark, text: string): Kept {
+    const kept = this.#log.since(start, text);
+    this.results.bodies.set(key, kept);
+    return kept;
   }
 
-  keep(key: MemoKey, { steps, counts }: Begun, text: string, rt: Counted): Kept {
-    const kept = { text, declared: rt.declarations.since(counts), steps: rt.steps - steps };
-    this.#now.set(key, kept);
-    return kept;
+  /** A loop that runs several times in a render is remembered for its first list. The items of other lists are looked up one by one. */
+  loop(key: MemoKey, list: readonly unknown[]): MemoLoop {
+    const isFirst = this.results.loops.get(key) === undefined;
+    return new MemoLoop(list, this.#log, isFirst ? this.#before?.loops.get(key) : undefined);
+  }
+
+  /** Returns the text of the loop. */
+  endLoop(key: MemoKey, loop: MemoLoop, site: number): string {
+    const results = loop.end(site);
+    if (this.results.loops.get(key) === undefined) this.results.loops.set(key, results);
+    return results.all.text;
+  }
+
+  entries(key: MemoKey, declare: (known: EntryList | undefined) => EntryList): void {
+    if (this.results.entries.get(key) === undefined)
+      this.results.entries.set(key, declare(this.#before?.entries.get(key)));
+    else declare(undefined);
   }
 }

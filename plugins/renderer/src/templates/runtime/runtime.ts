@@ -11,12 +11,13 @@ import {
   type JsonObject,
 } from '@haptic/core/contract';
 import type { KnownGlobal } from '../names/known.ts';
+import { DeclarationLog } from './declaration-log.ts';
 import { Declarations } from './declarations.ts';
 import { pathOf } from './file-name.ts';
 import { limits } from './limits.ts';
 import { makingCost, walkingCost } from './costs.ts';
 import type { StepCounter } from './step-counter.ts';
-import { Memo } from './memo.ts';
+import { Memo, type MemoResults } from './memo.ts';
 import { callMethod } from './methods.ts';
 import { DeadlinePassed, RuleError, SiteError } from './site-error.ts';
 import { bounded, boundedList, kindOf, text } from './values.ts';
@@ -33,13 +34,14 @@ export interface RuntimeOptions {
   readonly steps: number;
   readonly globals: readonly KnownGlobal[];
   /** Memos of the previous render. */
-  readonly memo: Memo | undefined;
+  readonly memo: MemoResults | undefined;
   /** `snippet:line:column` of a site. */
   readonly where: (site: number) => string;
 }
 
 /** The state of one render: used steps and time, and its declarations. Compiled templates receive it as `rt`. */
 export class Runtime implements StepCounter {
+  readonly log: DeclarationLog = new DeclarationLog(this);
   readonly declarations: Declarations;
   readonly contents: ContentRequests;
   readonly memo: Memo;
@@ -59,8 +61,8 @@ export class Runtime implements StepCounter {
     this.contents = new ContentRequests(contents, options.where);
     this.#input = { config, view, fleet, settings: config.settings, contents: this.contents };
     this.#globals = Array.from({ length: options.globals.length }, () => undefined);
-    this.declarations = new Declarations(config.maps, this);
-    this.memo = new Memo({ config, fleet }, options.memo);
+    this.memo = new Memo({ config, fleet }, options.memo, this.log);
+    this.declarations = new Declarations(config.maps, this.log, this.memo);
     this.#breath = options.clock.now();
     this.#end = this.#breath + options.deadlineMs;
   }

@@ -1,0 +1,54 @@
+import type { Splice } from './splices.ts';
+
+/** A result for consecutive items of a list. */
+export interface Chunk<V> {
+  readonly count: number;
+  /** False if the chunk ends only because the list does. */
+  readonly isClosed: boolean;
+  readonly value: V;
+}
+
+export interface Chunking<T, V> {
+  /** Whether an item ends a chunk. Its position must not matter, so that a change leaves the other chunks as they are. */
+  ends(item: T): boolean;
+  build(items: readonly T[]): V;
+}
+
+/**
+ * Cuts a list into chunks, and builds only those that the splices have touched. The result does not depend on earlier lists.
+ *
+ * @param known The chunks of the list before the splices.
+ */
+export function rechunk<T, V>(
+  known: readonly Chunk<V>[],
+  edits: readonly Splice<unknown>[],
+  items: readonly T[],
+  chunking: Chunking<T, V>,
+): readonly Chunk<V>[] {
+  if (edits.length === 0) return known;
+  const chunks: Chunk<V>[] = [];
+  let done = 0;
+  const cutUntil = (end: number): void => {
+    while (done < end) {
+      const from = done;
+      let isClosed = false;
+      while (done < items.length && !isClosed) isClosed = chunking.ends(items[done++]!);
+      chunks.push({ count: done - from, isClosed, value: chunking.build(items.slice(from, done)) });
+    }
+  };
+  let [end, shift, passed] = [0, 0, 0];
+  for (const chunk of known) {
+    const start = end;
+    end += chunk.count;
+    let edit = edits[passed];
+    for (; edit !== undefined && edit.at + edit.removed.length <= start; edit = edits[++passed])
+      shift += edit.added.length - edit.removed.length;
+    if (edit !== undefined && (edit.at < end || !chunk.isClosed)) continue;
+    cutUntil(start + shift);
+    if (done > start + shift) continue;
+    chunks.push(chunk);
+    done += chunk.count;
+  }
+  cutUntil(items.length);
+  return chunks;
+}

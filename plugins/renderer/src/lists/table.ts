@@ -1,0 +1,93 @@
+import { spliced, type Changes, type Splice } from './splices.ts';
+
+/** An immutable list that is sorted by key. It holds one item for a key, and counts how often the key was added. */
+export class Table<T> {
+  readonly items: readonly T[];
+  readonly #keyOf: (item: T) => string;
+  /** Counts above 1. */
+  readonly #repeats: ReadonlyMap<string, number>;
+
+  constructor(
+    keyOf: (item: T) => string,
+    items: readonly T[] = [],
+    repeats: ReadonlyMap<string, number> = new Map(),
+  ) {
+    this.items = items;
+    this.#keyOf = keyOf;
+    this.#repeats = repeats;
+  }
+
+  get hasRepeats(): boolean {
+    return this.#repeats.size > 0;
+  }
+
+  get(key: string): T | undefined {
+    return this.#at(this.placeOf(key), key);
+  }
+
+  has(key: string): boolean {
+    return this.get(key) !== undefined;
+  }
+
+  /** Index of the key, or where it would be inserted. */
+  placeOf(key: string): number {
+    let low = 0;
+    let high = this.items.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#keyOf(this.items[middle]!) < key) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  with(changes: Changes<T>): Table<T> {
+    return this.edit(changes).table;
+  }
+
+  /** The changed table, and the splices of its items. Removed items must be in the table; only their keys matter. */
+  edit({ removed, added }: Changes<T>): { readonly table: Table<T>; readonly edits: readonly Splice<T>[] } {
+    if (removed.length + added.length === 0) return { table: this, edits: [] };
+    const gone = removed.map(this.#keyOf).sort();
+    const come = added.toSorted((a, b) => compare(this.#keyOf(a), this.#keyOf(b)));
+    const keys = come.map(this.#keyOf);
+    const edits: { at: number; removed: T[]; added: T[] }[] = [];
+    let repeats: Map<string, number> | undefined;
+    for (let i = 0, j = 0; i < gone.length || j < come.length;) {
+      const key = j === come.length || (i < gone.length && gone[i]! < keys[j]!) ? gone[i]! : keys[j]!;
+      const at = this.placeOf(key);
+      const old = this.#at(at, key);
+      let count = this.#repeats.get(key) ?? Number(old !== undefined);
+      for (; gone[i] === key; i++) count--;
+      const item = count > 0 ? old : keys[j] === key ? come[j] : undefined;
+      for (; keys[j] === key; j++) count++;
+      if (count > 1) (repeats ??= new Map(this.#repeats)).set(key, count);
+      else if (this.#repeats.has(key)) (repeats ??= new Map(this.#repeats)).delete(key);
+      if (item !== old) addEdit(edits, at, old, item);
+    }
+    return { table: new Table(this.#keyOf, spliced(this.items, edits), repeats ?? this.#repeats), edits };
+  }
+
+  #at(index: number, key: string): T | undefined {
+    const item = this.items[index];
+    return item !== undefined && this.#keyOf(item) === key ? item : undefined;
+  }
+}
+
+function compare(a: string, b: string): number {
+  return a < b ? -1 : Number(a !== b);
+}
+
+/** Adjacent edits become one splice. */
+function addEdit<T>(edits: { at: number; removed: T[]; added: T[] }[], at: number, old?: T, item?: T): void {
+  let last = edits.at(-1);
+  if (last === undefined || last.at + last.removed.length < at)
+    edits.push((last = { at, removed: [], added: [] }));
+  if (old !== undefined) last.removed.push(old);
+  if (item !== undefined) last.added.push(item);
+}
+
+/** The key of a pair of key and value. */
+export function keyOfRow(row: readonly [string, unknown]): string {
+  return row[0];
+}

@@ -1,0 +1,56 @@
+import type { CrtListLine } from '@haptic/core/contract';
+import { changesIn, splices, type Equality } from '../lists/splices.ts';
+import { Table } from '../lists/table.ts';
+
+export function keyOfLine({ certificate, options, sni }: CrtListLine): string {
+  return `${certificate} [${options}] ${sni.join(' ')}`;
+}
+
+export function sameLine(a: CrtListLine, b: CrtListLine): boolean {
+  return a === b || keyOfLine(a) === keyOfLine(b);
+}
+
+export const CRT_LINES: Equality<CrtListLine> = { keyOf: keyOfLine, same: sameLine };
+
+/** What the lines of a crt-list mention. */
+export interface CrtIndex {
+  readonly certificates: Table<string>;
+  /** Words of the options, among them the paths of CA files. */
+  readonly words: Table<string>;
+  readonly filters: Table<string>;
+}
+
+/** Stands for names that are not known here: those in the certificate of a line without filters, and what a negative filter leaves. */
+const UNCLEAR = '';
+
+function filtersOf({ sni }: CrtListLine): readonly string[] {
+  return sni.length === 0
+    ? [UNCLEAR]
+    : sni.map((filter) => (filter.startsWith('!') ? UNCLEAR : filter.toLowerCase()));
+}
+
+const NONE = new Table<string>((text) => text);
+const indexes = new WeakMap<readonly CrtListLine[], CrtIndex>();
+
+/** @param similar Other lines. If they have an index, only the difference is read. */
+export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtListLine[] = []): CrtIndex {
+  const found = indexes.get(lines);
+  if (found !== undefined) return found;
+  const known = indexes.get(similar);
+  const { removed, added } = changesIn(splices(known ? similar : [], lines, CRT_LINES));
+  const table = (name: keyof CrtIndex, keysOf: (line: CrtListLine) => readonly string[]): Table<string> =>
+    (known?.[name] ?? NONE).with({ removed: removed.flatMap(keysOf), added: added.flatMap(keysOf) });
+  const index = {
+    certificates: table('certificates', ({ certificate }) => [certificate]),
+    words: table('words', ({ options }) => options.split(/\s+/)),
+    filters: table('filters', filtersOf),
+  };
+  indexes.set(lines, index);
+  return index;
+}
+
+/** Whether no two lines can have a filter in common. The first line counts as `*`. */
+export function hasDistinctFilters(lines: readonly CrtListLine[]): boolean {
+  const { filters } = crtIndex(lines);
+  return !filters.hasRepeats && !filters.has(UNCLEAR) && (!filters.has('*') || lines[0]!.sni.includes('*'));
+}

@@ -1,0 +1,70 @@
+import type { CrtList, CrtListLine } from '@haptic/core/contract';
+import { changesIn, splices } from '../../lists/splices.ts';
+import { CRT_LINES, hasDistinctFilters, keyOfLine, sameLine } from '../crt-index.ts';
+import type { Steps } from './steps.ts';
+
+/** Lines whose filters depend on the lines before them. */
+class LinesBehind {
+  readonly #filters = new Set<string>();
+  #count = 0;
+  #isUnclear = false;
+
+  add({ sni }: CrtListLine): void {
+    this.#count++;
+    // A line without filters answers for the names in its certificate, which are not known here. Negative filters refer to other
+    // lines.
+    this.#isUnclear ||= sni.length === 0 || sni.some((filter) => filter.startsWith('!'));
+    for (const filter of sni) this.#filters.add(filter.toLowerCase());
+  }
+
+  /** Whether the line would have another effect at the end of the list. */
+  overlaps({ sni }: CrtListLine): boolean {
+    if (this.#count === 0) return false;
+    if (this.#isUnclear || sni.length === 0) return true;
+    return sni.some((filter) => filter.startsWith('!') || this.#filters.has(filter.toLowerCase()));
+  }
+}
+
+/**
+ * HAProxy appends lines that are added at run time. Returns whether that would be wrong for one of these: among equal filters the
+ * first line wins.
+ */
+function placeMatters({ lines }: CrtList, added: readonly CrtListLine[]): boolean {
+  if (added.length === 0 || hasDistinctFilters(lines)) return false;
+  const fresh = new Set(added);
+  const behind = new LinesBehind();
+  for (const line of lines.slice(lines.indexOf(added[0]!)).reverse()) {
+    if (!fresh.has(line)) behind.add(line);
+    else if (behind.overlaps(line)) return true;
+  }
+  return false;
+}
+
+/** Whether the first line, which is the default certificate, has changed. */
+function hasOtherDefault(next: CrtList, before: CrtList): boolean {
+  const [a] = next.lines;
+  const [b] = before.lines;
+  return a === undefined || b === undefined || !sameLine(a, b);
+}
+
+/** Whether one of these lines occurs in the list more often than once. An operation could not tell them apart. */
+function occursTwice({ lines }: CrtList, changed: readonly CrtListLine[]): boolean {
+  if (changed.length === 0 || hasDistinctFilters(lines)) return false;
+  const certificates = new Set(changed.map(({ certificate }) => certificate));
+  const equals = Map.groupBy(
+    lines.filter(({ certificate }) => certificates.has(certificate)),
+    keyOfLine,
+  );
+  return changed.some((line) => equals.get(keyOfLine(line))!.length > 1);
+}
+
+export function compareCrtList(list: string, next: CrtList, before: CrtList, steps: Steps): void {
+  const reason = `crt-list_changed:${list}`;
+  const { removed, added } = changesIn(splices(before.lines, next.lines, CRT_LINES));
+  const isMoved = !new Set(added.map(keyOfLine)).isDisjointFrom(new Set(removed.map(keyOfLine)));
+  const isTwice = occursTwice(next, added) || occursTwice(before, removed);
+  if (isMoved || isTwice || hasOtherDefault(next, before) || placeMatters(next, added))
+    return steps.reload(reason);
+  for (const line of added) steps.run('crt-lines', reason, { op: 'crtlist.add', list, line });
+  for (const line of removed) steps.run('crt-lines-gone', reason, { op: 'crtlist.del', list, line });
+}

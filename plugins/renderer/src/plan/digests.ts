@@ -1,0 +1,62 @@
+import type { Digest, FileEntry, RenderPlan } from '@haptic/core/contract';
+import { canonicalJson, sha256 } from '@haptic/core/tools';
+import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
+import { splices } from '../lists/splices.ts';
+
+/** Average number of items in a chunk. Ids of plans depend on it. */
+const MEAN_LENGTH = 64;
+
+export function endsChunk({ digest }: { readonly digest: Digest }): boolean {
+  return Number.parseInt(digest.slice(-3), 16) % MEAN_LENGTH === 0;
+}
+
+export function digestOfAll(texts: readonly string[]): Digest {
+  return sha256(texts.join('\n'));
+}
+
+/** The digest of all files except the main configuration. */
+export interface FilesDigest {
+  readonly entries: readonly FileEntry[];
+  readonly chunks: readonly Chunk<Digest>[];
+  readonly digest: Digest;
+}
+
+export const NO_FILES: FilesDigest = { entries: [], chunks: [], digest: digestOfAll([]) };
+
+const FILES: Chunking<FileEntry, Digest> = {
+  ends: endsChunk,
+  build: (entries) =>
+    digestOfAll(
+      entries.map(
+        ({ path, kind, digest, reloadOnChange }) => `${path}\n${kind}\n${digest}\n${reloadOnChange}`,
+      ),
+    ),
+};
+
+export function filesDigest(entries: readonly FileEntry[], known: FilesDigest): FilesDigest {
+  const chunks = rechunk(known.chunks, splices(known.entries, entries), entries, FILES);
+  if (chunks === known.chunks) return known;
+  return { entries, chunks, digest: digestOfAll(chunks.map(({ value }) => value)) };
+}
+
+/** An unchanged list of a plan is the identical object. */
+const listDigests = new WeakMap<readonly unknown[], Digest>();
+
+/** @param texts The canonical JSON of each item, if it is at hand. */
+export function listDigest(list: readonly unknown[], texts?: readonly string[]): Digest {
+  const digest = listDigests.get(list) ?? digestOfAll(texts ?? list.map(canonicalJson));
+  listDigests.set(list, digest);
+  return digest;
+}
+
+type Identified = Pick<RenderPlan, 'binds' | 'k8sResources' | 'statuses' | 'events'>;
+
+export function idsOf(
+  textId: Digest,
+  files: FilesDigest,
+  { binds, k8sResources, statuses, events }: Identified,
+): Pick<RenderPlan, 'id' | 'releaseId' | 'textId'> {
+  const id = digestOfAll([textId, files.digest, canonicalJson(binds)]);
+  const releaseId = digestOfAll([id, listDigest(k8sResources), listDigest(statuses), listDigest(events)]);
+  return { id, releaseId, textId };
+}

@@ -1,0 +1,59 @@
+import type { Digest } from '@haptic/core/contract';
+import type { Piece } from '../templates/output.ts';
+import { buildCore, type BuiltCore } from './core-section.ts';
+import type { Problems } from './problems.ts';
+import { DefaultsByName } from './proxy-lines.ts';
+import { coreDigest } from './retained-profiles.ts';
+import { samePiece } from './same-declaration.ts';
+
+/** All pieces of the main configuration except the backends. They change rarely, and then HAProxy reloads. */
+export interface Frame {
+  readonly cores: ReadonlyMap<Piece, BuiltCore>;
+  readonly defaults: DefaultsByName;
+  /** Of the proxies in core sections. */
+  readonly names: readonly string[];
+  readonly digest: Digest;
+  /** Sections `named defaults …`, and the piece before which they are written. */
+  readonly moved: readonly Piece[];
+  readonly movedBefore: Piece | undefined;
+}
+
+const isSection = (piece: Piece, prefix: string): boolean =>
+  piece.kind === 'section' && piece.name.startsWith(prefix);
+
+/**
+ * The sections `named defaults …` stand before all other defaults and the profiles, which may inherit from them. So a library can
+ * add one although the operator has replaced the main template.
+ */
+function inOrder(
+  pieces: readonly Piece[],
+): Pick<Frame, 'moved' | 'movedBefore'> & { readonly ordered: readonly Piece[] } {
+  const movedBefore = pieces.find((piece) => piece.kind === 'profiles' || isSection(piece, 'defaults'));
+  const moved = pieces.filter((piece) => movedBefore && isSection(piece, 'named defaults '));
+  const others = pieces.filter((piece) => !moved.includes(piece));
+  return { moved, movedBefore, ordered: others.toSpliced(others.indexOf(movedBefore!), 0, ...moved) };
+}
+
+export function buildFrame(pieces: readonly Piece[], known: Frame | undefined, problems: Problems): Frame {
+  const { ordered, ...order } = inOrder(pieces.filter(({ kind }) => kind !== 'backend'));
+  const before = new Map(known?.cores.entries().map(([piece, core]) => [core.section.name, { piece, core }]));
+  const built = ordered
+    .filter((piece) => piece.kind === 'section')
+    .map((piece) => {
+      const old = before.get(piece.name);
+      return [piece, old && samePiece(old.piece, piece) ? old.core : buildCore(piece, problems)] as const;
+    });
+  const proxies = built.flatMap(([, core]) => core.proxies);
+  const defaults = new DefaultsByName();
+  for (const line of proxies) defaults.add(line);
+  for (const line of proxies) defaults.check(line, `${line.kind} "${line.name}"`, problems);
+  for (const { provenance } of ordered.filter(({ kind }) => kind === 'profiles').slice(1))
+    problems.add(provenance, 'this is a second {% profiles %}');
+  return {
+    ...order,
+    cores: new Map(built),
+    defaults,
+    names: proxies.map(({ name }) => name).filter((name) => name !== ''),
+    digest: coreDigest(built.map(([, { section }]) => section)),
+  };
+}

@@ -1,0 +1,64 @@
+import { MAIN_CONFIG, type Digest, type FileEntry, type Section } from '@haptic/core/contract';
+import { startSha256 } from '@haptic/core/tools';
+import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
+import { mapSplices, spliced, splices } from '../lists/splices.ts';
+import type { BuiltSection } from './backend-section.ts';
+import { digestOfAll, endsChunk } from './digests.ts';
+import { stampSection } from './stamp.ts';
+import { encoded } from './text-facts.ts';
+
+interface Written {
+  /** Over the digests of the sections. */
+  readonly digest: Digest;
+  readonly bytes: Uint8Array;
+}
+
+/** The main configuration. Its text is never joined unless a reader asks for it. */
+export interface MainText {
+  /** Without the stamp. */
+  readonly built: readonly BuiltSection[];
+  readonly chunks: readonly Chunk<Written>[];
+  readonly textId: Digest;
+  /** With the stamp. */
+  readonly sections: readonly Section[];
+  readonly pieces: readonly Uint8Array[];
+  readonly entry: FileEntry;
+}
+
+const SECTIONS: Chunking<BuiltSection, Written> = {
+  ends: ({ section }) => endsChunk(section),
+  build: (built) => ({
+    digest: digestOfAll(built.map(({ section }) => section.digest)),
+    bytes: encoded(built.map(({ text }) => text).join('')),
+  }),
+};
+
+/** The stamp at the top changes with every section, so the digest takes a pass over the whole file. It is computed on first use. */
+function entryOf(pieces: readonly Uint8Array[]): FileEntry {
+  let digest: Digest | undefined;
+  return Object.freeze({
+    path: MAIN_CONFIG,
+    kind: 'config',
+    get digest() {
+      return (digest ??= pieces.reduce((hash, piece) => hash.update(piece), startSha256()).digest('hex'));
+    },
+    size: pieces.reduce((sum, { length }) => sum + length, 0),
+    reloadOnChange: true,
+  });
+}
+
+export function mainText(built: readonly BuiltSection[], known?: MainText): MainText {
+  const edits = splices(known?.built ?? [], built);
+  if (known !== undefined && edits.length === 0) return known;
+  const chunks = rechunk(known?.chunks ?? [], edits, built, SECTIONS);
+  const textId = digestOfAll(chunks.map(({ value }) => value.digest));
+  const stamp = stampSection(textId);
+  const before = known?.sections ?? [stamp.section];
+  const afterStamp = edits.map((edit) => ({ ...edit, at: edit.at + 1 }));
+  const sections = spliced(
+    before,
+    mapSplices(afterStamp, before, ({ section }) => section),
+  ).with(0, stamp.section);
+  const pieces = [encoded(stamp.text), ...chunks.map(({ value }) => value.bytes)];
+  return { built, chunks, textId, sections, pieces, entry: entryOf(pieces) };
+}

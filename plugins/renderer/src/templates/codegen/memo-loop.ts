@@ -1,0 +1,32 @@
+import type { ForNode, MemoNode } from '../syntax/nodes.ts';
+import { checkOutput } from './text-writer.ts';
+
+/** The memo that is the whole body of a loop, and has the item among its keys. */
+export function memoOfItem({ names, body }: ForNode): MemoNode | undefined {
+  const [memo] = body;
+  if (names.length !== 1 || body.length !== 1 || memo?.kind !== 'memo') return undefined;
+  const keys = new Set(memo.keys.map(({ name }) => name));
+  return keys.has(names[0]!.name) && !keys.has('loop') ? memo : undefined;
+}
+
+/** Hands the result of the memo to the loop, which writes all results at its end. */
+export function addTurn(id: string, kept: string): string {
+  return `m${id}.add(l${id}[i${id}], ${kept});`;
+}
+
+interface Loop {
+  /** Suffix of the loop's variables: `l` is the list, `n` its length, `i` the index. */
+  readonly id: string;
+  /** Code for the key of the memo without the item. */
+  readonly key: string;
+  readonly site: number;
+  readonly isText: boolean;
+}
+
+/** Makes the code of a loop run only for items without a result; see `MemoLoop`. */
+export function overMissingItems(turns: string, { id, key, site, isText }: Loop): string {
+  const end = `rt.memo.endLoop(k${id}, m${id}, ${site});`;
+  return `if (n${id} > 0) { const k${id} = ${key}, m${id} = rt.memo.loop(k${id}, l${id});
+{ const l${id} = m${id}.missing, n${id} = l${id}.length; ${turns} }
+${isText ? `o += ${end} ${checkOutput(site)}` : end} }`;
+}

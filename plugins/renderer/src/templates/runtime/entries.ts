@@ -1,0 +1,96 @@
+import { didYouMean, type MapContent, type Provenance } from '@haptic/core/contract';
+import { changesIn, mapSplices, spliced, splices } from '../../lists/splices.ts';
+import type { EntryDeclaration } from '../output.ts';
+import type { DeclarationLog } from './declaration-log.ts';
+import { shown } from './escape.ts';
+import { mapEntryRefusal } from './map-entry.ts';
+import { objectRefs } from './object-ref.ts';
+import { SiteError } from './site-error.ts';
+import { kindOf, text } from './values.ts';
+
+/** The result of an `{% entries %}` tag. */
+export interface EntryList {
+  /** The list itself, if neither it nor its items can change. */
+  readonly frozen?: unknown;
+  /** `MUTABLE` stands for an item that is not frozen, which is read again in each render. */
+  readonly items: readonly unknown[];
+  readonly entries: readonly EntryDeclaration[];
+  /** Of all keys and values. */
+  readonly length: number;
+}
+
+const MUTABLE = Symbol('mutable');
+const NO_ENTRIES: EntryList = { items: [], entries: [], length: 0 };
+
+function lengthOf(entries: readonly EntryDeclaration[]): number {
+  return entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+}
+
+/** Checks and declares the entries of one `{% entry %}` or `{% entries %}` tag. */
+export class EntryTag {
+  readonly #map: string;
+  readonly #content: MapContent;
+  readonly #log: DeclarationLog;
+  readonly #site: number;
+
+  constructor(maps: Readonly<Record<string, MapContent>>, map: unknown, log: DeclarationLog, site: number) {
+    if (typeof map !== 'string') throw new SiteError(site, `no map is named ${kindOf(map)}`);
+    if (!Object.hasOwn(maps, map))
+      throw new SiteError(site, `no map is named ${shown(map)}${didYouMean(map, Object.keys(maps))}`);
+    this.#map = map;
+    this.#content = maps[map]!;
+    this.#log = log;
+    this.#site = site;
+  }
+
+  one(key: unknown, value: unknown, provenance: Provenance): void {
+    this.#log.addToFile('entries', this.#map, [this.#checked(key, value, provenance)]);
+  }
+
+  /** Reads only the items that the known list lacks. */
+  all(list: unknown, provenance: Provenance, known = NO_ENTRIES): EntryList {
+    if (!Array.isArray(list)) {
+      throw new SiteError(
+        this.#site,
+        `the entries are ${kindOf(list)}, expected a list of {key, value, objects?}`,
+      );
+    }
+    const items = list === known.frozen ? known.items : [...(list as readonly unknown[])];
+    const changed = splices(known.items, items);
+    const edits = mapSplices(changed, known.entries, (item) => this.#listed(item, provenance));
+    const { removed, added } = changesIn(edits);
+    const kept = known.length - lengthOf(removed);
+    this.#log.count(kept, this.#site, items.length - added.length);
+    const entries = spliced(known.entries, edits);
+    this.#log.addToFile('entries', this.#map, entries);
+    const areFrozen = changesIn(changed).added.every(Object.isFrozen);
+    return {
+      frozen: areFrozen && Object.isFrozen(list) ? list : undefined,
+      items: areFrozen ? items : items.map((item) => (Object.isFrozen(item) ? item : MUTABLE)),
+      entries,
+      length: kept + lengthOf(added),
+    };
+  }
+
+  #listed(item: unknown, around: Provenance): EntryDeclaration {
+    if (typeof item !== 'object' || item === null) {
+      throw new SiteError(this.#site, `an entry is ${kindOf(item)}, expected {key, value, objects?}`);
+    }
+    const { key, value, objects } = item as Record<string, unknown>;
+    if (objects === undefined) return this.#checked(key, value, around);
+    const { snippet, source, line } = around;
+    return this.#checked(key, value, { snippet, source, line, objects: objectRefs(objects, this.#site) });
+  }
+
+  #checked(givenKey: unknown, givenValue: unknown, provenance: Provenance): EntryDeclaration {
+    const key = typeof givenKey === 'string' ? givenKey : text(givenKey, this.#site);
+    const value = typeof givenValue === 'string' ? givenValue : text(givenValue, this.#site);
+    const why = mapEntryRefusal(this.#content, key, value);
+    if (why !== undefined) {
+      const entry = this.#content.secret ? 'an entry' : `key ${shown(key)}, value ${shown(value)}`;
+      throw new SiteError(this.#site, `map "${this.#map}", ${entry}: ${why}`);
+    }
+    this.#log.count(key.length + value.length, this.#site);
+    return { map: this.#map, key, value, provenance };
+  }
+}

@@ -1,0 +1,93 @@
+import { rechunk, type Chunk, type Chunking } from '../../lists/chunks.ts';
+import { changesIn, joined, mapSplices, spliced, splices, type Splice } from '../../lists/splices.ts';
+import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
+import { merged } from './declared.ts';
+
+/** The results of a loop: for each item, for chunks of items, and for all. */
+export interface LoopResults {
+  readonly items: readonly unknown[];
+  readonly turns: readonly Turn[];
+  readonly chunks: readonly Chunk<Kept>[];
+  readonly all: Kept;
+  /** Number of turns that have run in all renders. */
+  readonly made: number;
+}
+
+interface Turn extends Kept {
+  readonly endsChunk: boolean;
+}
+
+const CHUNK_LENGTH = 128;
+
+function sum(parts: readonly Kept[]): Kept {
+  let [text, written, steps] = ['', 0, 0];
+  for (const part of parts) {
+    text += part.text;
+    written += part.written;
+    steps += part.steps;
+  }
+  return { text, runs: merged(joined(parts.map(({ runs }) => runs))), written, steps };
+}
+
+const TURNS: Chunking<Turn, Kept> = { ends: ({ endsChunk }) => endsChunk, build: sum };
+const NO_RESULTS: LoopResults = { items: [], turns: [], chunks: [], all: sum([]), made: 0 };
+
+const NEGATIVE_ZERO = Symbol('-0');
+
+/** A `Map` treats 0 and -0 as equal. */
+export function asKey(value: unknown): unknown {
+  return Object.is(value, -0) ? NEGATIVE_ZERO : value;
+}
+
+/** A loop whose whole body is a memo of its item. The body runs for the `missing` items, and the others are not visited. */
+export class MemoLoop {
+  readonly missing: readonly unknown[];
+  readonly #known: LoopResults;
+  readonly #items: readonly unknown[];
+  readonly #edits: readonly Splice<unknown>[];
+  /** Of removed items, which may only have moved, and of added ones. */
+  readonly #turns = new Map<unknown, Turn>();
+  readonly #log: DeclarationLog;
+  readonly #start: Mark;
+  #made: number;
+
+  constructor(list: readonly unknown[], log: DeclarationLog, known = NO_RESULTS) {
+    this.#known = known;
+    this.#log = log;
+    this.#start = log.mark();
+    this.#made = known.made;
+    // A copy, because a plugin may change its list, and because frozen lists are slow.
+    this.#items = [...list];
+    this.#edits = splices(known.items, this.#items);
+    for (const { at, removed } of this.#edits)
+      removed.forEach((item, index) => this.#turns.set(asKey(item), known.turns[at + index]!));
+    this.missing = changesIn(this.#edits).added.filter((item) => !this.#turns.has(asKey(item)));
+  }
+
+  /** Takes the result of the body. The turn of the loop is one more step. */
+  add(item: unknown, { text, runs, written, steps }: Kept): void {
+    const endsChunk = ++this.#made % CHUNK_LENGTH === 0;
+    this.#turns.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });
+  }
+
+  /** Declares the results of all items in order. */
+  end(site: number): LoopResults {
+    const results = this.#edits.length === 0 ? this.#known : this.#results();
+    this.#log.replace(this.#start, results.all, site);
+    return results;
+  }
+
+  #results(): LoopResults {
+    const known = this.#known;
+    const edits = mapSplices(this.#edits, known.turns, (item) => this.#turns.get(asKey(item))!);
+    const turns = spliced(known.turns, edits);
+    const chunks = rechunk(known.chunks, edits, turns, TURNS);
+    return {
+      items: this.#items,
+      turns,
+      chunks,
+      all: sum(chunks.map(({ value }) => value)),
+      made: this.#made,
+    };
+  }
+}
