@@ -69,7 +69,7 @@ annotations:
   nginx.ingress.kubernetes.io/limit-allowlist: { type: cidr-list, means: {limit-exempt: $(value)}, aliases: [limit-whitelist], invalidThere: ingress-ignored, doc: Sources without limits. }
   nginx.ingress.kubernetes.io/limit-rate: { type: int, min: 0, values: {'0': {}}, means: {bandwidth: $(value)k}, invalidThere: default, doc: Kilobytes per second of each response. }
   nginx.ingress.kubernetes.io/limit-rate-after: { type: int, values: {'0': {}}, invalidThere: default, doc: First part of the answer without limit., unsupported: HAProxy limits a response from its first byte }
-  nginx.ingress.kubernetes.io/proxy-body-size: { type: size, pattern: '\d+[kKmMgG]?', accepts: 'a number with k, m or g, or 0 for no limit', default: 1m, means: {max-body-size: $(value)}, invalidThere: default, doc: Answers 413 to larger request bodies., differs: A body without Content-Length may be measured only up to one buffer. }
+  nginx.ingress.kubernetes.io/proxy-body-size: { type: size, pattern: '\d+[kKmMgG]?', accepts: 'a number with k, m or g, or 0 for no limit', default: 1m, means: {max-body-size: $(value)}, invalidThere: default, doc: Answers 413 to larger request bodies., differs: A body without Content-Length is cut off at the limit; the pod gets its beginning. }
 
   # CORS
   nginx.ingress.kubernetes.io/enable-cors: { type: bool, values: {'true': {cors-preflight: allowed, cors-all-headers: 'true', cors-without-origin: 'true'}}, invalidThere: default, doc: Adds the CORS headers and answers OPTIONS with 204., differs: Responses that depend on the origin have the header Vary. }

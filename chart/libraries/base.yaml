@@ -305,7 +305,7 @@ templateSnippets:
           http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 
-  # A map holds the pages. Answers 404, 500 and 502 to 504 always read it, so that their first page needs no reload either.
+  # A map holds the pages. Errors always read it, so that their first page needs no reload either.
   base-error-pages:
     template: |
       {% set stock = {
@@ -313,9 +313,24 @@ templateSnippets:
         "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
         "503": ["Service Unavailable", "No server is available to handle this request."],
         "504": ["Gateway Time-out", "The server didn't respond in time."],
-        "404": ["Not Found", "The resource could not be found."]
+        "404": ["Not Found", "The resource could not be found."],
+        "400": ["Bad request", "Your browser sent an invalid request."],
+        "401": ["Unauthorized", "You need a valid user and password to access this content."],
+        "403": ["Forbidden", "Request forbidden by administrative rules."],
+        "405": ["Method Not Allowed", "The resource does not support the method."],
+        "407": ["Unauthorized", "You need a valid user and password to access this content."],
+        "408": ["Request Time-out", "Your browser didn't send a complete request in time."],
+        "410": ["Gone", "The resource is no longer available and will not be available again."],
+        "413": ["Payload Too Large", "The request entity exceeds the maximum allowed."],
+        "421": ["Misdirected Request", "Request sent to a non-authoritative server."],
+        "422": ["Unprocessable Content", "The server cannot process the contained instructions."],
+        "425": ["Too Early", "Your browser sent early data."],
+        "429": ["Too Many Requests", "You have sent too many requests in a given amount of time."],
+        "501": ["Not Implemented", "The server does not support the functionality required to fulfill the request."]
       } %}
-      {% for status, words in stock %}
+      {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
+      {% for status in always %}
+      {% set words = stock[status] %}
       {% set page = "<html><body><h1>" + status + " " + words[0] + "</h1> " + words[1] + " </body></html>" %}
           http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endfor %}
@@ -324,7 +339,7 @@ templateSnippets:
           {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
           {% endif %}
           {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
-          {% if stock[status] === undefined %}
+          {% if !always.includes(status) %}
           http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
           {% endif %}
       {% endfor %}
@@ -509,6 +524,7 @@ files:
       local CACHE_BYTES = 8 * 1024 * 1024
       local RULE_BYTES, CONDITION_BYTES, ITEM_BYTES = 250, 400, 16
       local DEEPEST_LIST = 4
+      local UNDECIDED = {}
       local cache, cached = {}, 0
 
       local function dec(s) return (s:gsub("%%(%x%x)", function(x) return string.char(tonumber(x, 16)) end)) end
@@ -518,12 +534,30 @@ files:
         return ok and re or nil
       end
 
+      -- HAProxy reports a search that reaches its limit as a mismatch, so a guarding pattern also has to prove its mismatches.
+      -- An invalid one decides no value that begins with its literal start.
+      local function guard(c, pattern)
+        local body = pattern:match("%^(.*)")
+        c.guards, c.re = true, regex("(*LIMIT_MATCH=50000)^" .. body)
+        c.absent = c.re and regex("(*LIMIT_MATCH=50000)^(?!" .. body .. ")")
+        if c.absent then return end
+        core.Warning(("a rule with access checks answers 503, because PCRE refuses %q"):format(body))
+        local start, rest = body:lower():match("^[(?:i)^]*(/[%w/_-]*)(.*)")
+        c.start = (not start or rest:find("|")) and "" or start:sub(1, rest:find("^[*?{]") and -2 or -1)
+      end
+      local function guarded_match(c, v)
+        if c.start then return v:lower():sub(1, #c.start) == c.start and UNDECIDED end
+        return c.re:exec(v) or not c.absent:exec(v) and UNDECIDED
+      end
+
       -- cond = m=METHOD | p~regex | h:name=value | h:name~regex | q:name=value | q:name~regex  (values percent-encoded)
+      -- "!" as the second character marks a regex of a rule with access checks.
       local function condition(text)
         local subject, op, x = text:match("^([^=~]+)([=~])(.*)$")
         local kind, name = subject:sub(1, 1), dec(subject:sub(3))
         local c = { kind = kind }
-        if op == "~" then c.re = regex(dec(x)); c.dead = not c.re else c.x = dec(x) end
+        if subject:sub(2, 2) == "!" then guard(c, dec(x))
+        elseif op == "~" then c.re = regex(dec(x)); c.dead = not c.re else c.x = dec(x) end
         c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
         return c
       end
@@ -583,6 +617,7 @@ files:
         elseif c.kind == "q" then v = query_value(c.key, req)
         else v = header_value(c.key, req) end
         if not v then return false end
+        if c.guards then return guarded_match(c, v) end
         if c.re then return (c.re:match(v)) end
         return v == c.x
       end
@@ -628,14 +663,16 @@ files:
         return rest
       end)
 
-      -- The value of the first rule of the list whose conditions hold.
+      -- The value of the first rule of the list whose conditions hold. A request that may belong to a guarded rule reaches no other.
       local function decide(id, req)
         for _, r in ipairs(lists(id, 0) or {}) do
           local hit = true
           for j = 1, #r do
-            if not holds(r[j], req) then hit = false; break end
+            local result = holds(r[j], req)
+            if result ~= true then hit = result end
+            if not hit then break end
           end
-          if hit then return r.value end
+          if hit then return hit == UNDECIDED and "_503" or r.value end
         end
         return nil
       end

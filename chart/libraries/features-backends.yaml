@@ -41,6 +41,11 @@ templateSnippets:
           option forwardfor except 0.0.0.0/0
           {% endif %}
           {% if features.serverNames %}
+          {% if features.probesNames %}
+          http-request lua.choose-named-server if !{ var(txn.named) -m found }
+          http-request deny status 502 if !{ var(txn.named) -m found }
+          use-server %[var(txn.named)] if !{ var(txn.named) -m str * }
+          {% endif %}
           http-response deny deny_status 502 unless { ssl_s_der,hex,lua.has-name({{ features.serverNames | word }}) -m str yes }
           {% endif %}
           {% if features.compress %}
@@ -136,9 +141,16 @@ templateSnippets:
           bind unix@{{ haproxy.paths.workerSocket | word }}.i mode 600
           timeout client 12d
           http-request set-src req.hdr_ip(x-haptic-source,-1)
+          http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
+          http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
+          http-request set-src-port req.fhdr(x-haptic-connection),word(3,' ')
           http-request set-var(txn.t) req.fhdr(x-haptic-backend)
           http-request set-var(txn.server) req.fhdr(x-haptic-server)
           http-request set-var(txn.r) req.fhdr(x-haptic-route)
+          {# Requests with a route come from clients, whose headers must not choose a server. #}
+          http-request set-var(txn.named) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
+          acl backs-off var(txn.r),field(3,|) -m sub K
+          http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),field(2,|)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
@@ -147,19 +159,34 @@ templateSnippets:
           http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
           {% include "features-timeouts" %}
+          http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
+          http-request lua.before-attempt if backs-off
           http-response set-var(txn.answered) bool(true)
           http-after-response set-header x-haptic-error 1 if !{ var(txn.answered) -m found } { status ge 400 }
+          http-after-response lua.after-attempt if backs-off
           {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
           {% endif %}
           use_backend %[var(txn.t)]
           default_backend _503
-      backend _relay from base
+      {% for name in ["_relay", "_backoff"] %}
+      backend {{ name | word }} from base
+          {% if name === "_backoff" %}
+          stick-table type binary len 20 size 100k expire 1d store http_req_cnt
+          retries 100
+          retry-on 425
+          http-request set-header x-haptic-request %[date(0,ms)]/%[uuid]
+          http-response lua.restore-status
+          {% endif %}
+          {% if byteCount(settings.limits.body) === 0 && !routing.features.countsInFrontend %}
+          filter lua.body-limit
+          {% endif %}
           option forwardfor header x-haptic-source
           timeout server 12d
           timeout tunnel 12d
           filter bwlim-out bandwidth default-limit 1m default-period 1s
           http-request set-header x-haptic-backend %[var(txn.target)]
+          http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
           http-request set-header x-haptic-route %[var(txn.r)]
           http-request set-timeout server var(txn.r),field(10,|) if { var(txn.r),field(10,|) -m len gt 0 }
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
@@ -169,6 +196,7 @@ templateSnippets:
         {# Indented less, so that validation tests which count the servers of Services do not count these. #}
         server http1 unix@{{ haproxy.paths.workerSocket | word }}.i
         server http2 unix@{{ haproxy.paths.workerSocket | word }}.i proto h2 weight 0
+      {% endfor %}
       {% if settings.externalNames %}
       # txn.server is "scheme name port".
       backend _external from base
@@ -269,6 +297,7 @@ files:
           local scheme = F.expand(r, to.external.scheme)
           line("x-haptic-server", ("%s %s %d"):format(scheme, F.expand(r, to.external.name), to.external.port or scheme == "https" and 443 or 80))
         end
+        if headers.te then line("te", "trailers") end
         body = body or ""
         if body ~= "" or method ~= "GET" then line("content-length", tostring(#body)) end
         return table.concat(lines, "\r\n") .. "\r\nconnection: close\r\n\r\n" .. body
@@ -286,28 +315,34 @@ files:
         end
         while true do
           local size = tonumber(socket:receive("*l") or "", 16)
-          if size == 0 then return body end
+          if size == 0 then return body, true end
           local chunk = size and #body + size <= LARGEST_BODY and socket:receive(size + 2)
           if not chunk then return nil end
           body = body .. chunk:sub(1, -3)
         end
       end
 
-      local function read_answer(socket)
-        local status = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d%d%d)") or "")
+      local function read_headers(socket)
         local headers, bytes = {}, 0
         while true do
-          local line = status and socket:receive("*l")
+          local line = socket:receive("*l")
           if not line then return nil end
           local name, value = line:match("^([^:]+): *(.*)$")
-          if not name then break end
+          if not name then return headers, bytes end
           add(headers, name:lower(), value)
           bytes = bytes + #line + 200
         end
-        if status == 101 or headers["x-haptic-error"] then return nil end
+      end
+
+      local function read_answer(socket)
+        local status = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d%d%d)") or "")
+        if not status then return nil end
+        local headers, bytes = read_headers(socket)
+        if not headers or status == 101 or headers["x-haptic-error"] then return nil end
         if status < 200 then return read_answer(socket) end
-        local body = read_body(socket, headers)
-        return { status = status, headers = F.edits_of(headers), body = body, bytes = bytes + #(body or "") }
+        local body, is_chunked = read_body(socket, headers)
+        local trailers = is_chunked and read_headers(socket) or {}
+        return { status = status, headers = F.edits_of(headers), grpc_status = trailers["grpc-status"], body = body, bytes = bytes + #(body or "") }
       end
 
       -- The answer of the server, or nil.
@@ -340,8 +375,57 @@ files:
           end
         end
       end
+      {% endverbatim %}
 
-      -- Names of servers
+  features-attempts.lua:
+    template: |
+      {% verbatim %}
+      -- Retries after a pause. HAProxy repeats requests only at once, so _backoff repeats them for the status 425, and _internal waits.
+      local F = features
+      local AGAIN = 425
+      local NOT_IDEMPOTENT = { POST = true, PATCH = true, LOCK = true }
+
+      -- Milliseconds until the request's time-out for all attempts.
+      local function time_left(txn)
+        local limit = tonumber(txn:get_var("txn.r"):match("(%d*)|%d*|[^|]*$")) or math.huge
+        return limit + tonumber(txn:get_var("txn.request"):match("%d+")) - F.microseconds() // 1000
+      end
+
+      core.register_action("before-attempt", { "http-req" }, function(txn)
+        if txn.f:sc_http_req_cnt(3) > 1 then core.msleep(F.program_of(txn:get_var("txn.r")).backoff.pause) end
+        local left = time_left(txn)
+        if left < math.huge then txn:set_var("txn.server_timeout", math.max(1, math.min(left, tonumber(txn:get_var("txn.server_timeout"))))) end
+        txn:set_var("txn.method", txn.f:method())
+      end)
+
+      local function may_repeat(txn, backoff, status)
+        local is_own = not txn:get_var("txn.answered")
+        if is_own and status == 503 then return true end
+        if NOT_IDEMPOTENT[txn:get_var("txn.method")] then return false end
+        if is_own then return status == 502 or status == 504 and backoff.afterTimeout end
+        return backoff.statuses[tostring(status)]
+      end
+
+      core.register_action("after-attempt", { "http-after-res" }, function(txn)
+        local backoff, status = F.program_of(txn:get_var("txn.r")).backoff, txn.f:status()
+        local again = may_repeat(txn, backoff, status) and txn.f:sc_http_req_cnt(3) <= backoff.retries and time_left(txn) > backoff.pause
+        txn.http:res_set_header("x-haptic-status", tostring(status))
+        if again or status == AGAIN then txn.http:res_set_status(again and AGAIN or 400) end
+      end)
+
+      -- Also for a request that was too large to be repeated.
+      core.register_action("restore-status", { "http-res" }, function(txn)
+        local status = tonumber(txn.f:res_hdr("x-haptic-status") or "")
+        if status and status ~= txn.f:status() then txn.http:res_set_status(status) end
+        txn.http:res_del_header("x-haptic-status")
+      end)
+      {% endverbatim %}
+
+  features-names.lua:
+    template: |
+      {% verbatim %}
+      -- Alternative names of servers. HAProxy shows a certificate only with a response, so each server first gets a request without content.
+      local F = features
 
       -- DER -> its elements as { tag, content }
       local function elements(der)
@@ -378,5 +462,48 @@ files:
       core.register_converters("has-name", function(hex, wanted)
         local key = hex .. wanted
         return checked.values[key] or checked.put(key, has_name(F.unescape(hex:gsub("..", "%%%0")), wanted), #key)
+      end)
+
+      local PROBE = "OPTIONS * HTTP/1.1\r\nhost: localhost\r\nx-haptic-backend: %s\r\nx-haptic-probe: %s\r\nconnection: close\r\n\r\n"
+      -- Microseconds. A verdict is renewed in the background, and ends if nothing has used it for long.
+      local RENEW_PASSED, RENEW_FAILED, KEEP = 10e6, 1e6, 30e6
+      local verdicts = F.cache(4 << 20)
+
+      local function probe(verdict, backend, name)
+        local ok, answer = pcall(F.call, PROBE:format(backend, name))
+        verdict.passed, verdict.time, verdict.is_pending = ok and type(answer) == "table", F.microseconds(), false
+      end
+
+      -- Whether the server has one of the names; nil until its probe has ended.
+      local function has_passed(backend, name, address, now)
+        local key = backend .. " " .. name .. " " .. address
+        local verdict = verdicts.values[key] or verdicts.put(key, { time = 0 }, #key + 150)
+        if not verdict.is_pending and now - verdict.time > (verdict.passed and RENEW_PASSED or RENEW_FAILED) then
+          verdict.is_pending, verdict.passed = true, now - verdict.time < KEEP and verdict.passed or nil
+          core.register_task(probe, verdict, backend, name)
+        end
+        return verdict.passed
+      end
+
+      -- "*" if all servers that are up have passed, else the name of one that has; and whether a probe has to end first.
+      local function choose(txn, backend)
+        local passed, up, waits, now = {}, 0, false, F.microseconds()
+        for name, server in pairs(core.backends[backend].servers) do
+          local ok, state = pcall(txn.f.srv_is_up, txn.f, backend .. "/" .. name)
+          if ok and (state == true or state == 1) and not server:is_draining() then
+            local verdict = has_passed(backend, name, server:get_addr() or "", now)
+            passed[#passed + 1], up, waits = verdict and name or nil, up + 1, waits or verdict == nil
+          end
+        end
+        return #passed == up and "*" or #passed > 0 and passed[math.random(#passed)], waits
+      end
+
+      core.register_action("choose-named-server", { "http-req" }, function(txn)
+        for _ = 1, 1000 do
+          local name, waits = choose(txn, txn.f:be_name())
+          if name then txn:set_var("txn.named", name) end
+          if name or not waits then return end
+          core.msleep(10)
+        end
       end)
       {% endverbatim %}

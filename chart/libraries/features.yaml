@@ -26,6 +26,9 @@ templateSnippets:
           tune.stick-counters 4
           lua-load-per-thread {{ path("file", "features.lua") }}
           lua-load-per-thread {{ path("file", "features-calls.lua") }}
+          lua-load-per-thread {{ path("file", "features-attempts.lua") }}
+          lua-load-per-thread {{ path("file", "features-names.lua") }}
+          lua-load-per-thread {{ path("file", "features-grpc.lua") }}
           lua-load-per-thread {{ path("file", "features-passwords.lua") }}
           lua-load-per-thread {{ path("file", "features-access.lua") }}
           lua-load-per-thread {{ path("file", "features-http.lua") }}
@@ -40,7 +43,8 @@ templateSnippets:
           http-request allow if !featured !{ var(txn.secure) -m str yes }
           {% for letter, name in {
             A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
-            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response"
+            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response",
+            C: "counts-body", H: "plain-only", K: "backs-off"
           } %}
           acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
           {% endfor %}
@@ -48,12 +52,14 @@ templateSnippets:
           {# Any client can claim this, so no feature that protects may depend on it. #}
           acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc
           acl came-by-https req.hdr(X-Forwarded-Proto) -m str https
+          http-request set-var(txn.t) str(_404) if plain-only tls
+          http-request allow if plain-only tls
           http-request set-log-level silent if quiet
           http-request set-var(txn.target) var(txn.r),field(4,|)
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
-          http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or measures-body { req.body_len,sub(txn.max_body) gt 0 }
+          http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or counts-body { req.body_len,sub(txn.max_body) gt 0 }
           http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
           {% include "features-stage" %}
 
@@ -78,6 +84,8 @@ templateSnippets:
           {% include "features-timeouts" %}
           http-request set-var(txn.t) var(txn.target)
           http-request set-var(txn.t) str(_relay) if relayed
+          {% include "features-body-count" %}
+          http-request set-var(txn.t) str(_backoff) if backs-off !{ var(txn.target) -m beg _ }
           http-response lua.feature-errors if replaces-errors
           http-after-response set-header Strict-Transport-Security %[var(txn.hsts)] if { var(txn.hsts) -m len gt 1 }
           http-after-response lua.feature-response if edits-response
@@ -87,6 +95,19 @@ templateSnippets:
       {# HAProxy goes on after an error in Lua. A stage unsets txn.stage at its end; otherwise the request leaves for _503. #}
           http-request lua.features if unfinished
           http-request allow if unfinished
+
+  # A filter counts a body of unknown length that has not arrived completely. In the frontend it would cost every request time, and in
+  # a backend a reload, so such a request passes _relay. Clients must not be able to hide their connection from operators' rules by that.
+  features-body-count:
+    template: |
+      {% if byteCount(settings.limits.body) === 0 %}
+          http-request unset-var(txn.max_body) if !counts-body
+          {% if !routing.features.countsInFrontend %}
+          http-request set-var(txn.t) str(_relay) if counts-body !{ internal.htx.has_eom } !{ req.hdr(content-length) -m found } !{ var(txn.target) -m beg _ }
+          {% elif length(routing.features.programs) > 0 %}
+          filter lua.body-limit
+          {% endif %}
+      {% endif %}
 
   features-proxy-headers:
     template: |
@@ -180,6 +201,11 @@ files:
         end
         local text = table.concat(parts)
         return parsed.put(id, parse(text, 1), 6 * #text)
+      end
+
+      function F.program_of(route)
+        local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|(%x+)")
+        return parsed.values[id] or load_program(id), id
       end
 
       local function compile(pattern)
@@ -322,8 +348,8 @@ files:
         local r = txn:get_priv()
         if getmetatable(r) ~= Request then
           local route = txn:get_var("txn.r")
-          local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|(%x+)")
-          r = setmetatable({ route = route, id = id, program = parsed.values[id] or load_program(id) }, Request)
+          local program, id = F.program_of(route)
+          r = setmetatable({ route = route, id = id, program = program }, Request)
           txn:set_priv(r)
         end
         r.txn = txn

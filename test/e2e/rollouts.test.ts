@@ -170,7 +170,10 @@ forEachVersion((haproxy) => {
     'a default backend and the first error pages take effect',
     async ({ run, deploy, configure, answers }) => {
       await deploy({ rest: b.port, late: { endpoints: [] } });
-      await configure({ defaultBackend: 'shop/rest:80', errorPages: { 404: 'not here', 503: 'soon' } });
+      await configure({
+        defaultBackend: 'shop/rest:80',
+        errorPages: { 403: 'no', 429: 'slowly', 404: 'not here', 503: 'soon' },
+      });
       await answers('nobody.test', 'b');
       await answers('late.test', 503);
       expect(String((await request(run.port, { host: 'late.test' })).body)).toBe('soon');

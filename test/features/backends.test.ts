@@ -43,6 +43,15 @@ const log: Seen[] = [];
 const services = {
   app: [await echoPort('one', log), await echoPort('two', log)],
   tls: [await listening(createTlsServer(pair, echo('tls')))],
+  mixed: [
+    await listening(createTlsServer(pair, echo('named'))),
+    await listening(
+      createTlsServer(
+        await authority.issue({ commonName: 'other', names: ['app.internal'] }),
+        echo('unnamed', log),
+      ),
+    ),
+  ],
   mutual: [await listening(createTlsServer({ ...pair, ca, requestCert: true }, echo('mutual')))],
   h2c: [await listening(createHttp2Server((_, response) => response.end('h2c')))],
   h2: [await listening(createSecureServer(pair, (_, response) => response.end('h2')))],
@@ -66,6 +75,11 @@ const row = (service: string, features: BackendFeatures, expected: Row['asks'][0
 });
 const verified = (tls: BackendTls, status = 200): Row =>
   row('tls', { tls: { ca, ...tls }, retry: { retries: 0 } }, { status });
+const chunked = (bytes: number) => ({
+  method: 'POST',
+  headers: { 'transfer-encoding': 'chunked' },
+  body: 'x'.repeat(bytes),
+});
 const cookie = {
   name: 'id',
   path: '/a',
@@ -100,6 +114,18 @@ const rows: Rows = {
     },
     502,
   ),
+  'one-alternative': row(
+    'mixed',
+    { tls: { ca, sni: 'app.internal', subjectAltNames: [{ kind: 'dns', value: 'second.internal' }] } },
+    { server: 'named' },
+  ),
+  'body-beside-snippets': {
+    features: { maxBody: { bytes: 20_000 } },
+    asks: [
+      [chunked(20_000), { headers: { 'x-backend': 'shop_app_80' } }],
+      [chunked(20_001), { status: 413 }],
+    ],
+  },
   mutual: row('mutual', { tls: { ca, clientCertificate } }),
   h2c: row('h2c', { protocol: 'http2' }, { body: 'h2c' }),
   h2: row('h2', { protocol: 'http2', tls: {} }, { body: 'h2' }),
@@ -214,6 +240,23 @@ forEachVersion((haproxy) => {
 
   testRows(rows, () => site);
 
+  test('a server without an alternative name gets no request of a client, and can be removed at run time', async () => {
+    expect(await serversOf('one-alternative', () => ({ headers: { 'x-haptic-probe': 'mixed-1-pod' } }))).toBe(
+      1,
+    );
+    await expect
+      .poll(() => new Set(log.filter(({ server }) => server === 'unnamed').map(({ url }) => url)))
+      .toEqual(new Set(['*']));
+    const name = `${(await site.ask('one-alternative')).headers['x-backend'] as string}/mixed-1-pod`;
+    await expect
+      .poll(
+        () => runtimeCommand(`${site.dir}/worker.sock`, `set server ${name} state maint; del server ${name}`),
+        { timeout: 10_000 },
+      )
+      .toContain('Server deleted');
+    expect(await serversOf('one-alternative', () => ({}))).toBe(1);
+  });
+
   test('a cookie or a hash keeps the server', async () => {
     const cookie = (await site.ask('cookie')).headers['set-cookie']![0]!.split(';')[0];
     expect([
@@ -256,8 +299,8 @@ forEachVersion((haproxy) => {
         'New server registered',
       );
     }
-    // FastCGI, compression, agent checks and the balance "first"
-    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(4);
+    // FastCGI, compression, agent checks, the balance "first" and three with alternative names
+    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(7);
     const withCookies = (await site.ask('cookie')).headers['x-backend'] as string;
     expect(await command(`show stat ${withCookies} 4 -1`)).toMatch(/,added,.*,[0-9a-f]{16},/);
   });

@@ -85,6 +85,20 @@ const rows: Rows = {
       [post(101, chunked), { status: 413 }],
     ],
   },
+  'large-body': {
+    features: { maxBody: { bytes: 40_000 }, responseHeaders: [set('X-A', 'b')] },
+    asks: [
+      ['/', { headers: { 'x-backend': 'shop_app_80' } }],
+      [post(40_000), { headers: { 'x-backend': 'shop_app_80' } }],
+      [post(40_000, chunked), { got: { 'x-forwarded-for': '127.0.0.1' } }],
+      [post(40_001, chunked), { status: 413 }],
+      [{ ...post(40_001, chunked), method: 'GET' }, { status: 413 }],
+    ],
+  },
+  'declared-body': {
+    features: { maxBody: { bytes: 20_000, declaredOnly: true } },
+    asks: [[post(40_000, chunked), {}]],
+  },
   cors: {
     features: {
       cors: {

@@ -41,6 +41,19 @@ test('a Gateway keeps its port while older ones appear, until all ports are take
   expect(plan.events).toMatchObject([{ object: { name: 'g6' }, reason: 'PortUnavailable' }]);
 });
 
+test.each([true, false])(
+  'an older Gateway does not get a port by recording it; the owner is known: %s',
+  (isKnown) => {
+    const gateways = [gateway('one/old', [{}]), gateway('two/young', [{}], {}, 1)];
+    load([]);
+    const resources = load(gateways).resources();
+    const { young } = portsIn(isKnown ? load([...gateways, ...resources]).resources() : resources);
+    const edited = resources.with(1, { ...resources[1]!, ports: resources[3]!['ports'] });
+    const ports = portsIn(load([...gateways, ...edited]).resources());
+    expect([ports['old'] === young, ports['young'] === young]).toEqual([false, isKnown]);
+  },
+);
+
 test('a new Gateway or listener for HTTP needs no reload', async () => {
   const { plan: baseline } = await load([]).render();
   const { plan: next } = await load([

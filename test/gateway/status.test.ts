@@ -41,10 +41,10 @@ const DROPPED = 'PartiallyInvalid True UnsupportedValue';
 
 test.each([
   [{ filters: [{ type: 'Unknown' }] }, DROPPED],
-  [{ retry: { backoff: '1s' } }, DROPPED],
-  [{ retry: { codes: [418] } }, DROPPED],
+  [{ retry: { backoff: '2h' } }, DROPPED],
+  [{ retry: { codes: [200] } }, DROPPED],
   [{ sessionPersistence: { type: 'Header' } }, DROPPED],
-  [{ filters: [auth({ protocol: 'GRPC' })] }, DROPPED],
+  [{ filters: [auth({ protocol: 'SOAP' })] }, DROPPED],
   [{ filters: [auth({ http: { allowedResponseHeaders: ['Content-Length'] } })] }, DROPPED],
   [{ filters: [auth({ http: { allowedResponseHeaders: ['Proxy-Authorization'] } })] }, DROPPED],
   [{ filters: [auth({}), auth({})] }, DROPPED],
@@ -187,6 +187,18 @@ test.each([
   expect(faultsOf(...objects)).toEqual([DROPPED]);
   const lists = Buffer.from((await load(objects).render()).files.read('maps/lists.map')).toString();
   expect(decodeURIComponent(lists).includes('(?:/admin/.*)$)>_500')).toBe(isClosed);
+});
+
+test('a match with access checks that is too long closes a wider one', async () => {
+  const matches = [{ path: { type: 'RegularExpression', value: `/admin/${'.'.repeat(1015)}` } }];
+  const objects = [
+    route('app', [{ ...to('web'), matches, filters: [policy('office')] }]),
+    main,
+    ...web,
+    ...policies,
+  ];
+  const lists = Buffer.from((await load(objects).render()).files.read('maps/lists.map')).toString();
+  expect(decodeURIComponent(lists)).toContain('(?:/admin/.*)>_500');
 });
 
 test('a namespace has limits for ports and for routes of connections', async () => {

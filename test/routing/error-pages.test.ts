@@ -31,5 +31,11 @@ forEachVersion((haproxy) => {
     expect(await get('wrong.test')).toBe('500 text/plain invalid backend reference\n');
     await runtimeCommand(join(site.dir, 'worker.sock'), `set map maps/error-pages.map 503 ${btoa('later')}`);
     expect(await get('empty.test')).toBe('503 text/html later');
+    await runtimeCommand(join(site.dir, 'worker.sock'), `add map maps/error-pages.map 405 ${btoa('first')}`);
+    const refused = await site.send(
+      'i80',
+      requestBytes({ method: 'CONNECT', host: 'a.test:1', path: 'a.test:1' }),
+    );
+    expect(refused.body.toString()).toBe('first');
   });
 });

@@ -53,6 +53,11 @@ export function pathRegexText(pattern: string): string {
   return `p~${encodeText(`${matchLimit}^(?:${decoded})`)}`;
 }
 
+/** Marks the regular expressions in the conditions of a route with an access rule: `p!~regex`, `h!name~regex`. */
+export function asGuarding(conditions: string): string {
+  return conditions.replace(/(?<=^|&)([phq]):?(?=[^&=]*~)/g, '$1!');
+}
+
 /** Percent-encodes all characters with a meaning in lists, map files or runtime commands. */
 export function encodeText(text: string): string {
   return encodeURIComponent(text).replace(/[!'()*~]/g, percentEncode);

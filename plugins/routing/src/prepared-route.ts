@@ -1,6 +1,6 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { backendName, backendProblem } from './backend.ts';
-import { conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
+import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
 import { digest } from './digest.ts';
 import { featuredValue, routeFeatures, type RouteFeatures } from './features/route-features.ts';
 import { coveringTables, hostKey, isValidHost } from './host.ts';
@@ -74,6 +74,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   const target = targetValue(route, id, features);
   const text = conditionText(conditions);
   const regex = path.kind === 'regex' ? [pathRegexText(path.value)] : [];
+  const tests = [...regex, ...(text === '' ? [] : [text])].join('&');
   const result: PreparedRoute = {
     route,
     name: routeName(origin),
@@ -88,15 +89,20 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
       query: countOf(route, 'query'),
     },
     value: target.value,
-    rule: `${[...regex, ...(text === '' ? [] : [text])].join('&')}>${encodeText(target.tagged)}`,
+    rule: `${(route.security ?? features?.protects) ? asGuarding(tests) : tests}>${encodeText(target.tagged)}`,
     weights: target.weights,
-    redirects: redirects.map((value) => ({ key: id, value, objects })),
+    redirects: redirects.map((value, index) => ({ key: redirectId(id, index), value, objects })),
     backends: backendsOf(route, features).map((ref) => ({ name: backendName(ref), ref, objects })),
     objects,
     features,
   };
   if (result.rule.length > longestRule) return { problem: 'its conditions are too long together' };
   return result;
+}
+
+/** Each redirect of a route has its own id. `ids.map` matches beginnings, so logs find the route for all of them. */
+function redirectId(id: string, index: number): string {
+  return index <= 0 ? id : `${id}.${index}`;
 }
 
 /** The backends of the targets, and those that features send requests to. */
@@ -131,8 +137,6 @@ function regexProblem(pattern: string): string | undefined {
 }
 
 function targetsProblem(targets: Route['targets'], path: Route['path']): string | undefined {
-  const redirects = targets.filter(({ to }) => to.kind === 'redirect');
-  if (redirects.length > 0 && targets.length > 1) return 'a redirect must be its only target';
   if (targets.length > mostTargets) return `it has more than ${mostTargets} targets`;
   for (const { to, weight } of targets) {
     if (!Number.isInteger(weight) || weight < 0 || weight > 1_000_000) return `${weight} is no weight`;
@@ -166,7 +170,8 @@ function targetValue(
   const taggedValue = (target: Target, index: number): string => {
     const backend = destinationName(target.to);
     const compiled = features?.compiled[index];
-    return compiled ? featuredValue(route, target, { id, backend }, compiled) : `${backend}|${id}|`;
+    const own = redirectId(id, targets.filter(({ to }) => to.kind === 'redirect').indexOf(target));
+    return compiled ? featuredValue(route, target, { id: own, backend }, compiled) : `${backend}|${own}|`;
   };
   const [only, second] = targets.filter(({ weight }) => weight > 0);
   if (only === undefined || features?.isClosed) {

@@ -8,6 +8,21 @@ export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, pr
   return [haproxyConfig, ...Object.values(templateSnippets)].some(({ template }) => tag.test(template));
 }
 
+/** Whether operators have added rules to all backends. These may read the client's connection, which a second pass lacks. */
+export function hasOwnProfileRules({ templateSnippets }: MergedConfig): boolean {
+  return Object.entries(templateSnippets).some(
+    ([name, { template }]) => /^profile-(?!base-|features)/.test(name) && template.includes('-request '),
+  );
+}
+
+/** Whether operators set error pages by directives, which the lines for `settings.errorPages` would override. */
+export function hasOwnErrorFiles({ templateSnippets }: MergedConfig): boolean {
+  return Object.entries(templateSnippets).some(
+    ([name, { template }]) =>
+      name !== 'base-error-pages' && /^[ \t]*(?:errorfile|errorloc|http-error)/m.test(template),
+  );
+}
+
 const CONNECTION_RULE = /^[ \t]*tcp-request\s+connection\s+(?:reject|silent-drop|track-sc)/m;
 
 /** Passthrough moves the TLS ports of all hosts to another frontend. One Ingress must not break them by that, or lift their rules. */

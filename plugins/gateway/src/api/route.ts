@@ -69,6 +69,7 @@ const filterFields = z.object({
     http: z
       .object({ path: z.string().default(''), allowedHeaders: texts, allowedResponseHeaders: texts })
       .prefault({}),
+    grpc: z.object({ allowedHeaders: texts }).prefault({}),
     forwardBody: z.object({ maxSize: z.int().default(0) }).prefault({}),
   }),
   extensionRef: reference('').omit({ namespace: true }),

@@ -20,12 +20,13 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
       .flatMap(portsOf)
       .map(({ port }) => port),
   );
-  const given = new Set<number>();
+  const owners = ownersOf(gateways, cluster);
   const mayGrow = namespaceLimit(gateways, cluster);
   const place = (gateway: Gateway, port: Port): Socket | Fault => {
     const ranges = rangesFor(port, settings);
     const recorded = recordedPort(gateway, port, cluster) ?? 0;
-    const stays = !given.has(recorded) && ranges.some(([first, end]) => recorded >= first && recorded < end);
+    const stays =
+      owners.get(recorded) === port && ranges.some(([first, end]) => recorded >= first && recorded < end);
     if (recorded === 0 && !mayGrow(gateway))
       return new Fault(
         'PortUnavailable',
@@ -40,11 +41,35 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
         );
     if (number === undefined)
       return new Fault('PortUnavailable', 'all ports up to settings.gateway.services.lastPort are in use');
-    given.add(number);
     taken.add(number);
     return socketAt(number, settings);
   };
   return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
+}
+
+/** The ports of the pods that each Gateway was last seen to own. */
+const owned = new WeakMap<KubeObject, ReadonlySet<number>>();
+
+/**
+ * Writers of EndpointSlices can record the port of another Gateway, and age does not tell who had it. Such a port stays with its last
+ * owner. If that is unknown, as after a restart, no Gateway gets its traffic and all of them move.
+ */
+function ownersOf(gateways: readonly Gateway[], cluster: Cluster): ReadonlyMap<number, Port> {
+  const claims = gateways.flatMap((gateway) =>
+    gateway.ports.map((port) => ({
+      object: gateway.object,
+      port,
+      number: recordedPort(gateway, port, cluster) ?? 0,
+    })),
+  );
+  const granted = [...Map.groupBy(claims, ({ number }) => number)].flatMap(([number, rivals]) => {
+    const left = rivals.length === 1 ? rivals : rivals.filter(({ object }) => owned.get(object)?.has(number));
+    return left.length === 1 ? left : [];
+  });
+  const byGateway = Map.groupBy(granted, ({ object }) => object);
+  for (const { object } of gateways)
+    owned.set(object, new Set(byGateway.get(object)?.map(({ number }) => number)));
+  return new Map(granted.map(({ number, port }) => [number, port]));
 }
 
 /** Returns a function that counts one new port, if the namespace may have it. Recorded ports count first, so they stay. */

@@ -15,6 +15,8 @@ export interface Place {
   readonly port: Port;
   readonly portKey: string;
   readonly isShared: boolean;
+  /** A TLS listener of the Ingresses reads the same tables. */
+  readonly hasTlsTwin: boolean;
   /** The port that clients connect to. */
   readonly publicPort: number;
   readonly host: HostPattern;
@@ -71,11 +73,11 @@ export function placesOn(
   if (port === undefined || !isUsable(listener)) return [];
   const answer = lookups.ask(socketOf(port));
   if (answer === undefined) return [];
-  const [portKey, isShared, publicPort] = answer;
+  const [portKey, isShared, hasTlsTwin, publicPort] = answer;
   return hosts.flatMap((declared) => {
     const host = intersection(declared, listener.hostname);
     return host && listenerFor(port, host) === listener
-      ? [{ listener, port, portKey, isShared, publicPort, host, declared }]
+      ? [{ listener, port, portKey, isShared, hasTlsTwin, publicPort, host, declared }]
       : [];
   });
 }
@@ -88,6 +90,7 @@ function socketOf(port: Port) {
     return [
       socket.key,
       socket.isShared === true,
+      Object.keys(settings.ssl.listeners).some((name) => name.split('-')[0] === socket.key),
       settings.gateway.services.enabled ? port.number : socket.port,
     ] as const;
   };

@@ -58,6 +58,7 @@ function knownEffect(filter: Filter, references: References): Effect | undefined
     case 'RequestMirror':
       return filter.requestMirror && mirror(filter.requestMirror, references);
     case 'ExternalAuth':
+      if (filter.externalAuth?.protocol === 'GRPC') return grpcAuth(filter.externalAuth, references);
       return filter.externalAuth && externalAuth(filter.externalAuth, references);
     case 'ExtensionRef':
       return filter.extensionRef && (references.policy(filter.extensionRef) ?? { isClosed: true });
@@ -114,7 +115,7 @@ function externalAuth(
   references: References,
 ): Effect {
   if (protocol !== 'HTTP')
-    return { problem: `ExternalAuth has the protocol ${quoted(protocol)}, expected HTTP` };
+    return { problem: `ExternalAuth has the protocol ${quoted(protocol)}, expected HTTP or GRPC` };
   const control = http.allowedResponseHeaders.find((name) => CONTROL_HEADER.test(name));
   if (control) return { problem: `ExternalAuth must not copy the header ${quoted(control)}` };
   const backend = references.backend(backendRef);
@@ -127,6 +128,24 @@ function externalAuth(
         sendHeaders: ['authorization', ...http.allowedHeaders],
         copyHeaders: http.allowedResponseHeaders,
         refusalHeaders: ['*'],
+        ...(forwardBody.maxSize > 0 && { maxBody: forwardBody.maxSize }),
+      },
+    },
+  };
+}
+
+function grpcAuth(
+  { backendRef, grpc, forwardBody }: FilterFields['externalAuth'],
+  references: References,
+): Effect {
+  const backend = references.backend(backendRef, { protocol: 'http2' });
+  if (backend === undefined) return { isClosed: true };
+  return {
+    features: {
+      externalAuth: {
+        protocol: 'grpc',
+        to: { backend, uri: '/envoy.service.auth.v3.Authorization/Check' },
+        ...(grpc.allowedHeaders.length > 0 && { sendHeaders: grpc.allowedHeaders }),
         ...(forwardBody.maxSize > 0 && { maxBody: forwardBody.maxSize }),
       },
     },

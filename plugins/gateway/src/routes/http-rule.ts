@@ -4,6 +4,7 @@ import {
   featuresProblem,
   objectRef,
   prepareRoute,
+  type Condition,
   type Destination,
   type Features,
   type Listener,
@@ -15,13 +16,14 @@ import type { FilterFields, RuleSpec } from '../api/route.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
 import type { Place } from './attachment.ts';
 import { combine, effectOf, type Effect } from './filters.ts';
-import { checkedMatches } from './invalid-regexes.ts';
+import { checkedMatches, checksAccess, widenedRegex } from './invalid-regexes.ts';
 import { matchOf } from './matches.ts';
 import type { References } from './references.ts';
 import { optionsOf } from './rule-options.ts';
 
 const USUAL_PORTS = { http: 80, https: 443 };
 const INVALID: Destination = { kind: 'status', status: 500 };
+const PLAIN_ONLY: Features = { plainOnly: true, httpsRedirect: { when: 'never' } };
 
 export interface HttpRule {
   readonly routes: readonly Route[];
@@ -43,12 +45,14 @@ export function httpRule(
   const shares = rule.backendRefs.map((ref) => shareOf(ref, effect, references));
   const checked = checkedMatches(rule);
   const problem = checked.problem ?? problemOf(effect) ?? shares.find((share) => share.problem)?.problem;
-  const { redirect, features } = effect;
-  const action = (place: Place): Pick<Route, 'targets' | 'features'> => {
-    if (problem !== undefined || effect.isClosed) return { targets: [] };
+  const { redirect } = effect;
+  const security = checksAccess(rule) && { security: true };
+  const action = (place: Place): Pick<Route, 'targets' | 'features' | 'security'> => {
+    if (problem !== undefined || effect.isClosed) return { targets: [], ...security };
     const targets = redirect
       ? [{ to: redirectTo(redirect, place), weight: 1 }]
-      : shares.map(({ target }) => target);
+      : shares.map(({ target, redirect: own }) => (own ? { ...target, to: redirectTo(own, place) } : target));
+    const features = place.hasTlsTwin ? { ...effect.features, ...PLAIN_ONLY } : effect.features;
     // Features such as CORS apply only to routes with a target.
     if (targets.length === 0) targets.push({ to: INVALID, weight: 1 });
     return { targets, ...(features && { features }) };
@@ -67,11 +71,22 @@ export function httpRule(
     ),
   );
   const invalid = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
-  return { routes: invalid ? routes.map(closed) : routes, problem: problem ?? invalid?.problem };
+  return {
+    routes: invalid ? routes.map((route) => closed({ ...route, ...security })) : routes,
+    problem: problem ?? invalid?.problem,
+  };
 }
 
+/** The compiler drops a route whose match is too long. With access checks, the route closes a wider match instead. */
 function closed({ features: _features, ...route }: Route): Route {
-  return Object.freeze({ ...route, targets: [] });
+  const same = Object.freeze({ ...route, targets: [] });
+  if (!route.security || !('problem' in prepareRoute(same))) return same;
+  const { kind, value } = route.path;
+  const path = { kind, value: kind === 'regex' ? widenedRegex(value.replace(/^\(\?:/, '')) : value };
+  const conditions = route.conditions.map((one): Condition =>
+    one.kind === 'method' ? one : { ...one, match: 'regex', value: '.*' },
+  );
+  return Object.freeze({ ...same, path: { ...path, writtenLength: value.length }, conditions });
 }
 
 const listeners = new WeakMap<GatewayListener, Listener>();
@@ -93,7 +108,7 @@ function shareOf(
   ref: RuleSpec['backendRefs'][number],
   rule: Effect,
   references: References,
-): { readonly target: Target; readonly problem: string | undefined } {
+): { readonly target: Target; readonly redirect: Effect['redirect']; readonly problem: string | undefined } {
   const own = combine([
     { backend: rule.backend ?? {} },
     ...ref.filters.map((filter) => effectOf(filter, references)),
@@ -101,10 +116,9 @@ function shareOf(
   const backend = references.backend(ref, own.backend);
   const { features } = own;
   const to: Destination = backend && !own.isClosed ? { kind: 'backend', backend } : INVALID;
-  const problem = own.redirect
-    ? 'RequestRedirect must be a filter of the rule, not of a backendRef'
-    : (problemOf(own) ?? replacedCheck(rule.features, features));
-  return { target: { to, weight: ref.weight, ...(features && { features }) }, problem };
+  const problem = problemOf(own) ?? replacedCheck(rule.features, features);
+  const redirect = to === INVALID ? undefined : own.redirect;
+  return { target: { to, weight: ref.weight, ...(features && { features }) }, redirect, problem };
 }
 
 function problemOf({ problem, features, backend }: Effect): string | undefined {

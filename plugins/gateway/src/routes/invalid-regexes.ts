@@ -13,7 +13,7 @@ export function checkedMatches(rule: RuleSpec): {
   const widen = (type: string, text: string): string => {
     if (type !== 'RegularExpression' || isWellFormedRegex(text)) return text;
     invalid.push(text);
-    return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/-]*(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
+    return widenedRegex(text);
   };
   const widened = <T extends { type: string; value: string }>(part: T): T => ({
     ...part,
@@ -39,6 +39,11 @@ export function checkedMatches(rule: RuleSpec): {
   return invalid.length === 0
     ? { matches }
     : { matches, problem: `${quoted(invalid[0]!)} is no regular expression` };
+}
+
+/** Matches all that begins with the literal start of the text. */
+export function widenedRegex(text: string): string {
+  return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/-]{0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
 }
 
 export function checksAccess(rule: RuleSpec): boolean {

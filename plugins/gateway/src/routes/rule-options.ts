@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
+import { backendFeaturesProblem } from '@haptic/routing';
 import { namespaceOf } from '../api/common.ts';
 import type { RuleSpec } from '../api/route.ts';
 import type { Effect } from './filters.ts';
@@ -22,10 +23,15 @@ function timeoutsOf({ timeouts: { request, backendRequest } = {}, retry }: RuleS
 
 function retryOf({ retry, timeouts }: RuleSpec): Effect {
   if (retry === undefined) return {};
-  if (retry.backoff) return { problem: 'retry.backoff is not supported: HAProxy retries at once' };
-  const slow = timeouts?.backendRequest ? (['timeout'] as const) : [];
+  const { attempts: retries, codes: statuses, backoff: pause = 0 } = retry;
+  const afterTimeout = Boolean(timeouts?.backendRequest);
+  const slow = afterTimeout ? (['timeout'] as const) : [];
+  const backend = { retry: { retries, on: ['connect', 'reset', ...slow, ...statuses] } } as const;
+  // HAProxy's own retries are cheaper, but have no pause and know few statuses.
+  if (pause === 0 && backendFeaturesProblem(backend) === undefined) return { backend };
   return {
-    backend: { retry: { retries: retry.attempts, on: ['connect', 'reset', ...slow, ...retry.codes] } },
+    features: { backoff: { pause, retries, statuses, afterTimeout } },
+    backend: { retry: { retries: 0 } },
   };
 }
 

@@ -42,8 +42,9 @@ export function noteFeatures(trace: Trace, route: Route, target: Target): Featur
 /** The answers that come before the redirect to https. */
 export function earlyAnswer(
   trace: Trace,
-  { appRoot, maxBody, cors, redirect }: Features,
+  { plainOnly, appRoot, maxBody, cors, redirect }: Features,
 ): Ending | undefined {
+  if (plainOnly && trace.request.scheme === 'https') return answer(404, 'the route is for plain HTTP only');
   if (appRoot !== undefined && /^\/+$/.test(forwardedPath(trace.path)))
     return redirected(trace, 302, appRoot);
   if (maxBody?.bytes && Number(trace.header('content-length')) > maxBody.bytes)

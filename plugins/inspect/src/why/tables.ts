@@ -80,7 +80,7 @@ function* rulesOf(trace: Trace, list: string): Generator<readonly [string, Entry
 function holds(trace: Trace, condition: string, path: string): boolean | undefined {
   if (condition === '') return true;
   const [, kind, name = '', operator, wanted = ''] =
-    /^([mphq])(?::([^=~]*))?([=~])(.*)$/.exec(condition) ?? [];
+    /^([mphq])(?:[:!]([^=~]*))?([=~])(.*)$/.exec(condition) ?? [];
   if (kind === undefined) return undefined;
   const value = kind === 'p' ? path : partOf(trace, kind, bytes(name));
   if (value === undefined) return false;

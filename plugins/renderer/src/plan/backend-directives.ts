@@ -140,7 +140,9 @@ const servers: Readonly<Record<string, string>> = {
  * matter.
  */
 export function harmToServers(line: string, consistent: boolean): string | undefined {
-  const [first = ''] = words(line);
+  const [first = '', second] = words(line);
+  // HAProxy looks up a computed name for each request.
+  if (first === 'use-server' && second?.startsWith('%[')) return undefined;
   if (Object.hasOwn(servers, first)) return servers[first];
   return first === 'balance' ? harmWhenInherited(line, consistent) : undefined;
 }

@@ -48,10 +48,13 @@ const restricts = has('closed', 'limits', 'deny', 'allow', 'externalAuth', 'basi
 const flags = Object.entries<(features: Features) => boolean>({
   A: (features) => answersEarly(features) || editsResponses(features) || replacesErrors(features),
   B: needsBody,
+  C: countsBody,
   D: ({ waf }) => waf === 'deny',
   E: replacesErrors,
+  H: ({ plainOnly }) => plainOnly === true,
+  K: has('backoff'),
   L: has('limits'),
-  M: measuresBody,
+  M: (features) => countsBody(features) && features.maxBody!.bytes < bufferBytes,
   P: ({ proxyHeaders }) => proxyHeaders === true,
   Q: ({ accessLog }) => accessLog === false,
   R: has(
@@ -69,18 +72,21 @@ const flags = Object.entries<(features: Features) => boolean>({
   S: has('httpsRedirect'),
   T: ({ httpsRedirect }) => httpsRedirect?.when === 'always',
   W: has('waf'),
-  Z: (features) => editsResponses(features) || features.externalAuth?.cookies !== undefined,
+  Z: (features) =>
+    editsResponses(features) ||
+    (features.externalAuth?.cookies ?? features.externalAuth?.protocol) !== undefined,
 });
 
-function measuresBody({ maxBody }: Features): boolean {
-  return (
-    maxBody !== undefined && maxBody.declaredOnly !== true && maxBody.bytes > 0 && maxBody.bytes < bufferBytes
-  );
+function countsBody({ maxBody }: Features): boolean {
+  return maxBody !== undefined && maxBody.declaredOnly !== true && maxBody.bytes > 0;
 }
 
-function needsBody({ bufferRequest, mirrors = [], externalAuth }: Features): boolean {
+function needsBody({ bufferRequest, mirrors = [], externalAuth, backoff }: Features): boolean {
   return (
-    bufferRequest === true || mirrors.some(({ body }) => body !== false) || (externalAuth?.maxBody ?? 0) > 0
+    bufferRequest === true ||
+    backoff !== undefined ||
+    mirrors.some(({ body }) => body !== false) ||
+    (externalAuth?.maxBody ?? 0) > 0
   );
 }
 

@@ -10,11 +10,13 @@ export type * from './text.ts';
 export interface Features {
   /** Why the route answers 503: a feature that protects it is invalid or lacks its Secret. The source reports it. */
   readonly closed?: string;
+  /** Requests over TLS get 404. */
+  readonly plainOnly?: boolean;
   /** The header with the client's address. It counts in requests of `settings.trustedProxies` only. */
   readonly sourceHeader?: string;
   /** The location of a 302 for the path `/`. */
   readonly appRoot?: Text;
-  /** Larger bodies get 413. A body of unknown length is measured up to one buffer, or not at all with `declaredOnly`. */
+  /** Larger bodies get 413. A body of unknown length is counted, except with `declaredOnly`. */
   readonly maxBody?: { readonly bytes: number; readonly declaredOnly?: boolean };
   readonly cors?: Cors;
   /** Tried in order. The first one that answers ends the request. */
@@ -49,6 +51,7 @@ export interface Features {
   /** Waits for the body, up to one buffer, before a server gets the request. */
   readonly bufferRequest?: boolean;
   readonly timeouts?: Timeouts;
+  readonly backoff?: Backoff;
   readonly errorService?: ErrorService;
   /** Replace errors of HAProxy itself, by status. */
   readonly errorPages?: Readonly<Record<string, ErrorPage>>;
@@ -165,6 +168,8 @@ export type Callee =
 /** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */
 export interface ExternalAuth {
   readonly to: Callee;
+  /** `grpc` is Envoy's ext_authz v3, whose answer names the headers itself. Of the fields below it reads `sendHeaders` and `maxBody`. */
+  readonly protocol?: 'grpc';
   /** The default is GET; `*` is the request's own. */
   readonly method?: string;
   /** Headers of the client that the service gets; all by default. X-Original-URL and the like are always set. */
@@ -210,6 +215,16 @@ export interface Mirror {
   readonly share?: number;
   /** False leaves the body out. Otherwise a request whose body exceeds one buffer is not copied. */
   readonly body?: boolean;
+}
+
+/** Repeats a failed request after a pause. POST, PATCH and LOCK are repeated only if no server has got them. */
+export interface Backoff {
+  readonly pause: number;
+  /** Attempts after the first one. */
+  readonly retries: number;
+  /** Answers that count as failures, besides failed connections. */
+  readonly statuses: readonly number[];
+  readonly afterTimeout?: boolean;
 }
 
 /** 0 is no limit. */

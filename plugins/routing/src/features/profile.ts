@@ -9,6 +9,8 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
+  /** The handshake, which verifies the SNI, proves none of these names. */
+  readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }
 
@@ -27,7 +29,10 @@ export function profileFeatures({ tls, ...features }: BackendFeatures): ProfileF
   return {
     ...features,
     ...(typeof balance === 'object' && { hashFormat: logFormat(balance.hash) }),
-    ...(names.length > 0 && { serverNames: `:${names.join(':')}:` }),
+    ...(names.length > 0 && {
+      serverNames: `:${names.join(':')}:`,
+      probesNames: !tls?.subjectAltNames?.some(({ kind, value }) => kind === 'dns' && value === tls.sni),
+    }),
     ...(protocol === 'fastcgi' && { application: applicationOf(fastcgi) }),
   };
 }

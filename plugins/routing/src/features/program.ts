@@ -38,6 +38,7 @@ function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
   return {
     ...features,
     maxBody: undefined,
+    backoff: features.backoff && { ...features.backoff, statuses: setOf(features.backoff.statuses) },
     timeouts: undefined,
     hsts: undefined,
     cors: cors && loweredCors(cors),

@@ -11,7 +11,7 @@ import { Input, lastResult, ListInput, optionalWatch, WatchInput, type List } fr
 import type { MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
-import { isIncluded } from '../replaced-snippets.ts';
+import { hasOwnErrorFiles, hasOwnProfileRules, isIncluded } from '../replaced-snippets.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import type { FastcgiApplication } from './profile.ts';
@@ -25,6 +25,9 @@ export interface RoutingFeatures extends FeatureEntries {
   readonly callTimeout: number;
   /** `settings.ssl.redirect.port`, or 443 without that library. */
   readonly httpsPort: number;
+  /** Whether the frontend counts bodies of unknown length for routes, instead of a second pass. */
+  readonly countsInFrontend: boolean;
+  readonly hasOwnErrorFiles: boolean;
 }
 
 const settingsSchema = z.object({
@@ -54,7 +57,12 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
   return {
     permissions: data.features && { ...data.features, externalNames, watchesPods },
     lacksRules: hasLibrary && !isIncluded(config, 'frontend-routed-'),
-    members: { callTimeout: data.features?.callTimeout ?? 0, httpsPort: data.ssl.redirect.port },
+    members: {
+      callTimeout: data.features?.callTimeout ?? 0,
+      httpsPort: data.ssl.redirect.port,
+      countsInFrontend: data.features?.snippets === true || hasOwnProfileRules(config),
+      hasOwnErrorFiles: hasOwnErrorFiles(config),
+    },
   };
 }
 

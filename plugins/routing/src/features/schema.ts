@@ -103,6 +103,7 @@ const rate = z.strictObject({
 
 const externalAuth = z
   .strictObject({
+    protocol: z.literal('grpc'),
     method: token,
     sendHeaders: headerPatterns,
     setHeaders: headerEdits,
@@ -129,6 +130,7 @@ const rewrite = z.discriminatedUnion('kind', [
 export const featuresSchema = z
   .strictObject({
     closed: z.string(),
+    plainOnly: flag,
     sourceHeader: token,
     appRoot: text,
     maxBody: z.strictObject({ bytes: z.int().min(0), declaredOnly: flag }),
@@ -163,6 +165,12 @@ export const featuresSchema = z
     mirrors: list(z.strictObject({ to: callee, share: z.number().min(0).max(1).optional(), body: flag }), 16),
     bufferRequest: flag,
     timeouts: z.strictObject({ server: duration, request: duration, tunnel: duration }).partial(),
+    backoff: z.strictObject({
+      pause: whole(0, 3_600_000),
+      retries: whole(0, 100),
+      statuses: list(status.min(400), 200),
+      afterTimeout: flag,
+    }),
     errorService: z.strictObject({
       backend,
       statuses: list(status, 300),
