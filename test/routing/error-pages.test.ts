@@ -18,7 +18,12 @@ forEachVersion((haproxy) => {
     const site = await startSite(haproxy, {
       sources: [ruleSource(rules)],
       objects: { services: [serviceObject({ namespace, name: 'empty' })] },
-      config: { settings: { errorPages: pages } },
+      config: {
+        settings: { errorPages: pages },
+        templateSnippets: {
+          'frontend-before-deny': { template: 'http-request deny if { hdr(host) denied.test }\n' },
+        },
+      },
     });
     const get = async (host: string): Promise<string> => {
       const bytes = requestBytes({ method: 'GET', host, path: '/' });
@@ -31,11 +36,7 @@ forEachVersion((haproxy) => {
     expect(await get('wrong.test')).toBe('500 text/plain invalid backend reference\n');
     await runtimeCommand(join(site.dir, 'worker.sock'), `set map maps/error-pages.map 503 ${btoa('later')}`);
     expect(await get('empty.test')).toBe('503 text/html later');
-    await runtimeCommand(join(site.dir, 'worker.sock'), `add map maps/error-pages.map 405 ${btoa('first')}`);
-    const refused = await site.send(
-      'i80',
-      requestBytes({ method: 'CONNECT', host: 'a.test:1', path: 'a.test:1' }),
-    );
-    expect(refused.body.toString()).toBe('first');
+    await runtimeCommand(join(site.dir, 'worker.sock'), `add map maps/error-pages.map 403 ${btoa('first')}`);
+    expect(await get('denied.test')).toBe('403 text/html first');
   });
 });

@@ -59,7 +59,9 @@ async function targetOf(
 ): Promise<Omit<Target, 'signal'>> {
   const [method, path] = request.r.split(' ');
   const { host, body, cert } = request;
-  const framing = request.chunked ? { 'transfer-encoding': 'chunked' } : { 'content-length': String(body) };
+  const framing = request.chunked
+    ? request.http !== '2' && { 'transfer-encoding': 'chunked' }
+    : { 'content-length': String(body) };
   return {
     host: '127.0.0.1',
     port: request.tls ? ports.https : ports.http,

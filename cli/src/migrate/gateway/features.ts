@@ -79,6 +79,8 @@ const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'httpsRedirect' | 'rule
   bufferRequest: differs('bodies are streamed'),
   waf: closes('a HAProxyRoutePolicy asks no firewall'),
   capture: leftOut,
+  plainOnly: leftOut,
+  backoff: leftOut,
   fallback: leftOut,
   errorService: leftOut,
   errorPages: leftOut,
