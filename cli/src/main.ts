@@ -1,17 +1,11 @@
-import { EXIT, reportFailure } from './exit.ts';
-import { createProgram } from './program.ts';
 import { becomeSmall } from './small-process.ts';
-import { createTerminal, type Terminal } from './terminal.ts';
+import type { Terminal } from './terminal.ts';
 
 /** Runs one command line and sets the process's exit code; returns when everything that it started has ended. */
-export async function main(args: readonly string[], terminal: Terminal = createTerminal()): Promise<void> {
-  try {
-    const program = await createProgram(terminal, args);
-    await program.parseAsync([...args], { from: 'user' });
-    process.exitCode ??= EXIT.fine;
-  } catch (error) {
-    process.exitCode = reportFailure(error, terminal);
-  }
+export async function main(args: readonly string[], terminal?: Terminal): Promise<void> {
+  // Imported late: whatever is loaded before the restart of Node.js is loaded twice.
+  const { runProgram } = await import('./run-program.ts');
+  await runProgram(args, terminal);
 }
 
 /** Runs the command line of this process, after restarting Node.js with the memory settings of the command. */

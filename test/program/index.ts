@@ -34,7 +34,7 @@ const SOURCES = [
   '{core,agent,kube,prometheus,tls,cli,plugins/*}/package.json',
   '{core,agent,kube,prometheus,tls,cli,plugins/*}/src/**/*.ts',
   'test/agent/**/*.ts',
-  'tools/package/bundle.ts',
+  'tools/package/*.ts',
   'test/program/*.ts',
 ];
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { rolldown, type InputOptions, type RolldownOutput } from 'rolldown';
+import { substitutes } from './substitutes.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -37,11 +38,17 @@ export async function writeProgram(
   dir: string,
   more: Readonly<Record<string, string>> = {},
 ): Promise<RolldownOutput> {
-  await using code = await rolldown({ ...common, input: { ...programs, ...forPlugins, ...more } });
+  await using code = await rolldown({
+    ...common,
+    input: { ...programs, ...forPlugins, ...more },
+    plugins: [substitutes],
+  });
   return await code.write({
     dir,
     entryFileNames: '[name].js',
     chunkFileNames: 'shared-[hash].js',
     comments: false,
+    // V8 keeps the text of a module: with two bytes for each character if a single one is not Latin-1.
+    charset: 'ascii',
   });
 }

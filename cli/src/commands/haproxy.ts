@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { parentGone, runHaproxy } from '@haptic/agent';
+import { parentGone, runHaproxy } from '@haptic/agent/supervisor';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
 import { agentFolders, exitWithParent, type FolderFlags } from '../agent-flags.ts';
 import { examples, milliseconds, shared } from '../flags.ts';

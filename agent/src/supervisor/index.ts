@@ -1,0 +1,2 @@
+export { parentGone } from './parent-gone.ts';
+export { runHaproxy } from './run-haproxy.ts';
