@@ -145,15 +145,15 @@ describe('the document of a quarantine', () => {
 });
 
 describe('digests of accepted objects', () => {
-  it('identify accepted objects, and contain none of a Secret', () => {
-    fc.assert(
-      fc.property(
+  it('identify accepted objects, and contain none of a Secret', async () => {
+    await fc.assert(
+      fc.asyncProperty(
         fc.uniqueArray(objects, { selector: ({ metadata }) => `${metadata.namespace}/${metadata.name}` }),
-        (all) => {
+        async (all) => {
           const store = new Store({ w: { indexBy: [], ignoreFields: [] } });
           store.replace('w', all);
           const view = store.view();
-          const known = KnownRevisions.parse(KnownRevisions.describe(view, 'basis', revisions));
+          const known = KnownRevisions.parse(await KnownRevisions.describe(view, 'basis', revisions));
           expect(known.basis).toBe('basis');
           for (const object of view.watch('w').list()) {
             const key = keyOf('w', object.metadata);

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { z } from 'zod';
 import { parseDocument, type StoreView } from '../contract/index.ts';
 import { isSecret, keyOf, type Revisions } from './identity.ts';
+import { inSlices } from '../tools/in-slices.ts';
 import { sha256 } from '../tools/sha256.ts';
 
 /** Hexadecimal digits of a mark. This makes a collision within one cluster very unlikely. */
@@ -41,15 +42,16 @@ export class KnownRevisions {
   }
 
   /** Leaves Secrets out, since their data could be guessed from a digest. */
-  static describe(view: StoreView, basis: string, revisions: Revisions): string {
-    const marks: string[] = [];
+  static async describe(view: StoreView, basis: string, revisions: Revisions): Promise<string> {
+    const marks = Buffer.alloc(MOST_MARKS * MARK_BYTES);
+    let end = 0;
     for (const watch of view.watches) {
-      for (const object of view.watch(watch).list()) {
-        if (isSecret(object)) continue;
-        marks.push(markOf(keyOf(watch, object.metadata), revisions.of(object)));
-      }
+      await inSlices(view.watch(watch).list(), (object) => {
+        if (isSecret(object) || end === marks.length) return;
+        end += marks.write(markOf(keyOf(watch, object.metadata), revisions.of(object)), end, 'hex');
+      });
     }
-    const kept = Buffer.from(marks.slice(0, MOST_MARKS).join(''), 'hex').toString('base64');
+    const kept = marks.toString('base64', 0, end);
     return JSON.stringify({ version: 1, basis, marks: kept } satisfies z.input<typeof Document>);
   }
 }

@@ -7,3 +7,4 @@ export { KeptDocument } from './kept-document.ts';
 export { sameContent } from './same-content.ts';
 export { compareVersions } from './versions.ts';
 export { escapeHtml, html, Html, type HtmlValue } from './html.ts';
+export { inSlices } from './in-slices.ts';

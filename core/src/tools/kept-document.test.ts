@@ -86,6 +86,18 @@ describe('a kept document', () => {
     expect(written).toEqual(['a', 'b']);
   });
 
+  it('delays a change that comes during a write, too', async () => {
+    const { document, written, clock } = stage(1_000);
+    document.put(async () => {
+      document.put(() => 'b');
+      return 'a';
+    });
+    for (const ms of [1_000, 1, 1, 900]) await clock.advance(ms);
+    expect(written).toEqual(['a']);
+    for (const ms of [200, 1]) await clock.advance(ms);
+    expect(written).toEqual(['a', 'b']);
+  });
+
   it('retries writes and reads until the store answers', async () => {
     const { document, written, clock, log, state } = stage();
     state.failing = 2;

@@ -14,6 +14,8 @@ export interface KeptDocumentOptions {
   readonly patienceMs?: number;
 }
 
+type Text = () => string | Promise<string>;
+
 /**
  * One document of the state store. Changes are written in the background, the newest state only, and repeated until they succeed. An
  * unreachable store delays no caller.
@@ -24,7 +26,7 @@ export class KeptDocument {
   /** Cancels writes that delay the shutdown. */
   readonly #late = new AbortController();
   readonly #outage: Outage;
-  #wanted: (() => string) | undefined;
+  #wanted: Text | undefined;
   #writing: Promise<void> | undefined;
   #unread: Error | undefined;
 
@@ -67,7 +69,7 @@ export class KeptDocument {
   }
 
   /** @param text Called at the time of the write, so that it returns the newest state. */
-  put(text: () => string): void {
+  put(text: Text): void {
     if (this.#options.store === undefined || this.#closing.signal.aborted) return;
     this.#wanted = text;
     this.#writing ??= this.#writeSoon();
@@ -82,7 +84,7 @@ export class KeptDocument {
     const text = this.#wanted;
     this.#wanted = undefined;
     if (store !== undefined && text !== undefined) {
-      await store.write(name, text(), this.#late.signal).catch((error: unknown) => {
+      await store.write(name, await text(), this.#late.signal).catch((error: unknown) => {
         log.error({ err: error, document: name }, 'state could not be stored');
       });
     }
@@ -93,8 +95,8 @@ export class KeptDocument {
     const { clock, quietMs } = this.#options;
     const { signal } = this.#closing;
     try {
-      if (quietMs > 0) await clock.sleep(quietMs, signal);
       for (let failures = 0; this.#wanted !== undefined && !signal.aborted;) {
+        if (quietMs > 0 && failures === 0) await clock.sleep(quietMs, signal);
         const isWritten = await this.#write(this.#wanted);
         failures = isWritten ? 0 : failures + 1;
         if (!isWritten) await clock.sleep(backoff(failures), signal);
@@ -107,11 +109,11 @@ export class KeptDocument {
     }
   }
 
-  async #write(text: () => string): Promise<boolean> {
+  async #write(text: Text): Promise<boolean> {
     const { store, name } = this.#options;
     this.#wanted = undefined;
     try {
-      await store!.write(name, text(), this.#late.signal);
+      await store!.write(name, await text(), this.#late.signal);
       this.#works();
       return true;
     } catch (error) {
