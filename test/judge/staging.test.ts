@@ -1,26 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Bug, Cancelled, Retry, type Rendered } from '@haptic/core/contract';
-import { mkdir, readFile, readdir, readlink, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, readdir, readlink, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { ContentPool } from '../../plugins/validator-haproxy/src/content-pool.ts';
+import { expect, test, vi } from 'vitest';
 import { Staging } from '../../plugins/validator-haproxy/src/staging.ts';
 import { removeAbandoned, WorkFolder } from '../../plugins/validator-haproxy/src/work-folder.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { until } from '../haproxy/until.ts';
 import { renderedFiles } from './file-set.ts';
 
 const never = new AbortController().signal;
 
-async function treeOf(
-  staging: Staging,
-  rendered: Rendered,
-): Promise<Map<string, { text: string; ino: number }>> {
+async function treeOf(staging: Staging, rendered: Rendered): Promise<Map<string, { text: string }>> {
   return staging.withTree(rendered.files, never, async (tree) => {
     const read = rendered.files.entries.map(async ({ path }) => {
       const file = join(tree, path);
-      return [path, { text: await readFile(file, 'utf8'), ino: (await stat(file)).ino }] as const;
+      return [path, { text: await readFile(file, 'utf8') }] as const;
     });
     return new Map(await Promise.all(read));
   });
@@ -30,17 +25,13 @@ const maps = Object.fromEntries(
   Array.from({ length: 300 }, (_, index) => [`maps/${index}.map`, `key ${index}\n`]),
 );
 
-test('what has not changed is the same file again, what has is not', async () => {
+test('only changed files are written again', async () => {
   const staging = new Staging(new WorkFolder(await tempDir()));
-  const before = await treeOf(staging, renderedFiles({ ...maps, 'haproxy.cfg': 'one' }));
-  const after = await treeOf(
-    staging,
-    renderedFiles({ ...maps, 'haproxy.cfg': 'two', 'maps/7.map': 'key changed\n' }),
-  );
-  for (const [path, { ino }] of before) {
-    const changed = path === 'haproxy.cfg' || path === 'maps/7.map';
-    expect(after.get(path)?.ino === ino, path).toBe(!changed);
-  }
+  await treeOf(staging, renderedFiles({ ...maps, 'haproxy.cfg': 'one' }));
+  const next = renderedFiles({ ...maps, 'haproxy.cfg': 'two', 'maps/7.map': 'key changed\n' });
+  const read = vi.fn((path: string) => next.files.read(path));
+  const after = await treeOf(staging, { ...next, files: { ...next.files, read } });
+  expect(read.mock.calls.flat().toSorted()).toEqual(['haproxy.cfg', 'maps/7.map']);
   expect(after.get('maps/7.map')?.text).toBe('key changed\n');
   await staging.dispose();
 });
@@ -57,20 +48,25 @@ test('trees at the same time do not get into each other', async () => {
   expect(await readdir(temp)).toEqual([]);
 });
 
-test('the pool keeps to its limits', async () => {
-  const temp = await tempDir();
-  const pool = new ContentPool({ bytes: 1000, files: 10 });
-  const staging = new Staging(new WorkFolder(temp), pool);
-  for (let round = 0; round < 5; round += 1) {
-    const tree = await treeOf(
-      staging,
-      renderedFiles({ ...maps, 'haproxy.cfg': `${round}`, 'maps/x.map': `round ${round}\n` }),
-    );
-    expect(tree.get('maps/x.map')?.text).toBe(`round ${round}\n`);
-  }
-  await until(() => pool.size.files <= 10);
-  const [folder = ''] = await readdir(temp);
-  await until(async () => (await readdir(join(temp, folder, 'pool'))).length <= 10);
+test.each<[string, (tree: string) => Promise<unknown>]>([
+  ['nothing', async () => {}],
+  ['a new file', (tree) => writeFile(`${tree}/maps/new`, '')],
+  ['a new folder', (tree) => mkdir(`${tree}/new/inner`, { recursive: true })],
+  ['a removed file', (tree) => rm(`${tree}/maps/a`)],
+  ['a changed file', (tree) => rm(`${tree}/maps/a`).then(() => writeFile(`${tree}/maps/a`, 'other'))],
+  [
+    'a link in place of a folder',
+    (tree) => rm(`${tree}/maps`, { recursive: true }).then(() => symlink('old', `${tree}/maps`)),
+  ],
+])('a check sees only its own files after one that left %s', async (_, leave) => {
+  const staging = new Staging(new WorkFolder(await tempDir()));
+  const common = { 'haproxy.cfg': 'x'.repeat(100_000), 'maps/a': 'a' };
+  await staging.withTree(renderedFiles({ ...common, 'maps/b': 'b', 'old/c': 'c' }).files, never, leave);
+  await staging.withTree(renderedFiles(common).files, never, async (tree) => {
+    expect((await readdir(tree, { recursive: true })).toSorted()).toEqual(['haproxy.cfg', 'maps', 'maps/a']);
+    for (const [path, text] of Object.entries(common))
+      expect(await readFile(join(tree, path), 'utf8')).toBe(text);
+  });
   await staging.dispose();
 });
 
