@@ -66,7 +66,7 @@ export class Publisher {
   readonly #options: PublisherOptions;
   readonly #events: TermEvents;
   readonly #config: Writer<ConfigVerdict>;
-  readonly #addresses: Writer<DesiredAddresses['kinds']>;
+  readonly #addresses: Writer<() => DesiredAddresses['kinds']>;
   readonly #conditions: Writer<readonly JsonObject[]>;
   readonly #resources: Writer<DesiredResources>;
   readonly #cfg: Writer<DesiredCfg>;
@@ -120,7 +120,8 @@ export class Publisher {
       what: 'the addresses of objects',
       ofTerm: true,
       pace: () => STATUS_PACE_MS,
-      write: (kinds, pass) => addressWriter.write({ kinds, addresses: this.#currentAddresses }, pass),
+      write: (kinds, pass) =>
+        addressWriter.write({ kinds: kinds(), addresses: this.#currentAddresses }, pass),
     });
     const conditionWriter = new ConditionWriter({
       kube,
@@ -176,12 +177,13 @@ export class Publisher {
     if (input !== undefined) {
       this.#pluginStatuses.want(input);
       this.#pluginResources.touch();
-      const kinds = this.#options.kinds.map((kind) => ({
-        ...kind,
-        ...kind.served(input.view),
-        ignored: ignoredFields(kind, watchedResources),
-      }));
-      this.#addresses.want(kinds);
+      this.#addresses.want(() =>
+        this.#options.kinds.map((kind) => ({
+          ...kind,
+          ...kind.served(input.view),
+          ignored: ignoredFields(kind, watchedResources),
+        })),
+      );
     }
     this.#conditions.want(plan.statuses);
     this.#released = { rendered, ...(owned[PUBLISH_KEY] as PublishSettings) };

@@ -1,20 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, Served, PluginContext } from '@haptic/core/contract';
+import { inSlices } from '@haptic/core/tools';
 import { getObject, type KubeApi } from '@haptic/kube';
 import { Attempts } from '../writing/attempts.ts';
 import { Gone } from '../writing/gone.ts';
 import type { Inventory } from '../writing/inventory.ts';
 import type { Pass } from '../writing/writer.ts';
-import {
-  addressText,
-  type Address,
-  describePlaces,
-  latestAddresses,
-  placeKey,
-  placesOf,
-  type Place,
-  type publishedAddresses,
-} from './address.ts';
+import { addressText, type Address, placeKey, type Place, type publishedAddresses } from './address.ts';
+import { AddressList } from './address-list.ts';
 import { isAsAccepted } from './as-accepted.ts';
 import { writeStatus } from '../writing/write-status.ts';
 
@@ -63,10 +56,13 @@ export class AddressWriter {
   readonly #options: AddressWriterOptions;
   readonly #attempts: Attempts;
   readonly #looks = new Map<string, Look>();
+  readonly #keys = new WeakMap<KubeObject, string>();
+  readonly #list: AddressList;
   readonly #gone = new Gone();
 
   constructor(parts: AddressWriterOptions) {
     this.#options = parts;
+    this.#list = new AddressList(parts.inventory);
     this.#attempts = new Attempts({
       log: parts.log,
       sentence: 'the addresses in a status could not be written',
@@ -75,24 +71,13 @@ export class AddressWriter {
 
   /** @throws Later if objects remain to be written */
   async write({ kinds, addresses }: DesiredAddresses, pass: Pass): Promise<void> {
-    const { inventory } = this.#options;
+    const list = this.#list;
     const { signal, term, thorough } = pass;
     if (thorough) this.#looks.clear();
-    const before = await inventory.read(term);
-    const targets = new Map(kinds.flatMap(targetsOf).map((target) => [placeKey(target), target]));
-    const held = new Set(kinds.flatMap((kind) => placesIn(kind, kind.unavailable)).map(placeKey));
-    const known = placesOf(before);
-    const lost = known
-      .map((place) => [placeKey(place), place] as const)
-      .filter(([key]) => !targets.has(key) && !held.has(key));
-    const words = addresses.map(addressText);
-    const written = new Set(latestAddresses(before.addresses, words));
-    const added = addresses.length === 0 ? [] : [...targets.values()];
-    const all = new Map([...known, ...added].map((place) => [placeKey(place), place]));
-    await inventory.write(describePlaces(all.values(), written), signal);
-
+    const written = await list.open(term, addresses.map(addressText));
     const text = JSON.stringify(addresses);
-    const due = added.filter((target) => this.#isDue(target, text));
+    const { due, lost } = await this.#survey(kinds, addresses.length === 0 ? undefined : text);
+    await list.save(signal);
     await inLanes(due, LANES, async (target) => {
       await this.#attempts.make(placeKey(target), async () => {
         const made = await this.#put(target, addresses, written, signal);
@@ -100,15 +85,47 @@ export class AddressWriter {
         this.#looks.set(placeKey(target), { object: target.object, addresses: text, again });
       });
     });
-    await inLanes(this.#gone.due(new Map(lost), pass), LANES, async ([key, place]) => {
+    await inLanes(this.#gone.due(lost, pass), LANES, async ([key, place]) => {
       const isGone = await this.#attempts.make(key, () => this.#take(place, written, signal));
-      if (isGone && this.#gone.add(key, pass)) all.delete(key);
+      if (isGone && this.#gone.add(key, pass)) list.delete(key);
     });
-    await inventory.write(describePlaces(all.values(), written), signal);
-    for (const key of this.#looks.keys()) if (!targets.has(key)) this.#looks.delete(key);
-    const next = Math.min(...this.#looks.values().map(({ again }) => again));
-    if (next < Infinity) pass.lookAgainAt(next);
+    await list.save(signal);
+    await inSlices(this.#looks.values(), ({ again }) => {
+      if (again < Infinity) pass.lookAgainAt(again);
+    });
     this.#attempts.end();
+  }
+
+  /** Lists the served objects. Returns those to check, and listed ones that are not served any longer. */
+  async #survey(
+    kinds: readonly ServedKind[],
+    addresses: string | undefined,
+  ): Promise<{ readonly due: readonly Target[]; readonly lost: ReadonlyMap<string, Place> }> {
+    const due: Target[] = [];
+    const served = new Set<string>();
+    if (addresses === undefined && this.#list.places.size === 0) return { due, lost: new Map() };
+    for (const kind of kinds) {
+      await inSlices(kind.objects, (object) => {
+        const key = this.#keyOf(kind, object);
+        served.add(key);
+        if (addresses === undefined) return;
+        if (!this.#list.places.has(key)) this.#list.add(key, placeOf(kind, object));
+        if (this.#isDue(key, object, addresses)) due.push(targetOf(kind, object));
+      });
+    }
+    const held = new Set(kinds.flatMap((kind) => kind.unavailable.map((one) => this.#keyOf(kind, one))));
+    const lost = new Map<string, Place>();
+    await inSlices(this.#list.places, ([key, place]) => {
+      if (served.has(key)) return;
+      this.#looks.delete(key);
+      if (!held.has(key)) lost.set(key, place);
+    });
+    return { due, lost };
+  }
+
+  #keyOf(kind: ServedKind, object: KubeObject): string {
+    if (!this.#keys.has(object)) this.#keys.set(object, placeKey(placeOf(kind, object)));
+    return this.#keys.get(object)!;
   }
 
   async #put(
@@ -130,9 +147,9 @@ export class AddressWriter {
     return isRight ? 'right' : 'skipped';
   }
 
-  #isDue(target: Target, addresses: string): boolean {
-    const last = this.#looks.get(placeKey(target));
-    const isNews = last?.object !== target.object || last.addresses !== addresses;
+  #isDue(key: string, object: KubeObject, addresses: string): boolean {
+    const last = this.#looks.get(key);
+    const isNews = last?.object !== object || last.addresses !== addresses;
     return isNews || last.again <= this.#options.clock.now();
   }
 
@@ -160,23 +177,13 @@ export class AddressWriter {
   }
 }
 
-function placesIn({ apiVersion, resources }: ServedKind, objects: readonly KubeObject[]): readonly Place[] {
-  return objects.map(({ metadata: { namespace = '', name } }) => ({
-    apiVersion,
-    resources,
-    namespace,
-    name,
-  }));
+function placeOf({ apiVersion, resources }: ServedKind, { metadata }: KubeObject): Place {
+  return { apiVersion, resources, namespace: metadata.namespace ?? '', name: metadata.name };
 }
 
-function targetsOf(kind: ServedKind): readonly Target[] {
-  const places = placesIn(kind, kind.objects);
-  return kind.objects.map((object, index) => ({
-    ...places[index]!,
-    object,
-    ignored: kind.ignored,
-    isAdopted: kind.adopted?.has(object) === true,
-  }));
+function targetOf(kind: ServedKind, object: KubeObject): Target {
+  const isAdopted = kind.adopted?.has(object) === true;
+  return { ...placeOf(kind, object), object, ignored: kind.ignored, isAdopted };
 }
 
 function keyOf({ apiVersion, resources, namespace, name }: Place) {

@@ -1,4 +1,5 @@
 import { z } from '@haptic/core/contract';
+import { inSlices } from '@haptic/core/tools';
 
 /** An entry of `status.loadBalancer.ingress`. */
 export type Address = { readonly ip: string } | { readonly hostname: string };
@@ -97,11 +98,16 @@ export function latestAddresses(known: readonly string[], used: readonly string[
   return [...others.slice(Math.max(0, others.length - room)), ...inUse];
 }
 
-export function describePlaces(places: Iterable<Place>, addresses: Iterable<string>): PublishedAddresses {
+export async function describePlaces(
+  places: Iterable<Place>,
+  addresses: Iterable<string>,
+): Promise<PublishedAddresses> {
   const objects: Record<string, Record<string, string[]>> = {};
-  for (const { apiVersion, resources, namespace, name } of places) {
+  await inSlices(places, ({ apiVersion, resources, namespace, name }) => {
     const namespaces = (objects[`${apiVersion} ${resources}`] ??= {});
-    (namespaces[namespace] ??= []).push(name);
-  }
+    // A namespace may be called "constructor".
+    if (Object.hasOwn(namespaces, namespace)) namespaces[namespace]!.push(name);
+    else namespaces[namespace] = [name];
+  });
   return { version: 1, addresses: [...addresses], objects };
 }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { describePlaces, latestAddresses, publishedAddresses } from './address.ts';
+import { describePlaces, latestAddresses, placesOf, publishedAddresses } from './address.ts';
 
 const MOST = 32;
 
@@ -38,7 +38,15 @@ test('the same addresses are the same document', () => {
   );
 });
 
+test('objects of any namespace are listed', async () => {
+  const places = ['shop', 'constructor'].flatMap((namespace) =>
+    ['a', 'b'].map((name) => ({ apiVersion: 'v1', resources: 'things', namespace, name })),
+  );
+  expect(placesOf(publishedAddresses.parse(await describePlaces(places, [])))).toEqual(places);
+});
+
 /** The list after it was stored and read again. */
 function stored(list: readonly string[]): readonly string[] {
-  return publishedAddresses.parse(JSON.parse(JSON.stringify(describePlaces([], list)))).addresses;
+  return publishedAddresses.parse(JSON.parse(JSON.stringify({ version: 1, addresses: list, objects: {} })))
+    .addresses;
 }

@@ -9,6 +9,7 @@ import {
   type Section,
   mainSections,
 } from '@haptic/core/contract';
+import { inSlices } from '@haptic/core/tools';
 import { applyObject, FIELD_MANAGER, getObject, haproxyCfgResource, type KubeApi } from '@haptic/kube';
 import { installationLabel, MANAGED_BY, ownerReference } from '../names.ts';
 import { onlyOver, canOwn, isBeingDeleted, isOwnedBy } from '../writing/owner.ts';
@@ -54,7 +55,7 @@ export class HAProxyCfg {
     const { namespace, name } = config;
     const key = { resource: haproxyCfgResource, namespace, name };
     let live = await getObject(api, key, { signal });
-    const spec = specOf(rendered, content);
+    const spec = await specOf(rendered, content);
     if (live === undefined || !isOwnedBy(live, config) || !isDeepStrictEqual(live['spec'], spec)) {
       if (!(await canOwn(api, config, signal))) return;
       if (live !== undefined && isBeingDeleted(live)) throw new Later('the former one is being deleted');
@@ -144,13 +145,13 @@ const CONTENT_BYTES = 512 * 1024;
 /** Kinds of files that hold keys or belong to them. */
 const KEY_KINDS: ReadonlySet<FileEntry['kind']> = new Set(['certificate']);
 
-function specOf(rendered: Rendered, content: boolean): HAProxyCfgSpec {
+async function specOf(rendered: Rendered, content: boolean): Promise<HAProxyCfgSpec> {
   const { plan } = rendered;
   const listing = new Budget(LISTING_BYTES);
-  const files = listing.take(plan.files.map((file) => fileLine(file, plan.sections)));
-  const sections = listing.take(plan.sections.map(sectionLine));
+  const files = await listing.take(plan.files, (file) => fileLine(file, plan.sections));
+  const sections = await listing.take(plan.sections, sectionLine);
   const texts = content ? textsOf(rendered) : [];
-  const shown = new Budget(CONTENT_BYTES).take(texts);
+  const shown = await new Budget(CONTENT_BYTES).take(texts, (text) => text);
   return {
     planId: plan.id,
     releaseId: plan.releaseId,
@@ -173,14 +174,16 @@ class Budget {
     this.#left = bytes;
   }
 
-  take<T>(lines: readonly T[]): T[] {
-    const taken: T[] = [];
-    for (const line of lines) {
+  async take<T, Line>(items: readonly T[], lineOf: (item: T) => Line): Promise<Line[]> {
+    const taken: Line[] = [];
+    await inSlices(items, (item) => {
+      if (taken.length === MOST_LINES) return;
+      const line = lineOf(item);
       const size = Buffer.byteLength(JSON.stringify(line)) + 1;
-      if (size > this.#left || taken.length === MOST_LINES) continue;
+      if (size > this.#left) return;
       this.#left -= size;
       taken.push(line);
-    }
+    });
     return taken;
   }
 }

@@ -8,6 +8,7 @@ import {
   type KubeConnection,
   type ObjectKey,
 } from '@haptic/kube';
+import { inSlices } from '@haptic/core/tools';
 import { timestamp } from '../conditions/merge-conditions.ts';
 import { Attempts } from '../writing/attempts.ts';
 import { writeStatus } from '../writing/write-status.ts';
@@ -48,7 +49,10 @@ export class StatusWriter {
   async write(statuses: readonly PluginStatus[], { signal, thorough, lookAgainAt }: Pass): Promise<void> {
     // A failed complete check is repeated. It then continues, so that one object does not cause lists of all others.
     if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
-    const due = statuses.filter((status) => !isSame(this.#written.get(uidOf(status)), status));
+    const due: PluginStatus[] = [];
+    await inSlices(statuses, (status) => {
+      if (!isSame(this.#written.get(uidOf(status)), status)) due.push(status);
+    });
     const hasFailed = (status: PluginStatus): number => Number(this.#failed.has(uidOf(status)));
     const batch = due
       .toSorted((a, b) => hasFailed(a) - hasFailed(b))
