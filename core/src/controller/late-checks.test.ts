@@ -17,6 +17,16 @@ it('forgets old plans that no pod has, and none that a pod has or is being sent'
   expect(checks.status.pending).toEqual(['sent', 'newer 99']);
 });
 
+it('keeps a plan until every pod has a later one', () => {
+  const pods = ['a', 'b'].map((name) => ({ name, ops: [], applied: '0' }));
+  const checks = new LateChecks(fakeClock(), { pods: () => pods });
+  const ids = ['1', '2', '3', '4'];
+  for (const id of ids) checks.add(release(id), []);
+  [pods[0]!.applied, pods[1]!.applied] = ['2', '4'];
+  checks.add(release('5'), []);
+  expect(ids.filter((id) => checks.get(id) !== undefined)).toEqual(['2', '3', '4']);
+});
+
 it('asks about the newest plan first, and later each time while there is no verdict', async () => {
   const clock = fakeClock();
   const checks = new LateChecks(clock, { pods: () => [{ name: 'a', ops: [], applied: 'old' }] });

@@ -26,7 +26,7 @@ interface Check {
   readonly notBefore: number;
 }
 
-/** Number of plans that are kept although no pod reports them: a pod may report one late. */
+/** Number of recent plans that a pod may report late. Each holds the files of a render. */
 const KEPT_SPARE = 16;
 /** Number of remembered verdicts. HAProxy checks older plans again. */
 const KEPT_VERDICTS = 64;
@@ -45,6 +45,7 @@ export class LateChecks {
   /** The last reported plan of each pod. A pod that does not answer still has it. */
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
+  #recent: readonly Digest[] = [];
   #newest: Digest | undefined;
   #mode: LatchState;
 
@@ -89,8 +90,11 @@ export class LateChecks {
     this.#checks.set(id, { release, failures, notBefore });
     this.#newest = id;
     const wanted = new Set([id, ...this.#plansOfPods(), ...underWay]);
-    const spare = [...this.#checks.keys()].filter((known) => !wanted.has(known));
-    for (const old of spare.slice(0, -KEPT_SPARE)) this.#checks.delete(old);
+    const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
+    // No pod reports a plan that was deployed before the one that it has.
+    const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));
+    for (const late of recent.slice(Math.min(...reached) + 1)) wanted.add(late);
+    for (const known of this.#checks.keys()) if (!wanted.has(known)) this.#checks.delete(known);
   }
 
   /** Records the deployment of a render that every judge had passed. */
