@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
 import { ExecPluginRunner } from './exec-plugin.ts';
 import type { User } from './file.ts';
@@ -72,17 +73,21 @@ export class CredentialSource {
   #dispatcher(tls: TlsOptions): Dispatcher {
     const key = JSON.stringify(tls);
     if (this.#pool?.key === key) return this.#pool.dispatcher;
+    const dispatcher = connectionPool(proxyOf(this.#config), tls);
     // The old pool ends by itself when the requests that still run on it are done.
     void this.#pool?.dispatcher.close().catch(() => undefined);
-    this.#pool = { key, dispatcher: connectionPool(proxyOf(this.#config), tls) };
+    this.#pool = { key, dispatcher };
     return this.#pool.dispatcher;
   }
 }
 
 function connectionPool(proxy: URL | undefined, tls: TlsOptions): Dispatcher {
   // HTTP/1.1: each watch has its own connection, so one that stalls or breaks takes no other with it.
-  if (proxy === undefined)
-    return new Agent({ allowH2: false, connect: { ...tls, keepAliveInitialDelay: 30_000 } });
+  if (proxy === undefined) {
+    // Without a shared context, each connection parses the certificates again.
+    const connect = { ...tls, secureContext: createSecureContext(tls), keepAliveInitialDelay: 30_000 };
+    return new Agent({ allowH2: false, connect });
+  }
   return new ProxyAgent({
     allowH2: false,
     uri: proxy.href,

@@ -1,4 +1,4 @@
-import type { KubeObject } from '@haptic/core/contract';
+import { withoutField, type KubeObject } from '@haptic/core/contract';
 import { sameContent, deepFreeze } from '@haptic/core/tools';
 
 export interface ObjectName {
@@ -80,23 +80,10 @@ export class KnownObjects {
 
 type Fields = Record<string, unknown>;
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Deletes the field at the path, and parents that become empty. Only for freshly parsed JSON. */
-function removeField(value: unknown, names: readonly string[], at = 0): void {
-  const name = names[at];
-  if (name === undefined || !isFields(value) || !Object.hasOwn(value, name)) return;
-  if (at === names.length - 1) {
-    delete value[name];
-    return;
-  }
-  removeField(value[name], names, at + 1);
-}
+const MANAGED_FIELDS = ['metadata', 'managedFields'];
 
 /**
- * Prepares a parsed object for the handler: adds `apiVersion` and `kind`, which items of lists lack, removes `managedFields` and the
+ * Prepares a freshly parsed object for the handler: adds `apiVersion` and `kind`, which items of lists lack, removes `managedFields` and the
  * ignored fields, and freezes it.
  */
 export function arrive(
@@ -104,12 +91,10 @@ export function arrive(
   type: { readonly apiVersion: string; readonly kind: string },
   ignore: readonly (readonly string[])[],
 ): KubeObject {
-  const object: Fields = {
-    ...raw,
-    apiVersion: raw['apiVersion'] ?? type.apiVersion,
-    kind: raw['kind'] ?? type.kind,
-  };
-  removeField(object, ['metadata', 'managedFields']);
-  for (const names of ignore) removeField(object, names);
+  raw['apiVersion'] ??= type.apiVersion;
+  raw['kind'] ??= type.kind;
+  // `delete` would turn an object into a hash table, which takes five times the memory.
+  let object = withoutField(raw, MANAGED_FIELDS);
+  for (const names of ignore) object = withoutField(object, names);
   return deepFreeze(object as unknown as KubeObject);
 }

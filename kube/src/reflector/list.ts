@@ -3,10 +3,17 @@ import { z } from 'zod';
 import type { KubeApi } from '../api.ts';
 import { isApiError } from '../api-error.ts';
 
+function hasName(item: unknown): boolean {
+  const name: unknown = (item as Partial<KubeObject> | null)?.metadata?.name;
+  return typeof name === 'string' && name !== '';
+}
+
 /** Items are not validated: their fields belong to the API. */
 const ListPage = z.object({
   metadata: z.object({ resourceVersion: z.string().min(1), continue: z.string().optional() }),
-  items: z.array(z.looseObject({ metadata: z.looseObject({ name: z.string().min(1) }) })).nullish(),
+  items: z
+    .array(z.custom<Record<string, unknown>>(hasName, 'expected an object with metadata.name'))
+    .nullish(),
 });
 
 export interface ListRequest {
