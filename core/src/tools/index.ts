@@ -1,6 +1,13 @@
 export { backoff, type BackoffLimits } from './backoff.ts';
 export { canonicalJson } from './canonical-json.ts';
-export { CANCEL_GRACE_MS, DeadlineExceeded, unlessAborted, withDeadline, type Limits } from './deadline.ts';
+export {
+  CANCEL_GRACE_MS,
+  DeadlineExceeded,
+  NOT_NEEDED,
+  unlessAborted,
+  withDeadline,
+  type Limits,
+} from './deadline.ts';
 export { deepFreeze, frozenRecord } from './deep-freeze.ts';
 export { type Hash, sha256, startSha256 } from './sha256.ts';
 export { KeptDocument } from './kept-document.ts';

@@ -106,7 +106,7 @@ export class TermEvents {
 
   released(events: readonly PlannedEvent[]): void {
     if (this.#recorder === undefined) return;
-    this.#planned = byDigest(events.map(plannedOccurrence));
+    this.#planned = new Map(events.map(described));
     this.#forget();
     this.#recordAll(this.#recorder);
   }
@@ -211,6 +211,17 @@ export class TermEvents {
   #measure(): void {
     this.#options.meter.gauge(WAITING, this.#waiting.size + this.#unwritten);
   }
+}
+
+/** Most warnings of a release are those of the one before. */
+const descriptions = new WeakMap<PlannedEvent, readonly [digest: string, Occurrence]>();
+
+function described(event: PlannedEvent): readonly [string, Occurrence] {
+  if (!descriptions.has(event)) {
+    const occurrence = plannedOccurrence(event);
+    descriptions.set(event, [digestOf(occurrence), occurrence]);
+  }
+  return descriptions.get(event)!;
 }
 
 function byDigest(occurrences: readonly Occurrence[]): Standing {

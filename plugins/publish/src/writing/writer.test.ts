@@ -147,6 +147,7 @@ test('obeys Retry-After, also in a wrapped error', async () => {
   const busy = new ApiError(429, 'TooManyRequests', 'busy', { retryAfter: 20_000 });
   work(() => Promise.reject(new Retry('the state cannot be reached', { cause: busy })));
   writer.want('a');
+  await settle();
   await clock.advance(19_999);
   expect(passes).toHaveLength(1);
   await clock.advance(501);

@@ -1,4 +1,6 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import type { Clock, Log, Term } from '@haptic/core/contract';
+import { NOT_NEEDED } from '@haptic/core/tools';
 import { Backoff, refusalOf } from '@haptic/kube';
 import { Complaints } from './attempts.ts';
 import { isUnanswered } from './later.ts';
@@ -84,7 +86,7 @@ export class Writer<T> {
   /** Starts a pass because something other than the desired state changed. */
   touch(): void {
     this.#dirty = true;
-    this.#wake.abort();
+    this.#wake.abort(NOT_NEEDED);
   }
 
   termChanged(): void {
@@ -152,6 +154,8 @@ export class Writer<T> {
     const wake = new AbortController();
     this.#wake = wake;
     await this.#options.clock.sleep(ms, AbortSignal.any([signal, wake.signal])).catch(() => undefined);
+    // The release that ends the wait may be on its way to the pods, which comes first.
+    if (wake.signal.aborted) await turn();
     return !wake.signal.aborted && !signal.aborted;
   }
 }
