@@ -89,7 +89,7 @@ export async function passTests(
     throw error instanceof Refused ? new ConfigRefusal('ConfigInvalid', error.problems) : error;
   }
   const ofJudge = { ...fleet, haproxyVersion: await judge.version() };
-  const under = { pipeline, hooks, clock, merged, served, fleet: ofJudge, judge };
+  const under = { pipeline, hooks, clock, merged, config, served, fleet: ofJudge, judge };
   const report = await testConfig(under, context);
   try {
     refuseFailures(report);

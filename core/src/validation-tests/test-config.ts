@@ -20,6 +20,8 @@ export interface ConfigUnderTest {
   readonly hooks: Pick<Hooks, 'validate'>;
   readonly clock: Clock;
   readonly merged: MergedConfig;
+  /** The result of `pipeline.prepare`, if the caller has it. */
+  readonly config?: MergedConfig;
   readonly served: Served;
   /** The version is that of the judge, because tests have no pods. */
   readonly fleet: FleetFacts;
@@ -68,7 +70,7 @@ class Configurations {
 function stageOf(under: ConfigUnderTest, context: HookContext): Omit<TestStage, 'clock' | 'signal'> {
   const { pipeline, hooks, merged, served, fleet, judge } = under;
   const prepare = (changed: MergedConfig): MergedConfig => pipeline.prepare(changed, served).config;
-  const config = prepare(merged);
+  const config = under.config ?? prepare(merged);
   const configurations = new Configurations(merged, config, prepare);
   return {
     config,

@@ -25,6 +25,15 @@ interface Parsed {
   readonly macros: Map<string, Macro>;
 }
 
+/** Validation tests compile the same templates many times in a row. Afterwards the syntax trees may be collected. */
+const bodies = new WeakMap<TemplateContent, WeakRef<Body>>();
+
+function bodyOf(content: TemplateContent, source: TemplateSource, problems: Problems): Body {
+  const body = bodies.get(content)?.deref() ?? parseTemplate(source, problems);
+  if (problems.count === 0) bodies.set(content, new WeakRef(body));
+  return body;
+}
+
 export function parseTemplates(
   config: MergedConfig,
   names: NameRegistry,
@@ -34,7 +43,7 @@ export function parseTemplates(
   const parse = (name: string, content: TemplateContent): Parsed => {
     const { source: owner, position } = content.origin;
     const source = new TemplateSource(name, owner, content.template, position);
-    return { source, body: parseTemplate(source, problems), macros: new Map() };
+    return { source, body: bodyOf(content, source, problems), macros: new Map() };
   };
   const parseAll = (kind: string, contents: Readonly<Record<string, TemplateContent>>): Map<string, Parsed> =>
     new Map(Object.entries(contents).map(([name, content]) => [name, parse(`${kind}${name}`, content)]));
