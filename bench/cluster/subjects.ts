@@ -40,7 +40,12 @@ async function install(world: World): Promise<void> {
   await world.apply(...libraries, configObject(world.namespace, libraries, { settings }));
 }
 
-export function haptic(version: string): Subject {
+interface Additions {
+  readonly nodeArgs?: readonly string[];
+  readonly plugins?: readonly object[];
+}
+
+export function haptic(version: string, { nodeArgs: more = [], plugins = [] }: Additions = {}): Subject {
   return {
     name: `HAPTIC, HAProxy ${version}`,
     classController: 'haproxy-haptic.org/ingress-controller',
@@ -58,7 +63,12 @@ export function haptic(version: string): Subject {
         if (!answer.includes('Success=1')) throw new Error(`HAProxy did not reload: ${answer}`);
       };
       return async () => {
-        const controller = await world.startController([pod], { haproxy, kubeconfig, nodeArgs });
+        const controller = await world.startController([pod], {
+          haproxy,
+          kubeconfig,
+          nodeArgs: [...nodeArgs, ...more],
+          plugins,
+        });
         const reloads = (): Promise<number> => counted(controller, 'haptic_haproxy_reloads_total');
         return { controller, haproxy: { reloads, reload } };
       };
