@@ -31,8 +31,8 @@ function lowerBound(chunk: Chunk, namespace: string, name: string): number {
 function unshared<T>(a: readonly T[], b: readonly T[]): readonly [T[], T[]] {
   let [head, tail] = [0, 0];
   const most = Math.min(a.length, b.length);
-  while (head < most && a[head] === b[head]) head++;
-  while (head + tail < most && a[a.length - 1 - tail] === b[b.length - 1 - tail]) tail++;
+  while (head < most && Object.is(a[head], b[head])) head++;
+  while (head + tail < most && Object.is(a[a.length - 1 - tail], b[b.length - 1 - tail])) tail++;
   const rest = new Set(b.slice(head, b.length - tail));
   return [a.slice(head, a.length - tail).filter((item) => !rest.delete(item)), [...rest]];
 }
@@ -87,9 +87,9 @@ export class ObjectList {
   }
 
   /** The objects that only one of the two lists has. Shared chunks are not read. */
-  difference(other: ObjectList): readonly KubeObject[] {
+  difference(other: ObjectList): readonly [own: Chunk, others: Chunk] {
     const [own, others] = unshared(this.#chunks, other.#chunks);
-    return unshared(([] as Chunk).concat(...own), ([] as Chunk).concat(...others)).flat();
+    return unshared(([] as Chunk).concat(...own), ([] as Chunk).concat(...others));
   }
 
   /** Index of the chunk for the name; the number of chunks if the name comes after all of them. */

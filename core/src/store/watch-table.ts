@@ -1,7 +1,6 @@
 import {
   didYouMean,
   parseFieldPath,
-  readField,
   refOf,
   Refused,
   type KubeObject,
@@ -11,89 +10,23 @@ import {
   withoutField,
 } from '../contract/index.ts';
 import { sameContent } from '../tools/same-content.ts';
+import { FieldIndex } from './field-index.ts';
 import { Lookups } from './lookups.ts';
 import { ObjectList } from './object-list.ts';
 import { deepFreeze } from '../tools/deep-freeze.ts';
-
-/** A change copies one bucket and the array of buckets, which is cheap up to several hundred thousand keys. */
-const BUCKETS = 512;
-
-function bucketOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
-  return (hash ^ (hash >>> 15)) & (BUCKETS - 1);
-}
-
-type Bucket<V> = ReadonlyMap<string, V> | undefined;
-
-/** An immutable map with text keys. A changed copy shares all buckets but one with the original. */
-class BucketMap<V> {
-  readonly #buckets: readonly Bucket<V>[];
-
-  constructor(buckets: readonly Bucket<V>[] = Array.from<Bucket<V>>({ length: BUCKETS })) {
-    this.#buckets = buckets;
-  }
-
-  get(key: string): V | undefined {
-    return this.#buckets[bucketOf(key)]?.get(key);
-  }
-
-  with(key: string, value: V): BucketMap<V> {
-    const index = bucketOf(key);
-    return new BucketMap(this.#buckets.with(index, new Map(this.#buckets[index]).set(key, value)));
-  }
-
-  without(key: string): BucketMap<V> {
-    const index = bucketOf(key);
-    const bucket = new Map(this.#buckets[index]);
-    bucket.delete(key);
-    return new BucketMap(this.#buckets.with(index, bucket.size === 0 ? undefined : bucket));
-  }
-}
 
 export type WatchShape = Pick<WatchContent, 'indexBy' | 'ignoreFields'>;
 
 interface Definition {
   readonly name: string;
   readonly ignore: readonly (readonly string[])[];
-  readonly indexes: ReadonlyMap<string, readonly string[]>;
+  readonly indexes: ReadonlyMap<string, FieldIndex>;
   readonly lookups: Lookups;
 }
 
-type Indexes = ReadonlyMap<string, BucketMap<ObjectList>>;
-
 interface Contents {
   readonly objects: ObjectList;
-  readonly indexes: Indexes;
   readonly unavailable: ObjectList;
-}
-
-function keyOf(object: KubeObject, path: readonly string[]): string | undefined {
-  const value = readField(object, path);
-  if (typeof value === 'string') return value;
-  return typeof value === 'number' || typeof value === 'boolean' ? String(value) : undefined;
-}
-
-/** Updates the index for one object: removes the keys of `before` and adds those of `after`. */
-function reindex(
-  index: BucketMap<ObjectList>,
-  path: readonly string[],
-  before: KubeObject | undefined,
-  after: KubeObject | undefined,
-): BucketMap<ObjectList> {
-  const from = before && keyOf(before, path);
-  const to = after && keyOf(after, path);
-  let next = index;
-  if (before !== undefined && from !== undefined && from !== to) {
-    const rest = (next.get(from) ?? ObjectList.empty).without(
-      before.metadata.namespace ?? '',
-      before.metadata.name,
-    );
-    next = rest.size === 0 ? next.without(from) : next.with(from, rest);
-  }
-  if (after !== undefined && to !== undefined)
-    next = next.with(to, (next.get(to) ?? ObjectList.empty).with(after));
-  return next;
 }
 
 /** The objects of one watch with their indexes. Immutable: a change returns a new table that shares unchanged parts. */
@@ -103,30 +36,27 @@ export class WatchTable implements WatchView {
   readonly synced: boolean;
   readonly #definition: Definition;
   readonly #objects: ObjectList;
-  readonly #indexes: Indexes;
   readonly #unavailable: ObjectList;
 
   private constructor(
     definition: Definition,
-    { objects, indexes, unavailable }: Contents,
+    { objects, unavailable }: Contents,
     state: { readonly served: boolean; readonly synced: boolean },
   ) {
     this.#definition = definition;
     this.#objects = objects;
-    this.#indexes = indexes;
     this.#unavailable = unavailable;
     this.served = state.served;
     this.synced = state.synced;
   }
 
   static empty(name: string, shape: WatchShape): WatchTable {
-    const indexes = new Map(shape.indexBy.map((path) => [path, parseFieldPath(path)]));
+    const indexes = new Map(shape.indexBy.map((path) => [path, new FieldIndex(path)]));
     const lookups = new Lookups((index, object) =>
-      (indexes.has(index) ? [index] : index.split(',')).map((path) => keyOf(object, indexes.get(path)!)),
+      (indexes.has(index) ? [index] : index.split(',')).map((path) => indexes.get(path)!.keyOf(object)),
     );
     const definition = { name, ignore: shape.ignoreFields.map(parseFieldPath), indexes, lookups };
-    const none = new Map(shape.indexBy.map((path) => [path, new BucketMap<ObjectList>()]));
-    const contents = { objects: ObjectList.empty, indexes: none, unavailable: ObjectList.empty };
+    const contents = { objects: ObjectList.empty, unavailable: ObjectList.empty };
     return new WatchTable(definition, contents, { served: true, synced: false });
   }
 
@@ -150,11 +80,13 @@ export class WatchTable implements WatchView {
         `index "${index}" of watch "${this.#definition.name}" takes ${paths.length} key(s), got ${keys.length}`,
       );
     }
-    const found = paths.map((path, at) => this.#indexes.get(path)!.get(keys[at]!) ?? ObjectList.empty);
+    const indexes = paths.map((path) => this.#definition.indexes.get(path)!);
+    const found = indexes.map((one, at) => one.find(this.#objects, keys[at]!));
     if (found.length === 1) return found[0]!.toArray();
     const fewest = found.reduce((least, list) => (list.size < least.size ? list : least));
-    const wanted = paths.map((path, at) => [this.#definition.indexes.get(path)!, keys[at]] as const);
-    return fewest.toArray().filter((object) => wanted.every(([path, key]) => keyOf(object, path) === key));
+    const matches = (object: KubeObject): boolean =>
+      indexes.every((one, at) => one.keyOf(object) === keys[at]);
+    return fewest.toArray().every(matches) ? fewest.toArray() : fewest.toArray().filter(matches);
   }
 
   unavailable(): readonly KubeObject[] {
@@ -163,7 +95,7 @@ export class WatchTable implements WatchView {
 
   changedSince(other: WatchView): readonly KubeObject[] | undefined {
     const isRelated = other instanceof WatchTable && other.#definition === this.#definition;
-    return isRelated ? this.#objects.difference(other.#objects) : undefined;
+    return isRelated ? this.#objects.difference(other.#objects).flat() : undefined;
   }
 
   /** Adds or replaces an object. There is no change if the table has the same content already. */
@@ -177,7 +109,7 @@ export class WatchTable implements WatchView {
       before === undefined
         ? { watch, type: 'added', object, after }
         : { watch, type: 'updated', object, before, after };
-    return { table: this.#with(this.#objects.with(after), before, after), change };
+    return { table: this.#with(this.#objects.with(after), after), change };
   }
 
   remove(namespace: string, name: string): { readonly table: WatchTable; readonly change?: StoreChange } {
@@ -191,7 +123,7 @@ export class WatchTable implements WatchView {
       object: refOf(before),
       before,
     };
-    return { table: this.#with(this.#objects.without(namespace, name), before, undefined), change };
+    return { table: this.#with(this.#objects.without(namespace, name), before), change };
   }
 
   /** Replaces the object by an unavailable one, whose routes answer 503. */
@@ -205,13 +137,8 @@ export class WatchTable implements WatchView {
     return this.#of({}, state);
   }
 
-  #with(objects: ObjectList, before: KubeObject | undefined, after: KubeObject | undefined): WatchTable {
-    const indexes = new Map<string, BucketMap<ObjectList>>();
-    for (const [name, index] of this.#indexes) {
-      indexes.set(name, reindex(index, this.#definition.indexes.get(name)!, before, after));
-    }
-    const { namespace = '', name } = (before ?? after)!.metadata;
-    return this.#of({ objects, indexes, unavailable: this.#unavailable.without(namespace, name) });
+  #with(objects: ObjectList, { metadata: { namespace = '', name } }: KubeObject): WatchTable {
+    return this.#of({ objects, unavailable: this.#unavailable.without(namespace, name) });
   }
 
   /** Returns the same table if both marks are unchanged. */
@@ -219,13 +146,13 @@ export class WatchTable implements WatchView {
     changed: Partial<Contents>,
     state: { readonly served: boolean; readonly synced: boolean } = this,
   ): WatchTable {
-    const { objects = this.#objects, unavailable = this.#unavailable, indexes = this.#indexes } = changed;
+    const { objects = this.#objects, unavailable = this.#unavailable } = changed;
     const isSame =
       objects === this.#objects &&
       unavailable === this.#unavailable &&
       state.served === this.served &&
       state.synced === this.synced;
-    return isSame ? this : new WatchTable(this.#definition, { objects, indexes, unavailable }, state);
+    return isSame ? this : new WatchTable(this.#definition, { objects, unavailable }, state);
   }
 
   #paths(index: string): readonly string[] {

@@ -2,7 +2,7 @@
 export function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
   if (a === b) return true;
   if (a.length !== b.length) return false;
-  // A loop is faster than every(), and this runs for every table in every render.
-  for (let index = 0; index < a.length; index += 1) if (a[index] !== b[index]) return false;
+  // Unlike `===`, `Object.is` does not load equal objects from memory.
+  for (let index = 0; index < a.length; index += 1) if (!Object.is(a[index], b[index])) return false;
   return true;
 }

@@ -1,40 +1,32 @@
-import { align, NONE, orBefore, outputOf, type Chunks } from './chunks.ts';
-
-/** Items in the order of the list, and the part of each. */
-interface Members<K, T> {
-  readonly items: T[];
-  readonly parts: Part<K, T>[];
-}
+import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
+import { NOWHERE, Parts, type Part } from './parts.ts';
 
 interface Group<K, T> {
   readonly key: K;
   items: readonly T[];
-  parts: readonly Part<K, T>[];
-  /** During an update: its members in new chunks. */
-  arriving: Members<K, T> | undefined;
+  /** The parts with its items, in their order, and its items in each. */
+  parts: readonly Grouped<K, T>[];
+  pieces: Chunks<T>;
 }
 
-/** The groups with members in one chunk. */
-interface Part<K, T> {
-  position: number;
-  readonly groups: Group<K, T>[];
-  /** The items of the groups that begin here. */
-  output: readonly (readonly T[])[];
+/** The items of a chunk, and the group of each. */
+interface Grouped<K, T> extends Part {
+  items: readonly T[];
+  groups: readonly Group<K, T>[];
 }
-
-const GONE = -1;
 
 /** Keeps the items of a list grouped by a key, as `Map.groupBy` would. An update that throws changes nothing. */
 export class Grouping<K, T> {
-  /** The items of each group. They are the same array while they stay. */
-  output: Chunks<readonly T[]> = NONE;
   readonly #keyOf: (item: T) => K;
   readonly #keeps: 'all' | 'first';
   readonly #groups = new Map<K, Group<K, T>>();
-  #input: Chunks<T> = NONE;
-  #parts: readonly Part<K, T>[] = NONE;
+  readonly #parts = new Parts<T, Grouped<K, T>, readonly T[]>(() => ({
+    position: NOWHERE,
+    items: NONE,
+    groups: NONE,
+  }));
 
-  /** @param keeps `first`: a group has only its first item of each chunk. */
+  /** @param keeps `first`: a group shows only its items in its first chunk. */
   constructor(keyOf: (item: T) => K, keeps: 'all' | 'first') {
     this.#keyOf = keyOf;
     this.#keeps = keeps;
@@ -44,90 +36,78 @@ export class Grouping<K, T> {
     return this.#groups.get(key)?.items ?? NONE;
   }
 
-  /** Returns the keys of the groups that changed. */
+  /** The items of each group. They are the same array while they stay. */
+  output(): Chunks<readonly T[]> {
+    return this.#parts.output();
+  }
+
+  /** Returns the keys of the groups that may have changed. */
   update(input: Chunks<T>): readonly K[] {
-    if (input === this.#input) return NONE;
-    const { kept, gone } = align(input, this.#input, this.#parts);
-    const keys = input.map((chunk, index) => (kept[index] ? NONE : chunk.map(this.#keyOf)));
-    const touched: Group<K, T>[] = [];
-    const parts = kept.map((part, index) => part ?? this.#arrive(input[index]!, keys[index]!, touched));
-    parts.forEach((part, index) => (part.position = index));
-    for (const part of gone) {
-      part.position = GONE;
-      for (const group of part.groups) {
-        if (group.arriving === undefined) touched.push(group);
-        group.arriving ??= { items: [], parts: [] };
-      }
-    }
-    const changed = this.#settle(touched);
-    this.#input = input;
-    this.#parts = parts;
-    this.output = outputOf(parts);
-    return changed;
-  }
-
-  #arrive(items: readonly T[], keys: readonly K[], touched: Group<K, T>[]): Part<K, T> {
-    const part: Part<K, T> = { position: 0, groups: [], output: NONE };
-    items.forEach((item, index) => {
-      const key = keys[index]!;
-      let group = this.#groups.get(key);
-      if (!group) this.#groups.set(key, (group = { key, items: NONE, parts: NONE, arriving: undefined }));
-      const { arriving } = group;
-      const isFirst = arriving?.parts.at(-1) !== part;
-      if (isFirst) part.groups.push(group);
-      if (arriving === undefined) {
-        group.arriving = { items: [item], parts: [part] };
-        touched.push(group);
-      } else if (isFirst || this.#keeps === 'all') {
-        arriving.items.push(item);
-        arriving.parts.push(part);
-      }
+    if (this.#parts.isFor(input)) return NONE;
+    const { changes, commit } = this.#parts.plan(input);
+    const edits = changes.map(({ part, items }) => {
+      const range = difference(part.items, items);
+      return { part, items, range, keys: range.added.map((item) => this.#keyOf(item)) };
     });
-    return part;
+    commit();
+    const touched = new Set<Group<K, T>>();
+    const outdated = new Set<Grouped<K, T> | undefined>();
+    for (const { part, items, range, keys } of edits) {
+      const [left, entered] = [removedOf(part.groups, range), keys.map((key) => this.#groupOf(key))];
+      part.items = items;
+      part.groups = replaced(part.groups, range.start, left.length, entered);
+      piecesOf(part, left.concat(entered)).forEach((piece, group) => {
+        touched.add(group);
+        outdated.add(group.parts[0]);
+        setPiece(group, part, piece);
+        outdated.add(group.parts[0]);
+      });
+    }
+    for (const group of touched) {
+      const { pieces } = group;
+      group.items = orBefore(
+        pieces.length > 1 && this.#keeps === 'all' ? joined(pieces) : (pieces[0] ?? NONE),
+        group.items,
+      );
+      if (pieces.length === 0) this.#groups.delete(group.key);
+    }
+    for (const part of outdated) if (part) this.#parts.setOutput(part, beginningIn(part));
+    return [...touched].map(({ key }) => key);
   }
 
-  #settle(touched: readonly Group<K, T>[]): readonly K[] {
-    const changed: K[] = [];
-    const outdated = new Set<Part<K, T> | undefined>();
-    for (const group of touched) {
-      const members = merged(group, group.arriving!);
-      const items = orBefore(members.items, group.items);
-      if (items !== group.items) changed.push(group.key);
-      if (items !== group.items || members.parts[0] !== group.parts[0])
-        outdated.add(group.parts[0]).add(members.parts[0]);
-      if (items === NONE) this.#groups.delete(group.key);
-      group.items = items;
-      group.parts = members.parts;
-      group.arriving = undefined;
-    }
-    for (const part of outdated) {
-      if (part === undefined || part.position === GONE) continue;
-      const output = part.groups.filter(({ parts }) => parts[0] === part).map(({ items }) => items);
-      part.output = orBefore(output, this.#parts[part.position]?.output);
-    }
-    return changed;
+  #groupOf(key: K): Group<K, T> {
+    let group = this.#groups.get(key);
+    if (group === undefined) this.#groups.set(key, (group = { key, items: NONE, parts: NONE, pieces: NONE }));
+    return group;
   }
 }
 
-const isGone = ({ position }: { readonly position: number }): boolean => position === GONE;
-
-/** The members that stay and those that arrive, in the order of their parts. */
-function merged<K, T>(group: Group<K, T>, arriving: Members<K, T>): Members<K, T> {
-  if (group.parts.every(isGone)) return arriving;
-  const all: Members<K, T> = { items: [], parts: [] };
-  let next = 0;
-  const addArrivalsBefore = (position: number): void => {
-    for (; next < arriving.parts.length && arriving.parts[next]!.position < position; next += 1) {
-      all.items.push(arriving.items[next]!);
-      all.parts.push(arriving.parts[next]!);
-    }
-  };
-  group.parts.forEach((part, index) => {
-    if (isGone(part)) return;
-    addArrivalsBefore(part.position);
-    all.items.push(group.items[index]!);
-    all.parts.push(part);
+/** The items that some groups have in a part. */
+function piecesOf<K, T>(part: Grouped<K, T>, groups: readonly Group<K, T>[]): Map<Group<K, T>, readonly T[]> {
+  const pieces = new Map<Group<K, T>, T[]>();
+  for (const group of groups) pieces.set(group, []);
+  part.groups.forEach((group, index) => {
+    const piece = pieces.get(group);
+    // The first `push` would reserve room for 17 items.
+    if (piece?.length === 0) pieces.set(group, [part.items[index]!]);
+    else piece?.push(part.items[index]!);
   });
-  addArrivalsBefore(Infinity);
-  return all;
+  return pieces;
+}
+
+function setPiece<K, T>(group: Group<K, T>, part: Grouped<K, T>, piece: readonly T[]): void {
+  const { parts, pieces } = group;
+  const index = parts.indexOf(part);
+  if (index < 0) {
+    const at = parts.findLastIndex(({ position }) => position !== NOWHERE && position < part.position) + 1;
+    group.parts = parts.toSpliced(at, 0, part);
+    group.pieces = pieces.toSpliced(at, 0, piece);
+  } else if (piece.length === 0) {
+    group.parts = parts.toSpliced(index, 1);
+    group.pieces = pieces.toSpliced(index, 1);
+  } else group.pieces = pieces.toSpliced(index, 1, piece);
+}
+
+function beginningIn<K, T>(part: Grouped<K, T>): Chunks<T> {
+  return [...new Set(part.groups)].filter(({ parts }) => parts[0] === part).map(({ items }) => items);
 }

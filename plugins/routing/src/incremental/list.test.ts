@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cut, type Chunks } from './chunks.ts';
+import { EMPTY, ofArray, type Flat } from './flat.ts';
 import { Input, ListInput } from './index.ts';
 
 const range = (length: number, first = 0): number[] => Array.from({ length }, (_, index) => first + index);
@@ -88,12 +88,11 @@ test('a function runs only for new items, and for those whose questions have ano
 });
 
 test.each([0, 0.5, 1])('items that arrive one by one at %d of a list leave no short chunks', (place) => {
-  let [items, chunks]: [number[], Chunks<number>] = [[], []];
+  let flat: Flat<number> = EMPTY;
   for (const item of range(1000)) {
-    const before = new Set(chunks);
-    items = items.toSpliced(items.length * place, 0, item);
-    chunks = cut(items, chunks);
-    expect(chunks.filter((chunk) => !before.has(chunk)).length).toBeLessThanOrEqual(2);
+    const before = new Set(flat.chunks);
+    flat = ofArray(flat.items.toSpliced(item * place, 0, item), flat);
+    expect(flat.chunks.filter((chunk) => !before.has(chunk)).length).toBeLessThanOrEqual(2);
   }
-  expect(chunks.length).toBeLessThanOrEqual(1000 / 15);
+  expect(flat.chunks.length).toBeLessThanOrEqual(1000 / 8);
 });

@@ -1,4 +1,5 @@
-import { cut, joined, NONE, orBefore, type Chunks } from './chunks.ts';
+import { joined, NONE, orBefore, type Chunks } from './chunks.ts';
+import { EMPTY, ofArray, ofChunks, type Flat } from './flat.ts';
 import { Grouping } from './grouping.ts';
 import { Mapping } from './mapping.ts';
 import { changes, Reader, Source } from './reads.ts';
@@ -15,7 +16,7 @@ export class List<T> {
   readonly #update: () => Chunks<T>;
   #updatedAt = -1;
   #chunks: Chunks<T> = NONE;
-  #flat: { readonly chunks: Chunks<T>; readonly items: readonly T[] } | undefined;
+  #flat: Flat<T> = EMPTY;
 
   constructor(update: () => Chunks<T>) {
     this.#update = update;
@@ -23,9 +24,7 @@ export class List<T> {
 
   /** The same array while the items are the same objects. Not for the functions of other lists. */
   toArray(): readonly T[] {
-    const chunks = this.chunks();
-    if (this.#flat?.chunks !== chunks)
-      this.#flat = { chunks, items: orBefore(joined(chunks), this.#flat?.items) };
+    this.#flat = ofChunks(this.chunks(), this.#flat);
     return this.#flat.items;
   }
 
@@ -52,12 +51,14 @@ export class List<T> {
   }
 
   concat(...others: readonly List<T>[]): List<T> {
-    return new List(() => joined([this, ...others].map((list) => list.chunks())));
+    const lists = [this, ...others];
+    const join = lastResult(joined<readonly T[]>);
+    return new List(() => join(lists.map((list) => list.chunks())));
   }
 
   /** Sorts all items again after each change: for short lists. */
   toSorted(compare: (a: T, b: T) => number): List<T> {
-    const sort = lastResult((items: readonly T[]) => cut(items.toSorted(compare), NONE));
+    const sort = lastResult((items: readonly T[]) => ofArray(items.toSorted(compare), EMPTY).chunks);
     return new List(() => sort(this.toArray()));
   }
 
@@ -72,7 +73,7 @@ export class List<T> {
 
   protected chunks(): Chunks<T> {
     if (this.#updatedAt !== changes.count) {
-      this.#chunks = orBefore(Reader.record(undefined, this.#update), this.#chunks);
+      this.#chunks = Reader.record(undefined, this.#update);
       this.#updatedAt = changes.count;
     }
     return this.#chunks;
@@ -86,7 +87,7 @@ export class Groups<K, T> extends List<readonly T[]> {
   constructor(input: () => Chunks<T>, grouping: Grouping<K, T>) {
     super(() => {
       this.#source.announce(grouping.update(input()));
-      return grouping.output;
+      return grouping.output();
     });
     this.#source = new Source(() => {
       this.chunks();
@@ -107,27 +108,22 @@ export class Groups<K, T> extends List<readonly T[]> {
 export class ListInput<T> extends List<T> {
   #items: readonly T[] = NONE;
   #isCut = true;
-  #cut: Chunks<T> = NONE;
+  #cut: Flat<T> = EMPTY;
 
   constructor() {
     super(() => {
-      if (!this.#isCut) this.#cut = cut(unfrozen(this.#items), this.#cut);
+      if (!this.#isCut) this.#cut = ofArray(this.#items, this.#cut);
       this.#isCut = true;
-      return this.#cut;
+      return this.#cut.chunks;
     });
   }
 
   set(items: readonly T[]): void {
-    if (items === this.#items && (items === NONE || Object.isFrozen(items))) return;
+    if (items === this.#items && (items === this.#cut.items || Object.isFrozen(items))) return;
     this.#isCut = false;
     this.#items = items;
     changes.count += 1;
   }
-}
-
-/** V8 reads frozen arrays slowly, and all arrays in code that has met one. */
-function unfrozen<T>(items: readonly T[]): readonly T[] {
-  return Object.isFrozen(items) ? [...items] : items;
 }
 
 function itemsOf<K, T>(grouping: Pick<Grouping<K, T>, 'get'>, key: K): readonly T[] {

@@ -1,18 +1,27 @@
-import { align, finder, joined, NONE, orBefore, outputOf, type Chunks } from './chunks.ts';
+import {
+  difference,
+  finder,
+  joined,
+  NONE,
+  removedOf,
+  replaced,
+  type Chunks,
+  type Difference,
+} from './chunks.ts';
+import { KeyIndex } from './key-index.ts';
+import { NOWHERE, Parts, type Change, type Part } from './parts.ts';
 import { Reader, type Read } from './reads.ts';
 
-/** Lists of equal length. */
-interface Results<T, V> {
-  readonly items: readonly T[];
-  readonly values: readonly V[];
-  readonly reads: readonly (readonly Read[])[];
+/** Lists of equal length: the items of a chunk, their values, and what was read for each. */
+interface Results<T, V> extends Part {
+  items: readonly T[];
+  values: readonly V[];
+  reads: readonly (readonly Read[])[];
 }
 
-/** The results for one chunk. */
-interface Part<T, V, U> extends Results<T, V> {
-  /** Of all reads. */
-  readonly keys: ReadonlySet<unknown> | undefined;
-  readonly output: readonly U[];
+/** The items of a part that are replaced or checked. */
+interface Edit<T, V> extends Change<T, Results<T, V>> {
+  readonly range: Difference<T>;
 }
 
 /** Keeps a value for each item of a list. An update that throws changes nothing. */
@@ -20,9 +29,13 @@ export class Mapping<T, V, U> {
   readonly #compute: (item: T, before: V | undefined) => V;
   readonly #collect: (values: readonly V[]) => readonly U[];
   readonly #reader = new Reader();
-  #input: Chunks<T> = NONE;
-  #parts: readonly Part<T, V, U>[] = NONE;
-  #output: Chunks<U> = NONE;
+  readonly #byKey = new KeyIndex<Results<T, V>>();
+  readonly #parts = new Parts<T, Results<T, V>, U>(() => ({
+    position: NOWHERE,
+    items: NONE,
+    values: NONE,
+    reads: NONE,
+  }));
 
   /** @param collect Turns the values of a chunk into a chunk of the output. */
   constructor(
@@ -36,61 +49,60 @@ export class Mapping<T, V, U> {
   update(input: Chunks<T>): Chunks<U> {
     const reader = this.#reader;
     for (const source of reader.sources) source.current();
-    if (input === this.#input && reader.changed?.size === 0) return this.#output;
-    this.#parts = Reader.record(reader, () => this.#partsOf(input));
-    this.#input = input;
+    if (this.#parts.isFor(input) && reader.changed?.size === 0) return this.#parts.output();
+    const { changes, commit } = this.#parts.plan(input);
+    const edits = this.#editsOf(changes);
+    const results = Reader.record(reader, () => this.#resultsOf(edits));
+    commit();
+    edits.forEach((edit, index) => this.#apply(edit, results[index]!));
     if (reader.changed?.size !== 0) reader.changed = new Set();
-    return (this.#output = outputOf(this.#parts));
+    return this.#parts.output();
   }
 
-  #partsOf(input: Chunks<T>): readonly Part<T, V, U>[] {
-    const { kept, gone } = align(input, this.#input, this.#parts);
-    const loose = {
-      items: joined(gone.map(({ items }) => items)),
-      values: joined(gone.map(({ values }) => values)),
-      reads: joined(gone.map(({ reads }) => reads)),
-    };
-    const indexOf = finder(loose.items);
-    const changed = this.#reader.changed && [...this.#reader.changed];
-    return kept.map((part, index) => {
-      if (part === undefined) return this.#part(input[index]!, loose, indexOf, this.#parts[index]);
-      if (changed && !hasAny(part, changed)) return part;
-      return this.#part(part.items, part, finder(part.items), part);
+  /** A part that has read a changed key is checked as a whole. */
+  #editsOf(changes: readonly Change<T, Results<T, V>>[]): readonly Edit<T, V>[] {
+    const { changed } = this.#reader;
+    const doubtful = changed ? this.#byKey.find(changed) : new Set(this.#parts.all);
+    const edits = changes.map(({ part, items }) =>
+      doubtful.delete(part) ? whole(part, items) : { part, items, range: difference(part.items, items) },
+    );
+    for (const part of doubtful) edits.push(whole(part, part.items));
+    return edits;
+  }
+
+  /** Items that stay, also in another part, keep their values while their reads hold. */
+  #resultsOf(edits: readonly Edit<T, V>[]): readonly Pick<Results<T, V>, 'values' | 'reads'>[] {
+    const indexOf = finder(joined(edits.map(({ range }) => range.removed)));
+    const knownValues = joined(edits.map(({ part, range }) => removedOf(part.values, range)));
+    const knownReads = joined(edits.map(({ part, range }) => removedOf(part.reads, range)));
+    return edits.map(({ range: { added } }) => {
+      const reads: (readonly Read[])[] = [];
+      const values: V[] = [];
+      for (const item of added) {
+        const index = indexOf(item);
+        const before = index < 0 ? undefined : knownValues[index];
+        const holds = index >= 0 && this.#reader.holds(knownReads[index]!);
+        values.push(holds ? (before as V) : this.#compute(item, before));
+        reads.push(holds ? knownReads[index]! : this.#reader.take());
+      }
+      return { values, reads };
     });
   }
 
-  #part(
-    items: readonly T[],
-    known: Results<T, V>,
-    indexOf: (item: T) => number,
-    before: Part<T, V, U> | undefined,
-  ): Part<T, V, U> {
-    const reads = items.map((): readonly Read[] => NONE);
-    const values = items.map((item, at) => {
-      const index = indexOf(item);
-      const former = index < 0 ? undefined : known.values[index];
-      const holds = index >= 0 && this.#reader.holds(known.reads[index]!);
-      const value = holds ? (former as V) : this.#compute(item, former);
-      reads[at] = holds ? known.reads[index]! : this.#reader.take();
-      return value;
-    });
-    return {
-      items,
-      values,
-      reads,
-      keys: keysOf(reads),
-      output: orBefore(this.#collect(values), before?.output),
-    };
+  #apply(
+    { part, items, range }: Edit<T, V>,
+    { values, reads }: Pick<Results<T, V>, 'values' | 'reads'>,
+  ): void {
+    const { removed, added } = difference(removedOf(part.reads, range), reads);
+    for (const some of removed) for (const { key } of some) this.#byKey.delete(key, part);
+    for (const some of added) for (const { key } of some) this.#byKey.add(key, part);
+    part.items = items;
+    part.values = replaced(part.values, range.start, range.removed.length, values);
+    part.reads = replaced(part.reads, range.start, range.removed.length, reads);
+    this.#parts.setOutput(part, this.#collect(part.values));
   }
 }
 
-function hasAny(part: Part<unknown, unknown, unknown>, keys: readonly unknown[]): boolean {
-  for (const key of keys) if (part.keys?.has(key)) return true;
-  return false;
-}
-
-function keysOf(reads: readonly (readonly Read[])[]): ReadonlySet<unknown> | undefined {
-  let keys: Set<unknown> | undefined;
-  for (const some of reads) for (const { key } of some) if (key !== undefined) (keys ??= new Set()).add(key);
-  return keys;
+function whole<T, V>(part: Results<T, V>, items: readonly T[]): Edit<T, V> {
+  return { part, items, range: { start: 0, removed: part.items, added: items } };
 }

@@ -1,0 +1,91 @@
+import { sameItems } from '../same-items.ts';
+import { difference, finder, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
+
+/** A list both as an array and as chunks. */
+export interface Flat<T> {
+  readonly items: readonly T[];
+  readonly chunks: Chunks<T>;
+  /** Of the chunks. Reading each chunk would cost a miss in the processor's cache. */
+  readonly lengths: readonly number[];
+}
+
+export const EMPTY: Flat<never> = { items: NONE, chunks: NONE, lengths: NONE };
+
+const [SHORTEST, USUAL] = [8, 32];
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
+
+/** An array of `ofChunks` often becomes the input of other lists, which then need not compare its items. */
+const made = new WeakMap<readonly unknown[], Flat<unknown>>();
+
+/** Keeps the array of `before` if the items are the same. */
+export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
+  if (chunks === before.chunks) return before;
+  const range = difference(before.chunks, chunks);
+  const [start, count] = [sum(before.lengths.slice(0, range.start)), sum(removedOf(before.lengths, range))];
+  const added = joined(range.added);
+  const isSame = added.length === count && sameItems(added, before.items.slice(start, start + count));
+  const items = isSame ? before.items : orBefore(replaced(before.items, start, count, added));
+  const flat = {
+    items,
+    chunks,
+    lengths: replaced(before.lengths, range.start, range.removed.length, lengthsOf(range.added)),
+  };
+  if (items.length <= chunks.length * USUAL * 4) made.set(items, flat);
+  return flat;
+}
+
+/** Keeps the chunks of `before` that the array still holds. */
+export function ofArray<T>(array: readonly T[], before: Flat<T>): Flat<T> {
+  if (array.length === 0) return EMPTY;
+  if (made.has(array)) return made.get(array) as Flat<T>;
+  // The caller may change its array later, or has frozen it, which makes V8 slow.
+  const items = [...array];
+  const { start, removed, added } = difference(before.items, items);
+  if (removed.length + added.length === 0) return before;
+  // The chunks from `first` up to `last` are cut anew; they hold the items from `from` up to `to`.
+  const { lengths } = before;
+  let [first, from] = [0, 0];
+  while (first < lengths.length - 1 && from + lengths[first]! <= start) from += lengths[first++]!;
+  let [last, to] = [first, from];
+  const growth = added.length - removed.length;
+  while (last < lengths.length && (to <= start + removed.length || to + growth - from < SHORTEST))
+    to += lengths[last++]!;
+  const chunks = cut(items.slice(from, to + growth), before.chunks.slice(first, last));
+  return {
+    items,
+    chunks: replaced(before.chunks, first, last - first, chunks),
+    lengths: replaced(lengths, first, last - first, lengthsOf(chunks)),
+  };
+}
+
+/** Cuts a list into chunks, and takes those of `before` that it still holds. */
+function cut<T>(items: readonly T[], before: Chunks<T>): Chunks<T> {
+  const chunks: (readonly T[])[] = [];
+  const indexOf = finder(before.map((chunk) => chunk[0]));
+  /** The items before this index are in `chunks`. */
+  let done = 0;
+  const cutUpTo = (end: number): void => {
+    const size = Math.ceil((end - done) / Math.max(1, Math.round((end - done) / USUAL)));
+    while (done < end) chunks.push(items.slice(done, (done = Math.min(done + size, end))));
+  };
+  for (let at = 0; at < items.length;) {
+    const index = indexOf(items[at]);
+    const known = index < 0 ? undefined : before[index];
+    if (known !== undefined && fits(known, items, at)) {
+      cutUpTo(at);
+      chunks.push(known);
+      done = at += known.length;
+    } else at += at === done ? SHORTEST : 1;
+  }
+  cutUpTo(items.length);
+  return chunks;
+}
+
+function fits<T>(chunk: readonly T[], items: readonly T[], start: number): boolean {
+  const rest = items.length - start - chunk.length;
+  if (rest < 0 || (rest > 0 && chunk.length < SHORTEST)) return false;
+  for (let index = 0; index < chunk.length; index += 1)
+    if (!Object.is(chunk[index], items[start + index])) return false;
+  return true;
+}

@@ -1,0 +1,83 @@
+import { sameItems } from '../same-items.ts';
+import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
+
+/** What a step keeps for one chunk of its input. A part outlives the changes of its chunk, and parts never change their order. */
+export interface Part {
+  position: number;
+}
+
+/** The position of a part that is new or has ended. */
+export const NOWHERE = -1;
+
+/** The new chunk of a part; empty if the part ends. */
+export interface Change<T, P> {
+  readonly part: P;
+  readonly items: readonly T[];
+}
+
+/** The parts of one step, and the chunk of output of each. */
+export class Parts<T, P extends Part, U> {
+  all: readonly P[] = NONE;
+  readonly #create: () => P;
+  #input: Chunks<T> = NONE;
+  #outputs: (readonly U[])[] = [];
+  #output: Chunks<U> | undefined;
+
+  constructor(create: () => P) {
+    this.#create = create;
+  }
+
+  isFor(input: Chunks<T>): boolean {
+    return input === this.#input;
+  }
+
+  /** Finds the changes for another input. Nothing changes before `commit`. */
+  plan(input: Chunks<T>): { readonly changes: Change<T, P>[]; readonly commit: () => void } {
+    const { start, removed, added } = difference(this.#input, input);
+    const former = this.all.slice(start, start + removed.length);
+    const changes: Change<T, P>[] = [];
+    const indexOf = finder(removed);
+    const parts: P[] = [];
+    let next = 0;
+    /** Pairs the chunks and the parts that lie between two unchanged chunks. */
+    const pairUpTo = (chunkEnd: number, partEnd: number): void => {
+      while (parts.length < chunkEnd) {
+        const part = next < partEnd ? former[next++]! : this.#create();
+        changes.push({ part, items: added[parts.push(part) - 1]! });
+      }
+      while (next < partEnd) changes.push({ part: former[next++]!, items: NONE });
+    };
+    added.forEach((chunk, at) => {
+      const index = indexOf(chunk);
+      if (index < next) return;
+      pairUpTo(at, index);
+      parts.push(former[next++]!);
+    });
+    pairUpTo(added.length, former.length);
+    const commit = (): void => {
+      this.#input = input;
+      if (!sameItems(parts, former)) this.#replace(start, former, parts);
+    };
+    return { changes, commit };
+  }
+
+  setOutput({ position }: P, items: readonly U[]): void {
+    if (position === NOWHERE || sameItems(items, this.#outputs[position]!)) return;
+    this.#outputs[position] = orBefore(items);
+    this.#output = undefined;
+  }
+
+  output(): Chunks<U> {
+    const all = this.#outputs;
+    return (this.#output ??= all.includes(NONE) ? all.filter((chunk) => chunk !== NONE) : all.slice());
+  }
+
+  #replace(start: number, former: readonly P[], parts: readonly P[]): void {
+    const outputs = parts.map(({ position }) => (position === NOWHERE ? NONE : this.#outputs[position]!));
+    this.#outputs = replaced(this.#outputs, start, former.length, outputs);
+    this.#output = undefined;
+    this.all = replaced(this.all, start, former.length, parts);
+    for (const part of former) part.position = NOWHERE;
+    for (let at = start; at < this.all.length; at += 1) this.all[at]!.position = at;
+  }
+}
