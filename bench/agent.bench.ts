@@ -1,127 +1,80 @@
-import type { ApplyMessage } from '@haptic/agent/protocol';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { DeployPlan, Rendered } from '@haptic/core/contract';
 import { exchange } from '../agent/src/haproxy/exchange.ts';
-import { pemFor } from '../test/agent/certificates.ts';
-import { Deployer, sparesFor } from '../test/agent/deployer.ts';
-import type { World } from '../test/agent/world.ts';
-import type { HaproxyMinor } from '../tools/haproxy/index.ts';
+import { ingressClass } from '../test/render/sites.ts';
+import { benchController } from './agent/bench-controller.ts';
 import { BenchPod } from './agent/bench-pod.ts';
-import { benchWorld } from './agent/bench-world.ts';
-import { cases, spareCases, type BenchCase, type Situation } from './agent/cases.ts';
-import { compared, type BenchResult } from './bench.ts';
+import { groups, type Group } from './agent/cases.ts';
+import { now, startProbe } from './agent/probe.ts';
+import { compared, middleOf, type BenchResult } from './bench.ts';
 
-const SIZES = [300, 1_000, 3_000, 10_000];
-/** Applies before the measurement, until V8 has compiled the code. */
-const WARM_UP = 60;
+/** Between two changes, so that caches of the processor are as cold as in an installation, milliseconds. */
+const PAUSE_MS = 50;
 
-/** Switches between two configurations and measures the time that the agent takes. */
-class Turns {
-  readonly #pod: BenchPod;
-  readonly #there: ApplyMessage;
-  readonly #back: ApplyMessage;
-  #seq: number;
-
-  private constructor(pod: BenchPod, [there, back]: readonly [ApplyMessage, ApplyMessage]) {
-    this.#pod = pod;
-    this.#there = there;
-    this.#back = back;
-    this.#seq = back.token.seq;
-  }
-
-  static async between(pod: BenchPod, deployer: Deployer, before: World, after: World): Promise<Turns> {
-    const messages: ApplyMessage[] = [];
-    for (const world of [after, before]) {
-      const next = deployer.render(world);
-      const message = deployer.message(next, await deployer.plan(next));
-      messages.push(message);
-      deployer.note(next, await pod.apply(message));
-      await pod.quiet();
-    }
-    return new Turns(pod, messages as [ApplyMessage, ApplyMessage]);
-  }
-
-  /** Returns the milliseconds of one apply. */
-  async turn(outcome: string): Promise<number> {
-    const ms = await this.#send(this.#there, outcome);
-    await this.#pod.quiet();
-    await this.#send(this.#back, outcome);
-    await this.#pod.quiet();
-    return ms;
-  }
-
-  /** So that the next message is the newest one. */
-  end(deployer: Deployer): void {
-    deployer.skipTo(this.#seq);
-  }
-
-  async #send(message: ApplyMessage, outcome: string): Promise<number> {
-    this.#seq += 1;
-    const text = JSON.stringify({ ...message, token: { ...message.token, seq: this.#seq } });
-    const startedAt = performance.now();
-    const { body } = await this.#pod.apply(text);
-    const ms = performance.now() - startedAt;
-    if (body.outcome !== outcome) throw new Error(`expected ${outcome}: ${JSON.stringify(body)}`);
-    return ms;
-  }
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const start = now();
+  await work();
+  return now() - start;
 }
 
-async function medianOf(times: number, once: () => Promise<number>): Promise<number> {
-  const taken: number[] = [];
-  for (let round = 0; round < times; round += 1) taken.push(await once());
-  return taken.toSorted((a, b) => a - b)[Math.floor(times / 2)] ?? 0;
-}
-
-/** Measures the same change by bare commands, or by a bare reload. */
-async function bareMedian(pod: BenchPod, { bare, rounds }: BenchCase, situation: Situation): Promise<number> {
-  const timed = async (socket: string, line: string): Promise<number> => {
-    const startedAt = performance.now();
-    await exchange(socket, line, { timeoutMs: 60_000 });
-    return performance.now() - startedAt;
-  };
-  if (bare === undefined) return await medianOf(rounds, () => timed(pod.masterSocket, 'reload'));
-  const [there, back] = bare(situation);
-  return await medianOf(rounds, async () => {
-    const ms = await timed(pod.workerSocket, there);
-    await timed(pod.workerSocket, back);
-    return ms;
+/** Sets the renewed certificates once more, by bare commands in one write. */
+function bareRenewal({ workerSocket }: BenchPod, { ops }: DeployPlan, { files }: Rendered): Promise<number> {
+  const lines = ops
+    .flatMap((op) => (op.op === 'cert.set' ? op.path : []))
+    .map(
+      (path) =>
+        `set ssl cert ${path} <<%\n${Buffer.from(files.read(path)).toString()}%\ncommit ssl cert ${path}\n`,
+    );
+  return timed(async () => {
+    const reply = await exchange(workerSocket, `prompt\n${lines.join('')}quit`, { timeoutMs: 60_000 });
+    if (reply.match(/Success!/g)?.length !== lines.length) throw new Error(`HAProxy says: ${reply}`);
   });
 }
 
-async function measure(
-  size: number,
-  version: HaproxyMinor,
-  list: readonly BenchCase[],
-): Promise<BenchResult[]> {
-  const pod = await BenchPod.start(version);
-  try {
-    const deployer = new Deployer(pod, { spareBackends: sparesFor(version) });
-    const world = await benchWorld(size);
-    const { reply } = await deployer.deploy(world);
-    if (reply.body.outcome !== 'reload') throw new Error(`the first apply: ${JSON.stringify(reply)}`);
-    const results: BenchResult[] = [];
-    const memory: BenchResult[] = [];
-    for (const [index, benchCase] of list.entries()) {
-      const situation = { world, applied: deployer.applied!, pem: await pemFor('other.test') };
-      const turns = await Turns.between(pod, deployer, world, benchCase.change(situation));
-      const warmUp = benchCase.outcome === 'reload' ? 1 : index === 0 ? WARM_UP : WARM_UP / 4;
-      for (let count = 0; count < warmUp; count += 1) await turns.turn(benchCase.outcome);
-      const value = await medianOf(benchCase.rounds, () => turns.turn(benchCase.outcome));
-      turns.end(deployer);
-      const bare = await bareMedian(pod, benchCase, situation);
-      results.push(compared({ name: `agent: ${benchCase.name}, ${size} backends`, value, unit: 'ms' }, bare));
+async function* measure(pod: BenchPod, { objects, cases }: Group, size: number): AsyncGenerator<BenchResult> {
+  await using probe = await startProbe();
+  await using controller = await benchController(pod);
+  const [former, origin] = probe.origins;
+  const names = Array.from({ length: size }, (_, index) => `app-${index}`);
+  const first = await controller.prepare([ingressClass, ...names.flatMap((name) => objects(name, former))]);
+  const firstMs = await timed(first.deploy);
+  for (const each of cases) {
+    const times = { served: [] as number[], answered: [] as number[], bare: [] as number[] };
+    for (let round = 0; round < each.rounds; round += 1) {
+      const { objects, site } = each.change(names[(round * 7919) % size]!, origin, round);
+      const { deploy, plan, rendered } = await controller.prepare(objects);
+      await sleep(PAUSE_MS);
+      const watch = site && (await probe.watch({ port: pod.port, host: `${site}.example.test`, origin }));
+      const start = now();
+      times.answered.push(await timed(deploy));
+      if (watch) times.served.push((await watch.served) - start);
+      else times.bare.push(await bareRenewal(pod, plan, rendered));
     }
-    memory.push({ name: `agent: resident memory, ${size} backends`, value: await pod.memory(), unit: 'MiB' });
-    return [...results, ...memory];
-  } finally {
-    await pod.stop();
+    const answered = { name: `${each.name}, answered`, value: middleOf(times.answered), unit: 'ms' };
+    if (times.bare.length > 0) yield compared(answered, middleOf(times.bare));
+    else yield* [{ name: `${each.name}, served`, value: middleOf(times.served), unit: 'ms' }, answered];
   }
+  const reloadMs = await timed(() => exchange(pod.masterSocket, 'reload', { timeoutMs: 60_000 }));
+  yield compared({ name: 'first apply', value: firstMs, unit: 'ms' }, reloadMs);
 }
 
-/** @param sizes Numbers of backends, each with a host and a certificate; all when none are given. */
-export async function run(sizes: readonly number[] = SIZES): Promise<BenchResult[]> {
+/** `npm run bench -- agent [SITES…] [GROUP…]`: from the hook `deploy` to HAProxy. */
+export async function run(
+  sizes: readonly number[] = [300, 3_000, 10_000],
+  wanted: readonly string[] = Object.keys(groups),
+): Promise<BenchResult[]> {
+  const unknown = wanted.find((name) => !Object.hasOwn(groups, name));
+  if (unknown !== undefined)
+    throw new Error(`no group is named "${unknown}"; known: ${Object.keys(groups).join(', ')}`);
+  if (sizes.some((size) => size < 100)) throw new Error('expected at least 100 sites');
   const results: BenchResult[] = [];
-  for (const size of sizes) {
-    results.push(...(await measure(size, '3.4', cases)));
-    results.push(...(await measure(size, '3.2', spareCases)).slice(0, 1));
+  for (const name of wanted) {
+    for (const size of sizes) {
+      const pod = await BenchPod.start(groups[name]!.version);
+      const rows = await Array.fromAsync(measure(pod, groups[name]!, size)).finally(() => pod.stop());
+      console.error(`measured ${name} with ${size} sites`);
+      results.push(...rows.map((row) => ({ ...row, name: `${name}: ${row.name}`, column: `${size} sites` })));
+    }
   }
   return results;
 }

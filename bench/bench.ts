@@ -2,6 +2,8 @@ import { Bench } from 'tinybench';
 
 export interface BenchResult {
   readonly name: string;
+  /** Tells results of the same name apart. */
+  readonly column?: string;
   readonly value: number;
   readonly unit: string;
   /** The number to compare with, in the same unit. */
@@ -18,6 +20,10 @@ export type RunBench = (
 
 export function compared(result: BenchResult, baseline: number): BenchResult {
   return { ...result, baseline, ratio: result.value / baseline };
+}
+
+export function middleOf(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
 }
 
 /** The median time of one call in milliseconds, without the first calls, before V8 has compiled the code. */

@@ -1,18 +1,19 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchResult, RunBench } from './bench.ts';
+import { writeResults } from './result-table.ts';
 
 /** `npm run bench [-- NAME [SIZE…] [CASE…]]` runs all benches, or those with NAME in their file name, with these sizes and cases only. */
-const [wanted = '', ...words] = process.argv.slice(2);
+const [wanted = '', ...words] = process.argv.slice(2).filter((word) => word !== '--write');
 const { sizes, cases } = Object.groupBy(words, (word) => (/^\d/.test(word) ? 'sizes' : 'cases'));
 
 function round(value: number): string {
   return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
 }
 
-function row({ name, value, unit, baseline, ratio }: BenchResult): Record<string, string> {
+function row({ name, column, value, unit, baseline, ratio }: BenchResult): Record<string, string> {
   return {
-    name,
+    name: column === undefined ? name : `${name}, ${column}`,
     value: `${round(value)} ${unit}`,
     baseline: baseline === undefined ? '' : `${round(baseline)} ${unit}`,
     ratio: ratio === undefined ? '' : round(ratio),
@@ -26,3 +27,5 @@ for (const file of files.filter((name) => name.includes(wanted))) {
   results.push(...(await run(sizes?.map(Number), cases)));
 }
 console.table(Object.fromEntries(results.map((result, index) => [index + 1, row(result)])));
+if (process.argv.includes('--write'))
+  await writeResults(wanted, results, `npm run bench -- ${process.argv.slice(2).join(' ')}`);

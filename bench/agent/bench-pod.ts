@@ -1,15 +1,17 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentState } from '@haptic/agent/protocol';
 import type { Reply } from '../../test/agent/pod.ts';
 import { freePort } from '../../test/haproxy/free-port.ts';
+import { hapticCommand } from '../../test/program/index.ts';
 import { haproxyBinary, type HaproxyMinor } from '../../tools/haproxy/index.ts';
 
-const PROGRAM = join(import.meta.dirname, '..', '..', 'cli', 'dist', 'main.js');
+/** The entry of the bundle that applies the memory settings of the agent. */
+const PROGRAM = join(hapticCommand[1]!, '../main.js');
 const TOKEN = 'a token that is long enough';
 
 /** An agent and a HAProxy as processes of the built program. */
@@ -29,7 +31,6 @@ export class BenchPod {
   }
 
   static async start(version: HaproxyMinor): Promise<BenchPod> {
-    if (!existsSync(PROGRAM)) throw new Error(`${PROGRAM} is missing: run \`npm run build\` first`);
     const pod = new BenchPod(await freePort(), await freePort());
     const folders = [`--base-dir=${join(pod.dir, 'base')}`, `--socket-dir=${pod.dir}`];
     pod.#spawn('haproxy', ...folders, `--haproxy=${await haproxyBinary(version)}`, '--drain=0ms');
@@ -82,16 +83,6 @@ export class BenchPod {
       call.on('error', reject);
       call.end(text);
     });
-  }
-
-  /** Waits until the worker has deleted unused servers. Entries that stay for requests in flight do not matter. */
-  async quiet(): Promise<void> {
-    for (let tries = 0; tries < 600; tries += 1) {
-      const { pendingDeletes } = await this.state();
-      if (pendingDeletes.every((name) => name.startsWith('map '))) return;
-      await new Promise((resolve) => void setTimeout(resolve, 5));
-    }
-    throw new Error(`did not go: ${(await this.state()).pendingDeletes.join(', ')}`);
   }
 
   /** Resident memory of the idle agent, MiB. */

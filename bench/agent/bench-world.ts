@@ -1,10 +1,9 @@
 import { pemFor } from '../../test/agent/certificates.ts';
 import type { World } from '../../test/agent/world.ts';
 
-export const BODY = 'balance roundrobin\n';
+const BODY = 'balance roundrobin\n';
 
-export const name = (index: number): string => `b${index}`;
-export const certificateOf = (index: number): string => name(index);
+const name = (index: number): string => `b${index}`;
 
 const route = { body: BODY, servers: { s: { port: 1 } } };
 

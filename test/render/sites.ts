@@ -61,9 +61,14 @@ export async function withModels(names = createNames(sha256)): Promise<NameRegis
 }
 
 /** A store and renderers with the default libraries of the chart, without a cluster. */
-export async function sites(names: NameRegistry, haproxyVersion: string, more: readonly string[] = []) {
+export async function sites(
+  names: NameRegistry,
+  haproxyVersion: string,
+  more: readonly string[] = [],
+  own: object = settings,
+) {
   const libraries = await Promise.all([...DEFAULT_LIBRARIES, ...more].map((name) => library(name)));
-  const config = merged(libraries, { settings, controller: { renderTimeout: '5m' } });
+  const config = merged(libraries, { settings: own, controller: { renderTimeout: '5m' } });
   const store = new Store(config.watchedResources);
   const watches = Object.entries(config.watchedResources);
   for (const [watch] of watches) store.replace(watch, []);

@@ -1,0 +1,36 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { availableParallelism, cpus } from 'node:os';
+import { join } from 'node:path';
+import { format, resolveConfig } from 'prettier';
+import type { BenchResult } from './bench.ts';
+
+const PAGE = join(import.meta.dirname, '../docs/performance.md');
+
+const round = (value: number): string => value.toFixed(value < 100 ? 1 : 0);
+
+function cell(result: BenchResult | undefined): string {
+  if (result === undefined) return '';
+  return `${round(result.value)} ${result.unit}${result.baseline === undefined ? '' : ` (${round(result.baseline)})`}`;
+}
+
+/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->` in docs/performance.md. */
+export async function writeResults(
+  bench: string,
+  results: readonly BenchResult[],
+  command: string,
+): Promise<void> {
+  const page = await readFile(PAGE, 'utf8');
+  const mark = `<!-- ${bench} -->`;
+  const [from, to] = [page.indexOf(mark), page.indexOf(`<!-- /${bench} -->`)];
+  if (from === -1 || to < from) throw new Error(`${PAGE} has no table marked ${mark}`);
+  const columns = [...new Set(results.map(({ column }) => column))];
+  const rows = [...Map.groupBy(results, ({ name }) => name)].map(([name, found]) => [
+    name,
+    ...columns.map((wanted) => cell(found.find(({ column }) => column === wanted))),
+  ]);
+  const lines = [['', ...columns], ['---', ...columns.map(() => '--:')], ...rows];
+  const table = lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  const source = `Written by \`${command}\` on ${availableParallelism()} cores of ${cpus()[0]?.model}.`;
+  const text = [page.slice(0, from) + mark, table, source, page.slice(to)].join('\n\n');
+  await writeFile(PAGE, await format(text, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+}
