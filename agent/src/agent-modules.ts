@@ -9,6 +9,7 @@ import { WorkerRecordFile } from './apply/worker-record.ts';
 import { WorkerWatch } from './apply/worker-watch.ts';
 import { PlanStore } from './files/plan-store.ts';
 import { TreeStore } from './files/tree-store.ts';
+import { ReadyConnection } from './haproxy/ready-connection.ts';
 import type { AgentHooks } from './hooks.ts';
 import { DEFERRED_DELETES } from './metrics/definitions.ts';
 import { layout } from './protocol/index.ts';
@@ -38,7 +39,9 @@ export function agentModules(options: ModuleOptions, { hooks, clock, meter, sign
     waiters.wake();
     measureDeletes();
   };
+  const ready = new ReadyConnection(paths.workerSocket, signal);
   const watch = new WorkerWatch({
+    ready,
     layout: paths,
     trees,
     record,
@@ -50,7 +53,7 @@ export function agentModules(options: ModuleOptions, { hooks, clock, meter, sign
   });
   const deferred = new DeferredDeletes({ socket: paths.workerSocket, clock, log, signal, changed });
   const measureDeletes = (): void => meter.gauge(DEFERRED_DELETES, deferred.names.length);
-  const common = { layout: paths, trees, plans, record, deferred, clock, log, meter, onStep, signal };
+  const common = { layout: paths, trees, plans, record, ready, deferred, clock, log, meter, onStep, signal };
   const applier = new Applier({
     ...common,
     fence,
@@ -63,6 +66,7 @@ export function agentModules(options: ModuleOptions, { hooks, clock, meter, sign
       reloadIntervalMin: options.reloadIntervalMin ?? 0,
     }),
     verify: (request) => hooks.verify.promise(request),
+    hasVerifiers: () => hooks.verify.taps.length > 0,
     applied: (answer, mode) => {
       measureDeletes();
       hooks.applied.call(answer, mode);

@@ -1,22 +1,25 @@
 import { serviceKey, type ServiceKey, type WorkerQuery, type WorkerReading } from '@haptic/core/contract';
 import type {
   AgentState,
-  ApplyAnswer,
+  AnswerWithState,
   ApplyRequest,
   Conflict,
   ErrorAnswer,
+  Prelude,
   StateQuery,
 } from './protocol/index.ts';
 
 /** The answer to an apply, with its HTTP status. */
 export type ApplyReply =
-  | { readonly status: 200; readonly body: ApplyAnswer }
+  | { readonly status: 200; readonly body: AnswerWithState }
   | { readonly status: 409; readonly body: Conflict }
   | { readonly status: 422; readonly body: ErrorAnswer };
 
 /** The agent, for its plugins. */
 export interface AgentService {
   state(query: StateQuery, signal: AbortSignal): Promise<AgentState>;
+  /** May run the operations of an apply that is still arriving. */
+  begin(prelude: Prelude): Promise<void>;
   apply(request: ApplyRequest): Promise<ApplyReply>;
   /** @throws SocketFailure when no worker answers */
   read(query: WorkerQuery, signal: AbortSignal): Promise<WorkerReading>;

@@ -76,17 +76,30 @@ async function startLocked(options: AgentOptions): Promise<Started> {
   }
 }
 
+const BRIEF: StateQuery = { plan: false, files: false, verify: false, health: false, waitMs: 0 };
+
 function agentService(agentVersion: string, modules: AgentModules): AgentService {
-  const { applier, meter } = modules;
+  const { applier, meter, watch, fence } = modules;
+  const options = { ...modules, agentVersion };
   return {
+    begin: (prelude) => applier.begin(prelude),
     apply: async (request) => {
       const reply = await applier.apply(request);
       if (reply.status === 409) meter.count(CONFLICTS, { reason: reply.body.reason });
-      return reply;
+      if (reply.status !== 200 || request.withState !== true) return reply;
+      const state = await reportState(options, BRIEF, modules.signal, watch.last);
+      return { ...reply, body: { ...reply.body, state } };
     },
     state: async (query, signal) => {
+      const { generation } = fence;
       await untilChanged(query, modules, signal);
-      return await reportState({ ...modules, agentVersion }, query, signal);
+      // An apply that ends a long poll has just observed the worker.
+      return await reportState(
+        options,
+        query,
+        signal,
+        fence.generation > generation ? watch.last : undefined,
+      );
     },
     read: (query, signal) => readWorker(modules.layout.workerSocket, query, signal),
     unreadyReason: () => modules.watch.unreadyReason(),

@@ -2,6 +2,8 @@
 export const STEPS = [
   // The fence has stored the request.
   'entered',
+  // The record of the worker says that operations run before their files are written.
+  'announced',
   // The chunks of the plan are stored.
   'stored-plan',
   // The spare tree was renamed, to be changed into the new tree.

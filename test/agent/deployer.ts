@@ -1,8 +1,9 @@
-import type { DeployPlan, Rendered } from '@haptic/core/contract';
-import { PROTOCOL_VERSION, type ApplyMessage } from '@haptic/agent/protocol';
+import type { DeployPlan, Operation, Rendered } from '@haptic/core/contract';
+import { PROTOCOL_VERSION, type ApplyMessage, type Prelude } from '@haptic/agent/protocol';
 import { diff } from '@haptic/renderer/plan';
 import { PlanChunks } from '../../plugins/deploy-agent/src/plan-chunks.ts';
 import { applyMessage } from '../../plugins/deploy-agent/src/apply-message.ts';
+import { preludeOf } from '../../plugins/deploy-agent/src/prelude.ts';
 import type { Pod, Reply } from './pod.ts';
 import { Renderer, type RendererOptions, type World } from './world.ts';
 
@@ -74,6 +75,12 @@ export class Deployer {
       before: this.#applied,
       lacks: ({ digest }) => !this.#applied?.plan.files.some((file) => file.digest === digest),
     });
+  }
+
+  /** The prelude of a message; undefined for a reload. */
+  prelude(rendered: Rendered, { ops = [], token, mode }: ApplyMessage): Prelude | undefined {
+    if (mode !== 'auto' || this.#applied === undefined) return undefined;
+    return preludeOf({ rendered, before: this.#applied.plan, ops: ops as Operation[], token });
   }
 
   /** The apply that returns the pod to its last known good. */

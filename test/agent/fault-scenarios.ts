@@ -1,4 +1,4 @@
-import type { ApplyMessage } from '@haptic/agent/protocol';
+import type { ApplyMessage, Prelude } from '@haptic/agent/protocol';
 import type { Rendered } from '@haptic/core/contract';
 import type { Deployer } from './deployer.ts';
 import type { World } from './world.ts';
@@ -6,6 +6,7 @@ import type { World } from './world.ts';
 /** An apply during which a fault occurs. */
 export interface Attempt {
   readonly message: ApplyMessage;
+  readonly prelude?: Prelude | undefined;
   readonly before: Rendered;
   /** The final state: the same as `before` if HAProxy refuses the files. */
   readonly after: Rendered;
@@ -57,6 +58,8 @@ interface Bend {
   /** An invalid directive for the frontend. The operations are made without it. */
   readonly bogus?: string;
   readonly refusedOp?: true;
+  /** Without a prelude, as controllers of earlier releases send it. */
+  readonly filesFirst?: true;
 }
 
 async function towards(deployer: Deployer, world: World, to: World, bend: Bend = {}): Promise<Attempt> {
@@ -68,6 +71,7 @@ async function towards(deployer: Deployer, world: World, to: World, bend: Bend =
   const message = deployer.message(next, bend.refusedOp ? { ...plan, ops: [...plan.ops, refusedOp] } : plan);
   return {
     message,
+    prelude: bend.filesFirst ? undefined : deployer.prelude(next, message),
     before,
     after: refused ? before : next,
     worldAfter: refused ? world : to,
@@ -108,6 +112,14 @@ export function scenarios(texts: Texts): readonly Scenario[] {
       outcome: 'runtime',
       repeats: ['runtime', 'reload', 'noop', 'scheduled'],
       prepare: (deployer, world, n) => towards(deployer, world, changeable(n, texts, world)),
+    },
+    {
+      name: 'operations after their files',
+      options: {},
+      outcome: 'runtime',
+      repeats: ['runtime', 'reload', 'noop', 'scheduled'],
+      prepare: (deployer, world, n) =>
+        towards(deployer, world, changeable(n, texts, world), { filesFirst: true }),
     },
     {
       name: 'operations of which one is refused',

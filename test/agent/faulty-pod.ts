@@ -93,8 +93,9 @@ export class FaultyPod {
   }
 
   /** Undefined when the connection was cut. */
-  send({ message }: Attempt): Promise<Reply | undefined> {
-    return this.pod.apply(message).catch((error: NodeJS.ErrnoException) => {
+  send({ message, prelude }: Attempt): Promise<Reply | undefined> {
+    const reply = prelude ? this.pod.applyAfter(prelude, JSON.stringify(message)) : this.pod.apply(message);
+    return reply.catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ECONNRESET' || error.code === 'EPIPE') return undefined;
       throw error;
     });

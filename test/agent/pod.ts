@@ -1,7 +1,14 @@
 import { mkdir, readdir, readFile, realpath, rename, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { join } from 'node:path';
-import type { AgentState, ApplyAnswer, ApplyMessage, Conflict } from '@haptic/agent/protocol';
+import {
+  WITH_PRELUDE,
+  type AgentState,
+  type ApplyAnswer,
+  type ApplyMessage,
+  type Conflict,
+  type Prelude,
+} from '@haptic/agent/protocol';
 import { freePort } from '../haproxy/free-port.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { noProcesses, processesIn } from '../haproxy/processes.ts';
@@ -142,17 +149,36 @@ export class Pod {
     return this.call('POST', '/v1/apply', JSON.stringify(message), signal);
   }
 
+  /** Sends a prelude, and the rest of the body as it is. */
+  applyAfter(prelude: Prelude, rest: string): Promise<Reply> {
+    return this.call(
+      'POST',
+      '/v1/apply',
+      `${JSON.stringify(prelude)}\n${rest}`,
+      undefined,
+      TOKEN,
+      WITH_PRELUDE,
+    );
+  }
+
   async state(query = ''): Promise<AgentState> {
     const { status, body } = await this.call('GET', `/v1/state?${query}`);
     if (status !== 200) throw new Error(`state: ${status} ${JSON.stringify(body)}`);
     return body as unknown as AgentState;
   }
 
-  call(method: string, path: string, body?: string, signal?: AbortSignal, token = TOKEN): Promise<Reply> {
+  call(
+    method: string,
+    path: string,
+    body?: string,
+    signal?: AbortSignal,
+    token = TOKEN,
+    type = 'application/json',
+  ): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const headers = {
         authorization: `Bearer ${token}`,
-        ...(body !== undefined && { 'content-type': 'application/json' }),
+        ...(body !== undefined && { 'content-type': type }),
       };
       const outgoing = request(
         { socketPath: this.apiSocket, method, path, headers, agent: false, ...(signal && { signal }) },

@@ -81,15 +81,20 @@ forNewestAnd('3.0', ({ binary }) => {
 
 forEachVersion(
   ({ binary }) => {
-    test('a refusal to list certificates is not read as names of certificates', async () => {
+    test('while another client lists certificates, the check of drift gives up and a renewal waits', async () => {
       const pod = await Pod.create(binary);
       await pod.startHaproxy();
       await pod.startAgent();
-      await new Deployer(pod).deploy(worldOf(1, await textsForFaults()));
+      const [deployer, texts] = [new Deployer(pod), await textsForFaults()];
+      const world = worldOf(1, texts);
+      await deployer.deploy(world);
       const reader = await lockCertificates(pod);
       const state = await pod.state('verify=1');
       expect([state.inStep, state.drift]).toEqual([true, undefined]);
+      const renewal = deployer.deploy({ ...world, certificates: { a: texts.otherPem, b: texts.pem } });
+      await until(async () => !(await pod.state()).inStep, { what: 'the renewal has begun' });
       reader.destroy();
+      expect((await renewal).reply.body).toMatchObject({ outcome: 'runtime', fellBack: false });
       const { drift } = await until(async () => {
         const state = await pod.state('verify=1');
         return (state.drift ?? []).length > 0 && state;

@@ -2,7 +2,12 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import { finished } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
-import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify';
+import fastify, {
+  type FastifyError,
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+} from 'fastify';
 import { Cancelled, Refused, type Log } from '@haptic/core/contract';
 import type { FollowedCredentials } from '@haptic/tls';
 import type { z } from 'zod';
@@ -12,10 +17,13 @@ import {
   LIMITS,
   readQuerySchema,
   stateQuerySchema,
+  WITH_PRELUDE,
+  type AgentState,
   type ErrorAnswer,
 } from '../protocol/index.ts';
 import type { AgentService } from '../services.ts';
 import { ControllerConnections, type ConnectionOptions } from './controller-connections.ts';
+import { readAfterPrelude } from './prelude-body.ts';
 import { contextOptions } from './tls-options.ts';
 import { authorized, type TokenSource } from './token.ts';
 
@@ -26,9 +34,11 @@ const METHODS: Readonly<Record<string, string>> = {
 };
 
 const DRAIN_MS = 5_000;
+/** Shared, since every call ends with it. */
+const GONE = new Cancelled('the caller has gone');
 
 export interface ApiOptions {
-  readonly agent: Pick<AgentService, 'state' | 'apply' | 'read'>;
+  readonly agent: Pick<AgentService, 'state' | 'begin' | 'apply' | 'read'>;
   readonly log: Log;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
@@ -44,6 +54,11 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const { log, signal, tls, token } = options;
   const server = newServer(tls?.credentials);
   server.removeContentTypeParser('text/plain');
+  server.addContentTypeParser(WITH_PRELUDE, ({ routeOptions }: FastifyRequest, body: IncomingMessage) =>
+    readAfterPrelude(body, async (prelude) => {
+      if (routeOptions.url === '/v1/apply') await options.agent.begin(prelude);
+    }),
+  );
   if (tls !== undefined)
     admitControllers(server, new ControllerConnections(tlsServer(server), { ...tls, log, signal }));
   server.addHook('onRequest', async (request, reply) => {
@@ -61,9 +76,9 @@ export function createApi(options: ApiOptions): FastifyInstance {
     const query = stateQuerySchema.safeParse(request.query);
     if (!query.success) return fail(reply, 422, broken('the query is broken', query.error));
     const gone = new AbortController();
-    request.raw.once('close', () => gone.abort());
+    request.raw.once('close', () => gone.abort(GONE));
     const state = await options.agent.state(query.data, AbortSignal.any([gone.signal, signal]));
-    return tls === undefined ? state : { ...state, tls: tls.credentials.current.fingerprints };
+    return withTls(state, options);
   });
   server.post('/v1/apply', async (request, reply) => {
     if (request.body === undefined)
@@ -71,13 +86,14 @@ export function createApi(options: ApiOptions): FastifyInstance {
     const message = applyRequestSchema.safeParse(request.body);
     if (!message.success) return fail(reply, 422, broken('the message is broken', message.error));
     const { status, body } = await options.agent.apply(message.data);
-    return reply.code(status).send(body);
+    const state = status === 200 ? body.state : undefined;
+    return reply.code(status).send(state === undefined ? body : { ...body, state: withTls(state, options) });
   });
   server.post('/v1/read', async (request, reply) => {
     const query = readQuerySchema.safeParse(request.body);
     if (!query.success) return fail(reply, 422, broken('the query is broken', query.error));
     const gone = new AbortController();
-    reply.raw.once('close', () => gone.abort());
+    reply.raw.once('close', () => gone.abort(GONE));
     return await options.agent.read(query.data, gone.signal).catch((error: unknown) => {
       if (!(error instanceof SocketFailure)) throw error;
       return fail(reply, 503, { error: `HAProxy does not answer: ${error.message}` });
@@ -93,6 +109,10 @@ export function createApi(options: ApiOptions): FastifyInstance {
     return failWith(error, reply, options);
   });
   return server;
+}
+
+function withTls(state: AgentState, { tls }: ApiOptions): object {
+  return tls === undefined ? state : { ...state, tls: tls.credentials.current.fingerprints };
 }
 
 function newServer(credentials: FollowedCredentials | undefined): FastifyInstance {
@@ -155,7 +175,7 @@ function failWith(error: FastifyError, reply: FastifyReply, { log, failed }: Api
     return fail(reply, 503, { error: 'the agent cannot read its token; its log says why' });
   }
   // The caller closed the connection, or the agent stops.
-  if (error instanceof Cancelled || error.name === 'AbortError')
+  if (error instanceof Cancelled || error.name === 'AbortError' || error.code === 'ECONNRESET')
     return fail(reply, 503, { error: 'the call was cancelled' });
   failed();
   log.error({ err: error }, 'a call failed');

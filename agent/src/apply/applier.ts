@@ -1,9 +1,10 @@
-import { Cancelled, type Clock } from '@haptic/core/contract';
+import { Cancelled } from '@haptic/core/contract';
 import type { ApplyMode } from '../hooks.ts';
 import { INVARIANT_VIOLATIONS } from '../metrics/definitions.ts';
-import type { ApplyAnswer, ApplyRequest, Conflict } from '../protocol/index.ts';
+import type { ApplyAnswer, ApplyRequest, Conflict, Prelude } from '../protocol/index.ts';
 import type { ApplyReply } from '../services.ts';
-import type { Fence } from './fence.ts';
+import { EarlyOperations, type EarlyOptions } from './early-operations.ts';
+import { IdleGc } from './idle-gc.ts';
 import { keepAsLastKnownGood } from './last-known-good.ts';
 import { readIncoming, type CompleteIncoming, type Incoming } from './incoming.ts';
 import { ReloadSchedule } from './reload-schedule.ts';
@@ -11,13 +12,11 @@ import { supportedOperations } from './supported-operations.ts';
 import { FilePatcher } from './file-patcher.ts';
 import { wantedSet } from './wanted-set.ts';
 import type { Waiters } from './waiters.ts';
-import { rejected, Transactions, type ApplyResult, type TransactionOptions } from './transactions.ts';
+import { rejected, Transactions, type ApplyResult } from './transactions.ts';
 import type { Observation } from './worker-watch.ts';
 
-export interface ApplierOptions extends Omit<TransactionOptions, 'reloads'> {
-  readonly fence: Fence;
+export interface ApplierOptions extends EarlyOptions {
   readonly waiters: Waiters;
-  readonly clock: Clock;
   /** @throws when a plugin refuses the request. */
   readonly verify: (request: ApplyRequest) => Promise<void>;
   readonly applied: (answer: ApplyAnswer, mode: ApplyMode) => void;
@@ -29,13 +28,16 @@ export class Applier {
   readonly #schedule: ReloadSchedule;
   readonly #transactions: Transactions;
   readonly #patcher: FilePatcher;
+  readonly #early: EarlyOperations;
   readonly #idleGc = new IdleGc();
+  #waiting = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: ApplierOptions) {
     this.#options = options;
     this.#schedule = new ReloadSchedule(options.clock, options.signal);
     this.#patcher = new FilePatcher(options.trees);
+    this.#early = new EarlyOperations(options, () => this.#scheduleLoad(options.loader.waitMs()));
     this.#transactions = new Transactions({
       ...options,
       reloads: { later: (ms) => this.#scheduleLoad(ms), cancel: () => this.#schedule.cancel() },
@@ -45,6 +47,14 @@ export class Applier {
   /** When the scheduled reload is due, by the monotonic clock. */
   get reloadDueAt(): number | undefined {
     return this.#schedule.dueAt;
+  }
+
+  get isBusy(): boolean {
+    return this.#waiting > 0;
+  }
+
+  begin(prelude: Prelude): Promise<void> {
+    return this.#serially(() => this.#early.run(prelude));
   }
 
   apply(request: ApplyRequest): Promise<ApplyReply> {
@@ -72,7 +82,9 @@ export class Applier {
       if (this.#options.signal.aborted) throw new Cancelled('the agent is stopping');
       return work();
     });
-    this.#queue = run.catch(() => {});
+    const ended = (): number => (this.#waiting -= 1);
+    this.#waiting += 1;
+    this.#queue = run.then(ended, ended);
     return run;
   }
 
@@ -88,21 +100,27 @@ export class Applier {
     const reading = wantedSet(request, current);
     if (reading.kind === 'broken') return broken(reading.problems);
     if (reading.kind === 'other_base') return this.#conflict('unknown_baseline');
-    // HAProxy answers while the contents are decoded.
-    const observation = this.#observe(incoming);
+    const early = incoming.skew.length === 0 ? this.#early.of(request) : undefined;
+    const observed = early?.observed ?? (await this.#observe(incoming));
     try {
       const contents = new Map([...incoming.contents, ...this.#patcher.patched(request)]);
-      const complete = { ...incoming, contents, set: reading.set };
+      const complete = {
+        ...incoming,
+        contents,
+        set: reading.set,
+        operated: early?.result,
+        isWorkerAhead: this.#early.isPending,
+      };
       const missing = this.#missing(complete);
       if (missing !== undefined) return this.#conflict('missing', missing);
-      const observed = await observation;
       const skew = [...incoming.skew, ...unsupported(incoming, observed)];
       const result = await this.#execute({ ...complete, skew }, observed);
       const answer = this.#answer(result, skew, clock.now() - startedAt);
+      this.#early.ended(answer);
       this.#finish(() => fence.answered(request, answer), answer, modeOf(request));
       return { status: 200, body: answer };
     } finally {
-      (await observation).connection?.end();
+      observed.connection?.end();
       this.#idleGc.restart();
     }
   }
@@ -205,7 +223,8 @@ export class Applier {
   }: CompleteIncoming): Pick<Conflict, 'paths' | 'chunks'> | undefined {
     if (request.mode === 'revert_lkg') return undefined;
     const paths = this.#options.trees.missing(request.files, contents);
-    const parts = this.#options.plans.missing(set.plan, chunks);
+    const added = request.plan.chunks.filter((part) => typeof part === 'string');
+    const parts = this.#options.plans.missing(set.plan, chunks, added);
     return paths.length + parts.length === 0 ? undefined : { paths, chunks: parts };
   }
 
@@ -247,20 +266,3 @@ function unsupported({ ops }: Incoming, { worker }: Observation): string[] {
   const supported = new Set<string>(supportedOperations(worker?.version));
   return [...new Set(ops.map(({ op }) => op))].filter((op) => !supported.has(op)).map((op) => `op ${op}`);
 }
-
-/** The garbage is collected after this time without an apply, milliseconds. */
-const IDLE_MS = 1_000;
-
-/** Returns memory to the system after applies, which Node.js does not do by itself. Needs `--expose-gc`. */
-class IdleGc {
-  #timer: NodeJS.Timeout | undefined;
-
-  /** Called after each apply. */
-  restart(): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => collect?.({ type: 'major', flavor: 'last-resort' }), IDLE_MS).unref();
-  }
-}
-
-/** The types of Node.js lack these options of V8. */
-const collect = globalThis.gc as ((how: { type: 'major'; flavor: 'last-resort' }) => void) | undefined;

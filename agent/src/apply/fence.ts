@@ -22,6 +22,9 @@ const fenceRecordSchema = z.object({
 });
 type FenceRecord = z.output<typeof fenceRecordSchema>;
 
+/** An apply or its prelude. */
+type Fenced = Pick<ApplyRequest, 'token' | 'planId' | 'expect'> & { readonly mode?: string };
+
 /** `pass`: the request may write. `repeat`: it was carried out before, with this answer. */
 export type FenceDecision =
   | { readonly kind: 'pass' }
@@ -53,7 +56,7 @@ export class Fence {
   }
 
   /** Decides whether a request may write. A repeated request without a stored answer was interrupted and may run again. */
-  judge(request: ApplyRequest, applied: string | null): FenceDecision {
+  judge(request: Fenced, applied: string | null): FenceDecision {
     const last = this.#record;
     if (last !== undefined) {
       const order = compareTokens(request.token, last.token);
@@ -68,7 +71,8 @@ export class Fence {
   }
 
   /** Makes the request the newest one. */
-  enter(request: ApplyRequest): void {
+  enter(request: Fenced): void {
+    if (this.#record?.answer === null && isSame(request, this.#record)) return;
     const { token, planId } = request;
     this.#write({ token, planId, answer: null, latest: this.lastAnswer, generation: this.generation });
   }

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { sha256 } from '@haptic/core/tools';
 import type { TreeStore } from '../files/tree-store.ts';
 import { LIMITS, type ApplyRequest, type FilePatch } from '../protocol/index.ts';
@@ -22,55 +22,43 @@ export class FilePatcher {
     if (this.#memory.byteLength > MOST_KEPT) this.#memory = Buffer.alloc(0);
     const made = new Map<string, Uint8Array>();
     for (const { path, patch, digest, size } of files) {
-      if (patch === undefined) continue;
+      // Parts may repeat, so the size is limited like that of a message.
+      if (patch === undefined || size > LIMITS.body) continue;
       const source = this.#trees.sourceOf({ path, digest: patch.from });
-      const base = source === undefined ? undefined : this.#read(source);
-      const bytes = base === undefined ? undefined : this.#apply(base, patch.parts, size);
-      if (bytes !== undefined && sha256(bytes) === digest) made.set(digest, bytes);
+      if (source === undefined) continue;
+      const bytes = this.#take(size);
+      if (fill(bytes, source, patch) && sha256(bytes) === digest) made.set(digest, bytes);
     }
     return made;
-  }
-
-  /** Undefined when the result does not have `size` bytes. Parts may repeat, so the size is limited like that of a message. */
-  #apply(base: Buffer, parts: FilePatch['parts'], size: number): Buffer | undefined {
-    if (size > LIMITS.body) return undefined;
-    const target = this.#take(size);
-    let at = 0;
-    for (const part of parts) {
-      const bytes =
-        typeof part === 'string' ? Buffer.from(part, 'base64') : base.subarray(part[0], part[0] + part[1]);
-      if (at + bytes.byteLength > size) return undefined;
-      target.set(bytes, at);
-      at += bytes.byteLength;
-    }
-    return at === size ? target : undefined;
-  }
-
-  #read(path: string): Buffer | undefined {
-    try {
-      const handle = openSync(path, 'r');
-      try {
-        const target = this.#take(fstatSync(handle).size);
-        let at = 0;
-        for (let read = -1; read !== 0 && at < target.byteLength; at += read)
-          read = readSync(handle, target, at, target.byteLength - at, at);
-        return target.subarray(0, at);
-      } finally {
-        closeSync(handle);
-      }
-    } catch {
-      return undefined;
-    }
   }
 
   #take(size: number): Buffer {
     // Earlier results keep the former buffer.
     if (this.#used + size > this.#memory.byteLength) {
-      this.#memory = Buffer.allocUnsafeSlow(Math.max(2 * size, this.#memory.byteLength));
+      this.#memory = Buffer.allocUnsafeSlow(Math.ceil(1.2 * (this.#used + size)));
       this.#used = 0;
     }
     const taken = this.#memory.subarray(this.#used, this.#used + size);
     this.#used += size;
     return taken;
+  }
+}
+
+/** False when the source cannot be read, or the parts do not have the length of the target. */
+function fill(target: Buffer, source: string, { parts }: FilePatch): boolean {
+  let handle: number | undefined;
+  try {
+    handle = openSync(source, 'r');
+    let at = 0;
+    for (const part of parts) {
+      const isNew = typeof part === 'string';
+      if (at + (isNew ? Buffer.byteLength(part, 'base64') : part[1]) > target.byteLength) return false;
+      at += isNew ? target.write(part, at, 'base64') : readSync(handle, target, at, part[1], part[0]);
+    }
+    return at === target.byteLength;
+  } catch {
+    return false;
+  } finally {
+    if (handle !== undefined) closeSync(handle);
   }
 }

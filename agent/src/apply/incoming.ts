@@ -1,6 +1,7 @@
 import { OPERATION_NAMES, type Operation } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 import { pathProblem, setProblems } from '../files/path-rules.ts';
+import type { RunResult } from '../runtime/run-operations.ts';
 import type { WantedSet } from './wanted-set.ts';
 import { operationSchema, type ApplyFile, type ApplyRequest, type Op } from '../protocol/index.ts';
 
@@ -26,6 +27,10 @@ export interface Incoming {
 /** A request whose complete set of files is known. */
 export interface CompleteIncoming extends Incoming {
   readonly set: WantedSet;
+  /** The result of the operations, if they ran with the prelude. */
+  readonly operated: RunResult | undefined;
+  /** The worker ran the files in place until a prelude changed it, which may belong to another apply. */
+  readonly isWorkerAhead: boolean;
 }
 
 /** Decodes the contents, or lists all structural problems of the message. */
@@ -81,7 +86,7 @@ function readChunks({ plan }: ApplyRequest, problems: string[]): Map<string, Uin
 }
 
 /** The known operations. A known operation with wrong fields is a problem of the message. */
-function readOperations(field: string, given: readonly Op[], problems: string[]): Operation[] {
+export function readOperations(field: string, given: readonly Op[], problems: string[]): Operation[] {
   const read: Operation[] = [];
   for (const [index, op] of given.entries()) {
     if (!KNOWN_OPS.has(op.op)) continue;

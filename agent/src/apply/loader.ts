@@ -1,6 +1,7 @@
 import type { Clock, Log, Meter } from '@haptic/core/contract';
 import type { Tree } from '../files/tree.ts';
 import type { TreeStore } from '../files/tree-store.ts';
+import type { ReadyConnection } from '../haproxy/ready-connection.ts';
 import { reload, type ReloadResult } from '../haproxy/reload.ts';
 import { RELOAD_DURATION, RELOADS } from '../metrics/definitions.ts';
 import type { Layout } from '../protocol/index.ts';
@@ -13,6 +14,7 @@ export interface LoaderOptions {
   readonly layout: Layout;
   readonly trees: TreeStore;
   readonly record: WorkerRecordFile;
+  readonly ready: ReadyConnection;
   readonly deferred: DeferredDeletes;
   readonly clock: Clock;
   readonly meter: Meter;
@@ -69,6 +71,7 @@ export class Loader {
   async #reload(tree: Tree): Promise<ReloadResult> {
     const { layout, trees, record, deferred, clock, meter, signal } = this.#options;
     const measured = meter.time(RELOAD_DURATION);
+    this.#options.ready.take()?.end();
     await deferred.pause();
     const result = await reload({
       sockets: { master: layout.masterSocket, worker: layout.workerSocket },

@@ -10,6 +10,7 @@ import {
 } from '../protocol/index.ts';
 import type { PlanStore } from '../files/plan-store.ts';
 import type { TreeStore } from '../files/tree-store.ts';
+import { inBackground } from '../background.ts';
 import { supportedOperations } from './supported-operations.ts';
 import { driftOfWorker } from './worker-drift.ts';
 import type { Observation } from './worker-watch.ts';
@@ -18,13 +19,16 @@ import { parseIdentity, SHOW_INFO } from '../haproxy/worker-socket.ts';
 
 export type StateOptions = AgentModules & { readonly agentVersion: string };
 
+/** @param recent An observation that is new enough. */
 export async function reportState(
   options: StateOptions,
   query: StateQuery,
   signal: AbortSignal,
+  recent?: Observation,
 ): Promise<AgentState> {
   const { trees, fence, applier } = options;
-  const observed = await options.watch.observe(signal);
+  const checked = query.verify ? await check(options, signal) : undefined;
+  const observed = recent ?? (await options.watch.observe(signal));
   const current = trees.pointer('current');
   const applied = current?.record.planId ?? null;
   const { worker, record } = observed;
@@ -32,6 +36,7 @@ export async function reportState(
     protocol: PROTOCOL_VERSION,
     agentVersion: options.agentVersion,
     ops: [...supportedOperations(worker?.version)],
+    prelude: true,
     haproxyVersion: worker?.version ?? null,
     master: observed.master === undefined ? null : { pid: observed.master },
     worker: worker === undefined ? null : { pid: worker.pid, startedAt: worker.startedAt },
@@ -43,7 +48,7 @@ export async function reportState(
     lkg: trees.pointer('lkg')?.record.planId ?? null,
     token: fence.token,
     ...(query.plan && { plan: storedPlan(trees, options.plans) }),
-    ...files(trees, query, query.verify ? await workerDrift(options, observed, signal) : undefined),
+    ...files(trees, query, checked?.pid === worker?.pid ? checked?.ofWorker : undefined),
     ...(query.health && { health: await health(options.layout, signal) }),
     pendingReload:
       applier.reloadDueAt === undefined || applied === null
@@ -52,6 +57,23 @@ export async function reportState(
     pendingDeletes: options.deferred.names,
     lastApply: fence.lastAnswer,
   };
+}
+
+/** Compares the files with their digests, and the worker with the files. Applies go on meanwhile. */
+async function check(options: StateOptions, signal: AbortSignal) {
+  const { trees, watch, applier } = options;
+  const slowly = inBackground(applier, signal);
+  const changed = (tree: Tree | undefined, path: string): boolean =>
+    tree !== undefined && actualDigest(tree, path) !== tree.record.files.get(path)?.digest;
+  const suspects: string[] = [];
+  await slowly(trees.pointer('current')?.record.files ?? [], ({ path }) => {
+    if (changed(trees.pointer('current'), path)) suspects.push(path);
+  });
+  const current = trees.pointer('current');
+  if (current !== undefined)
+    trees.check(current, suspects.filter((path) => changed(current, path)).toSorted());
+  const observed = await watch.observe(signal);
+  return { pid: observed.worker?.pid, ofWorker: await workerDrift(options, observed, signal) };
 }
 
 async function health({ workerSocket }: Layout, signal: AbortSignal): Promise<WorkerHealth | null> {
@@ -80,7 +102,7 @@ function files(
   ofWorker: readonly string[] | undefined,
 ): Pick<AgentState, 'files' | 'drift'> {
   const current = trees.pointer('current');
-  const drift = new Set(current === undefined ? [] : verify ? trees.check(current) : trees.drift(current));
+  const drift = new Set(current === undefined ? [] : trees.drift(current));
   return {
     ...(isWanted && { files: digests(current, drift) }),
     ...(verify && (drift.size > 0 || ofWorker !== undefined) && { drift: [...drift, ...(ofWorker ?? [])] }),
@@ -91,7 +113,7 @@ function files(
  * Differences between what the worker holds and the applied files. Undefined while an apply or a new worker changes either of them.
  */
 async function workerDrift(
-  { trees, record, deferred, layout }: StateOptions,
+  { trees, record, deferred, layout, applier }: StateOptions,
   observed: Observation,
   signal: AbortSignal,
 ): Promise<string[] | undefined> {
@@ -101,10 +123,13 @@ async function workerDrift(
     trees.pointer('current')?.id === tree?.id &&
     record.value?.treeId === tree?.id &&
     record.value?.pid === worker?.pid;
-  // An apply puts its files in place before it changes the worker.
+  // While an apply changes the worker, its record names another tree or none.
   if (tree === undefined || worker === undefined || known?.treeId !== tree.id || !isCurrent())
     return undefined;
-  return await driftOfWorker({ tree, socket: layout.workerSocket, deferred, isCurrent }, signal);
+  return await driftOfWorker(
+    { tree, socket: layout.workerSocket, deferred, isCurrent, slowly: inBackground(applier, signal) },
+    signal,
+  );
 }
 
 function digests(current: Tree | undefined, drift: ReadonlySet<string>): Record<string, string> {

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { IN_PLACE_OPS, type Log, type Meter, type Operation } from '@haptic/core/contract';
 import type { PlanStore } from '../files/plan-store.ts';
 import { UNKNOWN_RECORD, type Tree, type TreeRecord } from '../files/tree.ts';
@@ -5,7 +7,7 @@ import type { TreeStore } from '../files/tree-store.ts';
 import { probeBinds } from '../haproxy/bind-probe.ts';
 import { KNOWN_BAD_HITS } from '../metrics/definitions.ts';
 import type { ApplyAnswer, ApplyRequest, Stage } from '../protocol/index.ts';
-import type { RunResult } from '../runtime/run-operations.ts';
+import type { Texts } from '../runtime/run-operations.ts';
 import type { Step } from '../steps.ts';
 import type { CompleteIncoming } from './incoming.ts';
 import { keepAsLastKnownGood } from './last-known-good.ts';
@@ -84,7 +86,14 @@ export class Transactions {
     // reload.
     const refusal = loader.knownBad.messageOf(request.planId);
     if (refusal !== undefined) return this.#knownBad(refusal);
-    const awaited = current !== undefined && this.awaitsLoad(current);
+    const awaited = incoming.operated === undefined && current !== undefined && this.awaitsLoad(current);
+    if (
+      current !== undefined &&
+      !awaited &&
+      isValidated(request, current) &&
+      trees.drift(current).length === 0
+    )
+      keepAsLastKnownGood(trees, current, this.#options.log);
     const situation = { incoming, current, observed, loads, awaited, paced: loader.waitMs() > 0 };
     const tree = this.#commit(situation);
     if (loads && situation.paced) return await this.#schedule(tree, incoming.inPlaceOps, observed);
@@ -114,16 +123,16 @@ export class Transactions {
   /** Puts the files in place. After a crash from here on, the next start completes the apply with a reload. */
   #commit({ incoming, current, loads, awaited, paced }: Situation): Tree {
     const { trees } = this.#options;
-    const { request, ops, inPlaceOps, contents, set } = incoming;
-    const unproven = awaited && current?.record.needsLoad === true;
+    const { request, ops, inPlaceOps, contents, set, operated, isWorkerAhead } = incoming;
+    const unproven = awaited && !isWorkerAhead && current?.record.needsLoad === true;
     const restoreTo = unproven ? current.record.restoreTo : (current?.id ?? null);
     const changesNow = loads ? paced && inPlaceOps.length > 0 : ops.length > 0;
     const record = recordOf(request, set, {
       needsLoad: loads || awaited || changesNow,
-      touchesWorker: changesNow || (awaited && current?.record.touchesWorker === true),
+      touchesWorker: changesNow || isWorkerAhead || (awaited && current?.record.touchesWorker === true),
       restoreTo,
     });
-    if (record.needsLoad) this.#keepWayBack(trees.tree(restoreTo ?? ''));
+    if (record.needsLoad && operated?.kind !== 'done') this.#keepWayBack(trees.tree(restoreTo ?? ''));
     this.#options.plans.write(incoming.chunks);
     this.#options.onStep('stored-plan');
     const tree = trees.stage({ record, contents });
@@ -140,7 +149,10 @@ export class Transactions {
   }
 
   /** Runs the operations of an apply without a reload, and reloads when that fails. */
-  async #change(tree: Tree, { incoming: { ops }, current, observed }: Situation): Promise<ApplyResult> {
+  async #change(
+    tree: Tree,
+    { incoming: { ops, operated }, current, observed }: Situation,
+  ): Promise<ApplyResult> {
     const { changes, watch, signal, trees } = this.#options;
     const inStep = observed.record !== undefined && observed.record.treeId === current?.id;
     if (ops.length === 0) {
@@ -148,7 +160,8 @@ export class Transactions {
       return { outcome: 'file_only', committed: true };
     }
     if (!inStep) return await this.#fallBack(tree, 'HAProxy does not run what was applied before');
-    const result = await changes.run(ops, tree, observed).catch(unknownResult);
+    const ran = operated ?? (await changes.run(ops, textsOf(tree), observed));
+    const result = await changes.finish(ran, tree, observed);
     this.#options.onStep('changed');
     if (result.kind === 'done') return { outcome: 'runtime', committed: true };
     if (result.kind === 'refused') return await this.#fallBack(tree, result.message);
@@ -170,7 +183,7 @@ export class Transactions {
   async #schedule(tree: Tree, operations: readonly Operation[], observed: Observation): Promise<ApplyResult> {
     const result = this.#scheduled();
     const inPlace = operations.filter(({ op }) => IN_PLACE_OPS.has(op));
-    if (inPlace.length > 0) await this.#options.changes.runInPlace(inPlace, tree, observed);
+    if (inPlace.length > 0) await this.#options.changes.runInPlace(inPlace, textsOf(tree), observed);
     return result;
   }
 
@@ -247,9 +260,8 @@ function isValidated({ validated }: ApplyRequest, { record }: Tree): boolean {
   return validated !== undefined && validated === record.planId;
 }
 
-/** For a file that cannot be read or written between operations. */
-function unknownResult(error: unknown): RunResult {
-  return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
+function textsOf({ folder }: Tree): Texts {
+  return (path) => readFileSync(join(folder, path), 'utf8');
 }
 
 export function rejected(stage: Stage, cause: unknown): Extract<ApplyResult, { outcome: 'rejected' }> {

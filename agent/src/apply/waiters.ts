@@ -11,7 +11,8 @@ export class Waiters {
     if (signal.aborted) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(resolve, ms);
-    const done = (): void => resolve();
+    // The answer to an apply goes first.
+    const done = (): void => void setImmediate(resolve);
     signal.addEventListener('abort', done, { once: true });
     this.#waiting.add(done);
     await promise;

@@ -1,20 +1,20 @@
 import type { Clock, Meter, Operation } from '@haptic/core/contract';
 import type { Tree } from '../files/tree.ts';
-import { SocketFailure } from '../haproxy/exchange.ts';
+import type { ReadyConnection } from '../haproxy/ready-connection.ts';
 import type { WorkerConnection } from '../haproxy/worker-connection.ts';
-import { workerIdentity } from '../haproxy/worker-socket.ts';
 import type { Layout } from '../protocol/index.ts';
 import type { DeferredDelete } from '../runtime/deferred-delete.ts';
 import type { DeferredDeletes } from '../runtime/deferred-deletes.ts';
 import { commandLimits } from '../runtime/run-commands.ts';
-import { runOperations, type RunResult } from '../runtime/run-operations.ts';
+import { runOperations, type RunResult, type Texts } from '../runtime/run-operations.ts';
 import type { Step } from '../steps.ts';
 import type { WorkerRecord, WorkerRecordFile } from './worker-record.ts';
-import type { Observation } from './worker-watch.ts';
+import { isWorker, type Observation } from './worker-watch.ts';
 
 export interface WorkerChangesOptions {
   readonly layout: Layout;
   readonly record: WorkerRecordFile;
+  readonly ready: ReadyConnection;
   readonly deferred: DeferredDeletes;
   readonly clock: Clock;
   readonly meter: Meter;
@@ -40,27 +40,30 @@ export class WorkerChanges {
   }
 
   /** Runs all operations. After a failure the state of the worker is unknown. */
-  async run(operations: readonly Operation[], tree: Tree, observed: Observation): Promise<RunResult> {
+  async run(operations: readonly Operation[], texts: Texts, observed: Observation): Promise<RunResult> {
     const worker = known(observed);
     if (worker === undefined)
       return { kind: 'unknown', message: 'another HAProxy worker runs than expected' };
-    const result = await this.#run(operations, tree, worker);
+    return await this.#run(operations, texts, worker).catch(unknownResult);
+  }
+
+  /** Records the result of `run` when the tree is in place. A worker that started meanwhile may lack some of the operations. */
+  async finish(result: RunResult, tree: Tree, { worker, record }: Observation): Promise<RunResult> {
     if (result.kind !== 'done') return result;
-    // Without a shared connection, some commands may have reached another worker.
-    if (worker.connection === undefined && (await this.#pid()) !== worker.record.pid) {
+    const answering = await this.#options.ready.renew(worker?.version ?? '');
+    if (answering === undefined || !isWorker(record, answering))
       return { kind: 'unknown', message: 'another HAProxy worker took over meanwhile' };
-    }
-    this.follow(worker.record, tree, result.deletes);
+    this.follow(record, tree, result.deletes);
     return result;
   }
 
   /** Runs what it can before a scheduled reload. Errors are ignored: the reload brings the worker in step. */
-  async runInPlace(operations: readonly Operation[], tree: Tree, observed: Observation): Promise<void> {
+  async runInPlace(operations: readonly Operation[], texts: Texts, observed: Observation): Promise<void> {
     const worker = known(observed);
     if (worker === undefined) return;
     const deletes: DeferredDelete[] = [];
     for (const operation of operations) {
-      const result = await this.#run([operation], tree, worker);
+      const result = await this.#run([operation], texts, worker);
       if (result.kind === 'unknown') break;
       if (result.kind === 'done') deletes.push(...result.deletes);
     }
@@ -88,10 +91,10 @@ export class WorkerChanges {
     deferred.add(value, value.deferred);
   }
 
-  /** Records that the worker matches no tree until the next reload. */
+  /** Records that the worker matches no tree until `follow` or the next reload. */
   forget(): void {
     const { value } = this.#options.record;
-    if (value !== undefined) this.#options.record.set({ ...value, treeId: null });
+    if (value !== undefined) this.#options.record.set({ ...value, treeId: null, deferred: [] });
   }
 
   /** Stores pending deletes before they start, so that a restart continues them. */
@@ -101,7 +104,7 @@ export class WorkerChanges {
     if (deletes.length > 0) deferred.add(record, deletes);
   }
 
-  #run(operations: readonly Operation[], tree: Tree, worker: KnownWorker): Promise<RunResult> {
+  #run(operations: readonly Operation[], texts: Texts, worker: KnownWorker): Promise<RunResult> {
     const { layout, deferred, clock, meter, longestResponse, signal, onStep } = this.#options;
     return runOperations(operations, {
       worker: {
@@ -111,21 +114,17 @@ export class WorkerChanges {
         connection: worker.connection,
       },
       deferred,
-      folder: tree.folder,
+      texts,
       mapKeysDue: clock.wall() + longestResponse,
       onStep,
       meter,
     });
   }
+}
 
-  async #pid(): Promise<number | undefined> {
-    try {
-      return (await workerIdentity(this.#options.layout.workerSocket, this.#options.signal)).pid;
-    } catch (error) {
-      if (error instanceof SocketFailure) return undefined;
-      throw error;
-    }
-  }
+/** For a file that cannot be read between operations. */
+function unknownResult(error: unknown): RunResult {
+  return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
 }
 
 function known({ worker, record, connection }: Observation): KnownWorker | undefined {

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { InBackground } from '../background.ts';
 import type { Tree } from '../files/tree.ts';
 import { SocketFailure } from '../haproxy/exchange.ts';
 import type { DeferredDelete } from '../runtime/deferred-delete.ts';
 import type { DeferredDeletes } from '../runtime/deferred-deletes.ts';
-import { workerInventory, type WorkerInventory } from '../runtime/worker-inventory.ts';
+import { listWorker, workerInventory, type WorkerInventory } from '../runtime/worker-inventory.ts';
 
 /** Longest list of differences in a state. */
 const MOST = 20;
@@ -14,6 +15,7 @@ export interface DriftOptions {
   readonly tree: Tree;
   readonly socket: string;
   readonly deferred: DeferredDeletes;
+  readonly slowly: InBackground;
   /** Whether the worker is still the same and in step with the tree. */
   readonly isCurrent: () => boolean;
 }
@@ -26,12 +28,15 @@ export async function driftOfWorker(
   options: DriftOptions,
   signal: AbortSignal,
 ): Promise<string[] | undefined> {
-  const { tree, socket, deferred, isCurrent } = options;
+  const { tree, socket, deferred, isCurrent, slowly } = options;
   const pending = deferred.items;
   try {
-    const held = await deferred.lock.tryRead(() => workerInventory(socket, signal));
-    if (held === undefined || !isCurrent() || deferred.items.length !== pending.length) return undefined;
-    return [...differences(tree, held, pending)].slice(0, MOST);
+    const lists = await deferred.lock.tryRead(() => listWorker(socket, signal));
+    if (lists === undefined || !isCurrent() || deferred.items.length !== pending.length) return undefined;
+    const expected = await expectedInventory(tree, slowly);
+    const held = await workerInventory(lists, slowly);
+    const servers = await serverDifferences(expected.servers, held, pending, slowly);
+    return [...differences(tree, expected, held, pending), ...servers].slice(0, MOST);
   } catch (error) {
     signal.throwIfAborted();
     // A missing file is reported by the check of the files.
@@ -43,10 +48,10 @@ export async function driftOfWorker(
 
 function* differences(
   tree: Tree,
+  expected: ExpectedInventory,
   held: WorkerInventory,
   pending: readonly DeferredDelete[],
 ): Iterable<string> {
-  const expected = expectedInventory(tree);
   for (const [map, count] of expected.maps) {
     const has = held.maps.get(map);
     const waiting = pending.filter((item) => item.kind === 'map' && item.map === map).length;
@@ -55,17 +60,28 @@ function* differences(
   }
   const isFile = (name: string): boolean => tree.record.files.get(name) !== undefined;
   for (const name of expected.certificates)
-    if (isFile(name) && !held.certificates.has(name)) yield `worker: ${name} is missing`;
+    if (!held.certificates.has(name) && isFile(name)) yield `worker: ${name} is missing`;
   for (const name of held.certificates)
     if (!isFile(name) && !/^[/@]/.test(name)) yield `worker: ${name} should not be there`;
-  if (expected.servers === undefined) return;
-  for (const server of [...expected.servers.values()].flatMap((names) => [...names]))
-    if (!held.servers.has(server)) yield `worker: server ${server} is missing`;
-  for (const server of held.servers) {
+}
+
+async function serverDifferences(
+  expected: ExpectedInventory['servers'] = new Map(),
+  held: WorkerInventory,
+  pending: readonly DeferredDelete[],
+  slowly: InBackground,
+): Promise<string[]> {
+  const found: string[] = [];
+  await slowly(expected.values(), (servers) => {
+    for (const server of servers)
+      if (!held.servers.has(server)) found.push(`worker: server ${server} is missing`);
+  });
+  await slowly(held.servers, (server) => {
     const [backend = '', name = ''] = server.split('/', 2);
-    if (expected.servers.get(backend)?.has(server) === false && !isPending(pending, backend, name))
-      yield `worker: server ${server} should not be there`;
-  }
+    if (expected.get(backend)?.has(server) === false && !isPending(pending, backend, name))
+      found.push(`worker: server ${server} should not be there`);
+  });
+  return found;
 }
 
 /** Whether a server is about to be deleted, by itself or with its backend. */
@@ -86,44 +102,47 @@ type ExpectedInventory = Pick<WorkerInventory, 'maps' | 'certificates'> & {
   readonly servers: ReadonlyMap<string, ReadonlySet<string>> | undefined;
 };
 
-/** @throws when a file cannot be read. */
-function expectedInventory(tree: Tree): ExpectedInventory {
+/** Reads all files at once, since a later apply reuses their folder. @throws when a file cannot be read. */
+async function expectedInventory(tree: Tree, slowly: InBackground): Promise<ExpectedInventory> {
   const text = (path: string): string => readFileSync(join(tree.folder, path), 'utf8');
   const files = [...tree.record.files];
   const ofKind = (kind: string): string[] =>
-    files.filter((file) => file.kind === kind).map(({ path }) => path);
-  const lists = ofKind('crt-list').flatMap((path) => contentLines(text(path)));
-  return {
-    maps: new Map(ofKind('map').map((path) => [path, contentLines(text(path)).length])),
-    certificates: new Set(lists.map((line) => line.trim().split(/\s/, 1)[0] ?? '')),
-    servers: serversIn(text('haproxy.cfg')),
-  };
+    files
+      .filter((file) => file.kind === kind)
+      .map(({ path }) => path)
+      .toSorted();
+  const lists = ofKind('crt-list').map(text).join('\n');
+  const maps = ofKind('map').map((path) => [path, text(path)] as const);
+  const servers = await serversIn(text('haproxy.cfg'), slowly);
+  const certificates = new Set<string>();
+  await slowly(lists.matchAll(LINES), ([, , word]) => certificates.add(word!));
+  const counts = new Map<string, number>();
+  await slowly(maps, ([path, entries]) => counts.set(path, entries.match(LINES)?.length ?? 0));
+  return { maps: counts, certificates, servers };
 }
 
-/** Lines that are neither blank nor a comment. */
-function contentLines(text: string): string[] {
-  return text.split('\n').filter((line) => /^\s*[^\s#]/.test(line));
-}
+/** Indentation and the first two words of each line that is neither blank nor a comment. Only a line feed ends a line. */
+const LINES = /(?<![^\n])([^\S\n]*)([^\s#]\S*)[^\S\n]*(\S*)[^\n]*/g;
 
 const SECTIONS = ['backend', 'listen', 'frontend', 'defaults', 'global'];
 
-function serversIn(config: string): ExpectedInventory['servers'] {
+async function serversIn(config: string, slowly: InBackground): Promise<ExpectedInventory['servers']> {
   const servers = new Map<string, Set<string>>();
   let backend: string | undefined;
-  for (const line of contentLines(config)) {
-    const [word = '', name = ''] = line.trim().split(/\s+/, 2);
+  let isKnown = true;
+  await slowly(config.matchAll(LINES), ([, indentation, word = '', name = '']) => {
     // A condition such as `.if` depends on the environment of HAProxy.
-    if (word.startsWith('.')) return undefined;
-    if (/^\S/.test(line) || SECTIONS.includes(word)) {
+    if (word.startsWith('.')) isKnown = false;
+    if (indentation === '' || SECTIONS.includes(word)) {
       backend = word === 'backend' || word === 'listen' ? name : undefined;
       if (backend !== undefined) servers.set(backend, new Set());
     } else if (backend !== undefined && word === 'server') {
-      if (/["'\\$]/.test(name)) return undefined;
+      if (/["'\\$]/.test(name)) isKnown = false;
       servers.get(backend)?.add(`${backend}/${name}`);
     } else if (backend !== undefined && word === 'server-template') {
       servers.delete(backend);
       backend = undefined;
     }
-  }
-  return servers;
+  });
+  return isKnown ? servers : undefined;
 }

@@ -11,7 +11,7 @@ const workerRecordSchema = z.object({
   startedAt: z.int(),
   /** The plan that the worker loaded when it started. */
   planId: z.string().nullable(),
-  /** The tree that the worker is in step with. Null: an apply that was rolled back had changed the worker. */
+  /** The tree that the worker is in step with. Null: operations changed the worker, and their files are not in place. */
   treeId: z.string().nullable(),
   /** Objects that are still to be deleted from the worker. */
   deferred: z.array(deferredDeleteSchema).default([]),

@@ -2,6 +2,7 @@ import type { Clock } from '@haptic/core/contract';
 import type { TreeStore } from '../files/tree-store.ts';
 import { SocketFailure } from '../haproxy/exchange.ts';
 import { showProcesses, type Processes } from '../haproxy/master-socket.ts';
+import type { ReadyConnection } from '../haproxy/ready-connection.ts';
 import { hasInteractiveMode, WorkerConnection } from '../haproxy/worker-connection.ts';
 import { workerIdentity, type WorkerIdentity } from '../haproxy/worker-socket.ts';
 import { BOOTSTRAP_TEXT, type Layout } from '../protocol/index.ts';
@@ -22,6 +23,7 @@ export interface WatchOptions {
   readonly layout: Layout;
   readonly trees: TreeStore;
   readonly record: WorkerRecordFile;
+  readonly ready: ReadyConnection;
   readonly clock: Clock;
   /** Called when another worker answers than before; 0: none answers. */
   readonly changed: (pid: number) => void;
@@ -34,6 +36,7 @@ const SILENCE_MS = 3_000;
 export class WorkerWatch {
   readonly #options: WatchOptions;
   #last: WorkerIdentity | undefined;
+  #master: number | undefined;
   /** When a worker with a plan answered last, by the monotonic clock. */
   #servedAt = Number.NEGATIVE_INFINITY;
 
@@ -44,6 +47,13 @@ export class WorkerWatch {
   /** Pid of the worker that answered last; 0 when none did. */
   get pid(): number {
     return this.#last?.pid ?? 0;
+  }
+
+  /** The last observation, without asking HAProxy; undefined when it is not of the known worker, as after a reload. */
+  get last(): Observation | undefined {
+    const [worker, master, record] = [this.#last, this.#master, this.#options.record.value];
+    const isKnown = worker !== undefined && master !== undefined && isWorker(record, worker);
+    return isKnown ? { worker, master, record } : undefined;
   }
 
   /** Why the pod serves no plan; undefined when it serves one, whether or not a later one was refused or is still to be loaded. */
@@ -71,7 +81,8 @@ export class WorkerWatch {
     const { layout, record } = this.#options;
     if (this.#last === undefined || !hasInteractiveMode(this.#last.version))
       return await this.observeWorker(signal);
-    const connection = await unlessSilent(WorkerConnection.open(layout.workerSocket, signal));
+    const connection =
+      this.#options.ready.take() ?? (await unlessSilent(WorkerConnection.open(layout.workerSocket, signal)));
     const worker = connection?.identity;
     const known = record.value;
     if (worker === undefined || !isWorker(known, worker)) {
@@ -88,6 +99,7 @@ export class WorkerWatch {
       unlessSilent(workerIdentity(layout.workerSocket, signal)),
       unlessSilent(showProcesses(layout.masterSocket, signal)),
     ]);
+    this.#master = processes?.master;
     this.#note(worker);
     if (worker === undefined) return { worker, master: processes?.master, record: undefined };
     this.#learnColdStart(worker, processes);
@@ -115,7 +127,7 @@ export class WorkerWatch {
 }
 
 /** The pid is not enough: every HAProxy container may start with the same one. */
-function isWorker(
+export function isWorker(
   record: WorkerRecord | undefined,
   { pid, startedAt }: WorkerIdentity,
 ): record is WorkerRecord {

@@ -9,6 +9,8 @@ export class AppendedFile {
   readonly #path: string;
   readonly #durability: Durability;
   #size: number;
+  /** The size after the last line that this process appended. */
+  #wholeAt = 0;
 
   constructor(path: string, durability: Durability) {
     this.#path = path;
@@ -25,7 +27,7 @@ export class AppendedFile {
     const bytes = typeof content === 'string' ? Buffer.from(content) : content;
     const handle = openSync(this.#path, 'a+', 0o600);
     try {
-      const size = wholeSize(handle);
+      const size = wholeSize(handle, this.#wholeAt);
       try {
         writeAll(handle, bytes);
         if (this.#durability === 'power') fsyncSync(handle);
@@ -35,6 +37,7 @@ export class AppendedFile {
         throw error;
       }
       this.#size = size + bytes.byteLength;
+      this.#wholeAt = this.#size;
       return size;
     } finally {
       closeSync(handle);
@@ -49,8 +52,9 @@ export class AppendedFile {
 }
 
 /** Cuts off half a line of a killed process. Returns the size. */
-function wholeSize(handle: number): number {
+function wholeSize(handle: number, known: number): number {
   const { size } = fstatSync(handle);
+  if (size === known) return size;
   const last = Buffer.alloc(1);
   if (size === 0 || (readSync(handle, last, 0, 1, size - 1) === 1 && last[0] === LINE_END)) return size;
   const tail = Buffer.alloc(Math.min(size, 64 * 1024));

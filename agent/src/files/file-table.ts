@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import {
   fileSetDigest,
   sumOf,
@@ -6,93 +7,98 @@ import {
   type FileFacts,
   type FileSetSum,
 } from '../protocol/index.ts';
+import { parents } from './path-rules.ts';
 
-/** With more changed paths than this, a table is copied instead of sharing its base. */
-const MOST_CHANGES = 64;
+const BUCKETS = 128;
 
-/** The files of a set by path. Immutable: a changed set is a new table that shares the unchanged part. */
+/** The files whose paths have the same hash. */
+type Bucket = ReadonlyMap<string, FileFacts>;
+
+const EMPTY: Bucket = new Map();
+
+/** The files of a set by path, in no order. Immutable: a changed set is a new table that shares the unchanged buckets. */
 export class FileTable implements Iterable<FileFacts> {
-  readonly #base: ReadonlyMap<string, FileFacts>;
-  /** Differences from `base`; undefined for a removed file. */
-  readonly #changes: ReadonlyMap<string, FileFacts | undefined>;
-  readonly size: number;
+  readonly #buckets: Bucket[];
+  /** By folder, the number of files below it. */
+  readonly #folders: Map<string, number>;
+  #size: number;
   #sum: FileSetSum | undefined;
 
-  private constructor(
-    base: ReadonlyMap<string, FileFacts>,
-    changes: ReadonlyMap<string, FileFacts | undefined>,
-    size: number,
-    sum?: FileSetSum,
-  ) {
-    this.#base = base;
-    this.#changes = changes;
-    this.size = size;
-    this.#sum = sum;
+  private constructor(base?: FileTable) {
+    this.#buckets = base === undefined ? Array.from({ length: BUCKETS }, () => EMPTY) : [...base.#buckets];
+    this.#folders = new Map(base && base.#folders);
+    this.#size = base?.size ?? 0;
+    this.#sum = base && base.#sum;
   }
 
   static of(files: Iterable<FileFacts>): FileTable {
-    const base = new Map<string, FileFacts>();
-    for (const file of files) base.set(file.path, plain(file));
-    return new FileTable(base, new Map(), base.size);
+    return new FileTable().with(files);
   }
 
+  get size(): number {
+    return this.#size;
+  }
+
+  /** The first call costs all files. Tables that are derived afterwards only pay for their changes. */
   get digest(): string {
     this.#sum ??= sumOf(this);
     return fileSetDigest(this.#sum);
   }
 
   get(path: string): FileFacts | undefined {
-    return this.#changes.has(path) ? this.#changes.get(path) : this.#base.get(path);
+    return this.#buckets[crc32(path) % BUCKETS]!.get(path);
   }
 
   *[Symbol.iterator](): Iterator<FileFacts> {
-    for (const file of this.#base.values()) if (!this.#changes.has(file.path)) yield file;
-    for (const file of this.#changes.values()) if (file !== undefined) yield file;
+    for (const bucket of this.#buckets) yield* bucket.values();
   }
 
   /** Whether a file below this path fulfils the condition. */
   hasFolder(path: string, counts: (path: string) => boolean): boolean {
-    const prefix = `${path}/`;
-    for (const file of this) if (file.path.startsWith(prefix) && counts(file.path)) return true;
-    return false;
+    if (!this.#folders.has(path)) return false;
+    return [...this].some((file) => file.path.startsWith(`${path}/`) && counts(file.path));
   }
 
   /** A table with these files added or replaced, and others removed. */
   with(files: Iterable<FileFacts>, removed: Iterable<string> = []): FileTable {
-    const changes = new Map(this.#changes);
-    let sum = (this.#sum ??= sumOf(this));
-    let { size } = this;
-    const take = (path: string): void => {
-      const old = changes.has(path) ? changes.get(path) : this.#base.get(path);
-      if (old === undefined) return;
-      sum = withoutFile(sum, old);
-      size -= 1;
+    const table = new FileTable(this);
+    const copies: Map<string, FileFacts>[] = [];
+    const put = (path: string, file?: FileFacts): void => {
+      const index = crc32(path) % BUCKETS;
+      const bucket = (copies[index] ??= new Map(this.#buckets[index]));
+      table.#buckets[index] = bucket;
+      table.#count(path, bucket.get(path), file);
+      if (file === undefined) bucket.delete(path);
+      else bucket.set(path, file);
     };
-    for (const path of removed) {
-      take(path);
-      changes.set(path, undefined);
-    }
-    for (const file of files) {
-      take(file.path);
-      sum = withFile(sum, file);
-      size += 1;
-      changes.set(file.path, plain(file));
-    }
-    if (changes.size <= MOST_CHANGES) return new FileTable(this.#base, changes, size, sum);
-    const base = new Map(this.#base);
-    for (const [path, file] of changes) {
-      if (file === undefined) base.delete(path);
-      else base.set(path, file);
-    }
-    return new FileTable(base, new Map(), size, sum);
+    for (const path of removed) put(path);
+    for (const file of files) put(file.path, plain(file));
+    return table;
   }
 
+  #count(path: string, old: FileFacts | undefined, file: FileFacts | undefined): void {
+    if (this.#sum !== undefined && old !== undefined) this.#sum = withoutFile(this.#sum, old);
+    if (this.#sum !== undefined && file !== undefined) this.#sum = withFile(this.#sum, file);
+    const more = Number(file !== undefined) - Number(old !== undefined);
+    if (more === 0) return;
+    this.#size += more;
+    for (const folder of parents(path)) {
+      const count = (this.#folders.get(folder) ?? 0) + more;
+      if (count === 0) this.#folders.delete(folder);
+      else this.#folders.set(folder, count);
+    }
+  }
+
+  /** Sorted paths of the files that differ. */
   differences(other: FileTable): string[] {
-    const paths =
-      this.#base === other.#base
-        ? [...this.#changes.keys(), ...other.#changes.keys()]
-        : [...this, ...other].map(({ path }) => path);
-    return [...new Set(paths)].filter((path) => !sameFile(this.get(path), other.get(path)));
+    const paths: string[] = [];
+    this.#buckets.forEach((own, index) => {
+      const others = other.#buckets[index]!;
+      if (own === others) return;
+      own.forEach((file, path) => sameFile(file, others.get(path)) || paths.push(path));
+      others.forEach((_, path) => own.has(path) || paths.push(path));
+    });
+    return paths.toSorted();
   }
 }
 

@@ -26,6 +26,8 @@ export class PlanStore {
   readonly #file: AppendedFile;
   #places = new Map<string, Place>();
   #baseline = 0;
+  /** Chunks of the plan in place may be lost. */
+  #mayLack = true;
 
   constructor(baseDir: string, durability: Durability = 'process', log?: Log) {
     this.#path = join(baseDir, 'plans.log');
@@ -49,9 +51,15 @@ export class PlanStore {
     }
   }
 
-  /** Digests of chunks that are neither stored nor given. */
-  missing(chunks: readonly string[], given: ReadonlyMap<string, Uint8Array>): string[] {
-    return chunks.filter((digest) => !this.#places.has(digest) && !given.has(digest));
+  /**
+   * Digests of chunks that are neither stored nor given.
+   * @param added Those of `chunks` that are not taken from the plan in place.
+   */
+  missing(chunks: readonly string[], given: ReadonlyMap<string, Uint8Array>, added = chunks): string[] {
+    const unstored = (this.#mayLack ? chunks : added).filter((digest) => !this.#places.has(digest));
+    const missing = unstored.filter((digest) => !given.has(digest));
+    this.#mayLack &&= missing.length > 0;
+    return missing;
   }
 
   write(given: ReadonlyMap<string, Uint8Array>): void {
@@ -60,10 +68,16 @@ export class PlanStore {
     const header = this.#file.size === 0 ? [HEADER] : [];
     const lines = [...header, ...fresh.map(([digest, bytes]) => lineOf(digest, bytes))];
     note(this.#places, lines, this.#file.append(lines.join('')));
+    if (header.length > 0) this.#baseline = this.#file.size;
   }
 
   /** The chunks in order. Undefined when one is missing or damaged; `missing` names it from then on. */
   read(chunks: readonly string[]): readonly Buffer[] | undefined {
+    const parts = this.#parts(chunks);
+    return parts.every((part) => part !== undefined) ? parts : undefined;
+  }
+
+  #parts(chunks: readonly string[]): readonly (Buffer | undefined)[] {
     let handle: number | undefined;
     try {
       if (chunks.length > 0) handle = openSync(this.#path, 'r');
@@ -71,8 +85,7 @@ export class PlanStore {
       // Then every chunk is missing.
     }
     try {
-      const parts = chunks.map((digest) => this.#part(digest, handle));
-      return parts.every((part) => part !== undefined) ? parts : undefined;
+      return chunks.map((digest) => this.#part(digest, handle));
     } finally {
       if (handle !== undefined) closeSync(handle);
     }
@@ -83,18 +96,15 @@ export class PlanStore {
     const bytes = place === undefined || handle === undefined ? undefined : bytesAt(handle, place);
     if (bytes !== undefined && sha256(bytes) === digest) return bytes;
     this.#places.delete(digest);
+    this.#mayLack = true;
     return undefined;
   }
 
   /** Drops all other chunks when the file has grown enough. */
   collect(needed: () => Iterable<string>): void {
     if (this.#file.size <= Math.max(LONGEST, 2 * this.#baseline)) return;
-    const lines: string[] = [];
-    for (const digest of new Set(needed())) {
-      const [bytes] = this.read([digest]) ?? [];
-      if (bytes !== undefined) lines.push(lineOf(digest, bytes));
-    }
-    this.#rewrite(lines);
+    const digests = [...new Set(needed())];
+    this.#rewrite(this.#parts(digests).flatMap((bytes, at) => (bytes ? lineOf(digests[at]!, bytes) : [])));
   }
 
   #rewrite(chunks: readonly string[]): void {

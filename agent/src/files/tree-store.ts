@@ -1,9 +1,18 @@
-import { existsSync, mkdirSync, readdirSync, readlinkSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Log } from '@haptic/core/contract';
 import { isTemporary, replaceLink, syncPath, unlinkIfThere, type Durability } from './durable.ts';
-import type { FileFacts } from '../protocol/index.ts';
+import type { FileFacts, Prelude } from '../protocol/index.ts';
 import type { Step } from '../steps.ts';
 import { fillFolder, holdsOnly } from './fill-folder.ts';
 import { makeFolder } from './make-folder.ts';
@@ -34,6 +43,12 @@ const WAY_BACK = 'former';
 
 /** Suffix of a tree that is being built. */
 const UNFINISHED = '.new';
+
+/** The last known good is a tree of its own at times. With fewer unused trees, each such time would build and remove a whole tree. */
+const UNUSED_TREES = 2;
+
+/** Room for folders, links and records, beside the files of an apply. */
+const MARGIN = { bytes: 256 * 1024, files: 64 };
 
 /**
  * The file trees below the base directory. Each tree is a folder with a complete set of files; unchanged files are hard links. The
@@ -100,6 +115,19 @@ export class TreeStore {
   #forgetGone(): void {
     for (const { id, folder } of this.#cache.values()) {
       if (statSync(folder, { throwIfNoEntry: false }) === undefined) this.#cache.delete(id);
+    }
+  }
+
+  /** Whether the file system has room for these files. */
+  hasRoomFor({ files, bytes }: Prelude['writes']): boolean {
+    try {
+      const { bavail, bsize, ffree, files: inodes } = statfsSync(this.#trees);
+      // Some file systems do not count inodes.
+      return (
+        (bavail - files) * bsize >= bytes + MARGIN.bytes && (inodes === 0 || ffree >= files + MARGIN.files)
+      );
+    } catch {
+      return false;
     }
   }
 
@@ -184,12 +212,13 @@ export class TreeStore {
 
   /** The path of a file with this content; undefined where no tree has one. */
   sourceOf(file: Pick<FileFacts, 'path' | 'digest'>): string | undefined {
-    return this.#source(this.#sources(), file);
+    const current = this.pointer('current');
+    const isThere = current?.record.files.get(file.path)?.digest === file.digest;
+    return (isThere ? this.#source([current], file) : undefined) ?? this.#source(this.#sources(), file);
   }
 
   /** Reads the files of a tree and returns the paths of changed ones. Hard links share a change, so other trees are checked as well. */
-  check(tree: Tree): readonly string[] {
-    const drift = driftedPaths(tree);
+  check(tree: Tree, drift = driftedPaths(tree)): readonly string[] {
     this.#drift.set(tree.id, new Set(drift));
     for (const other of this.all()) {
       this.#clean.delete(other);
@@ -209,26 +238,26 @@ export class TreeStore {
 
   /** Paths of files whose content is neither given nor in a tree. */
   missing(files: readonly FileFacts[], contents: ReadonlyMap<string, Uint8Array>): string[] {
-    const trees = this.#sources();
-    return files
-      .filter((file) => !contents.has(file.digest) && this.#source(trees, file) === undefined)
-      .map(({ path }) => path);
+    const unsent = files.filter(({ digest }) => !contents.has(digest));
+    const trees = unsent.length === 0 ? [] : this.#sources();
+    return unsent.filter((file) => this.#source(trees, file) === undefined).map(({ path }) => path);
   }
 
   /**
    * Removes unused trees of this process, and leftovers of killed processes. Trees that a link points at and those in `keep` stay. The
-   * agent also keeps the newest unused tree, out of which it makes the next one.
+   * agent also keeps the newest unused trees, out of which it makes the next ones.
    */
   collect(keep: readonly (string | null | undefined)[]): void {
     this.#onStep('collecting');
     const kept = new Set([...keep, this.#target('current'), this.#target('lkg')]);
     const rest = readdirSync(this.#trees).filter((name) => !kept.has(name) && makerOf(name) === this.#maker);
-    if (this.#maker === 'agent')
-      this.#spare = rest
-        .filter((name) => (this.tree(name)?.record ?? UNKNOWN_RECORD) !== UNKNOWN_RECORD)
-        .toSorted()
-        .at(-1);
-    for (const name of rest) if (name !== this.#spare) this.#remove(name);
+    const unused = (this.#maker === 'agent' ? rest : [])
+      .filter((name) => (this.tree(name)?.record ?? UNKNOWN_RECORD) !== UNKNOWN_RECORD)
+      .toSorted()
+      .slice(-UNUSED_TREES);
+    // The oldest one, so that no tree keeps replaced private keys for long.
+    this.#spare = unused[0];
+    for (const name of rest) if (!unused.includes(name)) this.#remove(name);
     if (this.#maker === 'supervisor') return;
     for (const name of readdirSync(this.baseDir)) {
       if (isTemporary(name)) unlinkIfThere(join(this.baseDir, name));
@@ -269,7 +298,7 @@ export class TreeStore {
 
   #target(name: Pointer | typeof WAY_BACK): string | undefined {
     try {
-      return /^trees\/([^/]+)\/files$/.exec(readlinkSync(join(this.baseDir, name)))?.[1];
+      return /^trees\/([^/]+)\/files$/.exec(readlinkSync(`${this.baseDir}/${name}`))?.[1];
     } catch {
       return undefined;
     }

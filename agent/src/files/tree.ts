@@ -54,5 +54,6 @@ export function actualDigest(tree: Tree, path: string): string | undefined {
 export function driftedPaths(tree: Tree): string[] {
   return [...tree.record.files]
     .filter(({ path, digest }) => actualDigest(tree, path) !== digest)
-    .map(({ path }) => path);
+    .map(({ path }) => path)
+    .toSorted();
 }

@@ -24,6 +24,20 @@ export class CommandRefused extends SocketFailure {
   override readonly name: string = 'CommandRefused';
 }
 
+/** Another client lists or changes certificates, and HAProxy refuses all other commands about them meanwhile. */
+export class CertificatesLocked extends CommandRefused {
+  override readonly name = 'CertificatesLocked';
+  /** The commands of the line that were not carried out. */
+  readonly open: readonly Command[];
+
+  constructor(message: string, open: readonly Command[]) {
+    super(message);
+    this.open = open;
+  }
+}
+
+const LOCKED = /^Operations on certificates are currently locked!$/m;
+
 const UNSPEAKABLE = /[\0-\x1f\x7f]/;
 
 /** Escapes a word for the runtime API: blanks and semicolons separate, backslashes escape, quotes have no meaning. */
@@ -85,7 +99,12 @@ export function successfulReplies(commands: readonly Command[], received: string
     const reply = replies[index];
     if (reply === undefined) throw missingReply(sent, received);
     if (isSuccess(sent, reply)) return reply;
-    throw new CommandRefused(`${quoted(sent)}: ${reply === '' ? 'empty reply' : reply.slice(0, 1_000)}`);
+    const message = `${quoted(sent)}: ${reply === '' ? 'empty reply' : reply.slice(0, 1_000)}`;
+    if (!LOCKED.test(reply) || replies.length < commands.length) throw new CommandRefused(message);
+    throw new CertificatesLocked(
+      message,
+      commands.filter((each, at) => !isSuccess(each, replies[at]!)),
+    );
   });
 }
 

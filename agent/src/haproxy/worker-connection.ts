@@ -40,6 +40,10 @@ export class WorkerConnection {
     }
   }
 
+  get isOpen(): boolean {
+    return this.#stream.isOpen;
+  }
+
   /** Sends commands as one line. @throws as `successfulReplies` */
   send(commands: readonly Command[]): Promise<string[]> {
     return this.#stream.send(commands);
@@ -77,6 +81,10 @@ class Stream {
     this.#socket.on('end', () => this.#ended());
     signal?.addEventListener('abort', this.#abort, { once: true });
     if (signal?.aborted === true) this.#fail('cancelled');
+  }
+
+  get isOpen(): boolean {
+    return this.#failure === undefined;
   }
 
   async send(commands: readonly Command[]): Promise<string[]> {

@@ -31,7 +31,7 @@ export const applyAnswerSchema = z.object({
 /** The body of a 200. */
 export type ApplyAnswer = z.output<typeof applyAnswerSchema>;
 
-/** 409: nothing was written. */
+/** 409: the files are unchanged. */
 export const conflictSchema = z.object({
   /**
    * `prev_mismatch`: other files are in place than expected, plan again. `stale_epoch`: the agent has seen a newer request.

@@ -127,8 +127,13 @@ export const applyRequestSchema = z.object({
     .array(z.object({ address: z.string() }))
     .max(4_096)
     .default([]),
-  /** A plan that passed validation. If it is the applied one, it becomes the last known good. */
+  /**
+   * A plan that passed validation. If it is `planId` or `expect`, it becomes the last known good. Agents without `prelude` in their state only take
+   * `planId`.
+   */
   validated: planIdSchema.optional(),
+  /** Asks for the state after the apply as part of the answer, without plan and files. */
+  withState: z.boolean().optional(),
   plan: sentPlanSchema.default({ chunks: [], data: {} }),
 });
 /** An apply as the agent reads it, with defaults. */

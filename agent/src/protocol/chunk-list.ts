@@ -1,6 +1,10 @@
 /** A list of digests, in which `[index, count]` stands for a range of another list. */
 export type ChunkParts = (string | [from: number, count: number])[];
 
+const MOST_ARGUMENTS = 4_096;
+/** So many searches in a list take about as long as building its index. */
+const MOST_SEARCHES = 32;
+
 /** Expands the ranges. Undefined when a range is outside of the other list, or the result is longer than `most`. */
 export function expandChunks(
   parts: Readonly<ChunkParts>,
@@ -13,7 +17,8 @@ export function expandChunks(
     else {
       const [from, count] = part;
       if (from + count > base.length || list.length + count > most) return undefined;
-      for (let at = from; at < from + count; at += 1) list.push(base[at]!);
+      for (let at = from; at < from + count; at += MOST_ARGUMENTS)
+        list.push(...base.slice(at, Math.min(at + MOST_ARGUMENTS, from + count)));
     }
   }
   return list.length > most ? undefined : list;
@@ -21,11 +26,12 @@ export function expandChunks(
 
 /** Replaces what a list has in common with another list by ranges. */
 export function chunkParts(list: readonly string[], base: readonly string[]): ChunkParts {
-  const places = new Map(base.map((digest, at) => [digest, at]));
+  let places: ReadonlyMap<string, number> | undefined;
   const parts: ChunkParts = [];
   for (let at = 0; at < list.length;) {
-    const from = places.get(list[at]!);
-    if (from === undefined) {
+    if (parts.length === MOST_SEARCHES) places = new Map(base.map((digest, index) => [digest, index]));
+    const from = places === undefined ? base.indexOf(list[at]!) : (places.get(list[at]!) ?? -1);
+    if (from === -1) {
       parts.push(list[at]!);
       at += 1;
       continue;

@@ -5,5 +5,6 @@ export * from './connection-mismatch.ts';
 export * from './file-set-sum.ts';
 export * from './layout.ts';
 export * from './operation.ts';
+export * from './prelude.ts';
 export * from './read.ts';
 export * from './state.ts';

@@ -8,6 +8,8 @@ export const stateSchema = z.object({
   agentVersion: z.string(),
   /** Names of the supported operations. */
   ops: z.array(z.string()),
+  /** The agent takes applies with a prelude, `withState`, and `validated` for the expected plan. */
+  prelude: z.boolean().optional(),
   /** Full version of the running worker; null while HAProxy does not answer. */
   haproxyVersion: z.string().nullable(),
   master: z.object({ pid: z.int() }).nullable(),
@@ -51,6 +53,10 @@ export const stateSchema = z.object({
   tls: z.object({ leaf: digestSchema, authorities: z.array(digestSchema) }).optional(),
 });
 export type AgentState = z.output<typeof stateSchema>;
+
+/** The answer to an apply with `withState`. Agents of earlier releases leave the state out. */
+export const answerWithStateSchema = applyAnswerSchema.extend({ state: stateSchema.optional() });
+export type AnswerWithState = z.output<typeof answerWithStateSchema>;
 
 const flag = z.enum(['0', '1']).transform((value) => value === '1');
 const count = z

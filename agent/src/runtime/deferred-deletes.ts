@@ -85,7 +85,8 @@ export class DeferredDeletes {
         running: undefined,
       });
     }
-    this.#pump();
+    // The answer to the apply goes first.
+    setImmediate(() => this.#pump());
   }
 
   /** Cancels a delete because the object is needed again. Undefined when it was deleted already, or never pending. */

@@ -1,5 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { compareVersions } from '@haptic/core/tools';
-import { CommandRefused, PAYLOAD_END, quoted, send, type Command } from '../haproxy/command.ts';
+import {
+  CertificatesLocked,
+  CommandRefused,
+  PAYLOAD_END,
+  quoted,
+  send,
+  type Command,
+} from '../haproxy/command.ts';
 import { LONG_EXCHANGE, type WorkerConnection } from '../haproxy/worker-connection.ts';
 
 /** How commands reach the worker. */
@@ -20,11 +28,28 @@ export interface WorkerAccess {
  * @throws SocketFailure when it is unknown which commands were carried out.
  */
 export async function runCommands(commands: readonly Command[], worker: WorkerAccess): Promise<string[]> {
-  const { socket, limits, signal, connection } = worker;
   const replies: string[] = [];
-  for (const line of lines(commands, limits))
-    replies.push(...(await (connection?.send(line) ?? send(socket, line, { ...LONG_EXCHANGE, signal }))));
+  for (const line of lines(commands, worker.limits)) replies.push(...(await runLine(line, worker)));
   return replies;
+}
+
+/** How long a line waits for another client that holds the certificates, milliseconds. */
+const LOCKED_MS = 2_000;
+
+/** Repeats commands that HAProxy refused because of its lock on certificates. Returns the replies to the last attempt. */
+async function runLine(
+  line: readonly Command[],
+  { socket, signal, connection }: WorkerAccess,
+): Promise<string[]> {
+  const deadline = performance.now() + LOCKED_MS;
+  for (let open = line; ; await sleep(1)) {
+    try {
+      return await (connection?.send(open) ?? send(socket, open, { ...LONG_EXCHANGE, signal }));
+    } catch (error) {
+      if (!(error instanceof CertificatesLocked) || performance.now() > deadline) throw error;
+      ({ open } = error);
+    }
+  }
 }
 
 /** Groups commands within the limits; a payload ends its line. */

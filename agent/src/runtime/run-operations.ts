@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Meter, Operation, RuntimeServer } from '@haptic/core/contract';
 import { CommandRefused, orGone, type Command } from '../haproxy/command.ts';
 import { SocketFailure } from '../haproxy/exchange.ts';
@@ -35,11 +33,13 @@ import {
   showCrtList,
 } from './tls-commands.ts';
 
+/** Reads a file of the new plan, for an operation that loads it into the worker. */
+export type Texts = (path: string) => string;
+
 export interface OperationOptions {
   readonly worker: WorkerAccess;
   readonly deferred: DeferredDeletes;
-  /** Of the tree whose contents the operations load into the worker. */
-  readonly folder: string;
+  readonly texts: Texts;
   /** When deferred deletes of map entries are due, by the wall clock in milliseconds. */
   readonly mapKeysDue: number;
   readonly onStep: (step: Step) => void;
@@ -223,7 +223,7 @@ class OperationRun {
   }
 
   #text(path: string): string {
-    return readFileSync(join(this.#options.folder, path), 'utf8');
+    return this.#options.texts(path);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { InBackground } from '../background.ts';
 import { query, send } from '../haproxy/command.ts';
 import { LONG_EXCHANGE } from '../haproxy/worker-connection.ts';
 
@@ -18,9 +19,19 @@ const QUERIES = [
 ] as const;
 
 /** @throws SocketFailure when the worker does not answer or refuses to list, as it does while a certificate changes. */
-export async function workerInventory(socket: string, signal: AbortSignal): Promise<WorkerInventory> {
-  const replies = await send(socket, QUERIES, { ...LONG_EXCHANGE, signal });
-  const [maps = '', servers = '', certificates = ''] = replies;
+export function listWorker(socket: string, signal: AbortSignal): Promise<readonly string[]> {
+  return send(socket, QUERIES, { ...LONG_EXCHANGE, signal });
+}
+
+/** Reads the replies of `listWorker`. */
+export async function workerInventory(
+  [maps = '', states = '', certificates = '']: readonly string[],
+  slowly: InBackground,
+): Promise<WorkerInventory> {
+  const servers = new Set<string>();
+  await slowly(states.matchAll(/^\d+ (\S+) \d+ (\S+) /gm), ([, backend, name]) =>
+    servers.add(`${backend}/${name}`),
+  );
   return {
     maps: new Map(
       [...maps.matchAll(/^\d+ \(([^)]+)\) .* entry_cnt=(\d+)$/gm)].map(([, name = '', count]) => [
@@ -28,9 +39,7 @@ export async function workerInventory(socket: string, signal: AbortSignal): Prom
         Number(count),
       ]),
     ),
-    servers: new Set(
-      [...servers.matchAll(/^\d+ (\S+) \d+ (\S+) /gm)].map(([, backend, name]) => `${backend}/${name}`),
-    ),
+    servers,
     // `*` marks a certificate with an uncommitted change, `#` a heading.
     certificates: new Set(certificates.split('\n').filter((row) => /^[^#*]/.test(row))),
   };

@@ -1,15 +1,19 @@
 import { readFileSync } from 'node:fs';
+import type { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Dispatcher } from 'undici';
 import {
-  applyAnswerSchema,
+  answerWithStateSchema,
   conflictSchema,
   errorAnswerSchema,
   LIMITS,
   readAnswerSchema,
   stateSchema,
+  WITH_PRELUDE,
   type AgentState,
-  type ApplyAnswer,
+  type AnswerWithState,
   type Conflict,
+  type Prelude,
 } from '@haptic/agent/protocol';
 import type { WorkerQuery, WorkerReading } from '@haptic/core/contract';
 import type { z } from 'zod';
@@ -28,9 +32,15 @@ export class AgentUnreachable extends Error {
 
 /** The reply to an apply. After `broken` and `too_large` a repeat would fail as well. */
 export type ApplyReply =
-  | { readonly kind: 'answer'; readonly answer: ApplyAnswer }
+  | { readonly kind: 'answer'; readonly answer: AnswerWithState }
   | { readonly kind: 'conflict'; readonly conflict: Conflict }
   | { readonly kind: 'broken' | 'too_large'; readonly message: string };
+
+/** An apply that is built while its prelude is on the way. */
+interface TwoParts {
+  readonly prelude: Prelude;
+  readonly rest: () => string;
+}
 
 export interface StateRequest {
   readonly plan: boolean;
@@ -42,6 +52,8 @@ export interface StateRequest {
 }
 
 const ANSWER_LIMIT = 1.5 * LIMITS.plan;
+/** Pause after a prelude: all pods get theirs first, and an agent on the same node gets the processor. */
+const PRELUDE_MS = 2;
 /** A person waits for the answer. */
 const READ_MS = 3_000;
 
@@ -77,14 +89,14 @@ export class AgentClient {
     return parse(stateSchema, body);
   }
 
-  async apply(message: string, signal: AbortSignal): Promise<ApplyReply> {
+  async apply(message: string | TwoParts, signal: AbortSignal): Promise<ApplyReply> {
     const timeoutMs = this.#applyTimeout() + 5_000;
     const { status, body } = await this.#call(
-      { method: 'POST', path: '/v1/apply', body: message },
+      { method: 'POST', path: '/v1/apply', body: typeof message === 'string' ? message : streamed(message) },
       timeoutMs,
       signal,
     );
-    if (status === 200) return { kind: 'answer', answer: parse(applyAnswerSchema, body) };
+    if (status === 200) return { kind: 'answer', answer: parse(answerWithStateSchema, body) };
     if (status === 409) return { kind: 'conflict', conflict: parse(conflictSchema, body) };
     if (status === 413) return { kind: 'too_large', message: errorText(status, body) };
     if (status === 422) return { kind: 'broken', message: errorText(status, body) };
@@ -116,7 +128,9 @@ export class AgentClient {
           ...(this.#tokenFile !== undefined && {
             authorization: `Bearer ${readFileSync(this.#tokenFile, 'utf8').trim()}`,
           }),
-          ...(options.body !== undefined && { 'content-type': 'application/json' }),
+          ...(options.body !== undefined && {
+            'content-type': typeof options.body === 'string' ? 'application/json' : WITH_PRELUDE,
+          }),
         },
         headersTimeout: timeoutMs,
         bodyTimeout: 30_000,
@@ -127,6 +141,18 @@ export class AgentClient {
       throw new AgentUnreachable(error instanceof Error ? error.message : String(error), { cause: error });
     }
   }
+}
+
+/** A body that can be sent more than once. The types of undici lack the iterables that it documents. */
+function streamed({ prelude, rest }: TwoParts): Readable {
+  const lines: AsyncIterable<string> = {
+    async *[Symbol.asyncIterator]() {
+      yield `${JSON.stringify(prelude)}\n`;
+      await sleep(PRELUDE_MS);
+      yield rest();
+    },
+  };
+  return lines as Readable;
 }
 
 function parse<S extends z.ZodType>(schema: S, body: unknown): z.output<S> {

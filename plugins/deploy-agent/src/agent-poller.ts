@@ -12,6 +12,8 @@ export interface PollerOptions extends Pick<PluginContext, 'clock' | 'log' | 'me
   readonly plans: KnownPlans;
   /** Called when the pod changes without a write of this process. */
   readonly changed: () => void;
+  /** Whether another controller leads. */
+  readonly standsBy: () => boolean;
   /** Whether the pod is terminating, so that its agent will end. */
   readonly stops: () => boolean;
 }
@@ -37,6 +39,7 @@ export class AgentPoller {
   readonly #asked = Promise.withResolvers<void>();
   #seen = '';
   #nextCheck: number;
+  #isPlanUnread = false;
 
   constructor(options: PollerOptions) {
     const { endpoint, settings, clock } = options;
@@ -63,6 +66,11 @@ export class AgentPoller {
     return this.knowledge.state;
   }
 
+  /** Whether `learnPlan` was put off, and must be called before a deployment. */
+  get isPlanUnread(): boolean {
+    return this.#isPlanUnread;
+  }
+
   /** Polls until the signal aborts, and calls `onState` after each answer. */
   async follow(signal: AbortSignal, onState: (state: AgentState) => void): Promise<void> {
     const { clock, log } = this.#options;
@@ -72,9 +80,12 @@ export class AgentPoller {
         const next = await this.client.state(this.#nextRequest(), signal);
         // An apply was faster than this answer, or the agent lost its files.
         const isStale = next.generation < (this.state?.generation ?? 0);
+        const hasChanged = next.generation > (this.state?.generation ?? Infinity);
         if (isStale) await this.ask(signal);
         else this.#learn(next);
-        await this.learnPlan(signal);
+        // A whole plan takes the agent longer than many applies, so a standby waits for a poll without a change.
+        if (hasChanged && this.#options.standsBy()) this.#isPlanUnread = !this.#recall();
+        else await this.learnPlan(signal);
         failures = 0;
         this.#answered.resolve();
         this.#asked.resolve();
@@ -112,6 +123,14 @@ export class AgentPoller {
     return state;
   }
 
+  /** Takes the state from the answer to an apply, or asks an agent that sends none. @throws AgentUnreachable */
+  async afterApply(state: AgentState | undefined, signal: AbortSignal): Promise<AgentState> {
+    if (state === undefined || state.generation < (this.state?.generation ?? 0))
+      return await this.ask(signal);
+    this.knowledge.learn(state);
+    return state;
+  }
+
   /** Like `ask` with a short time limit, while other pods wait for this one. @throws AgentUnreachable */
   async askBriefly(signal: AbortSignal): Promise<AgentState> {
     const limit = AbortSignal.timeout(BRIEF_MS);
@@ -128,7 +147,11 @@ export class AgentPoller {
 
   /** Requests the stored plan when the pod has a plan that this process does not know. */
   async learnPlan(signal: AbortSignal): Promise<void> {
-    if (this.#recall()) return;
+    if (!this.#recall()) await this.#readPlan(signal);
+    this.#isPlanUnread = false;
+  }
+
+  async #readPlan(signal: AbortSignal): Promise<void> {
     const { plans } = this.#options;
     await plans.reading(async () => {
       // The pod may have received another plan while this waited.

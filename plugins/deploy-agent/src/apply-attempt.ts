@@ -10,6 +10,8 @@ export class ApplyAttempt {
   full = false;
   sendAll = false;
   outbid = false;
+  /** Repeats have no prelude: another agent may answer by then. */
+  isFirst = true;
 
   constructor(order: Order) {
     this.order = order;

@@ -1,16 +1,26 @@
 import { withoutSecretWords, type Clock, type Outcome, type Rendered } from '@haptic/core/contract';
 import { backoff } from '@haptic/core/tools';
-import type { AgentState, ApplyAnswer, ApplyMessage, Conflict } from '@haptic/agent/protocol';
+import type {
+  AgentState,
+  AnswerWithState,
+  ApplyAnswer,
+  ApplyMessage,
+  Conflict,
+  Prelude,
+  Token,
+} from '@haptic/agent/protocol';
 import { AgentUnreachable } from './agent-client.ts';
 import { PAUSES, type AgentPoller } from './agent-poller.ts';
 import { ApplyAttempt } from './apply-attempt.ts';
 import { applyMessage, revertMessage } from './apply-message.ts';
 import { BindFailures, refusedBinds } from './bind-failures.ts';
+import { sumOfPlan } from './file-delta.ts';
 import { KnownBad } from './known-bad.ts';
 import type { KnownPlans } from './known-plans.ts';
 import type { Order } from './order.ts';
 import { bytes, encoded, Oversize, tooLargeMessage } from './oversize.ts';
 import type { PlanChunks } from './plan-chunks.ts';
+import { preludeOf } from './prelude.ts';
 import type { Tokens } from './epoch.ts';
 import { withoutBinds } from './without-binds.ts';
 
@@ -24,6 +34,8 @@ export interface ApplyClientOptions {
   readonly clock: Clock;
 }
 
+/** About the time until a large message has left this process, milliseconds. */
+const SENDING_MS = 200;
 const MAX_ATTEMPTS = 5;
 const TAKEN_OVER: Pick<Outcome, 'result' | 'stage' | 'message'> = {
   result: 'rejected',
@@ -41,8 +53,6 @@ export class ApplyClient {
   #scheduled: Rendered | undefined;
   /** The last plan that the pod accepted. */
   #accepted: Rendered | undefined;
-  /** Digests of the plan chunks that the agent stores. */
-  #keptChunks: ReadonlySet<string> = new Set();
 
   constructor(options: ApplyClientOptions) {
     this.#options = options;
@@ -90,18 +100,22 @@ export class ApplyClient {
       const state = poller.state ?? (await poller.ask(signal));
       const oversize = this.#oversize.messageFor(order.rendered.plan.id, state);
       if (oversize !== undefined) return overLimits(oversize, reasons);
-      const message = this.#message(attempt, state);
-      const sent = encoded(message);
+      const token = this.#token(attempt, state);
+      const prelude = this.#prelude(attempt, state, token);
+      const message = (): ApplyMessage => this.#message(attempt, state, token);
+      const sent = prelude ? { prelude, rest: () => JSON.stringify(message()) } : encoded(message());
       if ('tooLarge' in sent) return this.#tooLarge(sent.tooLarge, attempt, state);
       // Before the request: the agent may report the plan in its state before it answers.
       plans.sent(order.rendered.plan);
-      const reply = await poller.client.apply(sent.text, signal);
+      // Prepares the next delta while HAProxy loads the files.
+      if (order.plan.mode === 'reload') setTimeout(sumOfPlan, SENDING_MS, order.rendered.plan).unref();
+      const reply = await poller.client.apply('text' in sent ? sent.text : sent, signal);
       if (reply.kind === 'conflict') return await this.#settle(reply.conflict, attempt, signal);
       if (reply.kind === 'answer') return await this.#accept(reply.answer, order, signal);
       if (reply.kind === 'broken') return overLimits(reply.message, reasons);
-      const size = bytes(Buffer.byteLength(sent.text));
+      const size = bytes(Buffer.byteLength('text' in sent ? sent.text : sent.rest()));
       return this.#tooLarge(
-        tooLargeMessage(message, size, `the agent says ${reply.message}`),
+        tooLargeMessage(message(), size, `the agent says ${reply.message}`),
         attempt,
         state,
       );
@@ -172,34 +186,53 @@ export class ApplyClient {
     return { result: 'unreachable', reasons, message };
   }
 
-  #message(attempt: ApplyAttempt, state: AgentState): ApplyMessage {
+  #token(attempt: ApplyAttempt, state: AgentState): Token {
     const { order } = attempt;
-    const { tokens, chunks, poller } = this.#options;
+    const { tokens } = this.#options;
     if (attempt.token === undefined) {
       attempt.token = tokens.next(state.token);
       attempt.expect = state.applied;
       // The pod has another baseline than the plan was made for.
       attempt.full ||= order.plan.mode !== 'reload' && order.plan.from !== state.applied;
     }
+    return attempt.token;
+  }
+
+  #prelude(attempt: ApplyAttempt, state: AgentState, token: Token): Prelude | undefined {
+    const { isFirst, full, order } = attempt;
+    const before = this.#accepted?.plan;
+    attempt.isFirst = false;
+    if (!isFirst || full || state.prelude !== true || order.plan.mode !== 'runtime') return undefined;
+    if (before === undefined || before.id !== this.#options.poller.knowledge.runs) return undefined;
+    return preludeOf({ rendered: order.rendered, before, ops: order.plan.ops, token });
+  }
+
+  #message(attempt: ApplyAttempt, state: AgentState, token: Token): ApplyMessage {
+    const { order } = attempt;
+    const { chunks, poller } = this.#options;
     const before = this.#accepted;
     const isBase = !attempt.sendAll && before !== undefined && state.applied === before.plan.id;
     const base = isBase && attempt.missing.size === 0 && !poller.knowledge.hasDrifted ? before : undefined;
     // The agent names what it lacks of a complete set. A pod without any files lacks all of it.
     const sendsAll = attempt.sendAll || state.applied === null || base !== undefined;
     const loads = attempt.full || order.plan.mode === 'reload';
-    return applyMessage({
+    const kept = new Set(
+      sendsAll || before === undefined ? [] : chunks.of(before.plan).map(({ digest }) => digest),
+    );
+    const message = applyMessage({
       rendered: order.rendered,
       protocol: state.protocol,
-      token: attempt.token,
+      token,
       expect: attempt.expect,
       mode: loads ? 'reload' : 'auto',
       changes: attempt.full ? undefined : order.plan,
       validated: order.validated,
       chunks,
-      lacksChunk: (digest) => attempt.sendAll || attempt.missing.has(digest) || !this.#keptChunks.has(digest),
+      lacksChunk: (digest) => attempt.missing.has(digest) || !kept.has(digest),
       before: base,
       lacks: ({ path }) => sendsAll || attempt.missing.has(path),
     });
+    return { validated: order.confirms, ...message, withState: true };
   }
 
   /** Prepares the next attempt after a conflict, or returns why there is none. */
@@ -225,7 +258,7 @@ export class ApplyClient {
     return conflict;
   }
 
-  async #accept(received: ApplyAnswer, { plan, rendered }: Order, signal: AbortSignal): Promise<Result> {
+  async #accept(received: AnswerWithState, { plan, rendered }: Order, signal: AbortSignal): Promise<Result> {
     const { message } = received;
     const answer =
       message === undefined ? received : { ...received, message: withoutSecretWords(message, rendered) };
@@ -238,7 +271,7 @@ export class ApplyClient {
       this.#knownBad.note(rendered.plan.id, answer.message ?? '');
     }
     this.#scheduled = answer.outcome === 'scheduled' ? rendered : undefined;
-    this.learned(await poller.ask(signal));
+    this.learned(await poller.afterApply(received.state, signal));
     poller.noteSeen();
     const reasons = [
       ...plan.reasons,
@@ -272,10 +305,9 @@ export class ApplyClient {
 
   /** Remembers what the agent stores, so that the next message contains only the difference. */
   #noteAccepted({ outcome, planId }: ApplyAnswer, rendered: Rendered): void {
-    const { chunks, poller } = this.#options;
+    const { poller } = this.#options;
     if (outcome === 'rejected' || planId !== rendered.plan.id) return;
     this.#accepted = rendered;
-    this.#keptChunks = new Set(chunks.of(rendered.plan).map(({ digest }) => digest));
     poller.knowledge.repaired();
   }
 }

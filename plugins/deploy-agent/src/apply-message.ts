@@ -1,17 +1,13 @@
 import { isAscii } from 'node:buffer';
-import type { DeployPlan, Rendered, FileEntry, RenderPlan } from '@haptic/core/contract';
+import type { DeployPlan, Rendered } from '@haptic/core/contract';
 import {
   chunkParts,
   type ApplyFile,
   type ApplyMessage,
   type ChunkParts,
   type Token,
-  fileSetDigest,
-  sumOf,
-  withFile,
-  withoutFile,
-  type FileSetSum,
 } from '@haptic/agent/protocol';
+import { fileDelta } from './file-delta.ts';
 import { filePatch, toBase64 } from './file-patch.ts';
 import type { PlanChunk, PlanChunks } from './plan-chunks.ts';
 
@@ -39,9 +35,10 @@ export function applyMessage(options: MessageOptions): ApplyMessage {
   const { plan } = rendered;
   const chunks = options.chunks.of(plan);
   const digests = chunks.map(({ digest }) => digest);
-  const sent = chunks.filter(({ digest }) => lacksChunk(digest));
   const base = options.before?.plan.id === expect ? options.before?.plan : undefined;
   const delta = base && fileDelta(plan, base);
+  const parts = base === undefined ? digests : rangesOf(digests, options.chunks.of(base));
+  const sent = namedChunks(parts, chunks).filter(({ digest }) => lacksChunk(digest));
   return {
     planId: plan.id,
     textId: plan.textId,
@@ -62,10 +59,19 @@ export function applyMessage(options: MessageOptions): ApplyMessage {
     binds: plan.binds.map(({ address }) => ({ address })),
     ...(options.validated && { validated: plan.id }),
     plan: {
-      chunks: base === undefined ? digests : rangesOf(digests, options.chunks.of(base)),
+      chunks: parts,
       data: Object.fromEntries(sent.map(({ digest, bytes }) => [digest, bytes.toString('base64')])),
     },
   };
+}
+
+/** The chunks outside of the ranges. */
+function namedChunks(parts: ChunkParts, chunks: readonly PlanChunk[]): PlanChunk[] {
+  let at = 0;
+  return parts.flatMap((part) => {
+    at += typeof part === 'string' ? 1 : part[1];
+    return typeof part === 'string' ? chunks[at - 1]! : [];
+  });
 }
 
 function rangesOf(digests: readonly string[], base: readonly PlanChunk[]): ChunkParts {
@@ -93,55 +99,4 @@ function contentOf(
 
 function toAscii(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
-}
-
-interface FileDelta {
-  /** New and changed files. */
-  readonly files: readonly FileEntry[];
-  readonly removed: readonly string[];
-  /** Digest of the complete new set. */
-  readonly digest: string;
-}
-
-/** The sum of each plan, from which the sum of the next one is derived. */
-const sums = new WeakMap<RenderPlan, FileSetSum>();
-
-export function fileDelta(next: RenderPlan, before: RenderPlan): FileDelta {
-  const { fresh, gone } = differing(next.files, before.files);
-  const paths = new Set(fresh.map(({ path }) => path));
-  let sum = sums.get(before) ?? sumOf(before.files);
-  sums.set(before, sum);
-  for (const file of gone) sum = withoutFile(sum, file);
-  for (const file of fresh) sum = withFile(sum, file);
-  sums.set(next, sum);
-  return {
-    files: fresh,
-    removed: gone.map(({ path }) => path).filter((path) => !paths.has(path)),
-    digest: fileSetDigest(sum),
-  };
-}
-
-/** Both lists are sorted by path. */
-function differing(
-  next: readonly FileEntry[],
-  before: readonly FileEntry[],
-): { readonly fresh: readonly FileEntry[]; readonly gone: readonly FileEntry[] } {
-  const fresh: FileEntry[] = [];
-  const gone: FileEntry[] = [];
-  let at = 0;
-  for (const file of next) {
-    while (at < before.length && before[at]!.path < file.path) gone.push(before[at++]!);
-    const old = before[at]?.path === file.path ? before[at++] : undefined;
-    if (old !== undefined && sameFile(file, old)) continue;
-    fresh.push(file);
-    if (old !== undefined) gone.push(old);
-  }
-  return { fresh, gone: [...gone, ...before.slice(at)] };
-}
-
-function sameFile(a: FileEntry, b: FileEntry): boolean {
-  return (
-    a === b ||
-    (a.digest === b.digest && a.size === b.size && a.kind === b.kind && a.reloadOnChange === b.reloadOnChange)
-  );
 }

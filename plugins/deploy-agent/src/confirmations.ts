@@ -13,6 +13,7 @@ export interface ConfirmationOptions {
 interface Pending {
   readonly order: Order;
   readonly signal: AbortSignal;
+  readonly notBefore: number;
 }
 
 /** Tells one pod that its plan passed validation after the deployment. Only the newest confirmation is kept, until the pod has received it. */
@@ -26,8 +27,14 @@ export class Confirmations {
     this.#options = options;
   }
 
-  add(order: Order, signal: AbortSignal): void {
-    this.#pending = { order, signal };
+  /** The plan of the confirmation that the pod may not have yet. */
+  get planId(): string | undefined {
+    return this.#pending?.signal.aborted === false ? this.#pending.order.rendered.plan.id : undefined;
+  }
+
+  /** @param waits Gives the next apply a second to carry the confirmation. */
+  add(order: Order, signal: AbortSignal, waits = false): void {
+    this.#pending = { order, signal, notBefore: this.#options.clock.now() + (waits ? PACE_MS : 0) };
     this.resume();
   }
 
@@ -42,8 +49,8 @@ export class Confirmations {
     const { clock, send } = this.#options;
     try {
       for (let pending = this.#pending; pending !== undefined; pending = this.#pending) {
-        const { signal } = pending;
-        const wait = this.#last + PACE_MS - clock.now();
+        const { signal, notBefore } = pending;
+        const wait = Math.max(notBefore, this.#last + PACE_MS) - clock.now();
         // A newer confirmation may replace this one meanwhile.
         if (wait > 0 && !signal.aborted) {
           await clock.sleep(wait, signal).catch(() => {});

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FileEntry, RenderPlan } from '@haptic/core/contract';
 import { fileSetDigest, sumOf } from '@haptic/agent/protocol';
-import { fileDelta } from './apply-message.ts';
+import { fileDelta } from './file-delta.ts';
 
 const sets = fc
   .uniqueArray(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), fc.constantFrom('1', '2')), {

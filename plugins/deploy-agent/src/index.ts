@@ -46,7 +46,8 @@ const deployAgent = definePlugin({
       notify();
     };
     const plans = { plans: new KnownPlans(), chunks: new PlanChunks() };
-    const shared = { ...plans, epoch, settings: () => settings, log, clock, meter, changed };
+    const standsBy = (): boolean => context.tryUse(TERM)?.current().leader === false;
+    const shared = { ...plans, standsBy, epoch, settings: () => settings, log, clock, meter, changed };
     const registry = new PodRegistry({
       open: (endpoint, left) => new PodSession({ ...shared, endpoint, left }),
       log,

@@ -6,6 +6,8 @@ export interface Order {
   readonly rendered: Rendered;
   /** The plan passed validation. */
   readonly validated: boolean;
+  /** Id of an earlier plan that has passed validation since its deployment. */
+  readonly confirms?: string | undefined;
   /** Id of the plan that the core deploys, where the pod gets a variant of it. */
   readonly variantOf?: string;
 }

@@ -11,7 +11,14 @@ export interface PlanChunk {
 }
 
 interface CutChunk extends PlanChunk {
+  /** Of its first row. */
+  readonly key: string;
   readonly rows: readonly Row[];
+}
+
+interface CutPart {
+  readonly rows: readonly Row[];
+  readonly chunks: readonly CutChunk[];
 }
 
 /** On average a chunk has this many rows. The hash of a row decides whether a chunk begins there, so an added row changes one chunk. */
@@ -20,41 +27,51 @@ const ROWS = 32;
 /** Splits plans into chunks. Successive plans share most chunks, which are not compressed again. */
 export class PlanChunks {
   readonly #plans = new WeakMap<RenderPlan, readonly PlanChunk[]>();
-  /** Chunks of the former plan by part and first row. */
-  #last: ReadonlyMap<string, CutChunk> = new Map();
+  /** The parts of the former plan by name. */
+  #last: ReadonlyMap<string, CutPart> = new Map();
 
   of(plan: RenderPlan): readonly PlanChunk[] {
     const known = this.#plans.get(plan);
     if (known !== undefined) return known;
-    const byStart = new Map<string, CutChunk>();
-    const list = [...planParts(plan)].flatMap((part) => this.#cut(part, byStart));
-    this.#last = byStart;
+    const parts = new Map<string, CutPart>();
+    for (const part of planParts(plan)) {
+      const former = this.#last.get(part.name);
+      const chunks = former?.rows === part.rows ? former.chunks : cut(part, former?.chunks ?? []);
+      parts.set(part.name, { rows: part.rows, chunks });
+    }
+    const list = ([] as PlanChunk[]).concat(...parts.values().map(({ chunks }) => chunks));
+    this.#last = parts;
     this.#plans.set(plan, list);
     return list;
   }
-
-  #cut(part: PlanPart, byStart: Map<string, CutChunk>): readonly CutChunk[] {
-    const { name, rows, keyOf } = part;
-    const cut: CutChunk[] = [];
-    for (let at = 0; at < rows.length;) {
-      const id = `${name}\0${keyOf(rows[at]!)}\0${at === 0}`;
-      const known = this.#last.get(id);
-      const chunk =
-        known !== undefined && continues(part, at, known.rows)
-          ? known
-          : build(name, rows.slice(at, endOf(part, at)));
-      byStart.set(id, chunk);
-      cut.push(chunk);
-      at += chunk.rows.length;
-    }
-    return cut;
-  }
 }
 
-function continues({ rows, keyOf }: PlanPart, at: number, known: readonly Row[]): boolean {
-  const end = at + known.length;
-  if (end > rows.length || (end < rows.length && !isStart(keyOf(rows[end]!)))) return false;
-  return known.every((row, index) => sameRow(row, rows[at + index]!));
+/** Follows the former chunks in their order, and searches them only where rows differ. */
+function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
+  const { rows, keyOf } = part;
+  const chunks: CutChunk[] = [];
+  for (let at = 0, next = 0; at < rows.length; at += chunks.at(-1)!.rows.length) {
+    if (!isAt(part, at, former, next)) {
+      const key = keyOf(rows[at]!);
+      next = former.findIndex((chunk) => chunk.key === key);
+      if (!isAt(part, at, former, next)) {
+        chunks.push(build(part.name, key, rows.slice(at, endOf(part, at))));
+        next += 1;
+        continue;
+      }
+    }
+    chunks.push(former[next++]!);
+  }
+  return chunks;
+}
+
+/** Whether the former chunk with this index begins at a row, and ends where a new one would. */
+function isAt({ rows, keyOf }: PlanPart, at: number, former: readonly CutChunk[], index: number): boolean {
+  const known = former[index]?.rows;
+  if (known === undefined || at + known.length > rows.length) return false;
+  for (let row = 0; row < known.length; row += 1) if (!sameRow(known[row]!, rows[at + row]!)) return false;
+  const after = rows[at + known.length];
+  return after === undefined || Object.is(after, former[index + 1]?.rows[0]) || isStart(keyOf(after));
 }
 
 function endOf({ rows, keyOf }: PlanPart, at: number): number {
@@ -63,9 +80,9 @@ function endOf({ rows, keyOf }: PlanPart, at: number): number {
   return end;
 }
 
-/** Unchanged rows are identical objects, except pairs of key and value, which are new arrays each time. */
+/** Unchanged rows are identical objects, except pairs of key and value, which may be new arrays. */
 function sameRow(a: Row, b: Row): boolean {
-  return a === b || (Array.isArray(a) && Array.isArray(b) && a[0] === b[0] && a[1] === b[1]);
+  return Object.is(a, b) || (Array.isArray(a) && Array.isArray(b) && a[0] === b[0] && a[1] === b[1]);
 }
 
 function isStart(key: string): boolean {
@@ -75,7 +92,13 @@ function isStart(key: string): boolean {
   return ((sum ^ (sum >>> 11)) & (ROWS - 1)) === 0;
 }
 
-function build(name: string, rows: readonly Row[]): CutChunk {
-  const bytes = gzipSync(JSON.stringify({ name, rows }), { level: 1 });
-  return { digest: sha256(bytes), bytes, rows };
+function build(name: string, key: string, rows: readonly Row[]): CutChunk {
+  // The default tables take longer to clear than a chunk to compress, and the result would hold a buffer of 16 KiB.
+  const bytes = gzipSync(JSON.stringify({ name, rows }), {
+    level: 1,
+    windowBits: 12,
+    memLevel: 5,
+    chunkSize: 2_048,
+  });
+  return { digest: sha256(bytes), bytes, key, rows };
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { RenderPlan } from '@haptic/core/contract';
+import { rowsOf, type RenderPlan } from '@haptic/core/contract';
 
 /** An element of a list, or a pair of name and element. */
 export type Row = object;
@@ -11,18 +11,21 @@ export interface PlanPart {
   readonly keyOf: (row: Row) => string;
 }
 
-const BY_NAME = ['profiles', 'backends', 'certificates', 'caFiles'] as const;
+const LARGE = ['backends', 'certificates', 'caFiles'] as const;
+const BY_NAME = ['profiles', ...LARGE] as const;
 const keyOfEntry = (row: Row): string => (row as readonly [string, unknown])[0];
 
 /** The parts of a plan. Each can be split at any row. */
 export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
-  const { sections, profiles, backends, maps, crtLists, certificates, caFiles, files, ...head } = plan;
+  const { schema, id, releaseId, textId, binds, sections, profiles, maps, crtLists, files } = plan;
+  // A stored plan is only the baseline of the next deployment, which needs nothing that is published in the cluster.
+  const head = { schema, id, releaseId, textId, binds, k8sResources: [], statuses: [], events: [] };
   const tables = { maps: without(maps, 'entries'), crtLists: without(crtLists, 'lines') };
   yield { name: 'head', rows: [{ ...head, ...tables }], keyOf: () => '' };
   yield { name: 'sections', rows: sections, keyOf: (row) => (row as { readonly name: string }).name };
   yield { name: 'files', rows: files, keyOf: (row) => (row as { readonly path: string }).path };
-  const named = { profiles, backends, certificates, caFiles };
-  for (const name of BY_NAME) yield { name, rows: Object.entries(named[name]), keyOf: keyOfEntry };
+  yield { name: 'profiles', rows: Object.entries(profiles), keyOf: keyOfEntry };
+  for (const name of LARGE) yield { name, rows: rowsOf(plan, name), keyOf: keyOfEntry };
   for (const [path, { entries }] of Object.entries(maps))
     yield { name: `entries ${path}`, rows: entries, keyOf: keyOfEntry };
   for (const [path, { lines }] of Object.entries(crtLists)) {
@@ -54,7 +57,9 @@ export function joinParts(chunks: readonly unknown[]): unknown {
   const rows = new Map<string, unknown[]>();
   for (const chunk of chunks) {
     const { name, rows: more } = chunkSchema.parse(chunk);
-    rows.set(name, [...(rows.get(name) ?? []), ...more]);
+    const all = rows.get(name) ?? [];
+    for (const row of more) all.push(row);
+    rows.set(name, all);
   }
   const of = (name: string): readonly unknown[] => rows.get(name) ?? [];
   const byName = (name: string): object =>

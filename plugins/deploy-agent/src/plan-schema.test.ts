@@ -67,13 +67,15 @@ function stored(value: unknown): StoredPlan {
 
 const single = (bytes: Buffer): StoredPlan => ({ chunks: ['x'], data: { x: bytes.toString('base64') } });
 
-test('a stored plan is restored unchanged', () => {
-  expect(readStoredPlan(stored(plan), digest)).toEqual(plan);
+const unpublished = { ...plan, k8sResources: [], statuses: [], events: [] };
+
+test('a stored plan is restored without what is published in the cluster', () => {
+  expect(readStoredPlan(stored(plan), digest)).toEqual(unpublished);
 });
 
 test('fields that a later release adds are left out', () => {
-  const later = { ...plan, later: 1, events: [{ ...plan.events[0], object: { ...object, later: 1 } }] };
-  expect(readStoredPlan(stored(later), digest)).toEqual(plan);
+  const later = { ...plan, sections: plan.sections.map((section) => ({ ...section, later: 1 })) };
+  expect(readStoredPlan(stored(later), digest)).toEqual(unpublished);
 });
 
 test.each([

@@ -84,10 +84,10 @@ export class PodSession {
     return this.#poller.knowledge.paths;
   }
 
-  /** Pods of the same kind get the same render. Undefined before the first answer. */
+  /** A deployment is planned again when this has changed meanwhile. Undefined before the first answer. */
   get kind(): string | undefined {
     const { paths, version } = this;
-    return paths && JSON.stringify([version, paths.base, paths.workerSocket]);
+    return paths && JSON.stringify([version, paths.base, paths.workerSocket, this.isPlanUnread]);
   }
 
   /** The plan that its worker is in step with. */
@@ -123,6 +123,17 @@ export class PodSession {
     this.#poller.report();
   }
 
+  /** Whether the pod has a plan of the former leader that this process has not read yet. */
+  get isPlanUnread(): boolean {
+    return this.#poller.isPlanUnread;
+  }
+
+  /** @throws AgentUnreachable */
+  async readPlan(signal: AbortSignal): Promise<void> {
+    await this.#poller.learnPlan(this.#bounded(signal));
+    this.#poller.report();
+  }
+
   /** Checks that the agent answers, before other pods wait for this one. @throws AgentUnreachable */
   async answersNow(signal: AbortSignal): Promise<void> {
     await this.#poller.askBriefly(this.#bounded(signal));
@@ -153,7 +164,9 @@ export class PodSession {
 
   /** Tells the pod that the plan which it runs passed validation, so that it becomes the last known good. */
   confirm(rendered: Rendered, signal: AbortSignal): void {
-    this.#confirmations.add({ plan: noopPlan(this.name, rendered), rendered, validated: true }, signal);
+    if (this.#confirmations.planId === rendered.plan.id) return;
+    const order = { plan: noopPlan(this.name, rendered), rendered, validated: true };
+    this.#confirmations.add(order, signal, this.state?.prelude === true);
   }
 
   /** See `ApplyClient.bindable`. */
@@ -165,7 +178,7 @@ export class PodSession {
     // The plan is deployed again on purpose.
     this.#rolledBack.delete(order.rendered.plan.id);
     return await this.#write(signal, async (bounded) => {
-      const result = await this.#client.apply(order, bounded);
+      const result = await this.#client.apply({ ...order, confirms: this.#confirmations.planId }, bounded);
       // From now on the agent refuses older requests that are still on their way.
       if (result.result !== 'unreachable') this.#rolledBack.clear();
       return result;

@@ -78,7 +78,7 @@ export class AgentRelay {
   }
 
   #took(asked: Buffer, answered: Buffer): void {
-    const { token, planId } = Apply.parse(JSON.parse(asked.toString()));
+    const { token, planId } = Apply.parse(JSON.parse(asked.toString().split('\n').at(-1)!));
     const answer = applyAnswerSchema.parse(JSON.parse(answered.toString()));
     if (answer.outcome === 'rejected') return;
     this.#note({ ...this.#who, epoch: token.epoch, planId, generation: answer.generation });

@@ -148,7 +148,10 @@ export class Rollout {
       }
       // No `await` for a pod that answers: the decision about one pod affects the next one.
       if (session.state === undefined) await session.reach(signal);
-      if (kinds.get(session.id) !== session.kind) return queued(pod, [...reasons, 'answered_meanwhile']);
+      const { isPlanUnread } = session;
+      if (isPlanUnread) await session.readPlan(signal);
+      if (isPlanUnread || kinds.get(session.id) !== session.kind)
+        return queued(pod, [...reasons, 'answered_meanwhile']);
       if (session.stops) return await this.#deployLast(session, order, signal);
       const entry = this.#waves.enter(waveOrder(order, session));
       if (entry.kind === 'queued') {

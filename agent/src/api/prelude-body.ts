@@ -1,0 +1,38 @@
+import type { Readable } from 'node:stream';
+import { errorCodes } from 'fastify';
+import { LIMITS, preludeSchema, type Prelude } from '../protocol/index.ts';
+
+const LINE_END = 10;
+
+/** Reads a body of two lines, and returns the second one. `begin` gets the first one as soon as it has arrived. */
+export async function readAfterPrelude(
+  body: Readable,
+  begin: (prelude: Prelude) => Promise<void>,
+): Promise<unknown> {
+  let chunks: Buffer[] = [];
+  let size = 0;
+  let hasBegun = false;
+  // The connection stays open for the answer to an error.
+  for await (const chunk of body.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    size += chunk.byteLength;
+    if (size > LIMITS.body) throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE();
+    const end = hasBegun ? -1 : chunk.indexOf(LINE_END);
+    if (end !== -1) {
+      // The apply has the same fields, and its answer names their problems.
+      const prelude = preludeSchema.safeParse(parse([...chunks, chunk.subarray(0, end)]));
+      if (prelude.success) await begin(prelude.data);
+      [hasBegun, chunks] = [true, []];
+    }
+    chunks.push(chunk.subarray(end + 1));
+  }
+  return parse(chunks);
+}
+
+function parse(chunks: readonly Buffer[]): unknown {
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString());
+  } catch {
+    // The message of the parser may quote a private key.
+    throw Object.assign(new Error('expected two lines of JSON: a prelude and an apply'), { statusCode: 400 });
+  }
+}

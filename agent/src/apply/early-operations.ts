@@ -1,0 +1,115 @@
+import type { Clock, Operation } from '@haptic/core/contract';
+import type { ApplyAnswer, ApplyRequest, Prelude } from '../protocol/index.ts';
+import type { RunResult } from '../runtime/run-operations.ts';
+import type { Fence } from './fence.ts';
+import type { TransactionOptions } from './transactions.ts';
+import { readOperations } from './incoming.ts';
+import { ReloadSchedule } from './reload-schedule.ts';
+import { supportedOperations } from './supported-operations.ts';
+import type { Observation } from './worker-watch.ts';
+
+/** How long operations stay without their files, milliseconds. A controller repeats an interrupted apply sooner. */
+const FILES_MS = 5_000;
+
+export interface EarlyOptions extends Omit<TransactionOptions, 'reloads'> {
+  readonly fence: Fence;
+  readonly clock: Clock;
+  /** Whether a plugin must see each complete apply first. */
+  readonly hasVerifiers: () => boolean;
+}
+
+/** Operations that ran before their apply arrived. */
+export interface Early {
+  /** The worker before the operations. */
+  readonly observed: Observation;
+  readonly result: RunResult;
+}
+
+/** Runs the operations of a prelude, and keeps the result for its apply. Never called concurrently with an apply. */
+export class EarlyOperations {
+  readonly #options: EarlyOptions;
+  readonly #reload: () => void;
+  readonly #deadline: ReloadSchedule;
+  #last: (Early & { readonly key: string }) | undefined;
+  /** The files of the last apply could not be written. */
+  #isFailing = false;
+
+  /** @param reload Schedules a reload of the files in place. */
+  constructor(options: EarlyOptions, reload: () => void) {
+    this.#options = options;
+    this.#reload = reload;
+    this.#deadline = new ReloadSchedule(options.clock, options.signal);
+  }
+
+  /** Does nothing where the apply may be rejected: only a reload takes operations back. */
+  async run(prelude: Prelude): Promise<void> {
+    const { trees, fence, loader, watch, signal, hasVerifiers } = this.#options;
+    const current = trees.pointer('current');
+    if (this.#isFailing || hasVerifiers() || current?.record.planId !== prelude.expect) return;
+    if (fence.judge(prelude, prelude.expect).kind !== 'pass') return;
+    if (loader.knownBad.messageOf(prelude.planId) !== undefined || !trees.hasRoomFor(prelude.writes)) return;
+    const problems: string[] = [];
+    const ops = readOperations('ops', prelude.ops, problems);
+    if (problems.length > 0 || ops.length === 0) return;
+    const observed = await watch.connectWorker(signal);
+    try {
+      const supported: readonly string[] = supportedOperations(observed.worker?.version);
+      if (observed.record?.treeId === current.id && prelude.ops.every(({ op }) => supported.includes(op)))
+        await this.#operate(prelude, ops, observed);
+    } finally {
+      observed.connection?.end();
+    }
+  }
+
+  async #operate(prelude: Prelude, ops: readonly Operation[], observed: Observation): Promise<void> {
+    const { fence, changes, log, onStep } = this.#options;
+    try {
+      fence.enter(prelude);
+      // After a crash from here on, the next start reloads the files that are in place.
+      changes.forget();
+    } catch (error) {
+      log.warn({ err: error }, 'cannot record operations; they wait for their files');
+      return;
+    }
+    onStep('announced');
+    const result = await changes.run(ops, (path) => textOf(prelude, path), observed);
+    this.#last = { key: keyOf(prelude), observed, result };
+    this.#deadline.set(FILES_MS, () => this.#takeBack());
+  }
+
+  /** Whether operations wait for their files. */
+  get isPending(): boolean {
+    return this.#last !== undefined;
+  }
+
+  /** The result of the prelude of this request, if that ran. */
+  of(request: ApplyRequest): Early | undefined {
+    return request.mode === 'auto' && this.#last?.key === keyOf(request) ? this.#last : undefined;
+  }
+
+  /** Called after each apply. */
+  ended({ outcome, stage }: ApplyAnswer): void {
+    if (outcome !== 'noop') this.#isFailing = stage === 'stage';
+    this.#deadline.cancel();
+    if (outcome === 'rejected') this.#takeBack();
+    this.#last = undefined;
+  }
+
+  #takeBack(): void {
+    const { record, log } = this.#options;
+    if (this.#last !== undefined && record.value?.treeId === null) {
+      log.warn({}, 'operations ran, but their files are not in place; reloading the former files');
+      this.#reload();
+    }
+    this.#last = undefined;
+  }
+}
+
+function keyOf({ planId, token, expect, ops }: Prelude | ApplyRequest): string {
+  return JSON.stringify([planId, token.epoch, token.seq, expect, ops]);
+}
+
+function textOf({ texts }: Prelude, path: string): string {
+  if (!Object.hasOwn(texts, path)) throw new Error(`the prelude lacks the text of ${path}`);
+  return texts[path]!;
+}

@@ -1,0 +1,48 @@
+import { SocketFailure } from './exchange.ts';
+import { hasInteractiveMode, WorkerConnection } from './worker-connection.ts';
+import { workerIdentity, type WorkerIdentity } from './worker-socket.ts';
+
+/** An open connection keeps a replaced worker alive, and HAProxy closes an idle one after ten seconds. Milliseconds. */
+const RENEW_MS = 500;
+
+/**
+ * A connection to the worker that waits for the next operations, since connecting takes longer than they do. It may lead to a
+ * replaced worker, so `renew` must confirm the worker after each use.
+ */
+export class ReadyConnection {
+  readonly #path: string;
+  readonly #signal: AbortSignal;
+  #ready: { readonly connection: WorkerConnection; readonly since: number } | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(path: string, signal: AbortSignal) {
+    this.#path = path;
+    this.#signal = signal;
+  }
+
+  /** The caller closes the connection. */
+  take(): WorkerConnection | undefined {
+    const ready = this.#ready;
+    this.#ready = undefined;
+    clearTimeout(this.#timer);
+    if (ready?.connection.isOpen && performance.now() - ready.since < 2 * RENEW_MS) return ready.connection;
+    ready?.connection.end();
+    return undefined;
+  }
+
+  /** Connects anew, and returns the worker that answers. */
+  async renew(version: string): Promise<WorkerIdentity | undefined> {
+    this.take()?.end();
+    try {
+      if (!hasInteractiveMode(version)) return await workerIdentity(this.#path, this.#signal);
+      const connection = await WorkerConnection.open(this.#path, this.#signal);
+      this.take()?.end();
+      this.#ready = { connection, since: performance.now() };
+      this.#timer = setTimeout(() => void this.renew(version), RENEW_MS).unref();
+      return connection.identity;
+    } catch (error) {
+      if (error instanceof SocketFailure) return undefined;
+      throw error;
+    }
+  }
+}

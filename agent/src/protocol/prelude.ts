@@ -1,0 +1,19 @@
+import { z } from 'zod';
+import { applyRequestSchema } from './apply.ts';
+
+/** The content type of an apply in two lines of JSON: the prelude, then the complete apply. */
+export const WITH_PRELUDE = 'application/x-ndjson';
+
+/**
+ * The operations of an apply, sent while the controller still computes digests and patches. The agent may run them at once. The apply
+ * repeats them, so it has the same result when the agent ignores the prelude.
+ */
+export const preludeSchema = applyRequestSchema
+  .pick({ planId: true, token: true, expect: true, ops: true })
+  .extend({
+    /** By path, the files that the operations load into the worker. */
+    texts: z.record(z.string(), z.string()),
+    /** At most this much changes on the disk. */
+    writes: z.object({ files: z.int().min(0), bytes: z.int().min(0) }),
+  });
+export type Prelude = z.output<typeof preludeSchema>;

@@ -1,0 +1,40 @@
+import type { Operation, Rendered, RenderPlan } from '@haptic/core/contract';
+import type { Prelude, Token } from '@haptic/agent/protocol';
+import { LIMITS } from '@haptic/agent/protocol';
+import { replacedFiles } from './file-delta.ts';
+
+/** Larger changes get no prelude: their apply might exceed the limit of the agent after the operations ran. Bytes. */
+const LARGEST = LIMITS.body / 4;
+
+interface PreludeOptions {
+  readonly rendered: Rendered;
+  /** The plan that the agent has. */
+  readonly before: RenderPlan;
+  readonly ops: readonly Operation[];
+  readonly token: Token;
+}
+
+/** The prelude of an apply without a reload. It needs no digest of a file, so its cost does not grow with the files. */
+export function preludeOf({ rendered, before, ops, token }: PreludeOptions): Prelude | undefined {
+  const { plan, files } = rendered;
+  const { fresh } = replacedFiles(plan.files, before.files);
+  const writes = { files: fresh.length, bytes: fresh.reduce((sum, { size }) => sum + size, 0) };
+  if (ops.length === 0 || writes.bytes > LARGEST) return undefined;
+  const texts = ops
+    .flatMap(loadedFile)
+    .map((path) => [path, Buffer.from(files.read(path)).toString()] as const);
+  return {
+    planId: plan.id,
+    token,
+    expect: before.id,
+    ops: [...ops],
+    texts: Object.fromEntries(texts),
+    writes,
+  };
+}
+
+/** The file whose text an operation loads into the worker. */
+function loadedFile(operation: Operation): readonly string[] {
+  if (operation.op === 'map.replace') return [operation.map];
+  return 'path' in operation && !operation.op.endsWith('.del') ? [operation.path] : [];
+}
