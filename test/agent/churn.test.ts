@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { startLoad, type ClientGroup, type LoadReport } from '../haproxy/load/index.ts';
 import { until } from '../haproxy/until.ts';
-import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, forNewestAnd, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { authorityPem } from './certificates.ts';
 import { CHANGES, ChurnWorld } from './churn-world.ts';
 import { Deployer, sparesFor } from './deployer.ts';
@@ -77,7 +77,9 @@ forNewestAnd('3.2', (haproxy) => {
       console.info(`HAProxy ${haproxy.minor}: ${words}`);
     },
   );
+});
 
+forEachVersion((haproxy) => {
   test(
     'the test detects an agent that does not wait for the last requests of a server',
     { timeout: 60_000 + applies * 5_000 },
@@ -86,4 +88,4 @@ forNewestAnd('3.2', (haproxy) => {
       expect(report.failed, JSON.stringify(report)).toBeGreaterThan(0);
     },
   );
-});
+}, versionsOfOwnLogic);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { applyOf, planIdOf, type Files } from './plan.ts';
 import { Pod } from './pod.ts';
 
@@ -33,7 +33,7 @@ async function controller(
   return accepted;
 }
 
-forNewestAnd('3.2', ({ binary }) => {
+forEachVersion(({ binary }) => {
   test('applies of concurrent controllers are carried out one after the other, and older controllers stop', async () => {
     const pod = await Pod.create(binary);
     await pod.startHaproxy();
@@ -56,4 +56,4 @@ forNewestAnd('3.2', ({ binary }) => {
     expect(all[1].length + all[2].length).toBeGreaterThanOrEqual(20);
     expect(await pod.state('verify=1')).toMatchObject({ applied: before, inStep: true, drift: [] });
   });
-});
+}, versionsOfOwnLogic);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { STEPS } from '../../agent/src/steps.ts';
 import { traffic } from '../haproxy/traffic.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { pointsOf, stepOf, textsForFaults, type Point } from './fault-points.ts';
 import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
@@ -50,7 +50,7 @@ async function killAt(faulty: FaultyPod, { scenario, at }: Point): Promise<boole
   return true;
 }
 
-forNewestAnd('3.2', ({ binary, minor }) => {
+forEachVersion(({ binary, minor }) => {
   test(
     'an agent that is killed at any step of an apply loses nothing',
     { timeout: isSoak ? 3_600_000 : 600_000 },
@@ -73,4 +73,4 @@ forNewestAnd('3.2', ({ binary, minor }) => {
       expect(missed.length, missed.join(', ')).toBeLessThanOrEqual(tried.length / 10);
     },
   );
-});
+}, versionsOfOwnLogic);

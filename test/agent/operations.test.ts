@@ -6,7 +6,7 @@ import { isSupportedBy, type Rendered } from '@haptic/core/contract';
 import { origin } from '../haproxy/origin.ts';
 import { rawRequest, request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { authorityOf, authorityPem, pemFor } from './certificates.ts';
 import { Deployer } from './deployer.ts';
 import { Pod } from './pod.ts';
@@ -207,7 +207,7 @@ forNewestAnd('3.2', ({ binary }) => {
   });
 });
 
-forNewestAnd('3.2', ({ binary }) => {
+forEachVersion(({ binary }) => {
   test('endpoints change at once while a reload is scheduled', async () => {
     const { pod, deployer } = await runningPod(binary, { 'reload-interval-min': '4000' });
     const served = await origin('served');
@@ -331,4 +331,4 @@ forNewestAnd('3.2', ({ binary }) => {
     }
     expect(await pod.state()).toMatchObject({ applied: null, token: null });
   });
-});
+}, versionsOfOwnLogic);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { origin, type Origin } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { fleetPod, startFleet } from './fleet.ts';
 import type { Pod } from './pod.ts';
 import type { World } from './world.ts';
@@ -19,7 +19,7 @@ async function answerOf({ port }: Pod, host = 'a.test'): Promise<string> {
 
 const LONG = { deadlineMs: 30_000 };
 
-forNewestAnd('3.2', ({ binary }) => {
+forEachVersion(({ binary }) => {
   test('pods that did not load a refused plan return from it, and get the newest endpoints', async () => {
     const [one, two] = [await origin('one'), await origin('two')];
     const started = await Promise.all([0, 1].map(() => fleetPod(binary)));
@@ -117,4 +117,4 @@ forNewestAnd('3.2', ({ binary }) => {
     await until(async () => (await pod.state('plan=0')).lkg === last.plan.id, LONG);
     expect((await pod.state()).running).toBe(first.plan.id);
   });
-});
+}, versionsOfOwnLogic);

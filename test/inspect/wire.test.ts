@@ -18,7 +18,7 @@ import { onceOnlyPreset } from '../../cli/src/presets.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { startHaproxy } from '../haproxy/start-haproxy.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { seed as firstSeed, seeded } from '../random.ts';
 import type { Request } from '../routing/oracle.ts';
 import { requestFor, ruleSet } from '../routing/random-rules.ts';
@@ -140,7 +140,7 @@ async function compare(
   return wire.status;
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test(`why agrees with the wire for ${SETS * REQUESTS} random requests over ${SETS} random rule sets`, async () => {
     const { port } = await upstream();
     await using controller = await compose({

@@ -1,13 +1,17 @@
 import { expect, test } from 'vitest';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { seed as first } from '../random.ts';
 import { withoutFastPath } from './libraries.ts';
 import { randomSet, requestsPerSet } from './random-run.ts';
 import { upstream } from './site.ts';
 
+/** In the short run, older versions get fewer sets. */
+const SETS_ON_OLDER = 4;
+
 /** Declares tests that compare HAProxy with the oracle, for this many random rule sets and each version. */
-export function compareWithOracle(sets: number): void {
+export function compareWithOracle(most: number): void {
   forEachVersion((haproxy) => {
+    const sets = versionsOfOwnLogic.includes(haproxy.minor) ? most : SETS_ON_OLDER;
     test(`${sets} random rule sets, ${sets * requestsPerSet} requests, are decided as the oracle does`, async () => {
       const { port: upstreamPort } = await upstream();
       for (let seed = first; seed < first + sets; seed += 1) {

@@ -56,7 +56,8 @@ forEachVersion(
       return { ...result, report: JSON.parse(result.stdout || '{}') as Report };
     }
 
-    test.each(Object.entries(rules))('the shipped tests pass with %s', async (_name, templates) => {
+    test(`the shipped tests pass with ${Object.keys(rules).join(', ')}`, async () => {
+      const templates = Object.values(rules).join('');
       const { exitCode, stderr, report } = await validate(`  templateSnippets:\n${templates}`);
       expect({ exitCode, stderr, report }).toMatchObject({
         exitCode: 0,

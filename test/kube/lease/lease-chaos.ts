@@ -80,12 +80,14 @@ const faults: Readonly<Record<string, Fault>> = {
 export interface LeaseNumbers {
   /** Each fault in turn, this often. */
   readonly rounds: number;
+  /** One test for each of these numbers of candidates. */
+  readonly candidates: readonly number[];
 }
 
 /** Candidates in processes of their own, since only a process can be made to stand still. */
-export function declareLeaseChaos({ rounds }: LeaseNumbers): void {
+export function declareLeaseChaos({ rounds, candidates }: LeaseNumbers): void {
   withOwnClusters((start) => {
-    test.each([2, 3])(
+    test.each(candidates)(
       'of %d candidates one leads, whatever happens',
       async (count) => {
         const cluster = await start({ controllers: false });
