@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
-import { missingFlags } from '../../cli/src/small-process.ts';
 import type { Running } from '../../test/e2e/haptic-process.ts';
 import { freePort } from '../../test/haproxy/free-port.ts';
 import { runtimeCommand } from '../../test/haproxy/runtime-command.ts';
 import { configObject, libraryObjects } from '../../test/kube/e2e/installation.ts';
 import type { World } from '../../test/kube/e2e/world.ts';
 import { counted } from '../../test/kube/scale/metrics.ts';
+import { installedCommand } from '../../test/program/index.ts';
 import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { startTraefik, TRAEFIK_VERSION, traefikBinary } from './traefik.ts';
 
@@ -45,7 +45,7 @@ interface Additions {
   readonly plugins?: readonly object[];
 }
 
-export function haptic(version: string, { nodeArgs: more = [], plugins = [] }: Additions = {}): Subject {
+export function haptic(version: string, additions: Additions = {}): Subject {
   return {
     name: `HAPTIC, HAProxy ${version}`,
     classController: 'haproxy-haptic.org/ingress-controller',
@@ -54,10 +54,6 @@ export function haptic(version: string, { nodeArgs: more = [], plugins = [] }: A
       await install(world);
       const pod = await world.startPod('haproxy-0', haproxy);
       const kubeconfig = await world.controllerKubeconfig();
-      const nodeArgs = missingFlags('run', 'main.js', {
-        execArgv: [],
-        nodeOptions: process.env['NODE_OPTIONS'] ?? '',
-      });
       const reload = async (): Promise<void> => {
         const answer = await runtimeCommand(join(dirname(pod.socketPath), 'master.sock'), 'reload');
         if (!answer.includes('Success=1')) throw new Error(`HAProxy did not reload: ${answer}`);
@@ -66,8 +62,8 @@ export function haptic(version: string, { nodeArgs: more = [], plugins = [] }: A
         const controller = await world.startController([pod], {
           haproxy,
           kubeconfig,
-          nodeArgs: [...nodeArgs, ...more],
-          plugins,
+          haptic: installedCommand,
+          ...additions,
         });
         const reloads = (): Promise<number> => counted(controller, 'haptic_haproxy_reloads_total');
         return { controller, haproxy: { reloads, reload } };

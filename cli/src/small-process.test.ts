@@ -24,5 +24,10 @@ test.each([
   [{ ...none, execArgv: ['--max_semi_space_size=64'] }],
   [{ ...none, nodeOptions: ' --enable-source-maps  --max-semi-space-size=64' }],
 ])('what an operator has set stays: %j', (settings) => {
-  expect(missingFlags('run', 'dist/main.js', settings)).toEqual([]);
+  expect(missingFlags('run', 'dist/main.js', settings).join()).not.toContain('semi-space');
+});
+
+test('a heap of a given size grows as Node.js decides', () => {
+  const settings = { ...none, nodeOptions: '--max-old-space-size=2048' };
+  expect(missingFlags('run', 'dist/main.js', settings).join()).not.toMatch(/growing|old-space/);
 });

@@ -15,8 +15,17 @@ const AGENT: Memory = {
   env: { MALLOC_ARENA_MAX: '1', MALLOC_TRIM_THRESHOLD_: '131072', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
-/** The controller reads all objects of a cluster at start. They live long, so a large young generation only holds garbage. */
-const CONTROLLER: Memory = { flags: ['--max-semi-space-size=8'], env: { MALLOC_ARENA_MAX: '2' } };
+/** By default V8 lets the heap grow to four times what lives. Below the initial size it makes no full collections, which helps the start. */
+const OLD_GENERATION = ['--heap-growing-percent=30', '--initial-old-space-size=96'];
+
+/**
+ * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds garbage. The fixed
+ * threshold returns the buffers of large files to the system.
+ */
+const CONTROLLER: Memory = {
+  flags: ['--max-semi-space-size=8', ...OLD_GENERATION],
+  env: { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' },
+};
 
 const COMMANDS: ReadonlyMap<string, Memory> = new Map([
   ['agent', AGENT],
@@ -32,6 +41,8 @@ export function missingFlags(
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
   // Node.js parses TypeScript with WebAssembly, which needs compiled code.
   if (main.endsWith('.ts')) given.add('--lite-mode');
+  // NODE_OPTIONS does not accept these flags, so the size of the heap stands for them.
+  if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   return COMMANDS.get(command ?? '')?.flags.filter((flag) => !given.has(nameOf(flag))) ?? [];
 }
 
@@ -46,6 +57,8 @@ function nameOf(flag: string): string {
  */
 export function becomeSmall(main: string, args: readonly string[]): void {
   const [command] = args;
+  // Renders keep small buffers for long, and each would hold its whole pool of 64 KiB.
+  if (command === 'run') Buffer.poolSize = 0;
   const flags = missingFlags(command, main, {
     execArgv: process.execArgv,
     nodeOptions: process.env['NODE_OPTIONS'] ?? '',

@@ -13,7 +13,11 @@ test('the controller replaces its process once, by one with settings for less me
   expect(await running.ended).toBe(2);
   const [first, second, ...words] = running.stderr().split('\n');
   expect(JSON.parse(first!)).toEqual([running.pid, settings, args]);
-  expect(JSON.parse(second!)).toEqual([running.pid, [...settings, '--max-semi-space-size=8'], args]);
+  expect(JSON.parse(second!)).toEqual([
+    running.pid,
+    expect.arrayContaining([...settings, '--max-semi-space-size=8']),
+    args,
+  ]);
   // The program runs only after the replacement.
   expect(words.join('\n')).toContain(join(at.dir, 'none'));
 });

@@ -89,6 +89,12 @@ export const hapticCommand: readonly [string, ...string[]] = [process.execPath, 
 export const leanCommand: typeof hapticCommand =
   process.env['HAPTIC_SOAK'] === '1' ? hapticCommand : [process.execPath, join(folder, 'lean', COMMAND)];
 
+/** The command as it is installed, with the restart of Node.js for memory settings. For measurements. */
+export const installedCommand: typeof hapticCommand = [
+  process.execPath,
+  join(folder, 'dist/program/main.js'),
+];
+
 /** The command that starts a program of `test/agent/programs`. */
 export function agentProgram(name: string): readonly [string, ...string[]] {
   return [process.execPath, join(folder, 'dist/program', `${name}.js`)];

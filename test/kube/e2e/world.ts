@@ -200,6 +200,7 @@ export class World {
       kubeconfig,
       args = [],
       nodeArgs = [],
+      haptic = hapticCommand,
       deployAgent,
       plugins: more = [],
     }: {
@@ -208,6 +209,7 @@ export class World {
       kubeconfig?: string;
       args?: readonly string[];
       nodeArgs?: readonly string[];
+      haptic?: typeof hapticCommand;
       /** Options of `deploy-agent` if the controller discovers its pods. */
       deployAgent?: object;
       /** Plugins in the host configuration. */
@@ -227,6 +229,7 @@ export class World {
     const flags = [`--namespace=${this.namespace}`, `--host-config=${hostConfig}`, `--haproxy=${haproxy}`];
     const running = await this.#start(['run', `--kubeconfig=${user}`, ...flags, ...args], {
       nodeArgs,
+      haptic,
     });
     const log = jsonLines(() => running.stdout()) as () => readonly LogLine[];
     const untilLogged = (message: string | RegExp): Promise<void> =>
@@ -245,12 +248,14 @@ export class World {
     {
       nodeArgs = [],
       launcher = [],
+      haptic = hapticCommand,
     }: {
       readonly nodeArgs?: readonly string[];
+      readonly haptic?: typeof hapticCommand;
       readonly launcher?: readonly string[];
     } = {},
   ): Promise<Running> {
-    const [node, ...program] = hapticCommand;
+    const [node, ...program] = haptic;
     const [command = '', ...words] = [...launcher, node, ...nodeArgs, ...program, ...args];
     return start(command, words, await place());
   }
