@@ -8,7 +8,7 @@ import {
   type Served,
   type StoreView,
 } from '@haptic/core/contract';
-import { objectRef, quoted } from '@haptic/routing';
+import { Input, lastResult, ListInput, objectRef, perObject, quoted } from '@haptic/routing';
 
 const DEFAULT_CLASS = 'ingressclass.kubernetes.io/is-default-class';
 const LEGACY_CLASS = 'kubernetes.io/ingress.class';
@@ -161,33 +161,30 @@ const NOTHING: Served = { objects: [], unavailable: [] };
 
 /** The Ingresses whose status gets the addresses of HAProxy. */
 export function reachableIngresses(options: ClassOptions): ReachableKind {
-  const answers = new WeakMap<StoreView, Served>();
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
     resources: 'ingresses',
-    served(view) {
-      let answer = answers.get(view);
-      if (answer === undefined) {
-        answer = view.watches.includes('ingresses') ? servedBy(view, options) : NOTHING;
-        answers.set(view, answer);
-      }
-      return answer;
-    },
+    served: perObject(servedBy(options)),
   };
 }
 
-function servedBy(view: StoreView, options: ClassOptions): Served {
-  const classes = new IngressClasses(view.watch('ingressclasses').list(), options);
-  const ingresses = view.watch('ingresses');
+function servedBy(options: ClassOptions): (view: StoreView) => Served {
+  const [all, classes] = [new ListInput<KubeObject>(), new Input<IngressClasses>()];
+  const classesOf = lastResult((objects: readonly KubeObject[]) => new IngressClasses(objects, options));
   const isOwn = (object: KubeObject): boolean =>
-    classes.isOwn(object) && classes.takeover(object) !== 'shadow';
-  const objects = ingresses.list().filter(isOwn);
-  const adopted = new Set(objects.filter((object) => classes.takeover(object) === 'adopt'));
-  return {
-    objects,
-    ...(adopted.size > 0 && { adopted }),
-    unavailable: ingresses.unavailable().filter(isOwn),
+    classes.value.isOwn(object) && classes.value.takeover(object) !== 'shadow';
+  const own = all.filter(isOwn);
+  const adopted = own.filter((object) => classes.value.takeover(object) === 'adopt');
+  return (view) => {
+    if (!view.watches.includes('ingresses')) return NOTHING;
+    classes.set(classesOf(view.watch('ingressclasses').list()));
+    all.set(view.watch('ingresses').list());
+    return {
+      objects: own.toArray(),
+      ...(adopted.toArray().length > 0 && { adopted: new Set(adopted.toArray()) }),
+      unavailable: view.watch('ingresses').unavailable().filter(isOwn),
+    };
   };
 }
 

@@ -1,6 +1,8 @@
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
 import {
+  NONE,
   objectRef,
+  orBefore,
   parseHost,
   quoted,
   type HostPattern,
@@ -41,13 +43,21 @@ export function translate(
   const routes = rules.flatMap(({ rule, index, host, path, backend }) => {
     const resolved = destinations.resolve(backend);
     if (resolved.warning !== undefined) warnings.push(warningOf(ref, rule, resolved.warning));
-    const own = { origin: Object.freeze({ object: ref, rule, index }), host, path };
+    const origin = Object.freeze({ object: ref, rule, index });
     const targets = [{ to: resolved.to, weight: 1 }];
     return listeners.map((listener) =>
-      Object.freeze({ ...own, listener, conditions: [], targets, ...(age === undefined ? {} : { age }) }),
+      Object.freeze({
+        origin,
+        host,
+        path,
+        listener,
+        conditions: NONE,
+        targets,
+        ...(age === undefined ? {} : { age }),
+      }),
     );
   });
-  return { routes, warnings };
+  return { routes: routes.slice(), warnings: orBefore(warnings) };
 }
 
 function rulesOf(spec: IngressSpec, object: ObjectRef, warnings: RouteWarning[]): readonly Rule[] {

@@ -1,4 +1,6 @@
 import { digest } from './digest.ts';
+import type { BackendFeatures } from './features/backend-model.ts';
+import { lastResult, NONE, perObject } from './incremental/index.ts';
 import { quoted } from './quoted.ts';
 import type { BackendRef } from './route.ts';
 
@@ -18,14 +20,20 @@ export function backendProblem({ namespace, service, port }: BackendRef): string
  */
 export function backendName(ref: BackendRef): string {
   const name = `${ref.namespace}_${ref.service}_${ref.port}`;
-  const { profile = '', serverKeywords = [], features = {} } = ref;
-  if (Object.keys(features).length > 0) {
-    // A renewed client certificate keeps its backend.
-    const text = JSON.stringify([profile, serverKeywords, features], (key, value: unknown) =>
-      key === 'pem' ? '' : value,
-    );
-    return `${name}_${digest(text).slice(0, 16)}`;
-  }
+  const { profile = '', serverKeywords = NONE, features } = ref;
+  if (features && Object.keys(features).length > 0)
+    return `${name}_${digestWith(features)(profile, serverKeywords)}`;
   if (profile === '' && serverKeywords.length === 0) return name;
   return `${name}_${digest(JSON.stringify([profile, serverKeywords])).slice(0, 16)}`;
 }
+
+/** Many backends share one object of features. */
+const digestWith = perObject((features: BackendFeatures) =>
+  lastResult((profile: string, keywords: readonly string[]) => {
+    // A renewed client certificate keeps its backend.
+    const text = JSON.stringify([profile, keywords, features], (key, value: unknown) =>
+      key === 'pem' ? '' : value,
+    );
+    return digest(text).slice(0, 16);
+  }),
+);

@@ -1,7 +1,8 @@
 import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/contract';
+import type { BackendFeatures } from './features/backend-model.ts';
 import { featuredServers, profileFeatures, type ProfileFeatures } from './features/profile.ts';
 import { featureKeywords } from './features/server-keywords.ts';
-import { Input, ListInput, WatchInput } from './incremental/index.ts';
+import { Input, joined, lastResult, ListInput, perObject, WatchInput } from './incremental/index.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from './kube-objects.ts';
 import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from './quoted.ts';
@@ -76,6 +77,14 @@ export class BackendResolver {
   }
 }
 
+/** Many backends share one object of features. */
+const shared = perObject((features: BackendFeatures) => ({
+  profile: profileFeatures(features),
+  keywords: lastResult((common: readonly string[], ofService: readonly string[]) =>
+    featureKeywords(features, common, ofService),
+  ),
+}));
+
 function resolve(
   { name, ref, objects }: UsedBackend,
   object: KubeObject,
@@ -92,21 +101,28 @@ function resolve(
   // Keywords of the route replace those of the Service.
   const wanted = ref.serverKeywords ?? trafficKeywords(service, port);
   const { features } = ref;
-  const own = features ? featureKeywords(features, keywords, wanted) : [...keywords, ...wanted];
-  const common = {
-    name,
-    namespace: ref.namespace,
-    service: ref.service,
-    port: ref.port,
-    profile: ref.profile ?? '',
-    sticky: isSticky(service),
-    ...(features && { features: profileFeatures(features) }),
-    objects: Object.freeze([objectRef(object), ...objects]),
-  };
+  const own = features ? shared(features).keywords(keywords, wanted) : joined([keywords, wanted]);
+  const sticky = isSticky(service);
+  const backendWith = (
+    servers: readonly Server[],
+    more?: Pick<RoutedBackend, 'external' | 'zones'>,
+  ): RoutedBackend =>
+    Object.freeze({
+      name,
+      namespace: ref.namespace,
+      service: ref.service,
+      port: ref.port,
+      profile: ref.profile ?? '',
+      sticky,
+      objects: Object.freeze([objectRef(object)].concat(objects)),
+      servers,
+      ...(features && { features: shared(features).profile }),
+      ...more,
+    });
   if (isExternal) {
     const host = (externalName ?? '').replace(/\.$/, '');
     if (hostName.test(host)) {
-      return { backend: Object.freeze({ ...common, servers: [], external: { host, keywords: own } }) };
+      return { backend: backendWith([], { external: { host, keywords: own } }) };
     }
     return unserved(object, ref, `its externalName ${quoted(host)} is no host name`);
   }
@@ -115,10 +131,10 @@ function resolve(
     slices.flatMap((slice) => readEndpointSlice(slice) ?? []);
   const servers = featuredServers(serversOf(name, service, port, endpoints, own), features);
   // With affinity, all HAProxy pods must choose among the same servers.
-  const zones = [...(common.sticky || features ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
+  const zones = [...(sticky || features ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
     return { name: `${name}:${zone}`, servers: serversOf(`${name}:${zone}`, service, port, near, own) };
   });
-  const backend = Object.freeze({ ...common, servers, ...(zones.length > 0 && { zones }) });
+  const backend = backendWith(servers, zones.length > 0 ? { zones } : undefined);
   if (servers.length > 0) return { backend };
   return { backend, ...unserved(object, ref, whyNoServers(ref.service, port, endpoints)) };
 }

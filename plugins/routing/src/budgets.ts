@@ -1,8 +1,8 @@
 import type { JsonObject } from '@haptic/core/contract';
-import { featureEntries } from './features/route-entries.ts';
+import { credentialEntries, programEntries } from './features/route-entries.ts';
 import type { Input, List } from './incremental/index.ts';
 import { compareAge } from './precedence.ts';
-import type { PreparedRoute } from './prepared-route.ts';
+import { ruleOf, type PreparedRoute } from './prepared-route.ts';
 import type { Route } from './route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
 
@@ -23,12 +23,12 @@ const NAMES = {
 const KEYS = Object.keys(NAMES) as (keyof Uses)[];
 
 function usesOf(prepared: PreparedRoute): Uses {
-  const { route, table, pathKey, value, rule, weights, redirects } = prepared;
-  const { programs, users } = featureEntries(prepared);
+  const { route, table, pathKey, value, weights, redirects } = prepared;
+  const [programs, users] = [programEntries(prepared), credentialEntries(prepared)?.users ?? []];
   const isRegex = route.path.kind === 'regex';
   const isListed = isRegex || route.conditions.length > 0;
   const entries = [...weights, ...redirects, ...programs, ...users].map((entry) => entry.key + entry.value);
-  const text = [table, isRegex ? '' : pathKey, isListed ? rule : value, ...entries].join('');
+  const text = [table, isRegex ? '' : pathKey, isListed ? ruleOf(prepared) : value, ...entries].join('');
   return {
     routes: 1,
     regexes:

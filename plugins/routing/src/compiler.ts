@@ -96,7 +96,9 @@ export class RouteCompiler {
 
   /** Their keys are digests, so entries with equal keys are equal. */
   #entries(map: 'lists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
-    return this.#elaborate.flatMap((table) => table[map]).unique(({ key }) => key);
+    return (map === 'routeIds' ? this.#tables : this.#elaborate)
+      .flatMap((table) => table[map])
+      .unique(({ key }) => key);
   }
 }
 
@@ -125,6 +127,6 @@ function hostTable(routes: readonly PreparedRoute[], tenancy: Tenancy['hosts']):
 }
 
 /** False for most tables, whose paths lead straight to backends. */
-function isElaborate({ lists, weights, redirects, routeIds, shadowed }: Table): boolean {
-  return lists.length + weights.length + redirects.length + routeIds.length + shadowed.length > 0;
+function isElaborate({ lists, weights, redirects, shadowed }: Table): boolean {
+  return lists.length + weights.length + redirects.length + shadowed.length > 0;
 }

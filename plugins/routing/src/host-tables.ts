@@ -74,14 +74,12 @@ export class HostTables {
       // Hosts that are less specific than the listener's own belong to other listeners, but its routes may have declared them.
       const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
       const [table] = this.#wide.get(key);
-      const visible = table && this.#cache.visible(table, mine?.namespaces ?? noNamespaces);
+      const visible = table && this.#cache.visible(table, new Set(mine?.namespaces));
       if (visible !== undefined) tables.push(visible);
     }
     return tables;
   }
 }
-
-const noNamespaces: ReadonlySet<string> = new Set();
 
 function entryOf(key: string, context: string, tables: readonly Table[]): MapEntry {
   const mark = tables.some(({ security }) => security) ? securityMark : '';

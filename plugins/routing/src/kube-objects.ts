@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
+import { perObject } from './incremental/index.ts';
 
 const portNumber = z.number().int().min(1).max(65_535);
 
@@ -59,32 +60,20 @@ const endpointSliceSchema = z.object({
 });
 export type EndpointSlice = z.output<typeof endpointSliceSchema>;
 
-/** Parses each object once. The result is undefined for an object that does not fit the schema. */
-function reader<T>(schema: z.ZodType<T>): (object: KubeObject) => T | undefined {
-  const read = new WeakMap<KubeObject, { readonly value: T | undefined }>();
-  return (object) => {
-    let result = read.get(object);
-    if (result === undefined) {
-      result = { value: schema.safeParse(object).data };
-      read.set(object, result);
-    }
-    return result.value;
-  };
+/** Undefined for an object that does not fit the schema. */
+export const readService = perObject((object: KubeObject) => serviceSchema.safeParse(object).data);
+
+const parseSlice = (object: KubeObject) => endpointSliceSchema.safeParse(object).data;
+const parseOnce = perObject(parseSlice);
+
+/** As `readService`. Most slices are small and read once, and their copies would only take memory. */
+export function readEndpointSlice(object: KubeObject): EndpointSlice | undefined {
+  const { endpoints } = object;
+  return Array.isArray(endpoints) && endpoints.length > 10 ? parseOnce(object) : parseSlice(object);
 }
-
-export const readService = reader(serviceSchema);
-export const readEndpointSlice = reader(endpointSliceSchema);
-
-const references = new WeakMap<KubeObject, ObjectRef>();
 
 /** Returns the same reference for the same object, so that references can be compared by identity. */
-export function objectRef(object: KubeObject): ObjectRef {
-  let reference = references.get(object);
-  if (reference === undefined) {
-    const { namespace = '', name, uid } = object.metadata;
-    const named = { apiVersion: object.apiVersion, kind: object.kind, namespace, name };
-    reference = Object.freeze(uid === undefined ? named : { ...named, uid });
-    references.set(object, reference);
-  }
-  return reference;
-}
+export const objectRef = perObject(({ apiVersion, kind, metadata }: KubeObject): ObjectRef => {
+  const { namespace = '', name, uid } = metadata;
+  return Object.freeze({ apiVersion, kind, namespace, name, ...(uid !== undefined && { uid }) });
+});

@@ -1,5 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
-import { NONE } from './incremental/index.ts';
+import { joined, orBefore } from './incremental/index.ts';
 
 /** An entry of a map, and the objects that it comes from. The renderer does not read a frozen entry again. */
 export interface MapEntry {
@@ -10,10 +10,10 @@ export interface MapEntry {
 
 /** Joins lists whose keys are digests of their values: of entries with equal keys, the first is kept. */
 export function uniqueEntries(lists: readonly (readonly MapEntry[])[]): readonly MapEntry[] {
-  if (lists.every(({ length }) => length === 0)) return NONE;
+  const all = joined(lists);
+  for (const entry of all) Object.freeze(entry);
+  if (all.length <= 1) return orBefore(all);
   const byKey = new Map<string, MapEntry>();
-  for (const list of lists) {
-    for (const entry of list) if (!byKey.has(entry.key)) byKey.set(entry.key, Object.freeze(entry));
-  }
+  for (const entry of all) if (!byKey.has(entry.key)) byKey.set(entry.key, entry);
   return [...byKey.values()];
 }

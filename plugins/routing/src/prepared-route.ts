@@ -4,6 +4,7 @@ import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText 
 import { digest } from './digest.ts';
 import { featuredValue, routeFeatures, type RouteFeatures } from './features/route-features.ts';
 import { coveringTables, hostKey, isValidHost } from './host.ts';
+import { NONE, orBefore, perObject } from './incremental/index.ts';
 import type { MapEntry } from './map-entry.ts';
 import { canonicalPath, exactKey, pathProblem, prefixKey } from './path.ts';
 import { quoted } from './quoted.ts';
@@ -36,8 +37,8 @@ export interface PreparedRoute {
   readonly counts: { readonly method: number; readonly header: number; readonly query: number };
   /** The value in `paths.map` if no other route and no condition is involved. */
   readonly value: string;
-  /** The rule in `lists.map`: conditions, and a value with the route id. */
-  readonly rule: string;
+  /** The value with the route id. */
+  readonly tagged: string;
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
   readonly backends: readonly UsedBackend[];
@@ -47,16 +48,15 @@ export interface PreparedRoute {
   readonly features: RouteFeatures | undefined;
 }
 
-const prepared = new WeakMap<Route, PreparedRoute | { readonly problem: string }>();
-
 /** Prepares a route, or returns the result of the last call for the same object. */
-export function prepareRoute(route: Route): PreparedRoute | { readonly problem: string } {
-  let result = prepared.get(route);
-  if (result === undefined) {
-    result = prepare(route);
-    prepared.set(route, result);
-  }
-  return result;
+export const prepareRoute = perObject(prepare);
+
+/** The rule of a route in `lists.map`. */
+export function ruleOf({ route: { path, security }, conditions, features, tagged }: PreparedRoute): string {
+  const tests = [path.kind === 'regex' ? pathRegexText(path.value) : '', conditions]
+    .filter(Boolean)
+    .join('&');
+  return `${(security ?? features?.protects) ? asGuarding(tests) : tests}>${encodeText(tagged)}`;
 }
 
 function prepare(route: Route): PreparedRoute | { readonly problem: string } {
@@ -72,9 +72,6 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   const id = `=${digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]))}`;
   const features = routeFeatures(route);
   const target = targetValue(route, id, features);
-  const text = conditionText(conditions);
-  const regex = path.kind === 'regex' ? [pathRegexText(path.value)] : [];
-  const tests = [...regex, ...(text === '' ? [] : [text])].join('&');
   const result: PreparedRoute = {
     route,
     name: routeName(origin),
@@ -82,21 +79,23 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     table: `${listener.portKey}/${hostKey(host)}${route.declaredHost ? `^${hostKey(route.declaredHost)}` : ''}`,
     covering: coveringTables(listener.portKey, host),
     pathKey: pathKeyOf(route),
-    conditions: text,
-    counts: {
-      method: countOf(route, 'method'),
-      header: countOf(route, 'header'),
-      query: countOf(route, 'query'),
-    },
+    conditions: conditionText(conditions),
+    counts: countsOf(route),
     value: target.value,
-    rule: `${(route.security ?? features?.protects) ? asGuarding(tests) : tests}>${encodeText(target.tagged)}`,
-    weights: target.weights,
-    redirects: redirects.map((value, index) => ({ key: redirectId(id, index), value, objects })),
+    tagged: target.tagged,
+    weights: orBefore(target.weights),
+    redirects:
+      redirects.length === 0
+        ? NONE
+        : redirects.map((value, index) => ({ key: redirectId(id, index), value, objects })),
     backends: backendsOf(route, features).map((ref) => ({ name: backendName(ref), ref, objects })),
     objects,
     features,
   };
-  if (result.rule.length > longestRule) return { problem: 'its conditions are too long together' };
+  // A character takes at most nine when it is encoded.
+  const mayBeLong = path.kind === 'regex' || conditions.length > 0 || 9 * target.tagged.length >= longestRule;
+  if (mayBeLong && ruleOf(result).length > longestRule)
+    return { problem: 'its conditions are too long together' };
   return result;
 }
 
@@ -156,8 +155,13 @@ function pathKeyOf({ path: { kind, value } }: Route): string {
   return kind === 'exact' ? exactKey(canonicalPath(value)) : prefixKey(canonicalPath(value));
 }
 
-function countOf({ conditions }: Route, kind: Route['conditions'][number]['kind']): number {
-  return conditions.filter((condition) => condition.kind === kind).length;
+const NO_CONDITIONS = { method: 0, header: 0, query: 0 };
+
+function countsOf({ conditions }: Route): PreparedRoute['counts'] {
+  if (conditions.length === 0) return NO_CONDITIONS;
+  const counts = { ...NO_CONDITIONS };
+  for (const { kind } of conditions) counts[kind] += 1;
+  return counts;
 }
 
 /** The value of the route without and with its id, and its entries of `weights.map`. */

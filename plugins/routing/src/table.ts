@@ -1,10 +1,11 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 import { decisionList, type DecisionList } from './decision-list.ts';
+import { joined, orBefore } from './incremental/index.ts';
 import { uniqueEntries, type MapEntry } from './map-entry.ts';
 import { parentPrefix } from './path.ts';
 import { compareAge, compareConditions, compareRegexes } from './precedence.ts';
-import type { PreparedRoute } from './prepared-route.ts';
+import { ruleOf, type PreparedRoute } from './prepared-route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
 
 /** Limits for the rules that HAProxy searches for one request. */
@@ -18,7 +19,7 @@ export interface Table {
   readonly covering: readonly string[];
   /** Routes that can get traffic. */
   readonly routes: readonly PreparedRoute[];
-  readonly namespaces: ReadonlySet<string>;
+  readonly namespaces: readonly string[];
   readonly security: boolean;
   readonly paths: readonly MapEntry[];
   readonly lists: readonly MapEntry[];
@@ -41,18 +42,21 @@ interface Keyed {
 export function compileTable(name: string, routes: readonly PreparedRoute[]): Table {
   const { kept, shadowed } = withoutDuplicates(routes);
   const keyed = keyedRoutes(kept, shadowed);
-  const inForce = [...keyed.regexes, ...[...keyed.paths.values()].flat()];
-  const entries = pathEntries(name, keyed);
+  const inForce = orBefore(joined([keyed.regexes, ...keyed.paths.values()]), routes);
+  const { paths, lists, keyIds, routeIds } = pathEntries(name, keyed);
   return {
     name,
     covering: inForce[0]?.covering ?? [],
     routes: inForce,
-    namespaces: new Set(inForce.map(({ route }) => route.origin.object.namespace)),
+    namespaces: [...new Set(inForce.map(({ route }) => route.origin.object.namespace))],
     security: refusesAmbiguousPaths(inForce),
-    ...entries,
+    paths,
+    lists,
+    keyIds,
+    routeIds,
     weights: uniqueEntries(inForce.map(({ weights }) => weights)),
     redirects: uniqueEntries(inForce.map(({ redirects }) => redirects)),
-    shadowed,
+    shadowed: orBefore(shadowed),
   };
 }
 
@@ -64,7 +68,7 @@ function withoutDuplicates(routes: readonly PreparedRoute[]): {
   const first = new Map<string, PreparedRoute>();
   const shadowed: Shadowed[] = [];
   for (const candidate of routes.toSorted(compareAge)) {
-    const key = JSON.stringify([candidate.route.path.kind, candidate.pathKey, candidate.conditions]);
+    const key = `${candidate.route.path.kind} ${candidate.conditions} ${candidate.pathKey}`;
     const winner = first.get(key);
     if (winner === undefined) first.set(key, candidate);
     else shadowed.push(shadowedBy(candidate, winner));
@@ -130,9 +134,16 @@ function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists'
     routeIds.push(routes.map(taggedId));
   }
   if (regexes !== undefined) lists.push(regexes.entries);
-  // The renderer does not read a frozen entry again.
-  for (const entry of [...paths, ...keyIds]) Object.freeze(entry);
-  return { paths, lists: uniqueEntries(lists), keyIds, routeIds: uniqueEntries(routeIds) };
+  return {
+    paths: frozen(paths),
+    lists: uniqueEntries(lists),
+    keyIds: frozen(keyIds),
+    routeIds: uniqueEntries(routeIds),
+  };
+}
+
+function frozen(entries: readonly MapEntry[]): readonly MapEntry[] {
+  return orBefore(entries.map((entry) => Object.freeze(entry)));
 }
 
 type Candidate = PreparedRoute | 'regexes';
@@ -159,10 +170,7 @@ function isUnconditional(candidate: Candidate): boolean {
 /** One list for the regular expressions of a table. The lists of all its keys refer to it. */
 function sharedRegexes(regexes: readonly PreparedRoute[]): DecisionList | undefined {
   if (regexes.length === 0) return undefined;
-  return decisionList(
-    regexes.map(({ rule }) => rule),
-    objectsOf(regexes),
-  );
+  return decisionList(regexes.map(ruleOf), objectsOf(regexes));
 }
 
 function listOf(
@@ -172,7 +180,7 @@ function listOf(
 ): { readonly list: DecisionList; readonly routes: readonly PreparedRoute[] } {
   const routes = candidates.flatMap((candidate) => (candidate === 'regexes' ? keyed.regexes : [candidate]));
   const rules = candidates.map((candidate) => {
-    return candidate === 'regexes' ? `@${regexes?.id ?? ''}` : candidate.rule;
+    return candidate === 'regexes' ? `@${regexes?.id ?? ''}` : ruleOf(candidate);
   });
   return { list: decisionList(rules, objectsOf(routes)), routes };
 }

@@ -57,7 +57,7 @@ export function visibleRoutes(
       (candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate))),
   );
   if (routes.length === table.routes.length) return { name: table.name, routes };
-  const seen = [...table.namespaces].filter((namespace) => namespaces.has(namespace)).toSorted();
+  const seen = table.namespaces.filter((namespace) => namespaces.has(namespace)).toSorted();
   return { name: `${table.name}+${seen.join('+')}`, routes };
 }
 

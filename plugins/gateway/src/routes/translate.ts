@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
+import { joined, objectRef, orBefore, type Route, type RouteWarning } from '@haptic/routing';
 import { Fault, GROUP, hostProblem, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
 import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
 import type { Gateway, Parent } from '../gateways/gateway.ts';
@@ -58,13 +58,13 @@ export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): 
     room -= part.routes.length + part.streams.length;
     return part;
   });
-  const attachments = parts.flatMap((part) => part.attachments);
+  const attachments = orBefore(joined(parts.map((part) => part.attachments)));
   return {
     object,
     attachments,
-    listeners: parts.flatMap(({ listeners }) => listeners),
-    routes: parts.flatMap(({ routes }) => routes),
-    streams: parts.flatMap(({ streams }) => streams),
+    listeners: orBefore(joined(parts.map(({ listeners }) => listeners))),
+    routes: orBefore(joined(parts.map(({ routes }) => routes))),
+    streams: orBefore(joined(parts.map(({ streams }) => streams))),
     warnings: attachments.flatMap(({ refusal, unresolved, partial, tlsPolicies }) => [
       ...warningsOf(object, [refusal, unresolved, partial]),
       ...tlsPolicies.flatMap((policy) => warningsOf(policy.object, [policy.unresolved ?? policy.tls])),
@@ -145,6 +145,6 @@ function onGateway(
     attachments,
     streams,
     listeners: unusable ? [] : listeners,
-    routes: rules.flatMap(({ routes }) => routes),
+    routes: joined(rules.map(({ routes }) => routes)),
   };
 }

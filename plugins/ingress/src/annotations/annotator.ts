@@ -1,5 +1,6 @@
 import type { GlobalInput } from '@haptic/core/contract';
 import {
+  joined,
   NONE,
   objectRef,
   orBefore,
@@ -74,17 +75,21 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
     },
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
-  const yielding = new Set(
-    ingress.rules.filter(({ isBare, route }) => isBare && work.ask((all) => all.hasCatchAll(route))),
+  const yielding = ingress.rules.filter(
+    ({ isBare, route }) => isBare && work.ask((all) => all.hasCatchAll(route)),
   );
-  const own = ingress.rules.flatMap((rule) => (yielding.has(rule) ? [] : ruleRoutes(rule, isAffected, work)));
+  const own = joined(
+    ingress.rules.map((rule) => (yielding.includes(rule) ? NONE : ruleRoutes(rule, isAffected, work))),
+  );
   const { model, closed } = ingress.rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
   const further = furtherRoutes(own, model, !closed && !ingress.isQuarantined, work);
   const withAliases = (some: readonly Route[]): readonly Route[] =>
     isAffected ? [...some, ...aliasRoutes(some, model, work)] : some;
-  const routes = withAliases([...own, ...further]).map((route) => Object.freeze(route));
-  const unserved = withAliases(Array.from(yielding, ({ route }) => route));
-  const hostTls = hostTlsOf(ingress.rules, [...routes, ...unserved], tables);
+  const routes = withAliases(further.length === 0 ? own : own.concat(further)).map((route) =>
+    Object.freeze(route),
+  );
+  const unserved = withAliases(yielding.map(({ route }) => route));
+  const hostTls = hostTlsOf(ingress.rules, unserved.length === 0 ? routes : routes.concat(unserved), tables);
   const port = model.rules?.plainPort;
   const served = port === undefined ? routes : routes.map((route) => onPlainPort(route, port));
   return {

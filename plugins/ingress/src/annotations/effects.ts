@@ -1,10 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { Context, type NamedKind, type Subject } from './context.ts';
-import { inputOf, isProblem, readWritten, type Reading } from './read.ts';
+import { inputOf, readEffect, type Effect } from './read.ts';
 import type { AnnotationTables } from './tables.ts';
-
-/** The parts of a `Reading` that routes are built from. `outcomes` has only the problems. */
-export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
 
 export const NO_EFFECT: Effect = Object.freeze({ model: {}, closed: false, outcomes: [] });
 
@@ -35,18 +32,18 @@ export class Effects {
   of(subject: Subject): Effect {
     const { ingress, find } = subject;
     const input = inputOf(this.#tables, subject);
-    const key = JSON.stringify([input.dialect?.name, input.written]);
-    const inNamespace = `${key}${ingress.metadata.namespace}`;
+    let key = input.dialect?.name ?? '';
+    for (const { name, value, on } of input.written)
+      key += `\0${on}${name.length},${value.length}:${name}${value}`;
+    const inNamespace = `${key}/${ingress.metadata.namespace}`;
     const shared = this.#shared.get(key) ?? this.#shared.get(inNamespace);
     if (shared?.lookups.every(([kind, namespace, name, found]) => find(kind, namespace, name) === found))
       return shared.effect;
 
     const lookups: Lookup[] = [];
     const context = new Context({ ...subject, find: recording(find, lookups) }, this.#tables.settings);
-    const { model, closed, outcomes: all } = readWritten(this.#tables, input, context);
-    const outcomes = all.filter(isProblem);
-    const effect =
-      outcomes.length + Object.keys(model).length === 0 ? NO_EFFECT : { model, closed, outcomes };
+    const read = readEffect(this.#tables, input, context);
+    const effect = read.outcomes.length + Object.keys(read.model).length === 0 ? NO_EFFECT : read;
     if (context.scope === 'none') return effect;
     this.#makeRoom(key.length);
     this.#shared.set(context.scope === 'all' ? key : inNamespace, { effect, lookups });

@@ -36,8 +36,9 @@ export function evaluate<T>(
   const on = (name: string): boolean => isOn(visit(name)?.value);
 
   function visit(name: string): Evaluated<T> | undefined {
-    const row = tables.rows.get(name);
-    if (row === undefined || all.has(name)) return all.get(name);
+    const known = all.get(name);
+    const row = known ? undefined : tables.rows.get(name);
+    if (row === undefined) return known;
     // Registered before it is evaluated, so that circular `needs` do not recurse forever.
     const entry: Evaluated<T> = { row };
     all.set(name, entry);
@@ -58,13 +59,13 @@ export function evaluate<T>(
         kind: row.prefix === OWN_PREFIX ? 'invalid' : 'inactive',
         message: 'its value is empty',
       };
-    } else if (text !== undefined) attempt(entry, () => row.parse(text));
-    if (entry.value === undefined && row.default !== undefined) attempt(entry, () => row.default!);
+    } else if (text !== undefined) attempt(entry, text);
+    if (entry.value === undefined && row.default !== undefined) attempt(entry, row.default);
   }
 
-  function attempt(entry: Evaluated<T>, parse: () => Value): void {
+  function attempt(entry: Evaluated<T>, given: string | Value): void {
     try {
-      const value = parse();
+      const value = typeof given === 'string' ? entry.row.parse(given) : given;
       entry.result = convert(entry.row, value, (short) => visit(entry.row.prefix + short)?.value?.text);
       entry.value = value;
     } catch (error) {
@@ -80,7 +81,7 @@ export function evaluate<T>(
     if (isOn(value)) for (const row of tables.followers(name)) visit(row.name);
   return [...all.values()]
     .filter(({ value, problem }) => value ?? problem)
-    .toSorted((a, b) => (a.row.name < b.row.name ? -1 : 1));
+    .sort((a, b) => a.row.position - b.row.position);
 }
 
 function whyInactive({ needs, unless }: Row, on: (name: string) => boolean): string | undefined {

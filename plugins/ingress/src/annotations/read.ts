@@ -24,7 +24,22 @@ export interface Reading {
 
 /** Reads annotations in two steps: into the annotations of HAPTIC, and from there into the feature model. Pure. */
 export function readAnnotations(tables: AnnotationTables, subject: Subject): Reading {
-  return readWritten(tables, inputOf(tables, subject), new Context(subject, tables.settings));
+  return explained(tables, stepsOf(tables, inputOf(tables, subject), new Context(subject, tables.settings)));
+}
+
+/** What routes need of a reading. `outcomes` has only the problems. */
+export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
+
+export function readEffect(tables: AnnotationTables, input: ReadInput, context: Context): Effect {
+  const steps = stepsOf(tables, input, context);
+  const { model, others, first, evaluated } = steps;
+  const isFaultless =
+    others.length === 0 &&
+    !first.some((one) => one.closes || isProblem(one)) &&
+    !evaluated.some(({ problem }) => problem);
+  if (isFaultless) return { model, closed: false, outcomes: [] };
+  const { closed, outcomes } = explained(tables, steps);
+  return { model, closed, outcomes: outcomes.filter(isProblem) };
 }
 
 /** All that a reading depends on, besides its context. */
@@ -42,14 +57,16 @@ export function inputOf(tables: AnnotationTables, { ingress, service }: Subject)
   return { written: [...own, ...writtenOn(tables, service, 'service')], dialect };
 }
 
-export function readWritten(
-  tables: AnnotationTables,
-  { written, dialect }: ReadInput,
-  context: Context,
-): Reading {
+function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, context: Context) {
   const { chosen, others } = choose(tables, written, dialect);
   const { own, outcomes: first } = respell(tables, chosen, dialect, context);
   const { model, evaluated } = assemble(tables, own, context);
+  return { dialect, chosen, others, own, first, model, evaluated };
+}
+
+/** Adds the outcome of each annotation. */
+function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>): Reading {
+  const { dialect, chosen, others, own, first, model, evaluated } = steps;
   const revised = new Map(first.map((outcome) => [outcome, outcome]));
   const spelling: Record<string, string> = {};
   for (const entry of evaluated) {

@@ -11,7 +11,8 @@ import {
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
 import { ageOf } from '../translate.ts';
 import type { Subject } from './context.ts';
-import { Effects, type Effect } from './effects.ts';
+import { Effects } from './effects.ts';
+import type { Effect } from './read.ts';
 import type { AnnotationTables } from './tables.ts';
 
 /** An Ingress with the routes of its spec. */

@@ -1,3 +1,4 @@
+import { joined, perObject } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { evaluate, isOn, type Evaluated, type Problem } from './evaluate.ts';
 import { BadValue, type Outcome } from './outcome.ts';
@@ -14,6 +15,28 @@ export interface Respelt {
   readonly sources: readonly Outcome[];
 }
 
+const isForeign = (row: Row): boolean => row.content.feature === undefined;
+
+/** What all readings with one dialect begin with. */
+const basisOf = perObject((tables: AnnotationTables) => {
+  const basis = (dialect: Dialect | undefined) => {
+    const others = new Set(
+      tables.dialects.filter((one) => one !== dialect).map(({ prefixes }) => prefixes[0]),
+    );
+    const isOfOther = ({ prefix }: Row): boolean => others.has(prefix);
+    const implied = Object.entries(dialect?.implies ?? {}).map(([short, value]): [string, Respelt] => [
+      tables.own.get(short)!.name,
+      { value, sources: [] },
+    ]);
+    return {
+      isOfOther,
+      implied,
+      defaults: tables.followers('').filter((row) => isForeign(row) && !isOfOther(row)),
+    };
+  };
+  return new Map([undefined, ...tables.dialects].map((dialect) => [dialect, basis(dialect)]));
+});
+
 /**
  * Translates annotations into those of HAPTIC, by their full names. Where several mean the same one, this order decides: HAPTIC's own,
  * those of the dialect, other ones, defaults. Lines, such as headers, add up.
@@ -24,28 +47,27 @@ export function respell(
   dialect: Dialect | undefined,
   context: Context,
 ): { readonly own: ReadonlyMap<string, Respelt>; readonly outcomes: readonly Outcome[] } {
-  const isForeign = (row: Row): boolean => row.content.feature === undefined;
-  const isOfOther = ({ prefix }: Row): boolean =>
-    tables.dialects.some((one) => one !== dialect && one.prefixes[0] === prefix);
-  const foreign = new Map(chosen.entries().filter(([name]) => isForeign(tables.rows.get(name)!)));
-  const defaults = tables.followers('').filter((row) => isForeign(row) && !isOfOther(row));
+  const { isOfOther, defaults, implied } = basisOf(tables).get(dialect)!;
+  const foreign = new Map<string, Written>();
+  for (const [name, written] of chosen) if (isForeign(tables.rows.get(name)!)) foreign.set(name, written);
   const evaluated = evaluate(tables, foreign, defaults, (row, value, sibling) =>
     spell(row, value, sibling, context),
   );
   const rank = ({ row, problem }: Evaluated<Translated>): number =>
     2 * Number(chosen.has(row.name) && !problem) + Number(!isOfOther(row));
 
-  const own = new Map<string, Respelt>();
+  const own = new Map(implied);
   const outcomes: Outcome[] = [];
-  for (const [name, value] of Object.entries(dialect?.implies ?? {}))
-    own.set(OWN_PREFIX + name, { value, sources: [] });
-  for (const entry of evaluated.toSorted((a, b) => rank(a) - rank(b))) {
+  const ranked: Evaluated<Translated>[][] = [[], [], [], []];
+  for (const entry of evaluated) ranked[rank(entry)]!.push(entry);
+  for (const entry of joined(ranked)) {
     const outcome = outcomeOf(entry, chosen.get(entry.row.name));
     outcomes.push(outcome);
-    for (const [short, value] of Object.entries(entry.result?.spelling ?? {})) {
-      const { name, content } = tables.rows.get(OWN_PREFIX + short)!;
+    const spelling = entry.result?.spelling;
+    for (const short in spelling) {
+      const { name, content } = tables.own.get(short)!;
       const before = content.list === 'lines' || content.type === 'header-map' ? own.get(name) : undefined;
-      own.set(name, joined(before, value, outcome));
+      own.set(name, appended(before, spelling[short]!, outcome));
     }
   }
   for (const [name, written] of chosen) {
@@ -55,16 +77,14 @@ export function respell(
     outcomes.push(outcome);
     // Rules of a snippet may be access checks, so they are not replaced.
     const before = tables.rows.get(name)!.content.syntax === 'rules' ? own.get(name) : undefined;
-    own.set(name, joined(before, written.value, outcome));
+    own.set(name, appended(before, written.value, outcome));
   }
   return { own, outcomes };
 }
 
-function joined(before: Respelt | undefined, value: string, source: Outcome): Respelt {
-  return {
-    value: before ? `${before.value}\n${value}` : value,
-    sources: [...(before?.sources ?? []), source],
-  };
+function appended(before: Respelt | undefined, value: string, source: Outcome): Respelt {
+  if (before === undefined) return { value, sources: [source] };
+  return { value: `${before.value}\n${value}`, sources: [...before.sources, source] };
 }
 
 function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Translated {
@@ -75,8 +95,10 @@ function spell({ content }: Row, value: Value, sibling: Sibling, context: Contex
   const translated = syntax === undefined || listed ? value.text : syntaxes[syntax]!(value, sibling, context);
   if (translated instanceof Translated) return translated;
   if (typeof translated !== 'string') return new Translated(translated);
-  const spelling: Record<string, string> = {};
-  for (const [name, template] of Object.entries(listed ?? means ?? {})) {
+  const spelling: Record<string, string> = { ...(listed ?? means) };
+  for (const name in spelling) {
+    const template = spelling[name]!;
+    if (!template.includes('$(')) continue;
     spelling[name] =
       template === '$(value)'
         ? translated

@@ -6,6 +6,8 @@ export const OWN_PREFIX = 'haproxy-haptic.org/';
 /** A declaration, prepared for reading. */
 export interface Row {
   readonly name: string;
+  /** Its place in the order of names. */
+  readonly position: number;
   /** Includes the trailing slash. */
   readonly prefix: string;
   readonly content: AnnotationContent;
@@ -25,7 +27,12 @@ export function prefixOf(name: string): string {
 }
 
 /** @throws Error for an invalid pattern or default */
-export function rowOf(name: string, content: AnnotationContent, configured: string | undefined): Row {
+export function rowOf(
+  name: string,
+  content: AnnotationContent,
+  configured: string | undefined,
+  position: number,
+): Row {
   const prefix = prefixOf(name);
   const full = (names: readonly string[] = []): string[] => names.map((short) => prefix + short);
   // Templates may read annotations themselves, with defaults of any form and strings of several lines.
@@ -38,6 +45,7 @@ export function rowOf(name: string, content: AnnotationContent, configured: stri
   const text = configured ?? declared ?? '';
   return {
     name,
+    position,
     prefix,
     content,
     field: content.feature?.split('.') ?? [],

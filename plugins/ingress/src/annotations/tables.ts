@@ -24,6 +24,8 @@ export class AnnotationTables {
   readonly rows = new Map<string, Row>();
   /** Dialects whose library is on. */
   readonly dialects: readonly Dialect[];
+  /** The annotations of HAPTIC, by their names without the prefix. */
+  readonly own = new Map<string, Row>();
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
   /** Rows that have a default or are required, by the name that they need; under '' those that need none. */
@@ -36,11 +38,13 @@ export class AnnotationTables {
     const isRequired = (settings['annotations'] as JsonObject | undefined)?.['required'] !== undefined;
     this.settings = annotationSettings(hasLibrary || isRequired ? settings : {});
     // An API server sorts the keys of a library, a file does not.
-    for (const name of Object.keys(annotations).toSorted()) {
+    for (const [position, name] of Object.keys(annotations).toSorted().entries()) {
       refusing(`annotations.${name}`, () =>
-        this.#add(rowOf(name, annotations[name]!, this.settings.defaults[name])),
+        this.#add(rowOf(name, annotations[name]!, this.settings.defaults[name], position)),
       );
     }
+    for (const [name, row] of this.rows)
+      if (row.prefix === OWN_PREFIX) this.own.set(name.slice(OWN_PREFIX.length), row);
     const translated = new Set(
       this.rows
         .values()

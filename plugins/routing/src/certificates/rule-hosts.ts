@@ -36,7 +36,7 @@ export class RuleHosts {
 
   /** With `strict` tenancy, a host's table has only routes of the namespace that owns it. */
   readonly isOpenTo = (host: string, namespace: string): boolean =>
-    this.#byHost.get(host).at(-1)?.namespaces.has(namespace) !== false;
+    this.#byHost.get(host).at(-1)?.namespaces.includes(namespace) !== false;
 
   has(host: string): boolean {
     return this.#byHost.has(host);

@@ -10,7 +10,7 @@ import {
   list,
   page,
   port,
-  problemOf,
+  fieldsCheck,
   text,
   token,
   whole,
@@ -143,10 +143,6 @@ export const backendFeaturesSchema = z
   } satisfies Record<keyof BackendFeatures, z.ZodType>)
   .partial();
 
-const problems = new WeakMap<BackendFeatures, string | undefined>();
-
 /** Why the features of a backend are invalid, or undefined. */
-export function backendFeaturesProblem(features: BackendFeatures): string | undefined {
-  if (!problems.has(features)) problems.set(features, problemOf(backendFeaturesSchema, features));
-  return problems.get(features);
-}
+export const backendFeaturesProblem: (features: BackendFeatures) => string | undefined =
+  fieldsCheck(backendFeaturesSchema);

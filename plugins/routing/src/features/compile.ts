@@ -8,6 +8,7 @@ import { featuresProblem } from './schema.ts';
 export interface CompiledFeatures {
   readonly features: Features;
   readonly program: Program;
+  readonly protects: boolean;
   /** One letter for each group of rules in the library `features` that a request has to run. */
   readonly flags: string;
   /** `<program>|<largest body>|<HSTS>` */
@@ -115,6 +116,7 @@ function compile(features: Features): Result {
   return {
     features,
     program,
+    protects: protects(features),
     flags: flags.map(([letter, applies]) => (applies(features) ? letter : '')).join(''),
     fields: [program.id, maxBody?.bytes, hsts === '' ? '-' : encodeText(hsts ?? '')].join('|'),
     calls: callsOf(features),
@@ -133,5 +135,5 @@ function callsOf({
     ['error service', errorService],
     ...mirrors.map(({ to }) => ['mirror', to] as const),
   ] as const;
-  return callees.flatMap(([role, callee]) => (callee === undefined ? [] : { ...callOf(callee)!, role }));
+  return callees.filter(([, callee]) => callee).map(([role, callee]) => ({ ...callOf(callee!)!, role }));
 }

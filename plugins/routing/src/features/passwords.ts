@@ -1,5 +1,6 @@
 import { encodeText } from '../condition.ts';
 import { digest } from '../digest.ts';
+import { perObject } from '../incremental/index.ts';
 import type { BasicAuth } from './model.ts';
 
 const unsalted = /^(?:\{PLAIN\}.{1,256}|\{SHA\}[A-Za-z0-9+/]{27}=)$/;
@@ -31,12 +32,9 @@ export function usersProblem(users: BasicAuth['users']): string | undefined {
 }
 
 /** Names a list of users in `features-users.map`. The name is public, so it leaves out hashes that could be guessed from it. */
-export function usersId(users: BasicAuth['users']): string {
-  return digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(
-    0,
-    16,
-  );
-}
+export const usersId = perObject((users: BasicAuth['users']): string =>
+  digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(0, 16),
+);
 
 /** Keys and values of `features-users.map` for a route, and of the userlist. The value `@name` refers to a user of the userlist. */
 export function userEntries(

@@ -1,6 +1,8 @@
+import { frozenRecord } from '@haptic/core/tools';
 import { backendName } from '../backend.ts';
 import { encodeText } from '../condition.ts';
 import { digest } from '../digest.ts';
+import { NONE } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import { callOf } from './callee.ts';
 import type { Callee, Cors, Features, Networks, Rule } from './model.ts';
@@ -19,24 +21,35 @@ export interface Program {
 
 /** A program is JSON with percent-encoded strings, so it has no blanks and no backslashes. Expects valid features. */
 export function programOf(features: Features): Program {
-  const text = JSON.stringify(lowered(features)).replace(/"(?:[^"\\]|\\.)*"/g, (literal) => {
-    return /^"[\w/.-]*"$/.test(literal) ? literal : `"${encodeText(JSON.parse(literal) as string)}"`;
-  });
+  const text = encoded(lowered(features));
   const id = digest(text);
-  const count = Math.ceil(text.length / longestPart);
-  const entries = Array.from({ length: count }, (_, index) => ({
-    key: index === 0 ? id : `${id}.${index}`,
-    value: text.slice(index * longestPart, (index + 1) * longestPart) + (index + 1 < count ? '+' : ''),
-    objects: [],
-  }));
+  const entries: MapEntry[] = [];
+  for (let start = 0; start < text.length; start += longestPart) {
+    const key = start === 0 ? id : `${id}.${entries.length}`;
+    const value = text.slice(start, start + longestPart) + (start + longestPart < text.length ? '+' : '');
+    entries.push(Object.freeze({ key, value, objects: NONE }));
+  }
   return { id, entries };
+}
+
+const PLAIN = /^[\w/.-]*$/;
+
+function encoded(value: unknown): string {
+  if (typeof value === 'string') return `"${PLAIN.test(value) ? value : encodeText(value)}"`;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);
+  if (Array.isArray(value)) return `[${value.map(encoded).join()}]`;
+  let members = '';
+  for (const name in value) {
+    const member = (value as Record<string, unknown>)[name];
+    if (member !== undefined) members += `${members && ','}${encoded(name)}:${encoded(member)}`;
+  }
+  return `{${members}}`;
 }
 
 /** Precomputes values for the Lua code, and drops those that the route's map value already has. */
 function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
   const { cors, rules, fallback, limits, externalAuth, basicAuth, mirrors, errorService } = features;
-  return {
-    ...features,
+  const replaced: Partial<Record<keyof Features, unknown>> = {
     maxBody: undefined,
     backoff: features.backoff && { ...features.backoff, statuses: setOf(features.backoff.statuses) },
     timeouts: undefined,
@@ -44,7 +57,7 @@ function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
     cors: cors && loweredCors(cors),
     rules: rules?.map(loweredRule),
     fallback: fallback && backendName(fallback),
-    limits: limits && { ...limits, exempt: ranges(limits.exempt) },
+    limits: limits?.exempt ? { ...limits, exempt: ranges(limits.exempt) } : limits,
     deny: ranges(features.deny),
     allow: ranges(features.allow),
     externalAuth: externalAuth && { ...externalAuth, to: loweredCallee(externalAuth.to) },
@@ -57,6 +70,10 @@ function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
       headers: errorService.headers,
     },
   };
+  const result: typeof replaced = { ...features };
+  for (const name of Object.keys(features) as (keyof Features)[])
+    if (name in replaced) result[name] = replaced[name];
+  return result;
 }
 
 function ranges(networks: Networks | undefined): string | undefined {
@@ -64,7 +81,7 @@ function ranges(networks: Networks | undefined): string | undefined {
 }
 
 function setOf(keys: readonly (string | number)[]): object {
-  return Object.fromEntries(keys.map((key) => [key, true]));
+  return frozenRecord(keys.map((key) => [String(key), true]));
 }
 
 function loweredCallee(callee: Callee): object {
@@ -81,15 +98,14 @@ function loweredRule({ when, action }: Rule): object {
 
 function loweredCors({ origins, originRegexes = [], methods, headers, expose, ...rest }: Cors): object {
   const isPattern = (origin: string): boolean => origin !== '*' && origin.includes('*');
-  return {
-    ...rest,
+  return Object.assign(rest, {
     echoes: rest.credentials === true && rest.allHeaders !== true,
     origins: setOf(origins.filter((origin) => !isPattern(origin)).map((origin) => origin.toLowerCase())),
     originRegexes: [...origins.filter(isPattern).map(originRegex), ...originRegexes],
     methods: methods?.join(', '),
     headers: headers?.join(', '),
     expose: expose?.join(', '),
-  };
+  });
 }
 
 function originRegex(origin: string): string {

@@ -15,11 +15,12 @@ import { hasOwnErrorFiles, hasOwnProfileRules, isIncluded } from '../replaced-sn
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import type { FastcgiApplication } from './profile.ts';
-import { featureEntries, type FeatureEntries } from './route-entries.ts';
+import { credentialEntries, programEntries, type CredentialEntries } from './route-entries.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
 /** `routing.features` in templates. */
-export interface RoutingFeatures extends FeatureEntries {
+export interface RoutingFeatures extends CredentialEntries {
+  readonly programs: readonly MapEntry[];
   readonly applications: readonly FastcgiApplication[];
   /** `settings.features.callTimeout` in milliseconds. */
   readonly callTimeout: number;
@@ -82,8 +83,8 @@ export class FeatureResolver {
   readonly #lacksRules = new Input<boolean>();
   readonly #options = lastResult(optionsOf);
 
-  readonly #entries = this.#routes.map(featureEntries).unique((entries) => entries);
-  readonly #programs = this.#entriesOf('programs');
+  readonly #entries = this.#routes.map(credentialEntries);
+  readonly #programs = this.#routes.flatMap(programEntries).unique(({ key }) => key);
   readonly #users = this.#entriesOf('users');
   // These become lines of the configuration, where another order would cause a reload.
   readonly #userlist = this.#entriesOf('userlist').toSorted(byKey);
@@ -142,7 +143,7 @@ export class FeatureResolver {
     };
   }
 
-  #entriesOf(kind: keyof FeatureEntries): List<MapEntry> {
+  #entriesOf(kind: keyof CredentialEntries): List<MapEntry> {
     return this.#entries.flatMap((entries) => entries[kind]).unique(({ key }) => key);
   }
 }

@@ -1,44 +1,39 @@
+import { joined, NONE } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
 import { userEntries } from './passwords.ts';
 import { tlsFiles } from './tls-files.ts';
 
-/** `features.map`, `features-users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
-export type FeatureEntries = Readonly<
-  Record<'programs' | 'users' | 'userlist' | 'authorities' | 'certificates', readonly MapEntry[]>
+/** `features-users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
+export type CredentialEntries = Readonly<
+  Record<'users' | 'userlist' | 'authorities' | 'certificates', readonly MapEntry[]>
 >;
 
-const none: FeatureEntries = { programs: [], users: [], userlist: [], authorities: [], certificates: [] };
-const known = new WeakMap<object, FeatureEntries>();
-
-/** What the features of a route add to the files. Routes that have nothing but the same program get the same object. */
-export function featureEntries(route: PreparedRoute): FeatureEntries {
-  const { features, backends } = route;
-  if (features === undefined) return none;
-  const only = features.compiled.length === 1 ? features.compiled[0] : undefined;
-  const isShared =
-    only !== undefined && !only.features.basicAuth && !backends.some(({ ref }) => ref.features?.tls);
-  const key = isShared ? only : route;
-  let entries = known.get(key);
-  if (entries === undefined) {
-    entries = entriesOf(route);
-    known.set(key, entries);
-  }
-  return entries;
+/** The entries of a route in `features.map`. */
+export function programEntries({ features }: PreparedRoute): readonly MapEntry[] {
+  return joined((features?.compiled ?? NONE).map((one) => one?.program.entries ?? NONE));
 }
 
-function entriesOf({ objects, id, features, backends }: PreparedRoute): FeatureEntries {
-  const compiled = (features?.compiled ?? []).filter((one) => one !== undefined);
-  const owned = (entry: Omit<MapEntry, 'objects'>): MapEntry => Object.freeze({ ...entry, objects });
-  const lists = compiled.flatMap(({ features: { basicAuth } }) =>
-    basicAuth ? userEntries(id, basicAuth.users) : [],
-  );
-  const files = backends.flatMap(({ ref }) => (ref.features?.tls ? tlsFiles(ref.features.tls) : []));
+/** Undefined for most routes, which have neither users nor TLS to their servers. */
+export function credentialEntries({
+  objects,
+  id,
+  features,
+  backends,
+}: PreparedRoute): CredentialEntries | undefined {
+  const parts: Partial<Record<keyof CredentialEntries, readonly Omit<MapEntry, 'objects'>[]>>[] = [];
+  for (const one of features?.compiled ?? NONE)
+    if (one?.features.basicAuth) parts.push(userEntries(id, one.features.basicAuth.users));
+  for (const { ref } of backends) if (ref.features?.tls) parts.push(tlsFiles(ref.features.tls));
+  if (parts.length === 0) return undefined;
+  const owned = (kind: keyof CredentialEntries): readonly MapEntry[] =>
+    joined(parts.map((part) => part[kind] ?? NONE)).map(({ key, value }) =>
+      Object.freeze({ key, value, objects }),
+    );
   return {
-    programs: compiled.flatMap(({ program }) => program.entries).map((entry) => Object.freeze(entry)),
-    users: lists.flatMap(({ users }) => users).map(owned),
-    userlist: lists.flatMap(({ userlist }) => userlist).map(owned),
-    authorities: files.flatMap(({ authorities }) => authorities).map(owned),
-    certificates: files.flatMap(({ certificates }) => certificates).map(owned),
+    users: owned('users'),
+    userlist: owned('userlist'),
+    authorities: owned('authorities'),
+    certificates: owned('certificates'),
   };
 }

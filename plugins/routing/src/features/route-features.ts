@@ -2,7 +2,7 @@ import { segmentCount } from '../path.ts';
 import type { BackendRef, Route, Target } from '../route.ts';
 import { backendFeaturesProblem } from './backend-schema.ts';
 import type { Call } from './callee.ts';
-import { compileFeatures, protects, type CompiledFeatures } from './compile.ts';
+import { compileFeatures, type CompiledFeatures } from './compile.ts';
 import type { Features } from './model.ts';
 import { longestDuration } from './value-schemas.ts';
 
@@ -45,7 +45,7 @@ export function routeFeatures(route: Route): RouteFeatures | undefined {
   }
   return {
     isClosed: false,
-    protects: compiled.some((one) => one !== undefined && protects(one.features)),
+    protects: compiled.some((one) => one?.protects),
     compiled,
   };
 }
@@ -94,16 +94,15 @@ export function featuredValue(
       ? (server ?? request)
       : Math.min(timeout(server), timeout(request));
   const isCounted = features.limits !== undefined || features.basicAuth !== undefined || calls.length > 0;
-  return [
-    '_503',
-    names.id,
-    `F${flags}${needsRelay(features, backendOf(target)) ? 'V' : ''}`,
-    names.backend,
-    fields,
-    ...[attempt, tunnel, request].map((time) => (time === undefined ? '' : timeout(time))),
-    replacesPrefix(features) ? segmentCount(route.path.value) : '',
-    isCounted ? `${namespace}/${kind}/${name}${ratesKey(features)}` : '',
-  ].join('|');
+  const relay = needsRelay(features, backendOf(target)) ? 'V' : '';
+  const times = `${timeText(attempt)}|${timeText(tunnel)}|${timeText(request)}`;
+  const segments = replacesPrefix(features) ? segmentCount(route.path.value) : '';
+  const owner = isCounted ? `${namespace}/${kind}/${name}${ratesKey(features)}` : '';
+  return ['_503', names.id, `F${flags}${relay}`, names.backend, fields, times, segments, owner].join('|');
+}
+
+function timeText(milliseconds: number | undefined): number | '' {
+  return milliseconds === undefined ? '' : timeout(milliseconds);
 }
 
 /** Rules of one object with different rates must not share their buckets. */

@@ -13,7 +13,7 @@ import {
   networks,
   page,
   port,
-  problemOf,
+  fieldsCheck,
   regex,
   status,
   text,
@@ -192,10 +192,4 @@ export const featuresSchema = z
   .partial();
 
 /** Why features are invalid, or undefined. */
-export function featuresProblem(features: Features): string | undefined {
-  if (!problems.has(features)) problems.set(features, problemOf(featuresSchema, features));
-  return problems.get(features);
-}
-
-/** A cache: route sources and the compiler both check the same features. */
-const problems = new WeakMap<Features, string | undefined>();
+export const featuresProblem: (features: Features) => string | undefined = fieldsCheck(featuresSchema);

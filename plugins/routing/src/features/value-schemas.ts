@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { perObject } from '../incremental/index.ts';
 import { isNetwork } from './networks.ts';
 
 /** The longest time-out of HAProxy, about 24 days. */
@@ -67,7 +68,14 @@ export function without(
 }
 
 /** The first problem of a value, with the path of its field. */
-export function problemOf(schema: z.ZodType, value: unknown): string | undefined {
+function problemOf(schema: z.ZodType, value: unknown): string | undefined {
   const issue = schema.safeParse(value).error?.issues[0];
   return issue && [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
+}
+
+/** As `problemOf`, once for each object. Of the many optional fields of the schema, it visits only those that the object has. */
+export function fieldsCheck(schema: z.ZodObject): (value: object) => string | undefined {
+  const fields = new Map<string, z.ZodType>(Object.entries(schema.shape));
+  const isValid = ([name, field]: [string, unknown]) => fields.get(name)?.safeParse(field).success;
+  return perObject((value) => (Object.entries(value).every(isValid) ? undefined : problemOf(schema, value)));
 }

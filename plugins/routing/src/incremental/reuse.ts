@@ -13,6 +13,16 @@ export function lastResult<A extends readonly unknown[], R>(compute: (...args: A
   };
 }
 
+/** Computes a result once for each object. */
+export function perObject<K extends object, V>(compute: (key: K) => V): (key: K) => V {
+  const known = new WeakMap<K, V>();
+  return (key) => {
+    let value = known.get(key);
+    if (value === undefined && !known.has(key)) known.set(key, (value = compute(key)));
+    return value as V;
+  };
+}
+
 /** `before` if it is equal, so that later steps see no change. */
 export function orEqual<T>(value: T, before: T | undefined): T {
   return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
@@ -22,9 +32,6 @@ const FIXTURES = {};
 
 /** One state for the views of each store, and one for all others. So a validation test does not empty the lists of a cluster. */
 export function perStore<T>(create: () => T): (view: StoreView) => T {
-  const states = new WeakMap<object, T>();
-  return ({ store = FIXTURES }) => {
-    if (!states.has(store)) states.set(store, create());
-    return states.get(store)!;
-  };
+  const stateOf = perObject(create);
+  return ({ store = FIXTURES }) => stateOf(store);
 }

@@ -1,4 +1,6 @@
 import {
+  lastResult,
+  perObject,
   quoted,
   type BackendFeatures,
   type Features,
@@ -16,7 +18,7 @@ import type { Work } from './work.ts';
 /** The features of a route. Without options that depend on the rule, all routes share the object of the model. */
 export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Features | undefined {
   const { openRules, authRule } = rule.effect.model.rules ?? {};
-  const features = withRewrite(rule, path);
+  const features = rewriting(rule, path);
   if (!features?.basicAuth && !features?.externalAuth) return features;
   if (openRules?.some((start) => rule.route.path.value.startsWith(start))) {
     const { basicAuth: _, externalAuth: __, ...rest } = features;
@@ -25,12 +27,30 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
   return authRule === undefined ? features : askingRule(features, authRule, rule, work);
 }
 
-function withRewrite(rule: ReadRule, path: PathPattern): Features | undefined {
-  const shared = withRedirectException(rule.effect.model);
-  const { rules: { rewrite } = {} } = rule.effect.model;
+/** The compiler checks each object of features once, and most rules with one model have the same path. */
+const lastRewritten = perObject((model: Model) =>
+  lastResult((written: string, kind: PathPattern['kind'], value: string) =>
+    withRewrite(model, written, { kind, value }),
+  ),
+);
+
+function rewriting(
+  { route, effect: { model } }: ReadRule,
+  { kind, value }: PathPattern,
+): Features | undefined {
+  const rewrites = model.rules?.rewrite ?? model.route?.rewrites;
+  return rewrites === undefined
+    ? withRedirectException(model)
+    : lastRewritten(model)(route.path.value, kind, value);
+}
+
+/** @param written The path of the rule in the Ingress. */
+function withRewrite(model: Model, written: string, path: PathPattern): Features | undefined {
+  const shared = withRedirectException(model);
+  const { rules: { rewrite } = {} } = model;
   if (rewrite !== undefined && isUrl(rewrite))
     return { ...shared, rules: [...(shared?.rules ?? []), ...redirectsTo(rewrite, path)] };
-  const rewrites = rewritesOf(rule, path);
+  const rewrites = rewritesOf(model, written, path);
   return rewrites === undefined ? shared : { ...shared, rewrites };
 }
 
@@ -66,13 +86,10 @@ function withRedirectException({ route, rules }: Model): Features | undefined {
   return { ...rest, rules: [...(rest.rules ?? []), { when, action: { kind: 'redirect', ...redirect } }] };
 }
 
-function rewritesOf(
-  { route, effect: { model } }: ReadRule,
-  path: PathPattern,
-): readonly Rewrite[] | undefined {
+function rewritesOf(model: Model, written: string, path: PathPattern): readonly Rewrite[] | undefined {
   const { rewrite, pathType } = model.rules ?? {};
   const others = model.route?.rewrites ?? [];
-  if (rewrite !== undefined && !(pathType === 'host-regex' && rewrite === route.path.value)) {
+  if (rewrite !== undefined && !(pathType === 'host-regex' && rewrite === written)) {
     const headersUseGroups = JSON.stringify(model.route?.requestHeaders ?? []).includes('"from":"group"');
     return [
       typeof rewrite === 'string' && !headersUseGroups
@@ -84,7 +101,7 @@ function rewritesOf(
   // A rewrite by segments needs a route with segments, and would drop a slash at the end of the target.
   if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || /.\/$/.test(one.path))))
     return undefined;
-  const start = escapeRegex(route.path.value.replace(/\/$/, ''));
+  const start = escapeRegex(written.replace(/\/$/, ''));
   return others.map((one) => {
     if (one.kind !== 'prefix') return one;
     return {

@@ -38,7 +38,18 @@ function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly
   const targets = backend
     ? plain.targets.map((target) => withBackendFeatures(target, backend))
     : plain.targets;
-  const route = { ...plain, path, conditions, targets, ...(features && { features }) };
+  // V8 is slow to copy a frozen object, and to add a field to a copy.
+  const { origin, host, listener, age } = plain;
+  const route: Route = {
+    origin,
+    host,
+    path,
+    listener,
+    conditions,
+    targets,
+    ...(age !== undefined && { age }),
+    ...(features && { features }),
+  };
   const canary = isAffected ? work.ask((hosts) => hosts.canaryOf(plain)) : undefined;
   const target = canary?.route.targets[0];
   if (canary === undefined || target?.to.kind !== 'backend')
