@@ -39,6 +39,8 @@ const annotations = fc
     { canary: 'true', 'canary-weight': '20', 'canary-by-header': 'x-canary' },
     { 'use-regex': 'true' },
     { 'server-alias': 'y.test' },
+    { 'enable-cors': 'true', 'cors-allow-origin': 'https://*.x.test, https://y.test', 'limit-rps': '5' },
+    { 'rewrite-target': '/new', affinity: 'cookie', 'whitelist-source-range': '127.0.0.0/8' },
     { 'app-root': '/app' },
     { 'server-snippet': 'return 403;' },
   )

@@ -4,7 +4,7 @@ import { prepareRoute, type PreparedRoute } from '../prepared-route.ts';
 import type { Route } from '../route.ts';
 import { describeFeatures } from './describe.ts';
 import type { Features, Text } from './model.ts';
-import { featureEntries } from './route-entries.ts';
+import { programEntries } from './route-entries.ts';
 
 function routeWith(features: Features): Route {
   return {
@@ -60,7 +60,7 @@ test('a route without features takes the fast path, and one with features needs 
 test('nothing public depends on a password', () => {
   const [one, other] = ['{PLAIN}one', '{PLAIN}other'].map((hash) => {
     const route = prepared(users(hash));
-    return [route.value, featureEntries(route).programs, describeFeatures(route.route)];
+    return [route.value, programEntries(route), describeFeatures(route.route)];
   });
   expect(one).toEqual(other);
 });
