@@ -2,14 +2,16 @@ import { join } from 'node:path';
 import {
   definePlugin,
   FLEET,
+  TERM,
   z,
   type Fleet,
   type Hooks,
   type Outcome,
   type Rendered,
   type RenderPlan,
+  type Terms,
 } from '@haptic/core/contract';
-import { createHooks, Host, systemClock } from '@haptic/core/host';
+import { createHooks, Host, offer, systemClock } from '@haptic/core/host';
 import { memoryLog, type MemoryLog } from '@haptic/core/testing';
 import deployAgent from '@haptic/deploy-agent';
 import { diff, PlanMemo, withEndpoints } from '@haptic/renderer/plan';
@@ -55,12 +57,17 @@ export async function fleetPod(binary: string): Promise<{ readonly pod: Pod; rea
   return { pod, agent: await pod.startAgent() };
 }
 
-export async function startFleet(pods: readonly Pod[], options: object = {}): Promise<TestFleet> {
+export async function startFleet(
+  pods: readonly Pod[],
+  options: object = {},
+  terms?: Terms,
+): Promise<TestFleet> {
   const log = memoryLog();
   const told: Told[] = [];
   const host = await Host.start<Hooks>({
     hooks: createHooks(),
     observers: [],
+    services: terms === undefined ? [] : [offer(TERM, terms)],
     deadlines: { deploy: Number.POSITIVE_INFINITY },
     plugins: [
       { plugin: deployAgent, options: { ...podOptions(pods), ...options } },

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { isSupportedBy } from '@haptic/core/contract';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { runtimeCommand } from '../haproxy/runtime-command.ts';
+import { forEachVersion, forNewestAnd } from '../haproxy/versions.ts';
 import { authorityOf, pemFor } from './certificates.ts';
 import { runningPod } from './running-pod.ts';
 import { coldDump, workerDump } from './worker-dump.ts';
@@ -60,6 +61,28 @@ forNewestAnd('3.2', ({ binary }) => {
         outcome,
         undefined,
       ]);
+    }
+  });
+});
+
+forEachVersion(({ binary }) => {
+  test('many certificates are renewed at once, also after a transaction was left open', async () => {
+    const { pod, deployer } = await runningPod(binary);
+    const names = Array.from({ length: 13 }, (_, index) => `c${index}`);
+    const worldOf = (pem: string): World => ({
+      backends: {},
+      hosts: {},
+      // Up to nearly the size of HAProxy's buffer.
+      certificates: Object.fromEntries(names.map((name, at) => [name, pem + '# padding\n'.repeat(100 * at)])),
+      crtLines: names.map((name) => line(name, [`${name}.test`])),
+    });
+    const pem = await pemFor('x');
+    await deployer.deploy(worldOf(pem));
+    for (const before of ['show info', `set ssl cert certs/c5.pem <<\n${pem}`]) {
+      expect(await runtimeCommand(pod.workerSocket, before)).toMatch(/^Name|^Transaction created/);
+      const { reply } = await deployer.deploy(worldOf(await pemFor('x')));
+      expect(reply.body).toMatchObject({ outcome: 'runtime' });
+      expect(await workerDump(pod)).toEqual(await coldDump(pod, binary));
     }
   });
 });

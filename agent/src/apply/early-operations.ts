@@ -64,13 +64,13 @@ export class EarlyOperations {
   async #operate(prelude: Prelude, ops: readonly Operation[], observed: Observation): Promise<void> {
     const { fence, changes, log, onStep } = this.#options;
     try {
-      fence.enter(prelude);
       // After a crash from here on, the next start reloads the files that are in place.
       changes.forget();
     } catch (error) {
       log.warn({ err: error }, 'cannot record operations; they wait for their files');
       return;
     }
+    fence.enterInMemory(prelude);
     onStep('announced');
     const result = await changes.run(ops, (path) => textOf(prelude, path), observed);
     this.#last = { key: keyOf(prelude), observed, result };

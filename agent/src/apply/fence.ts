@@ -72,9 +72,16 @@ export class Fence {
 
   /** Makes the request the newest one. */
   enter(request: Fenced): void {
-    if (this.#record?.answer === null && isSame(request, this.#record)) return;
-    const { token, planId } = request;
-    this.#write({ token, planId, answer: null, latest: this.lastAnswer, generation: this.generation });
+    this.#write(this.#entered(request));
+  }
+
+  /** Like `enter` without a write, for a prelude: a restart takes its operations back. */
+  enterInMemory(request: Fenced): void {
+    this.#record = this.#entered(request);
+  }
+
+  #entered({ token, planId }: Fenced): FenceRecord {
+    return { token, planId, answer: null, latest: this.lastAnswer, generation: this.generation };
   }
 
   /** Stores the answer to a request. A repeat gets it if the request is the newest one. */

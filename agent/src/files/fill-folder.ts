@@ -32,7 +32,8 @@ export interface Filling {
 }
 
 /**
- * Writes a set of files to a folder. Only files that differ from `former` are touched.
+ * Writes a set of files to a folder. Only files that differ from `former` are touched. Their paths are canonical, and `join`
+ * would take longer than linking a file.
  *
  * @throws when the folder does not match `former`.
  */
@@ -48,10 +49,10 @@ export function fillFolder(folder: string, filling: Filling): void {
     onFile();
     if (former.get(path)?.digest === file.digest) continue;
     for (const parent of parents(path)) {
-      if (!made.has(parent)) makeFolder(join(folder, parent));
+      if (!made.has(parent)) makeFolder(`${folder}/${parent}`);
       made.add(parent);
     }
-    placeFile(join(folder, path), file, filling);
+    placeFile(`${folder}/${path}`, file, filling);
   }
   if (durability === 'power')
     for (const path of new Set(['.', ...made, ...emptied])) syncPath(join(folder, path));
@@ -112,15 +113,15 @@ function removeFiles(folder: string, paths: readonly string[]): ReadonlySet<stri
   const left = new Set<string>();
   for (const path of paths) {
     for (const parent of parents(path)) {
-      if (!left.has(parent)) checkFolder(join(folder, parent));
+      if (!left.has(parent)) checkFolder(`${folder}/${parent}`);
       left.add(parent);
     }
-    unlinkIfThere(join(folder, path));
+    unlinkIfThere(`${folder}/${path}`);
   }
   // The deepest folder first.
   for (const parent of [...left].toSorted((a, b) => b.length - a.length)) {
-    if (readdirSync(join(folder, parent)).length > 0) continue;
-    rmdirSync(join(folder, parent));
+    if (readdirSync(`${folder}/${parent}`).length > 0) continue;
+    rmdirSync(`${folder}/${parent}`);
     left.delete(parent);
   }
   return left;

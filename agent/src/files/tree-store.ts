@@ -308,7 +308,8 @@ export class TreeStore {
   #source(trees: readonly Tree[], { path, digest }: Pick<FileFacts, 'path' | 'digest'>): string | undefined {
     const holds = (tree: Tree, at: string): boolean => this.#drift.get(tree.id)?.has(at) !== true;
     for (const tree of trees) {
-      if (tree.record.files.get(path)?.digest === digest && holds(tree, path)) return join(tree.folder, path);
+      if (tree.record.files.get(path)?.digest === digest && holds(tree, path))
+        return `${tree.folder}/${path}`;
     }
     for (const tree of trees) {
       const other = this.#pathsOf(tree.record.files).get(digest);

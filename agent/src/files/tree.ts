@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { sha256 } from '@haptic/core/tools';
 import { FileTable } from './file-table.ts';
 
@@ -44,7 +43,7 @@ export interface Tree {
 /** The digest of a file on the disk; undefined when it cannot be read. */
 export function actualDigest(tree: Tree, path: string): string | undefined {
   try {
-    return sha256(readFileSync(join(tree.folder, path)));
+    return sha256(readFileSync(`${tree.folder}/${path}`));
   } catch {
     return undefined;
   }

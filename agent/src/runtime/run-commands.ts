@@ -75,7 +75,7 @@ function* lines(commands: readonly Command[], limits: CommandLimits): Iterable<r
   if (line.length > 0) yield line;
 }
 
-function checkSize(command: Command, limits: CommandLimits): void {
+export function checkSize(command: Command, limits: CommandLimits): void {
   const { text, payload = '' } = command;
   if (Buffer.byteLength(text) > limits.line) throw new CommandRefused(`${quoted(command)} is too long`);
   if (Buffer.byteLength(payload) > limits.payload)

@@ -18,6 +18,7 @@ import type { DeferredDeletes } from './deferred-deletes.ts';
 import { fillMap, mapAdd, mapDel, mapSet, preparedVersion, prepareMap } from './map-commands.ts';
 import { OPERATION_ERRORS } from '../metrics/definitions.ts';
 import type { Step } from '../steps.ts';
+import { renewAtOnce } from './renew-at-once.ts';
 import { runCommands, type WorkerAccess } from './run-commands.ts';
 import {
   addCrtLine,
@@ -86,6 +87,8 @@ class OperationRun {
   readonly #deletes = new Map<string, DeferredDelete>();
   readonly #options: OperationOptions;
   #commands: Command[] = [];
+  /** Texts of certificates by path, which follow the commands. */
+  #renewals = new Map<string, string>();
   /** Kind of the last operation: `map`, `server`, `server.del`, … */
   family = '';
   /** Listings of crt-lists with line numbers. A deletion does not change the numbers of other lines. */
@@ -110,11 +113,14 @@ class OperationRun {
   }
 
   async flush(): Promise<void> {
-    const commands = this.#commands;
-    this.#commands = [];
-    if (commands.length === 0) return;
+    const [commands, renewals] = [this.#commands, this.#renewals];
+    if (commands.length + renewals.size === 0) return;
+    [this.#commands, this.#renewals] = [[], new Map()];
     const { deferred, worker, onStep } = this.#options;
-    await deferred.lock.write(() => runCommands(commands, worker));
+    await deferred.lock.write(async () => {
+      await runCommands(commands, worker);
+      if (renewals.size > 0) await renewAtOnce(renewals, worker);
+    });
     onStep('operated');
   }
 
@@ -156,7 +162,9 @@ class OperationRun {
           ...setCertificate(operation.path, this.#text(operation.path)),
         ];
       case 'cert.set':
-        return whereLoaded(operation, setCertificate(operation.path, this.#text(operation.path)));
+        if (operation.ifLoaded) return ifLoaded(setCertificate(operation.path, this.#text(operation.path)));
+        this.#renewals.set(operation.path, this.#text(operation.path));
+        return [];
       case 'cert.del':
         return [deleteCertificate(operation.path)];
       case 'ca.add':

@@ -53,7 +53,7 @@ export interface StateRequest {
 
 const ANSWER_LIMIT = 1.5 * LIMITS.plan;
 /** Pause after a prelude: all pods get theirs first, and an agent on the same node gets the processor. */
-const PRELUDE_MS = 2;
+const PRELUDE_MS = 3;
 /** A person waits for the answer. */
 const READ_MS = 3_000;
 

@@ -14,7 +14,6 @@ import { PAUSES, type AgentPoller } from './agent-poller.ts';
 import { ApplyAttempt } from './apply-attempt.ts';
 import { applyMessage, revertMessage } from './apply-message.ts';
 import { BindFailures, refusedBinds } from './bind-failures.ts';
-import { sumOfPlan } from './file-delta.ts';
 import { KnownBad } from './known-bad.ts';
 import type { KnownPlans } from './known-plans.ts';
 import type { Order } from './order.ts';
@@ -34,8 +33,6 @@ export interface ApplyClientOptions {
   readonly clock: Clock;
 }
 
-/** About the time until a large message has left this process, milliseconds. */
-const SENDING_MS = 200;
 const MAX_ATTEMPTS = 5;
 const TAKEN_OVER: Pick<Outcome, 'result' | 'stage' | 'message'> = {
   result: 'rejected',
@@ -107,8 +104,6 @@ export class ApplyClient {
       if ('tooLarge' in sent) return this.#tooLarge(sent.tooLarge, attempt, state);
       // Before the request: the agent may report the plan in its state before it answers.
       plans.sent(order.rendered.plan);
-      // Prepares the next delta while HAProxy loads the files.
-      if (order.plan.mode === 'reload') setTimeout(sumOfPlan, SENDING_MS, order.rendered.plan).unref();
       const reply = await poller.client.apply('text' in sent ? sent.text : sent, signal);
       if (reply.kind === 'conflict') return await this.#settle(reply.conflict, attempt, signal);
       if (reply.kind === 'answer') return await this.#accept(reply.answer, order, signal);

@@ -13,7 +13,7 @@ interface FileDelta {
 const sums = new WeakMap<RenderPlan, FileSetSum>();
 
 /** The first call costs all files of the plan. */
-export function sumOfPlan(plan: RenderPlan): FileSetSum {
+function sumOfPlan(plan: RenderPlan): FileSetSum {
   const sum = sums.get(plan) ?? sumOf(plan.files);
   sums.set(plan, sum);
   return sum;

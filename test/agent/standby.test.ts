@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { until } from '../haproxy/until.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { fleetPod, startFleet, type TestFleet } from './fleet.ts';
+
+async function deploy(fleet: TestFleet, port: number) {
+  const app = { body: 'balance roundrobin\n', servers: { a: { port } } };
+  const rendered = fleet.render({ backends: { app }, hosts: {} });
+  fleet.want(rendered);
+  await fleet.settled(rendered.plan);
+  await fleet.deployer.idle();
+  return rendered.plan;
+}
+
+forEachVersion(({ binary }) => {
+  test('a standby does not read the plan of each change, and takes over without a reload', async () => {
+    const { pod } = await fleetPod(binary);
+    const term = { leader: false, epoch: 2 ** 39, signal: new AbortController().signal };
+    const terms = { current: () => term, onChange: () => () => {}, raise: () => Promise.resolve(term.epoch) };
+    const [leader, standby] = [await startFleet([pod]), await startFleet([pod], {}, terms)];
+    const { id } = await deploy(leader, 1);
+    await until(() => standby.fleet.pods()[0]?.applied === id, { what: 'the standby sees the change' });
+    leader.term.abort();
+    term.leader = true;
+    expect(standby.of(await deploy(standby, 2))).toEqual({ 'pod-0': ['held answered_meanwhile', 'runtime'] });
+  });
+}, versionsOfOwnLogic);
