@@ -88,7 +88,7 @@ async function sample(proxy: Proxy): Promise<Record<string, number>> {
 /** `npm run bench -- proxy [SITES]`: requests through the default libraries, and through HAProxy without them, in turns. */
 export async function run([count = 3_000]: readonly number[] = []): Promise<readonly BenchResult[]> {
   try {
-    const origin = await start(bare('http-request return status 200', 'global', 'nbthread 1'));
+    const origin = await start(bare('http-request return status 200'));
     const proxies = Object.entries({
       'bare HAProxy': await start(bare(`server origin 127.0.0.1:${origin.port}`)),
       [`${count} sites`]: await start(rendered(count, origin.port)),
