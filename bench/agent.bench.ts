@@ -70,8 +70,8 @@ export async function run(
   const results: BenchResult[] = [];
   for (const name of wanted) {
     for (const size of sizes) {
-      const pod = await BenchPod.start(groups[name]!.version);
-      const rows = await Array.fromAsync(measure(pod, groups[name]!, size)).finally(() => pod.stop());
+      await using pod = await BenchPod.start(groups[name]!.version);
+      const rows = await Array.fromAsync(measure(pod, groups[name]!, size));
       console.error(`measured ${name} with ${size} sites`);
       results.push(...rows.map((row) => ({ ...row, name: `${name}: ${row.name}`, column: `${size} sites` })));
     }

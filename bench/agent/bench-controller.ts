@@ -27,7 +27,10 @@ export async function benchController({ dir, port, tlsPort }: BenchPod) {
     /** Renders and plans a change. `deploy` calls the hook of that name. */
     async prepare(objects: readonly KubeObject[]) {
       world.apply(objects);
-      const rendered = await render({ fleet: fleet.facts(), ...(last && { current: last.plan }) });
+      const rendered = await render({
+        fleet: { ...fleet.facts(), haproxyVersion: version },
+        ...(last && { current: last.plan }),
+      });
       const plan = diff({ next: rendered.plan, pod: fleet.pods()[0]! });
       const expected = last === undefined ? 'reload' : 'runtime';
       last = rendered;

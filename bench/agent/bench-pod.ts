@@ -7,11 +7,9 @@ import { join } from 'node:path';
 import type { AgentState } from '@haptic/agent/protocol';
 import type { Reply } from '../../test/agent/pod.ts';
 import { freePort } from '../../test/haproxy/free-port.ts';
-import { hapticCommand } from '../../test/program/index.ts';
+import { installedCommand } from '../../test/program/index.ts';
 import { haproxyBinary, type HaproxyMinor } from '../../tools/haproxy/index.ts';
 
-/** The entry of the bundle that applies the memory settings of the agent. */
-const PROGRAM = join(hapticCommand[1]!, '../main.js');
 const TOKEN = 'a token that is long enough';
 
 /** An agent and a HAProxy as processes of the built program. */
@@ -46,12 +44,12 @@ export class BenchPod {
       if (state?.worker != null && state.inStep) return pod;
       await new Promise((resolve) => void setTimeout(resolve, 50));
     }
-    await pod.stop();
+    await pod[Symbol.asyncDispose]();
     throw new Error('the agent and HAProxy did not start within 30 s');
   }
 
   #spawn(...args: readonly string[]): void {
-    const options = [PROGRAM, ...args, '--exit-with-parent', '--log-level=error'];
+    const options = [...installedCommand.slice(1), ...args, '--exit-with-parent', '--log-level=error'];
     this.#children.push(spawn(process.execPath, options, { stdio: ['pipe', 'ignore', 'ignore'] }));
   }
 
@@ -92,7 +90,7 @@ export class BenchPod {
     return Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1]) / 1_024;
   }
 
-  async stop(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#http.destroy();
     for (const child of this.#children.toReversed()) {
       child.stdin?.end();

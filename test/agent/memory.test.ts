@@ -15,7 +15,7 @@ test.runIf(process.env['HAPTIC_SOAK'] === '1')(
   `an agent with ${COUNT} routes and certificates rests below ${MOST_MIB} MiB`,
   async () => {
     const pod = await BenchPod.start('3.4');
-    onCleanup(() => pod.stop());
+    onCleanup(() => pod[Symbol.asyncDispose]());
     const deployer = new Deployer(pod);
     const small = await benchWorld(COUNT);
     const names = Object.keys(small.certificates ?? {});

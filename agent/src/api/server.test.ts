@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Cancelled } from '@haptic/core/contract';
 import { memoryLog } from '@haptic/core/testing';
+import { LIMITS, WITH_PRELUDE } from '../protocol/index.ts';
 import { createApi } from './server.ts';
 
 const token = { value: 'a token that is long enough' };
@@ -15,7 +16,7 @@ async function ending(
   };
   const log = memoryLog();
   const server = createApi({
-    agent: { state: fails, apply: fails, read: fails },
+    agent: { state: fails, begin: fails, apply: fails, read: fails },
     log,
     signal: new AbortController().signal,
     token,
@@ -51,7 +52,7 @@ const message = {
 async function refusal(call: { readonly body?: unknown; readonly type?: string; readonly query?: string }) {
   const fails = (): Promise<never> => expect.fail('was taken');
   const server = createApi({
-    agent: { state: fails, apply: fails, read: fails },
+    agent: { state: fails, begin: fails, apply: fails, read: fails },
     log: memoryLog(),
     signal: new AbortController().signal,
     token,
@@ -164,4 +165,15 @@ test.each([
   const { status, error, problems } = await refusal({ query });
   expect([status, error]).toEqual([422, 'the query is broken']);
   expect(problems![0]).toMatch(new RegExp(`^${query.split('=')[0]}: .*expected .`));
+});
+
+test.each([
+  ['nothing', '', 422],
+  ['a broken prelude', '{"secret\n{}', 422],
+  ['a prelude with wrong fields', '{}\n{}', 422],
+  ['too many bytes', undefined, 413],
+])('an apply in two lines is refused: %s', async (_name, body, status) => {
+  const answer = await refusal({ body: body ?? ' '.repeat(LIMITS.body + 1), type: WITH_PRELUDE });
+  expect(answer.status).toBe(status);
+  expect(answer.error).not.toContain('secret');
 });

@@ -8,8 +8,12 @@ interface Part {
   readonly text: string;
 }
 
+const pieces = new WeakMap<Part, Buffer>();
+const pieceOf = (part: Part): Buffer =>
+  pieces.get(part) ?? pieces.set(part, Buffer.from(part.text)).get(part)!;
+
 /** A set with one file that consists of these sections. */
-function setOf(path: string, parts: readonly Part[]): Rendered {
+function setOf(path: string, parts: readonly Part[], inPieces = false): Rendered {
   const text = parts.map((part) => part.text).join('');
   const sections = parts.map((part) => ({
     kind: 'backend',
@@ -20,7 +24,7 @@ function setOf(path: string, parts: readonly Part[]): Rendered {
   const file = { path, digest: text, size: Buffer.byteLength(text), kind: 'config', reloadOnChange: true };
   return {
     plan: { files: [file], sections: sections as unknown as Section[] },
-    files: { read: () => Buffer.from(text) },
+    files: inPieces ? { pieces: () => parts.map(pieceOf) } : { read: () => Buffer.from(text) },
   } as unknown as Rendered;
 }
 
@@ -42,13 +46,20 @@ const part = fc.record({
 test.each(['haproxy.cfg', 'maps/m.map'])('a patch of %s gives the new content after every change', (path) => {
   const sets = fc.array(part, { maxLength: 12 });
   fc.assert(
-    fc.property(sets, sets, fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }), (old, fresh, keep) => {
-      const next = [...old.filter((_, index) => keep[index]), ...fresh];
-      const [before, now] = [setOf(path, old), setOf(path, next)];
-      const patch = filePatch(path, now, before);
-      const text = (parts: readonly Part[]): string => parts.map((row) => row.text).join('');
-      if (patch !== undefined) expect(patched(text(old), patch)).toBe(text(next));
-    }),
+    fc.property(
+      sets,
+      sets,
+      fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
+      fc.nat(12),
+      fc.boolean(),
+      (old, fresh, keep, at, inPieces) => {
+        const next = old.filter((_, index) => keep[index]).toSpliced(at, 0, ...fresh);
+        const [before, now] = [setOf(path, old, inPieces), setOf(path, next, inPieces)];
+        const patch = filePatch(path, now, before);
+        const text = (parts: readonly Part[]): string => parts.map((row) => row.text).join('');
+        if (patch !== undefined) expect(patched(text(old), patch)).toBe(text(next));
+      },
+    ),
     { numRuns: 200 },
   );
 });

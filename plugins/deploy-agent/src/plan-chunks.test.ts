@@ -77,3 +77,20 @@ test('one added row among thousands changes a few chunks', () => {
   expect(before.size).toBeGreaterThan(100);
   expect(next.filter(({ digest }) => !before.has(digest)).length).toBeLessThanOrEqual(6);
 });
+
+test('after edits that keep the other rows, the chunks equal those of a first plan', () => {
+  const entry = (key: number) => [`h${key}`, 'a'] as const;
+  const edit = fc.tuple(fc.nat(300), fc.nat(40), fc.array(fc.nat(400).map(entry)));
+  fc.assert(
+    fc.property(fc.array(edit), (edits) => {
+      const chunks = new PlanChunks();
+      let entries = Array.from({ length: 300 }, (_, index) => entry(index));
+      for (const [at, removed, added] of edits) {
+        entries = entries.toSpliced(at, removed, ...added);
+        const digests = (of: PlanChunks) => of.of(planOf([], entries)).map(({ digest }) => digest);
+        expect(digests(chunks)).toEqual(digests(new PlanChunks()));
+      }
+    }),
+    { numRuns: 30 },
+  );
+});

@@ -39,6 +39,7 @@ beforeEach(async () => {
     open: (endpoint, left) =>
       new PodSession({
         ...shared,
+        standsBy: () => false,
         settings: () => settings,
         log,
         clock: systemClock,
