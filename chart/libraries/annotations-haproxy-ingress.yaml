@@ -84,8 +84,8 @@ annotations:
   haproxy-ingress.github.io/timeout-server: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-server: $(value)}, appliesTo: [ingress, service], doc: Longest silence of the pod. }
   haproxy-ingress.github.io/timeout-server-fin: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-server-fin: $(value)}, appliesTo: [ingress, service], doc: Longest silence of the pod after the client has closed. }
   haproxy-ingress.github.io/timeout-tunnel: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, means: {timeout-tunnel: $(value)}, appliesTo: [ingress, service], doc: Idle time of websockets. }
-  haproxy-ingress.github.io/timeout-http-request: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, appliesTo: [ingress, service], doc: Time for the client to send the headers., unsupported: settings.timeouts.httpRequest holds for all routes }
-  haproxy-ingress.github.io/timeout-keep-alive: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, appliesTo: [ingress, service], doc: Idle time between requests., unsupported: settings.timeouts.httpKeepAlive holds for all routes }
+  haproxy-ingress.github.io/timeout-http-request: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, appliesTo: [ingress, service], doc: Time for the client to send the headers., unsupported: HAProxy reads the headers before it knows the route; use settings.timeouts.httpRequest }
+  haproxy-ingress.github.io/timeout-keep-alive: { type: string, accepts: a duration or milliseconds, syntax: haproxy-time, appliesTo: [ingress, service], doc: Idle time between requests., unsupported: HAProxy ignores this time in a backend; use settings.timeouts.httpKeepAlive }
 
   # Balance and affinity
   haproxy-ingress.github.io/balance-algorithm: { type: string, accepts: 'roundrobin, static-rr, leastconn, first, random, source, uri, url_param NAME or hdr(NAME)', syntax: haproxy-balance, means: {balance: $(value)}, appliesTo: [ingress, service], doc: How pods are chosen. }
@@ -104,7 +104,7 @@ annotations:
 
   # Connections to the application
   haproxy-ingress.github.io/backend-protocol: { type: enum, enum: [h1, http, h1-ssl, https, h2, grpc, h2-ssl, grpcs, fcgi, fcgi-ssl], values: {h1-ssl: {backend-tls: 'true'}, https: {backend-tls: 'true'}, h2: {backend-protocol: http2}, grpc: {backend-protocol: http2}, h2-ssl: {backend-protocol: http2, backend-tls: 'true'}, grpcs: {backend-protocol: http2, backend-tls: 'true'}, fcgi: {backend-protocol: fastcgi}, fcgi-ssl: {backend-protocol: fastcgi, backend-tls: 'true'}}, appliesTo: [ingress, service], doc: Protocol to the pods. }
-  haproxy-ingress.github.io/fcgi-app: { type: string, appliesTo: [ingress, service], doc: fcgi-app section for backend-protocol fcgi., unsupported: use haproxy-haptic.org/fastcgi-index and fastcgi-parameters }
+  haproxy-ingress.github.io/fcgi-app: { type: string, means: {fastcgi-section: $(value)}, appliesTo: [ingress, service], doc: 'fcgi-app section for backend-protocol fcgi, of those in settings.annotations.fastcgiSections.' }
   haproxy-ingress.github.io/secure-backends: { type: bool, values: {'true': {backend-tls: 'true'}}, security: true, appliesTo: [ingress, service], doc: Old form of backend-protocol h1-ssl. }
   haproxy-ingress.github.io/secure-crt-secret: { type: secret-ref, means: {backend-tls-secret: $(value)}, security: true, appliesTo: [ingress, service], doc: Client certificate for the pods. }
   haproxy-ingress.github.io/secure-verify-ca-secret: { type: secret-ref, means: {backend-tls-ca-secret: $(value)}, security: true, appliesTo: [ingress, service], doc: CA that the pods' certificate must have. }
@@ -157,19 +157,19 @@ annotations:
   haproxy-ingress.github.io/config-backend: { type: text, means: {backend-snippet: $(value)}, security: true, aliases: [config-backend-late], appliesTo: [ingress, service], doc: HAProxy lines at the end of the backend., differs: Needs settings.features.snippets. ACLs and variables of haproxy-ingress do not exist. }
   haproxy-ingress.github.io/config-backend-early: { type: text, means: {backend-snippet: $(value)}, security: true, appliesTo: [ingress, service], doc: Further HAProxy lines for the backend., differs: 'As config-backend, and its lines follow those.' }
   haproxy-ingress.github.io/peers-table: { type: text, appliesTo: [ingress, service], doc: Table shared by the proxies., unsupported: HAProxy pods share no tables }
-  haproxy-ingress.github.io/tcp-service-port: { type: port, security: true, doc: Serves the Ingress as TCP on this port., unsupported: an Ingress cannot open a port; use a TCPRoute }
-  haproxy-ingress.github.io/tcp-service-proxy-protocol: { type: bool, doc: Accepts the PROXY protocol on a TCP port., unsupported: an Ingress cannot open a port; use a TCPRoute }
-  haproxy-ingress.github.io/tcp-service-log-format: { type: string, doc: The log line of a TCP port., unsupported: an Ingress cannot open a port; use a TCPRoute }
-  haproxy-ingress.github.io/config-tcp-service: { type: text, doc: HAProxy lines for a TCP service., unsupported: an Ingress cannot open a port; use a TCPRoute }
+  haproxy-ingress.github.io/tcp-service-port: { type: port, means: {tcp-port: $(value)}, security: true, doc: Serves the Ingress as TCP on this port., differs: 'Needs settings.annotations.tcpPorts. A port has one Service, and neither reads nor ends TLS.' }
+  haproxy-ingress.github.io/tcp-service-proxy-protocol: { type: bool, means: {tcp-accept-proxy: $(value)}, needs: [tcp-service-port], doc: Accepts the PROXY protocol on a TCP port. }
+  haproxy-ingress.github.io/tcp-service-log-format: { type: string, needs: [tcp-service-port], doc: The log line of a TCP port., differs: settings.accessLog chooses one format for all ports. }
+  haproxy-ingress.github.io/config-tcp-service: { type: text, means: {tcp-snippet: $(value)}, needs: [tcp-service-port], security: true, doc: HAProxy lines for a TCP service., differs: Needs settings.features.snippets. }
   haproxy-ingress.github.io/waf: { type: enum, enum: [modsecurity], security: true, appliesTo: [ingress, service], doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
   haproxy-ingress.github.io/waf-mode: { type: enum, enum: [deny, detect], default: deny, means: {waf: $(value)}, needs: [waf], security: true, appliesTo: [ingress, service], doc: Whether the firewall blocks requests or only logs them. }
 
   # Errors and logs
   haproxy-ingress.github.io/var-namespace: { type: bool, doc: Namespace for log formats., unneeded: The log always has the namespace. }
   haproxy-ingress.github.io/http-response-200: { type: text, appliesTo: [ingress, service], doc: Replaces HAProxy's own 200., unneeded: HAProxy gives no such answer of its own on a route. }
-  haproxy-ingress.github.io/http-response-421: { type: text, doc: Replaces HAProxy's own 421., unsupported: this answer comes before a route is known }
-  haproxy-ingress.github.io/http-response-495: { type: text, doc: The answer to an invalid client certificate., unsupported: refused clients get a fixed text; use auth-tls-error-page }
-  haproxy-ingress.github.io/http-response-496: { type: text, doc: The answer to a missing client certificate., unsupported: refused clients get a fixed text; use auth-tls-error-page }
+  haproxy-ingress.github.io/http-response-421: { type: text, means: {client-page-421: $(value)}, needs: [auth-tls-secret], doc: The answer to a request on a connection for another host. }
+  haproxy-ingress.github.io/http-response-495: { type: text, means: {client-page-495: $(value)}, needs: [auth-tls-secret], doc: The answer to an invalid client certificate. }
+  haproxy-ingress.github.io/http-response-496: { type: text, means: {client-page-496: $(value)}, needs: [auth-tls-secret], doc: The answer to a missing client certificate. }
   haproxy-ingress.github.io/http-response-400: { type: text, means: {error-page-400: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 400. }
   haproxy-ingress.github.io/http-response-401: { type: text, means: {error-page-401: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 401. }
   haproxy-ingress.github.io/http-response-403: { type: text, means: {error-page-403: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 403. }

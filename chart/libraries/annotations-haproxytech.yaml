@@ -17,7 +17,7 @@ settings:
 
 annotations:
   # Routing and redirects
-  haproxy.org/ingress.class: { type: string, doc: Chooses the controller., unsupported: the class comes from spec.ingressClassName or kubernetes.io/ingress.class }
+  haproxy.org/ingress.class: { type: string, doc: 'Chooses the controller, if the Ingress names no class otherwise.', differs: 'With a class that HAPTIC does not serve, the default class decides.' }
   haproxy.org/path-rewrite: { type: string, list: lines, pattern: '\S+( +\S+)?', accepts: 'a path, or a regular expression and a path', syntax: haproxytech-rewrites, means: {rewrite-regex: $(value)}, doc: Replaces the path. }
   haproxy.org/route-acl: { type: string, syntax: haproxytech-route-acl, means: {match-headers-regex: $(value)}, security: true, appliesTo: [service], doc: The Service gets the requests that match this ACL., differs: 'Only one test of rand(), hdr() or cook() is known.' }
   haproxy.org/request-redirect: { type: string, pattern: '(https?://)?[\w.-]+(:\d+)?', accepts: 'a host, with or without scheme and port', syntax: haproxytech-redirect, means: {redirect: $(value)$request_uri}, doc: Redirects to that host with the same path. }

@@ -128,7 +128,7 @@ annotations:
   nginx.ingress.kubernetes.io/session-cookie-change-on-failure: { type: bool, means: {cookie-change-on-failure: $(value)}, needs: [affinity], invalidThere: default, doc: 'true: after a failed try the client gets a new pod and cookie; false: the same pod is tried again.', differs: 'Without it, and once checks take a pod out, its clients get another one.' }
 
   # Connections to the application
-  nginx.ingress.kubernetes.io/backend-protocol: { type: enum, enum: [HTTP, HTTPS, GRPC, GRPCS, AUTO_HTTP, FCGI], values: {HTTPS: {backend-tls: 'true'}, GRPC: {backend-protocol: http2}, GRPCS: {backend-protocol: http2, backend-tls: 'true'}, FCGI: {backend-protocol: fastcgi}, HTTP: {}}, invalidThere: default, doc: Protocol to the pods., unsupported: the protocol to the pods cannot follow that of the client }
+  nginx.ingress.kubernetes.io/backend-protocol: { type: enum, enum: [HTTP, HTTPS, GRPC, GRPCS, AUTO_HTTP, FCGI], values: {HTTPS: {backend-tls: 'true'}, GRPC: {backend-protocol: http2}, GRPCS: {backend-protocol: http2, backend-tls: 'true'}, FCGI: {backend-protocol: fastcgi}, AUTO_HTTP: {backend-tls: 'true', backend-tls-for-https-only: 'true'}, HTTP: {}}, invalidThere: default, doc: Protocol to the pods. }
   nginx.ingress.kubernetes.io/proxy-http-version: { type: enum, enum: ['1.0', '1.1'], values: {'1.1': {}}, invalidThere: default, doc: HTTP version to the pods., unsupported: HAProxy speaks HTTP/1.1 to the pods }
   nginx.ingress.kubernetes.io/proxy-ssl-secret: { type: secret-ref, syntax: nginx-proxy-secret, means: {backend-tls-secret: $(value)}, security: true, invalidThere: ingress-ignored, doc: Client certificate for the pods and the CA to check them. }
   nginx.ingress.kubernetes.io/proxy-ssl-verify: { type: enum, enum: ['on', 'off'], values: {'on': {backend-tls-ca-secret: $(proxy-ssl-secret)}}, needs: [proxy-ssl-secret], security: true, invalidThere: default, doc: Checks the pods' certificate. }
@@ -177,7 +177,7 @@ annotations:
   nginx.ingress.kubernetes.io/stream-snippet: { type: text, invalidThere: ingress-ignored, doc: nginx lines for TCP and UDP., unsupported: lines of nginx cannot run; use a TCPRoute }
   nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
   nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Loads the OWASP rule set., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
-  nginx.ingress.kubernetes.io/modsecurity-snippet: { type: text, list: lines, syntax: modsecurity, means: {waf: $(value)}, security: true, invalidThere: ingress-ignored, doc: Own ModSecurity rules., differs: 'Only SecRuleEngine is read. Rules belong to the agent, and close the routes here.' }
+  nginx.ingress.kubernetes.io/modsecurity-snippet: { type: text, list: lines, syntax: modsecurity, means: {waf: $(value)}, security: true, invalidThere: ingress-ignored, doc: Own ModSecurity rules., differs: 'Rules run in the agent. Those that settings.annotations.wafApplications does not list close the routes.' }
   nginx.ingress.kubernetes.io/modsecurity-transaction-id: { type: string, invalidThere: default, doc: Id of the WAF transaction., differs: The agent chooses the id. }
 
   # Removed from ingress-nginx, where they have no effect either

@@ -18,11 +18,76 @@ settings:
     assume: ''
     # The ConfigMap "namespace/name" with the lists that annotations of haproxytech name as patterns/NAME.
     patternFiles: ''
+    # Ports that an Ingress of one namespace may serve as TCP: { '5432': { namespace: shop, bind: ':5432' } }.
+    tcpPorts: {}
+    # Sections "fcgi-app" of your own snippets that Ingresses may name.
+    fastcgiSections: []
+    # Further applications of the firewall's agent that Ingresses may choose, each with the ModSecurity rules that it has.
+    wafApplications: {}
     # Other controllers. While the library of one is off, its annotations get an Event.
     dialects:
       ingress-nginx: { prefixes: [nginx.ingress.kubernetes.io/], classes: [nginx] }
       haproxy-ingress: { prefixes: [haproxy-ingress.github.io/, ingress.kubernetes.io/], classes: [haproxy-ingress] }
       haproxytech: { prefixes: [haproxy.org/, haproxy.com/, ingress.kubernetes.io/], classes: [haproxytech] }
+
+templateSnippets:
+  section-defaults-annotations-tcp:
+    template: |
+      {% if length(keys(settings.annotations.tcpPorts)) > 0 %}
+      {% section "named defaults ingress-tcp" %}
+      defaults ingress-tcp
+          mode tcp
+          retries 3
+          option redispatch 1
+          timeout connect {{ settings.timeouts.connect | haproxyTime }}
+          timeout client {{ settings.timeouts.tunnel | haproxyTime }}
+          timeout client-fin {{ settings.timeouts.client | haproxyTime }}
+          timeout server {{ settings.timeouts.tunnel | haproxyTime }}
+      {% endsection %}
+      {% endif %}
+
+  section-annotations-tcp:
+    template: |
+      {% for port, granted in settings.annotations.tcpPorts %}
+      {% for backend in routing.backends.filter(one => one.features && one.features.tcp && text(one.features.tcp.port) === port).slice(0, 1) %}
+      {% set tcp = backend.features.tcp %}
+      {% section "frontend _tcp" + port, backend.objects %}
+      frontend _tcp{{ port | word }} from ingress-tcp
+          {% bind granted.bind %}
+          bind {{ granted.bind }}{% if tcp.acceptsProxy %} accept-proxy{% endif %}
+          {% for address in tcp.acceptsProxy ? [] : settings.proxyProtocol %}
+          tcp-request connection expect-proxy layer4 if { src {{ address | word }} }
+          {% endfor %}
+          {% if settings.accessLog === "json" %}
+          log global
+          log-format "%{+json}o %(time)t %(client)ci %(bytes:sint)B %(backend)b %(server)s %(end)ts %(total_ms:sint)Tt"
+          {% elif settings.accessLog %}
+          log global
+          option tcplog
+          {% endif %}
+          {% include "annotations-tcp-sources" with {name: "allowed", networks: tcp.allow, word: "unless"} %}
+          {% include "annotations-tcp-sources" with {name: "denied", networks: tcp.deny, word: "if"} %}
+          {% for line in lines(tcp.snippet ?? "") %}
+          {{ line | raw }}
+          {% endfor %}
+          default_backend _tcp{{ port | word }}-servers
+      {% endsection %}
+      {% backend {name: "_tcp" + port + "-servers", from: "ingress-tcp", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
+          balance leastconn
+      {% endbackend %}
+      {% endfor %}
+      {% endfor %}
+
+  annotations-tcp-sources:
+    template: |
+      {% if networks %}
+          acl {{ name | word }} {% if length(networks) > 0 && networks.every(one => one.startsWith("!")) %}always_true{% else %}always_false{% endif %}
+          acl not-{{ name | word }} always_false
+          {% for network in networks %}
+          acl {{ (network.startsWith("!") ? "not-" + name : name) | word }} src {{ network.replaceAll("!", "") }}
+          {% endfor %}
+          tcp-request session reject {{ word | word }} {{ name | word }} !not-{{ name | word }}
+      {% endif %}
 
 annotations:
   # Hosts and paths
@@ -57,6 +122,7 @@ annotations:
   haproxy-haptic.org/deny-list: { feature: route.deny, type: cidr-list, appliesTo: [ingress, service], security: true, doc: 'These clients get 403. `!` before a network excludes it.' }
   haproxy-haptic.org/source-header: { feature: route.sourceHeader, type: header-name, syntax: source-header, security: true, doc: "The header with the client's address, in requests from the networks that `settings.trustedProxies` must list." }
   haproxy-haptic.org/waf: { feature: route.waf, type: enum, enum: [deny, detect, 'off'], syntax: waf, appliesTo: [ingress, service], security: true, doc: 'Asks the firewall of `settings.features.waf`. With `deny`, a blocked request gets 403.' }
+  haproxy-haptic.org/waf-application: { feature: route.wafApplication, type: string, syntax: waf-application, appliesTo: [ingress, service], security: true, doc: 'The rule set of the firewall, one of `settings.annotations.wafApplications`.' }
   haproxy-haptic.org/satisfy: { feature: route.satisfy, type: enum, enum: [all, any], doc: 'With `any`, one of allow list, password and external authentication is enough.' }
   haproxy-haptic.org/auth-secret: { feature: route.basicAuth.users, type: secret-ref, syntax: users, appliesTo: [ingress, service], security: true, doc: 'Asks for a password. The key `auth` has lines `user:hash`, as htpasswd writes them.' }
   haproxy-haptic.org/auth-secret-format: { feature: route.basicAuth, type: enum, enum: [htpasswd, keys], syntax: none, appliesTo: [ingress, service], security: true, doc: 'With `keys`, each key of the Secret is a user and its value the hash.' }
@@ -168,7 +234,8 @@ annotations:
   # Connections to the application
   haproxy-haptic.org/backend-protocol: { feature: backend.protocol, type: enum, enum: [http1, http2, fastcgi], appliesTo: [ingress, service], doc: 'The protocol of the pods; `http2` for gRPC. Replaces `appProtocol`.' }
   haproxy-haptic.org/backend-tls: { feature: backend.tls, type: bool, syntax: switch, appliesTo: [ingress, service], security: true, doc: 'Connects with TLS. Only `backend-tls-ca-secret` makes HAProxy verify the pods.' }
-  haproxy-haptic.org/backend-tls-ca-secret: { feature: backend.tls.ca, type: secret-ref, syntax: authorities, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: "The authorities of the pods' certificates, in the key `ca.crt` or else `tls.crt`." }
+  haproxy-haptic.org/backend-tls-for-https-only: { feature: rules.tlsForHttpsOnly, type: bool, appliesTo: [ingress, service], needs: [backend-tls], doc: Requests that came without TLS go to the pods without TLS. }
+  haproxy-haptic.org/backend-tls-ca-secret: { feature: backend.tls, type: secret-ref, syntax: server-authorities, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: "The authorities of the pods' certificates, in the key `ca.crt` or else `tls.crt`. `ca.crl` may list revoked ones." }
   haproxy-haptic.org/backend-tls-secret: { feature: backend.tls.clientCertificate, type: secret-ref, syntax: key-pair, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The certificate that HAProxy shows to the pods. }
   haproxy-haptic.org/backend-tls-sni: { feature: backend.tls.sni, type: string, pattern: '\$host|[\w.-]{1,253}', accepts: a host name or $host, syntax: sni, appliesTo: [ingress, service], security: true, needs: [backend-tls], doc: The server name to send and to verify. }
   haproxy-haptic.org/backend-tls-verify-host: { feature: backend.tls.verifyHost, type: host, appliesTo: [ingress, service], security: true, needs: [backend-tls-ca-secret], doc: The name to verify if none is sent. }
@@ -178,6 +245,7 @@ annotations:
   haproxy-haptic.org/backend-tls-cipher-suites: { feature: backend.tls.cipherSuites, type: string, pattern: '(TLS_(AES_128_(GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)(:|$))+', accepts: names such as TLS_AES_128_GCM_SHA256 with colons between them, appliesTo: [ingress, service], needs: [backend-tls], doc: Ciphers of TLS 1.3 towards the pods. }
   haproxy-haptic.org/fastcgi-index: { feature: backend.fastcgi.index, type: string, pattern: '[\w.-]+', accepts: a file name, appliesTo: [ingress, service], doc: The script for paths that end with a slash. }
   haproxy-haptic.org/fastcgi-parameters: { feature: backend.fastcgi.parameters, type: header-map, syntax: parameters, appliesTo: [ingress, service], doc: Parameters of FastCGI. }
+  haproxy-haptic.org/fastcgi-section: { feature: backend.fastcgiSection, type: string, syntax: fastcgi-section, appliesTo: [ingress, service], doc: 'A section `fcgi-app` of `settings.annotations.fastcgiSections`, in place of index and parameters.' }
   haproxy-haptic.org/proxy-protocol: { feature: backend.proxyProtocol, type: enum, enum: [v1, v2, v2-ssl, v2-ssl-cn], appliesTo: [ingress, service], doc: Sends the PROXY protocol to the pods. }
   haproxy-haptic.org/cluster-ip: { feature: backend.clusterIp, type: bool, appliesTo: [ingress, service], doc: Sends requests to the cluster IP of the Service instead of its endpoints. }
   haproxy-haptic.org/max-connections: { feature: backend.maxConnections, type: int, min: 1, max: 1000000, appliesTo: [ingress, service], doc: Connections from each HAProxy pod to each pod. Further requests wait. }
@@ -219,10 +287,18 @@ annotations:
   haproxy-haptic.org/client-certificate-forward: { feature: tls.clientCertificates.forward, type: bool, needs: [client-ca-secret], doc: Sends the certificate to the application as ssl-client-cert. }
   haproxy-haptic.org/client-error-page: { feature: tls.clientCertificates.errorPage, type: string, pattern: '(/|https?://)[!-~]*', accepts: a URL or a path, needs: [client-ca-secret], doc: Redirects refused clients. }
   haproxy-haptic.org/client-error-code: { feature: tls.clientCertificates.errorStatus, type: enum, enum: ['302', '303'], syntax: number, needs: [client-error-page], doc: The status of the redirect to `client-error-page`. }
+  haproxy-haptic.org/client-page-421: { feature: tls.clientCertificates.pages.421, type: text, syntax: page, needs: [client-ca-secret], doc: 'The answer to a request on a connection for another host, in the form of `error-page-400`.' }
+  haproxy-haptic.org/client-page-495: { feature: tls.clientCertificates.pages.495, type: text, syntax: page, needs: [client-ca-secret], doc: 'The answer to an invalid client certificate, in the form of `error-page-400`.' }
+  haproxy-haptic.org/client-page-496: { feature: tls.clientCertificates.pages.496, type: text, syntax: page, needs: [client-ca-secret], doc: 'The answer to a missing client certificate, in the form of `error-page-400`.' }
   haproxy-haptic.org/client-x-ssl-headers: { feature: tls.clientCertificates.xSslHeaders, type: bool, syntax: switch, needs: [client-ca-secret], doc: 'Sends X-SSL-Client-CN, -DN and -SHA1 to the application. Refused clients get 495 or 496 instead of 400.' }
   haproxy-haptic.org/client-x-ssl-certificate: { feature: tls.clientCertificates.xSslHeaders.certificate, type: bool, needs: [client-x-ssl-headers], doc: Also sends X-SSL-Client-Cert. }
   haproxy-haptic.org/client-x-ssl-lower-case: { feature: tls.clientCertificates.xSslHeaders.lowerCase, type: bool, needs: [client-x-ssl-headers], doc: Writes fingerprints in lower case. }
   haproxy-haptic.org/client-x-ssl-sha2-bits: { feature: tls.clientCertificates.xSslHeaders.sha2Bits, type: enum, enum: ['224', '256', '384', '512'], syntax: number, needs: [client-x-ssl-headers], doc: Also sends X-SSL-Client-SHA2. }
+
+  # TCP
+  haproxy-haptic.org/tcp-port: { feature: backend.tcp.port, type: port, syntax: tcp-port, security: true, doc: 'The Service gets all connections of this port of `settings.annotations.tcpPorts`, and no requests.' }
+  haproxy-haptic.org/tcp-accept-proxy: { feature: backend.tcp.acceptsProxy, type: bool, needs: [tcp-port], doc: Clients of that port begin with the PROXY protocol. }
+  haproxy-haptic.org/tcp-snippet: { feature: backend.tcp.snippet, type: text, list: lines, syntax: snippet, security: true, needs: [tcp-port], doc: 'Lines for the frontend of that port. Needs `settings.features.snippets`.' }
 
   # Errors and logs
   haproxy-haptic.org/access-log: { feature: route.accessLog, type: bool, doc: False keeps the requests out of the access log. }

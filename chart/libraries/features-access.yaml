@@ -27,7 +27,7 @@ templateSnippets:
       {% if settings.features.waf.agent %}
           filter spoe engine waf config {{ path("file", "features-waf.conf") }}
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if waf-denies or inspected !grpc-stream
-          http-request set-var(txn.waf_application) str({{ settings.features.waf.application | arg }}) if inspected
+          http-request set-var(txn.waf_application,ifnotset) str({{ settings.features.waf.application | arg }}) if inspected
           {# A frame for the agent holds one buffer. #}
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
           http-request send-spoe-group waf request if inspected

@@ -54,8 +54,8 @@ templateSnippets:
           compression type{% for type in features.compress %} {{ type }}{% endfor %}
           {% endif %}
           {% if features.application %}
-          filter fcgi-app {{ features.application.name | word }}
-          use-fcgi-app {{ features.application.name | word }}
+          filter fcgi-app {{ (features.fastcgiSection ?? features.application.name) | word }}
+          use-fcgi-app {{ (features.fastcgiSection ?? features.application.name) | word }}
           {% endif %}
           {% for line in lines(settings.features.snippets ? features.snippet ?? "" : "") %}
           {{ line | raw }}

@@ -250,6 +250,8 @@ files:
         { "rules", run_rules },
         { "redirect", redirect },
         { "httpsRedirect", redirect_to_https },
+        { "plainBackend", function(r, backend) if not r.txn.f:ssl_fc_protocol() then r.txn:set_var("txn.target", backend) end end },
+        { "wafApplication", function(r, name) r.txn:set_var("txn.waf_application", name) end },
       }
       F.stages.limits = {
         { true, check_servers },

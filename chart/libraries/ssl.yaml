@@ -182,6 +182,9 @@ templateSnippets:
           http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } tls-challenge
           http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } { var(txn.tls),field(3,|) -m str plain }
           http-request set-var(txn.tls) str(optional|||) if tls-checked !{ ssl_fc } tls-challenge
+          {% if routing.tls.checksClients %}
+          http-request lua.host-page 421 if tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
+          {% endif %}
           http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
           {% if settings.ssl.redirect.enabled %}
           {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
@@ -203,6 +206,8 @@ templateSnippets:
           acl client-page var(txn.tls),field(4,|,0) -m len gt 0
           http-request redirect location %[var(txn.tls),field(4,|,0)] code 303 if client-refused client-page { var(txn.tls),field(2,|) -m sub see-other }
           http-request redirect location %[var(txn.tls),field(4,|,0)] if client-refused client-page
+          http-request lua.host-page 496 if client-refused !{ ssl_c_used }
+          http-request lua.host-page 495 if client-refused { ssl_c_used }
           acl client-statuses var(txn.tls),field(2,|) -m sub x-ssl
           http-request return status 496 content-type text/plain string "a client certificate is required\n" if client-refused client-statuses !{ ssl_c_used }
           http-request return status 495 content-type text/plain string "invalid client certificate\n" if client-refused client-statuses
@@ -322,6 +327,23 @@ files:
         compiled[pattern] = regex
         return regex:exec(subject) and "yes" or "no"
       end)
+
+      -- Answers with the page of the host for a status, if it has one: "<host>/Page<status>" -> "<status>|<headers>|<body>"
+      local hosts = Map.new("maps/tls-hosts.map", Map._str)
+      core.register_action("host-page", { "http-req" }, function(txn, replaced)
+        local wide = txn:get_var("txn.wide")
+        local page = hosts:lookup((wide and "~." .. wide or txn:get_var("txn.host")) .. "/Page" .. replaced)
+        if not page then return end
+        local status, headers, body = page:match("^(%d+)|(.*)|(.*)$")
+        local reply = txn:reply({ status = tonumber(status) })
+        reply:add_header("content-type", "text/html")
+        for name, value in (txn.c:b64dec(headers) or ""):gmatch("([^:]+):(.-)\n") do
+          reply:del_header(name)
+          reply:add_header(name, value)
+        end
+        if txn.f:method() ~= "HEAD" then reply:set_body(txn.c:b64dec(body) or "") end
+        txn:done(reply)
+      end, 1)
 
 validationTests:
   ssl-certificates:

@@ -15,7 +15,13 @@ const settings = {
   trustedProxies: ['127.0.0.1'],
   features: { snippets: true, waf: { agent: '127.0.0.1:9000' } },
   ssl: { listeners: { 'i80-tls': { bind: '127.0.0.1:8443' } } },
-  annotations: { assume: '', patternFiles: 'shop/patterns' },
+  annotations: {
+    assume: '',
+    patternFiles: 'shop/patterns',
+    tcpPorts: { 5432: { namespace: 'shop', bind: '127.0.0.1:5432' } },
+    fastcgiSections: ['php'],
+    wafApplications: { strict: 'SecRule ARGS y deny' },
+  },
 };
 
 /** The tables of all shipped libraries, with an operator's config. */

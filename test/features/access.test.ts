@@ -223,6 +223,10 @@ const rows: Rows = {
       ['/?crash', { status: 503 }],
     ],
   },
+  'firewall-application': {
+    features: { waf: 'deny', wafApplication: 'attack' },
+    asks: [['/', { status: 403 }]],
+  },
   'detecting-firewall': { features: { waf: 'detect' }, asks: [['/?attack', {}]] },
   'missing-service': {
     features: auth({ to: { url: 'http://gone.shop.svc/' } }),

@@ -98,6 +98,8 @@ const rows: Rows = {
   'right-name': verified({ verifyHost: 'app.internal' }),
   'wrong-name': verified({ verifyHost: 'other.internal' }, 503),
   'wrong-authority': verified({ ca: (await CertificateAuthority.create('other')).pair.cert }, 503),
+  revoked: verified({ crl: await authority.revoke(pair) }, 503),
+  'not-revoked': verified({ crl: await authority.revoke(await authority.issue({ commonName: 'other' })) }),
   'no-authority': { ...verified({ ca: '' }, 503), warning: 'tls.ca: it holds no certificate' },
   'right-alternative': verified({
     subjectAltNames: [
@@ -138,6 +140,11 @@ const rows: Rows = {
     'fastcgi',
     { protocol: 'fastcgi', fastcgi: { index: 'a.php', parameters: { OWN: ['5% ', { from: 'host' }] } } },
     { body: expect.stringMatching(/OWN5% fastcgi\.test/) },
+  ),
+  'fastcgi-section': row(
+    'fastcgi',
+    { protocol: 'fastcgi', fastcgiSection: 'php' },
+    { body: expect.stringContaining('/srv/php') },
   ),
   'proxy-protocol': row(
     'raw',
@@ -228,7 +235,14 @@ forEachVersion((haproxy) => {
       spec: { clusterIP: '127.0.0.1', ports: [{ port: services.app[1]! }] },
     };
     const objects = { ...options.objects, pods, services: [...options.objects!['services']!, virtual] };
-    const config = { watchedResources: { pods: { apiVersion: 'v1', resources: 'pods' } } };
+    const config = {
+      templateSnippets: {
+        'section-php': {
+          template: '{% section "php" %}\nfcgi-app php\n  docroot /srv/php\n{% endsection %}\n',
+        },
+      },
+      watchedResources: { pods: { apiVersion: 'v1', resources: 'pods' } },
+    };
     site = await featureSite(haproxy, { ...options, objects, config }, { features: { snippets: true } });
   });
   const serversOf = async (name: string, question: (index: number) => object): Promise<number> => {
@@ -299,8 +313,8 @@ forEachVersion((haproxy) => {
         'New server registered',
       );
     }
-    // FastCGI, compression, agent checks, the balance "first" and three with alternative names
-    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(7);
+    // FastCGI twice, compression, agent checks, the balance "first" and three with alternative names
+    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(8);
     const withCookies = (await site.ask('cookie')).headers['x-backend'] as string;
     expect(await command(`show stat ${withCookies} 4 -1`)).toMatch(/,added,.*,[0-9a-f]{16},/);
   });

@@ -12,6 +12,7 @@ import { Input, lastResult, ListInput, objectRef, perObject, quoted } from '@hap
 
 const DEFAULT_CLASS = 'ingressclass.kubernetes.io/is-default-class';
 const LEGACY_CLASS = 'kubernetes.io/ingress.class';
+const HAPROXYTECH_CLASS = 'haproxy.org/ingress.class';
 
 export interface ClassOptions {
   /** `spec.controller` of the IngressClasses whose Ingresses are served. */
@@ -70,12 +71,20 @@ export class IngressClasses {
   }
 
   takeover(ingress: KubeObject): Takeover | undefined {
-    return this.#hasOwnClass(ingress) ? undefined : this.#takeovers.get(classOf(ingress) ?? '');
+    return this.#hasOwnClass(ingress) ? undefined : this.#takeovers.get(this.#classOf(ingress) ?? '');
+  }
+
+  /** The annotation of haproxytech can choose a class that is served. With another one, the default class decides. */
+  #classOf(ingress: KubeObject): unknown {
+    const name = ingress.metadata.annotations?.[HAPROXYTECH_CLASS];
+    const isServed =
+      name && (this.#controllers.get(name) === this.#controllerName || this.#takeovers.has(name));
+    return classOf(ingress) ?? (isServed ? name : undefined);
   }
 
   /** By `spec.ingressClassName`, else by the annotation that preceded it, else by the default class. */
   #hasOwnClass(ingress: KubeObject): boolean {
-    const name = classOf(ingress);
+    const name = this.#classOf(ingress);
     return name === undefined
       ? this.#defaults.includes(this.#controllerName)
       : typeof name === 'string' && this.#controllers.get(name) === this.#controllerName;

@@ -16,7 +16,7 @@ export * from './incremental/index.ts';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
-export { readAuthorities } from './certificates/authorities.ts';
+export { readAuthorities, readRevocations } from './certificates/authorities.ts';
 export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
 export type * from './features/backend-model.ts';

@@ -72,3 +72,9 @@
 - { given: { http-response-504: Sorry }, model: { route: { errorPages: { 504: { body: Sorry } } } } }
 - given: { waf: modsecurity, waf-mode: detect }
   model: { route: { waf: detect } }
+- given: { tcp-service-port: '5432', tcp-service-proxy-protocol: 'true', config-tcp-service: maxconn 9 }
+  inert: { tcp-service-log-format: '%ci' }
+  model: { backend: { tcp: { port: 5432, acceptsProxy: true, snippet: maxconn 9 } } }
+- { given: { fcgi-app: php }, model: { backend: { fastcgiSection: php } } }
+- given: { auth-tls-secret: pair, http-response-421: Elsewhere, http-response-495: Invalid, http-response-496: Missing }
+  model: { tls: { clientCertificates: { pages: { 421: { body: Elsewhere }, 495: { body: Invalid }, 496: { body: Missing } } } } }

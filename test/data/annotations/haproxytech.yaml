@@ -31,3 +31,4 @@
   model: { backend: { snippet: http-request set-header X-A 1 } }
 - given: { request-capture: "hdr(X-A)\nsrc", request-capture-len: '20' }
   model: { route: { capture: { texts: [[{ from: header, name: x-a }], [{ from: source }]], length: 20 } } }
+- { given: { check: 'true' }, inert: { ingress.class: haptic }, model: { backend: { healthCheck: {} } } }

@@ -105,3 +105,5 @@
     rules: { hostRules: [{ when: [{ equals: /a }], action: { status: 200, body: text } }] }
 - given: { auth-url: 'http://app.shop.svc/check', auth-snippet: 'proxy_set_header X-Site $host;' }
   model: { route: { externalAuth: { setHeaders: [{ name: X-Site, value: [{ from: host }] }] } } }
+- { given: { backend-protocol: AUTO_HTTP }, model: { backend: { tls: {} }, rules: { tlsForHttpsOnly: true } } }
+- { given: { modsecurity-snippet: "# own\n SecRule ARGS y deny" }, model: { route: { waf: deny, wafApplication: strict } } }

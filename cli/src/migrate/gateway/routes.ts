@@ -18,6 +18,8 @@ export interface Hosts {
 
 /** Writes the routes of one Ingress for one host. */
 export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, draft: Draft): void {
+  if (own[0]!.listener.portKey.startsWith('tcp'))
+    return draft.leaveOut('tcp', 'add a listener for TCP and a TCPRoute');
   const host = hostName(own[0]!.host);
   const { plain } = hosts.listeners;
   const [secure, passthrough] = [

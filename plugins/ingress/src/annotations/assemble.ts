@@ -22,7 +22,14 @@ export function assemble(
     dropRefused(evaluated, model);
     model = modelOf(evaluated);
   }
-  if (model.tls?.passthrough) refuseBlindProtections(evaluated);
+  if (model.tls?.passthrough)
+    refuseProtections(
+      evaluated,
+      CHECKS_OF_REQUESTS,
+      'HAProxy cannot check requests that it passes through encrypted',
+    );
+  if (model.backend?.tcp)
+    refuseProtections(evaluated, NOT_FOR_TCP, 'a TCP port checks only allow and deny lists');
   return { model, evaluated };
 }
 
@@ -63,13 +70,18 @@ const CHECKS_OF_REQUESTS = new Set([
   'clientCertificates',
 ]);
 
-function refuseBlindProtections(evaluated: readonly Evaluated<unknown>[]): void {
+const NOT_FOR_TCP = new Set([...CHECKS_OF_REQUESTS, 'limits', 'snippet', 'conditions']).difference(
+  new Set(['allow', 'deny']),
+);
+
+function refuseProtections(
+  evaluated: readonly Evaluated<unknown>[],
+  fields: ReadonlySet<string>,
+  message: string,
+): void {
   for (const entry of evaluated) {
     const { field, content } = entry.row;
-    if (!CHECKS_OF_REQUESTS.has(field[1]!) || !content.security || !isOn(entry.value)) continue;
-    entry.problem = {
-      kind: 'unsupported',
-      message: 'HAProxy cannot check requests that it passes through encrypted',
-    };
+    if (!fields.has(field[1]!) || !content.security || !isOn(entry.value)) continue;
+    entry.problem = { kind: 'unsupported', message };
   }
 }

@@ -33,6 +33,7 @@ export interface RuleOptions {
   readonly authRule?: string;
   /** The port of the Service for plain requests to a host that is passed through. */
   readonly plainPort?: number;
+  readonly tlsForHttpsOnly?: boolean;
   readonly canary?: Canary;
   readonly podGroups?: PodGroups;
 }

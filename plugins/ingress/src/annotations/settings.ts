@@ -22,6 +22,11 @@ const schema = z
     defaults: texts,
     useDefaults: z.boolean().default(true),
     crossNamespace: z.boolean().default(false),
+    tcpPorts: z
+      .record(z.string().regex(/^[1-9]\d{0,4}$/), z.strictObject({ namespace: z.string(), bind: z.string() }))
+      .default({}),
+    fastcgiSections: z.array(z.string()).default([]),
+    wafApplications: z.record(z.string(), z.string()).default({}),
     patternFiles: z.string().default(''),
   })
   .prefault({});

@@ -24,9 +24,12 @@ export function endingOf(trace: Trace, route: Route, target: Target): Ending {
 }
 
 function guarded(trace: Trace, route: Route, target: Target, features: Features): Ending {
-  const { closed, fallback } = features;
+  const { closed, fallback, plainBackend } = features;
   if (closed !== undefined) return answer(503, `the route is closed: ${closed}`);
-  const own = atTarget(trace, route, target);
+  const own =
+    plainBackend && trace.request.scheme === 'http'
+      ? atBackend(trace, backendName(plainBackend))
+      : atTarget(trace, route, target);
   const ending = own.status === 503 && fallback ? atBackend(trace, backendName(fallback)) : own;
   return ending.status === 503 ? ending : (missingPassword(trace, features) ?? ending);
 }

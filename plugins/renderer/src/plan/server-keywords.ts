@@ -14,6 +14,7 @@ const addable: Readonly<Record<string, number>> = {
   'check-ssl': 0,
   ciphers: 1,
   ciphersuites: 1,
+  'crl-file': 1,
   cookie: 1,
   crt: 1,
   downinter: 1,
@@ -58,7 +59,10 @@ export function whyNotAddable(keywords: readonly string[]): string | undefined {
   for (let at = 0; at < keywords.length;) {
     const word = keywords[at]!;
     if (!Object.hasOwn(addable, word)) return `server keyword "${word}" is not known to be taken at run time`;
-    if ((word === 'ca-file' || word === 'crt') && !PRELOADED.test(keywords[at + 1] ?? '')) {
+    if (
+      (word === 'ca-file' || word === 'crl-file' || word === 'crt') &&
+      !PRELOADED.test(keywords[at + 1] ?? '')
+    ) {
       return `server keyword "${word}": only files that were loaded at start are found at run time`;
     }
     at += 1 + addable[word]!;

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -10,5 +11,19 @@ export function readAuthorities(text: string): { readonly pem: string } | { read
     return { pem: [...new Set(blocks.map((block) => new X509Certificate(block).toString()))].join('') };
   } catch {
     return { problem: 'it holds a certificate that cannot be read' };
+  }
+}
+
+const CRL = /-----BEGIN X509 CRL-----[\w+/=\r\n]+-----END X509 CRL-----/g;
+
+/** The revocation lists of a PEM text. Undefined if it has none, or a broken one. */
+export function readRevocations(text: string): string | undefined {
+  const lists = text.match(CRL) ?? [];
+  if (lists.length === 0 || lists.length !== text.split('-----BEGIN X509 CRL').length - 1) return undefined;
+  try {
+    createSecureContext({ crl: lists });
+    return `${lists.join('\n')}\n`;
+  } catch {
+    return undefined;
   }
 }

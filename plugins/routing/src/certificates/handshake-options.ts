@@ -1,8 +1,9 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { digest } from '../digest.ts';
+import { featuresProblem } from '../features/schema.ts';
 import { quoted } from '../quoted.ts';
 import type { RouteWarning } from '../service.ts';
-import { readAuthorities } from './authorities.ts';
+import { readAuthorities, readRevocations } from './authorities.ts';
 import type { ClientCertificates, HostTls } from './host-tls.ts';
 
 /** A file that is named after its content. A change is a new line of the crt-list, which every HAProxy takes at run time. */
@@ -26,6 +27,8 @@ export interface ClientCheck extends Pick<HandshakeOptions, 'ca' | 'crl'> {
   readonly flags?: readonly string[];
   readonly subject?: string;
   readonly errorPage?: string;
+  /** `<status>|<headers in base64>|<body in base64>`, by the status that they replace. */
+  readonly pages?: readonly (readonly [string, string])[];
 }
 
 /** The valid parts of a `HostTls`. */
@@ -39,7 +42,8 @@ export interface CheckedHostTls {
 /** Security levels above 2 are left out: with them, HAProxy refuses common certificates and so the whole configuration. */
 const CIPHER = /^(?:[!+-]?(?!TLS_)[A-Za-z\d][\w.+-]*|@STRENGTH|@SECLEVEL=[012])$/;
 const SUITE = /^TLS_(?:AES_128_(?:GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/;
-const CRL = /-----BEGIN X509 CRL-----[\w+/=\r\n]+-----END X509 CRL-----/g;
+/** A line of a map has to fit into HAProxy's buffer. */
+const LONGEST_PAGE = 12_000;
 const LONGEST_OPTION = 2000;
 
 const isVersion = (text: string): boolean => /^TLSv1\.[0-3]$/.test(text);
@@ -100,9 +104,8 @@ function clientCheck(wanted: ClientCertificates, warn: Warn): ClientCheck {
   };
   const authorities = readAuthorities(ca);
   if ('problem' in authorities) return closed(`"ca.crt": ${authorities.problem}`);
-  const lists = crl.match(CRL) ?? [];
-  const isWhole = lists.length > 0 && lists.length === crl.split('-----BEGIN X509 CRL').length - 1;
-  if (crl !== '' && !(isWhole && openSslAccepts({ crl: lists }))) {
+  const lists = readRevocations(crl);
+  if (crl !== '' && lists === undefined) {
     return closed('"ca.crl": expected revocation lists as PEM text');
   }
   if (subject.length > LONGEST_OPTION)
@@ -115,8 +118,29 @@ function clientCheck(wanted: ClientCertificates, warn: Warn): ClientCheck {
     subject,
     errorPage: isUrl ? errorPage : '',
     ca: pemFile(authorities.pem),
-    crl: crl === '' ? undefined : pemFile(`${lists.join('\n')}\n`),
+    crl: lists === undefined ? undefined : pemFile(lists),
+    pages: pagesOf(wanted, warn),
   };
+}
+
+function pagesOf({ pages = {} }: ClientCertificates, warn: Warn): NonNullable<ClientCheck['pages']> {
+  return Object.entries(pages).flatMap(([replaced, page]) => {
+    const { status = replaced, headers = [], body } = page;
+    const lines = headers.map((edit) =>
+      'value' in edit && typeof edit.value === 'string' ? `${edit.name.toLowerCase()}:${edit.value}\n` : '',
+    );
+    const value = [
+      status,
+      ...[lines.join(''), body].map((text) => Buffer.from(text).toString('base64')),
+    ].join('|');
+    const problem =
+      value.length > LONGEST_PAGE
+        ? 'it is longer than 9 kB'
+        : featuresProblem({ errorPages: { [replaced]: page } });
+    if (problem === undefined) return [[replaced, value] as const];
+    warn('TlsOptionInvalid', `the page for ${replaced} is ignored: ${problem}`);
+    return [];
+  });
 }
 
 function flagsOf({ forward, errorStatus, xSslHeaders: headers }: ClientCertificates): readonly string[] {

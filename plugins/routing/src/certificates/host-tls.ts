@@ -1,4 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import type { ErrorPage } from '../features/model.ts';
 import type { BackendRef } from '../route.ts';
 
 /** Which certificates clients must show. */
@@ -14,6 +15,8 @@ export interface ClientCertificates {
   /** Refused clients are redirected to this URL. */
   readonly errorPage?: string;
   readonly errorStatus?: 302 | 303;
+  /** Answers to a request with another server name (421), an invalid certificate (495) or none (496). */
+  readonly pages?: Readonly<Record<string, ErrorPage>>;
   /** A regular expression. Clients in whose subject (RFC 2253) it is not found are answered 403. */
   readonly subject?: string;
   /** Adds the headers X-SSL-Client-CN, -DN and -SHA1, and on request -SHA2 and -Cert. `lowerCase` is for the fingerprints. Refusals are 495 and 496. */

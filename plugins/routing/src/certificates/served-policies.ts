@@ -29,8 +29,13 @@ export function servedPolicies(
   const backends = Array.from(Map.groupBy(uses, ({ name }) => name).values(), mergedUses);
   return {
     // Wildcards are spelled as in `hosts.map`, where a request can name such a key as its host.
-    entries: served.map(([host, policy]) => {
-      return Object.freeze({ key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects });
+    entries: served.flatMap(([host, policy]) => {
+      const own = { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
+      const pages = policy.clients?.pages ?? [];
+      return [
+        own,
+        ...pages.map(([status, value]) => ({ ...own, key: `${own.key}/Page${status}`, value })),
+      ].map((entry) => Object.freeze(entry));
     }),
     options,
     passthrough: passed.length === 0 ? undefined : backends,

@@ -6,6 +6,8 @@ export interface BackendFeatures {
   readonly protocol?: 'http1' | 'http2' | 'fastcgi';
   readonly tls?: BackendTls;
   readonly fastcgi?: { readonly index?: string; readonly parameters?: Readonly<Record<string, Text>> };
+  /** The operator's section `fcgi-app`, in place of `fastcgi`. */
+  readonly fastcgiSection?: string;
   readonly proxyProtocol?: 'v1' | 'v2' | 'v2-ssl' | 'v2-ssl-cn';
   /** `hash` is consistent, and equal in all HAProxy pods. */
   readonly balance?:
@@ -51,13 +53,27 @@ export interface BackendFeatures {
   readonly forwardedFor?: boolean;
   /** Content types of responses to compress with gzip. */
   readonly compress?: readonly string[];
+  readonly tcp?: TcpService;
   /** Lines of HAProxy's configuration. Without `settings.features.snippets`, routes to the backend answer 503. */
+  readonly snippet?: string;
+}
+
+/** The servers get all connections of a port of `settings.annotations.tcpPorts`. */
+export interface TcpService {
+  readonly port: number;
+  /** Clients begin with the PROXY protocol. */
+  readonly acceptsProxy?: boolean;
+  readonly allow?: readonly string[];
+  readonly deny?: readonly string[];
+  /** Lines for the frontend. */
   readonly snippet?: string;
 }
 
 export interface BackendTls {
   /** Certificates as PEM, or `system`. Without it the server is not verified. */
   readonly ca?: string;
+  /** Revocation lists of these authorities as PEM. */
+  readonly crl?: string;
   /** A name, or the host of the request. None by default. HAProxy verifies the certificate against it. */
   readonly sni?: string | { readonly from: 'host' };
   /** The name to verify if there is no `sni`. */

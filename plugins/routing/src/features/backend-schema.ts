@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { readAuthorities } from '../certificates/authorities.ts';
+import { readAuthorities, readRevocations } from '../certificates/authorities.ts';
 import { readKeyPair } from '../certificates/key-pair.ts';
 import type { BackendFeatures } from './backend-model.ts';
 import {
@@ -8,6 +8,7 @@ import {
   headerName,
   line,
   list,
+  networks,
   page,
   port,
   fieldsCheck,
@@ -39,6 +40,9 @@ function keyPairProblem(pem: string): string | undefined {
 const tls = z
   .strictObject({
     ca: z.string().superRefine(without(authoritiesProblem)),
+    crl: z
+      .string()
+      .refine((pem) => readRevocations(pem) !== undefined, 'expected revocation lists as PEM text'),
     sni: z.union([hostName, z.strictObject({ from: z.literal('host') })]),
     verifyHost: hostName,
     subjectAltNames: list(z.strictObject({ kind: z.enum(['dns', 'uri']), value: line.min(1).max(253) }), 16),
@@ -112,6 +116,7 @@ export const backendFeaturesSchema = z
     fastcgi: z
       .strictObject({ index: line.min(1), parameters: z.record(z.string().regex(/^\w+$/), text) })
       .partial(),
+    fastcgiSection: hostName,
     proxyProtocol: z.enum(['v1', 'v2', 'v2-ssl', 'v2-ssl-cn']),
     balance: z.union([
       z.enum(['roundrobin', 'leastconn', 'random', 'first']),
@@ -139,6 +144,10 @@ export const backendFeaturesSchema = z
     abortOnClose: flag,
     forwardedFor: flag,
     compress: list(z.string().regex(/^[\w.+-]+\/[\w.+-]*$/, 'expected a content type'), 48).min(1),
+    tcp: z
+      .strictObject({ acceptsProxy: flag, allow: networks, deny: networks, snippet: page })
+      .partial()
+      .extend({ port }),
     snippet: page,
   } satisfies Record<keyof BackendFeatures, z.ZodType>)
   .partial();

@@ -37,7 +37,7 @@ const editsResponses = has(
   'cookiePath',
 );
 const replacesErrors = has('errorService', 'errorPages');
-const answersEarly = has('sourceHeader', 'appRoot', 'redirect', 'capture');
+const answersEarly = has('sourceHeader', 'appRoot', 'redirect', 'capture', 'plainBackend', 'wafApplication');
 
 /** Whether the host of the route has to refuse ambiguous paths. */
 export const protects = (features: Features): boolean =>
@@ -127,11 +127,13 @@ function callsOf({
   externalAuth,
   mirrors = [],
   fallback,
+  plainBackend,
   errorService,
 }: Features): CompiledFeatures['calls'] {
   const callees = [
     ['auth service', externalAuth?.to],
     ['fallback', fallback && { backend: fallback }],
+    ['Service', plainBackend && { backend: plainBackend }],
     ['error service', errorService],
     ...mirrors.map(({ to }) => ['mirror', to] as const),
   ] as const;

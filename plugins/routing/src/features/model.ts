@@ -25,11 +25,15 @@ export interface Features {
   readonly redirect?: { readonly status: number; readonly location: Text };
   /** Replaces `settings.ssl.redirect`. */
   readonly httpsRedirect?: HttpsRedirect;
+  /** Gets the requests that came without TLS, instead of the target. */
+  readonly plainBackend?: BackendRef;
   /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
   readonly fallback?: BackendRef;
   readonly limits?: Limits;
   /** Asks the firewall agent of `settings.features.waf`. With `deny`, a blocked request gets 403; without an agent or an answer, 503. */
   readonly waf?: 'deny' | 'detect';
+  /** The agent's rule set. Replaces `settings.features.waf.application`. */
+  readonly wafApplication?: string;
   /** These clients get 403. */
   readonly deny?: Networks;
   /** All other clients get 403. */

@@ -56,6 +56,7 @@ function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
     hsts: undefined,
     cors: cors && loweredCors(cors),
     rules: rules?.map(loweredRule),
+    plainBackend: features.plainBackend && backendName(features.plainBackend),
     fallback: fallback && backendName(fallback),
     limits: limits?.exempt ? { ...limits, exempt: ranges(limits.exempt) } : limits,
     deny: ranges(features.deny),

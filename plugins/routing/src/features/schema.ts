@@ -143,11 +143,13 @@ export const featuresSchema = z
       port: z.union([port, z.literal('request')]).optional(),
       dropSlash: flag,
     }),
+    plainBackend: backend,
     fallback: backend,
     limits: z
       .strictObject({ rates: list(rate, 2), concurrent: z.int().min(1), exempt: networks, status })
       .partial(),
     waf: z.enum(['deny', 'detect']),
+    wafApplication: token,
     deny: networks,
     allow: networks,
     externalAuth,

@@ -74,7 +74,8 @@ export function tlsKeywords(tls: BackendTls): Words {
     'ssl',
     ...pairs({
       verify: ca === undefined ? 'none' : 'required',
-      'ca-file': ca === 'system' ? '@system-ca' : ca && filePath('ca', authorityName(ca)),
+      'ca-file': ca === 'system' ? '@system-ca' : ca && filePath('ca', authorityName(tls)),
+      'crl-file': ca && tls.crl && filePath('ca', authorityName(tls)),
       sni: sniExpression(sni),
       'check-sni': typeof sni === 'string' ? sni : undefined,
       verifyhost: ca && tls.verifyHost,

@@ -1,9 +1,10 @@
-import { readAuthorities } from '../certificates/authorities.ts';
+import { readAuthorities, readRevocations } from '../certificates/authorities.ts';
 import { digest } from '../digest.ts';
 import type { BackendTls } from './backend-model.ts';
 
-export function authorityName(pem: string): string {
-  return `preloaded-${digest(pem)}`;
+/** One file holds the authorities and their revocation lists. */
+export function authorityName({ ca = '', crl = '' }: BackendTls): string {
+  return `preloaded-${digest(ca + crl)}`;
 }
 
 /** The file is named after the Secret and not after its content, so that a renewal needs no reload. */
@@ -22,7 +23,10 @@ export function tlsFiles(tls: BackendTls): Record<'authorities' | 'certificates'
     const { ca = '', clientCertificate: own } = tls;
     const read = readAuthorities(ca);
     files = {
-      authorities: 'pem' in read ? [{ key: authorityName(ca), value: read.pem }] : [],
+      authorities:
+        'pem' in read
+          ? [{ key: authorityName(tls), value: read.pem + (readRevocations(tls.crl ?? '') ?? '') }]
+          : [],
       certificates: own
         ? [{ key: certificateName(own.secret), value: own.pem.replaceAll('\r\n', '\n') }]
         : [],

@@ -3,6 +3,7 @@ import {
   isExternalName,
   readAuthorities,
   readKeyPair,
+  readRevocations,
   servicePort,
   type BackendRef,
   type BackendTls,
@@ -56,6 +57,13 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
     return users;
   },
   authorities: ({ text }, { context }) => authorities(context.named('Secret', text)),
+  'server-authorities'({ text }, { context }): BackendTls {
+    const secret = context.named('Secret', text);
+    const crl = dataOf(secret).get('ca.crl');
+    if (crl && !readRevocations(crl))
+      throw unusable(secret, 'expected revocation lists as PEM text in "ca.crl"');
+    return { ca: authorities(secret), ...(crl && { crl }) };
+  },
   'client-authorities'({ text }, { context }) {
     const secret = context.named('Secret', text);
     const data = dataOf(secret);

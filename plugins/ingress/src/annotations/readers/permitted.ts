@@ -1,3 +1,4 @@
+import { readIngress } from '../../ingress-object.ts';
 import { BadValue } from '../outcome.ts';
 import type { Reader } from './reader.ts';
 
@@ -14,6 +15,30 @@ export const permittedReaders: Readonly<Record<string, Reader>> = {
   waf({ text }, { context }) {
     if (text === 'deny') needs(context.settings.has.firewall, 'a firewall in settings.features.waf.agent');
     return text === 'off' ? undefined : text;
+  },
+  'waf-application'({ text }, { context }) {
+    needs(
+      Object.hasOwn(context.settings.wafApplications, text),
+      'an entry in settings.annotations.wafApplications',
+    );
+    return text;
+  },
+  'fastcgi-section'({ text }, { context }) {
+    needs(
+      context.settings.fastcgiSections.includes(text),
+      'an entry in settings.annotations.fastcgiSections',
+    );
+    return text;
+  },
+  'tcp-port'({ parsed }, { context }) {
+    const isGranted = context.settings.tcpPorts[Number(parsed)]?.namespace === context.namespace;
+    needs(isGranted, 'an entry for this port and namespace in settings.annotations.tcpPorts');
+    const { tls, rules } = readIngress(context.subject.ingress).spec ?? {};
+    needs(
+      !tls?.length && (rules?.length ?? 0) <= 1,
+      'an Ingress with one rule and without spec.tls; use a TLSRoute',
+    );
+    return parsed;
   },
   // Otherwise a tenant could use checks to send text to any server that HAProxy reaches.
   'outside-address'({ text }, { context }) {

@@ -4,6 +4,7 @@ import type { ReadRule } from '../readings.ts';
 import { withHostRules } from './host-rules.ts';
 import { isCanary } from './hosts.ts';
 import { pathOf } from './paths.ts';
+import { onTcpPort, withPlainBackends } from './protocols.ts';
 import { backendFeaturesOf, featuresOf, withBackendFeatures } from './rule-features.ts';
 import { withCanary, withPodGroups } from './split.ts';
 import type { Work } from './work.ts';
@@ -12,7 +13,10 @@ const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, w
 
 /** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
 export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
-  const routes = wantedRoutes(rule, isAffected, work);
+  const { model, closed } = rule.effect;
+  if (model.backend?.tcp && !closed) return [onTcpPort(rule.route, model)];
+  const wanted = wantedRoutes(rule, isAffected, work);
+  const routes = model.rules?.tlsForHttpsOnly ? wanted.map(withPlainBackends) : wanted;
   const { path, conditions } = routes[0] ?? rule.route;
   if (routes.length <= 1 && path === rule.route.path && conditions.length === 0) return routes;
   const refused = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);

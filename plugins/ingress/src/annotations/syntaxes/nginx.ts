@@ -16,6 +16,19 @@ const ENGINE_MODES = new Map([
   ['secruleengine off', 'off'],
 ]);
 
+/** The last SecRuleEngine, and the other lines without comments and settings of logs. */
+function readSecLang(text: string): { readonly mode: string | undefined; readonly rules: string } {
+  const modeOf = (line: string) => ENGINE_MODES.get(line.toLowerCase().replace(/\s+/, ' '));
+  const lines = text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => !/^(?:$|#|Sec(?:Audit|Debug|StatusEngine))/.test(line));
+  return {
+    mode: lines.map(modeOf).findLast(Boolean),
+    rules: lines.filter((line) => !modeOf(line)).join('\n'),
+  };
+}
+
 function rate(unit: string): Syntax {
   return ({ text }, sibling) =>
     `${text}/${unit} burst ${Number(text) * Number(sibling('limit-burst-multiplier') ?? 5)}`;
@@ -93,12 +106,18 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   'nginx-ssl-name': ({ text }, sibling) =>
     sibling('proxy-ssl-server-name') === 'on' ? { 'backend-tls-sni': text } : text,
   'client-secret': ({ text }, sibling) => (sibling('auth-tls-verify-client') === 'off' ? {} : text),
-  modsecurity(value) {
-    const lines = itemsOf(value).filter((line) => !/^(?:#|Sec(?:Audit|Debug|StatusEngine))/.test(line));
-    const modes = lines.map((line) => ENGINE_MODES.get(line.toLowerCase().replace(/\s+/, ' ')));
-    if (modes.includes(undefined))
-      throw new BadValue('rules belong to the configuration of the agent', 'unsupported');
-    return modes.at(-1) ?? {};
+  modsecurity({ text }, _, context) {
+    const { mode, rules } = readSecLang(text);
+    if (rules === '') return mode ?? {};
+    const [name] =
+      Object.entries(context.settings.wafApplications).find(([, own]) => readSecLang(own).rules === rules) ??
+      [];
+    if (name === undefined)
+      throw new BadValue(
+        'its rules need an application of the agent, listed in settings.annotations.wafApplications',
+        'unsupported',
+      );
+    return { waf: mode ?? 'deny', 'waf-application': name };
   },
   lines: (value) => itemsOf(value).join('\n'),
 };
