@@ -1,10 +1,19 @@
 # One image for all containers of HAPTIC: controller, agent, HAProxy and jobs differ only in the command. See docs/image.md.
 ARG NODE_VERSION=24
 ARG HAPROXY_BRANCH=3.4
-ARG HELM_IMAGE=alpine/helm:4.3.1
+ARG HELM_IMAGE=helm-from-source
 
 FROM node:${NODE_VERSION}-slim AS node
-# `haptic preflight` renders the chart with Helm, a static program.
+
+# `haptic preflight` renders the chart with Helm. go.mod has its version, and go.sum the checksums of all its sources.
+FROM --platform=$BUILDPLATFORM golang:1.26 AS helm-from-source
+WORKDIR /source
+COPY tools/kube/modules/helm .
+ARG TARGETARCH
+RUN version=$(go list -m -f '{{.Version}}' helm.sh/helm/v4) \
+  && CGO_ENABLED=0 GOARCH=$TARGETARCH go build -trimpath -buildvcs=false -mod=readonly \
+    -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$version" -o /usr/bin/helm helm.sh/helm/v4/cmd/helm
+
 FROM ${HELM_IMAGE} AS helm
 
 # The package is the same on every platform, so the building machine's platform builds it.

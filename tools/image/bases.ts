@@ -12,6 +12,8 @@ import { pinnedVersion } from '../kube/pinned-version.ts';
 import { helm } from '../kube/programs.ts';
 import { SUITE, type ImageStore } from './store.ts';
 
+/** Has the Helm that the tests have built, which saves the Dockerfile minutes. */
+export const HELM_IMAGE = 'localhost/helm:built';
 const LIBRARY = 'docker.io/library';
 
 /** Official images of Debian have more. This is what Node.js and the commands of our Dockerfile need. */
@@ -62,7 +64,7 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
       fill: (folder) => fillHaproxy(run, store, prefix, folder),
     },
     {
-      name: `docker.io/alpine/helm:${helmVersion}`,
+      name: HELM_IMAGE,
       dockerfile: 'helm.Dockerfile',
       versions: [helmVersion, helmProgram],
       fill: (folder) => copyFile(helmProgram, join(folder, 'helm')),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { cacheDirectory } from '../cache/cache-directory.ts';
 import type { Run } from '../cache/command.ts';
 import { withFileLock } from '../cache/file-lock.ts';
-import { makeBases } from './bases.ts';
+import { HELM_IMAGE, makeBases } from './bases.ts';
 import { BuildContext, root } from './context.ts';
 import { ImageStore } from './store.ts';
 import { ImageUnavailable } from './unavailable.ts';
@@ -61,7 +61,7 @@ export async function testImage({ haproxy = '3.4', log, signal }: ImageOptions =
       context: sources,
       dockerfile: join(sources, 'Dockerfile'),
       tags: [name],
-      args: { HAPROXY_BRANCH: haproxy, REVISION: digest },
+      args: { HAPROXY_BRANCH: haproxy, HELM_IMAGE, REVISION: digest },
     });
     await build.catch((error: Error) => {
       throw isOffline(error) ? new ImageUnavailable(error.message, { cause: error }) : error;

@@ -1,3 +1,3 @@
-# Stands for the image alpine/helm: the same program in the same place.
+# Stands for the stage helm-from-source: the same program in the same place.
 FROM scratch
 COPY helm /usr/bin/
