@@ -65,8 +65,8 @@ templateSnippets:
           log global
           option tcplog
           {% endif %}
-          {% include "annotations-tcp-sources" with {name: "allowed", networks: tcp.allow, word: "unless"} %}
-          {% include "annotations-tcp-sources" with {name: "denied", networks: tcp.deny, word: "if"} %}
+          {% include "annotations-tcp-sources" with {name: "allowed", networks: tcp.allow} %}
+          {% include "annotations-tcp-sources" with {name: "denied", networks: tcp.deny} %}
           {% for line in lines(tcp.snippet ?? "") %}
           {{ line | raw }}
           {% endfor %}
@@ -86,7 +86,11 @@ templateSnippets:
           {% for network in networks %}
           acl {{ (network.startsWith("!") ? "not-" + name : name) | word }} src {{ network.replaceAll("!", "") }}
           {% endfor %}
-          tcp-request session reject {{ word | word }} {{ name | word }} !not-{{ name | word }}
+          {% if name === "allowed" %}
+          tcp-request session reject unless allowed !not-allowed
+          {% else %}
+          tcp-request session reject if denied !not-denied
+          {% endif %}
       {% endif %}
 
 annotations:

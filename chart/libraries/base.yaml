@@ -256,7 +256,7 @@ templateSnippets:
 
   base-header-limits:
     template: |
-      {% set size = byteCount(settings.limits.headerBytes) %}
+      {% set size = $byteCount(settings.limits.headerBytes) %}
       {# Lines of maps and runtime commands must fit into the same buffer. #}
       {% if size < 15360 || size > 524288 %}
       {% do fail("settings.limits.headerBytes must be between 15k and 512k") %}
@@ -294,14 +294,14 @@ templateSnippets:
   # A later rule of the frontend may set txn.max_body to another limit, or to 0 for none.
   frontend-before-base-body-limit:
     template: |
-      {% if byteCount(settings.limits.body) > 0 %}
+      {% if $byteCount(settings.limits.body) > 0 %}
           filter lua.body-limit
-          http-request set-var(txn.max_body,ifnotset) int({{ byteCount(settings.limits.body) | word }})
+          http-request set-var(txn.max_body,ifnotset) int({{ $byteCount(settings.limits.body) | word }})
       {% endif %}
 
   profile-base-body-limit:
     template: |
-      {% if byteCount(settings.limits.body) > 0 %}
+      {% if $byteCount(settings.limits.body) > 0 %}
           http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 

@@ -178,7 +178,7 @@ templateSnippets:
           http-request set-header x-haptic-request %[date(0,ms)]/%[uuid]
           http-response lua.restore-status
           {% endif %}
-          {% if byteCount(settings.limits.body) === 0 && !routing.features.countsInFrontend %}
+          {% if $byteCount(settings.limits.body) === 0 && !routing.features.countsInFrontend %}
           filter lua.body-limit
           {% endif %}
           option forwardfor header x-haptic-source

@@ -108,13 +108,13 @@ templateSnippets:
   frontend-bind-gateway:
     requires: [gateways]
     template: |
-      {% for port in gateway.plainPorts %}
+      {% for port in $gateway.plainPorts %}
       {% for address in port.binds %}
       {% bind address %}
           bind {{ address }} name {{ port.key | word }}{% if !loop.first %}-{{ loop.index | word }}{% endif %}
       {% endfor %}
       {% endfor %}
-      {% for port in gateway.ports.filter(one => length(one.https) > 0) %}
+      {% for port in $gateway.ports.filter(one => length(one.https) > 0) %}
       {% for line in port.https %}
       {% crt port.key, line.name, "", line.filters %}
       {% endfor %}
@@ -127,12 +127,12 @@ templateSnippets:
       {% endfor %}
       {% endif %}
       {% endfor %}
-      {% for line in unique(gateway.ports.flatMap(one => one.https.concat(one.terminated)), one => one.name) %}
+      {% for line in unique($gateway.ports.flatMap(one => one.https.concat(one.terminated)), one => one.name) %}
       {% memo line %}
       {% cert line.name, line.secret %}
       {% endmemo %}
       {% endfor %}
-      {% for port in gateway.ports.filter(one => one.clients && length(one.https) > 0) %}
+      {% for port in $gateway.ports.filter(one => one.clients && length(one.https) > 0) %}
       {% do files.put("ca", port.key, port.clients.pem) %}
       {% endfor %}
 
@@ -156,10 +156,10 @@ templateSnippets:
   global-gateway:
     requires: [gateways]
     template: |
-      {% if length(gateway.streams) > 0 %}
+      {% if length($gateway.streams) > 0 %}
           lua-load-per-thread {{ path("file", "gateway.lua") }}
       {% endif %}
-      {% if gateway.ports.some(one => one.clients) %}
+      {% if $gateway.ports.some(one => one.clients) %}
           # All binds share the cache, so a session of another port would pass without a client certificate.
           tune.ssl.cachesize 0
       {% endif %}
@@ -167,7 +167,7 @@ templateSnippets:
   section-defaults-gateway:
     requires: [gateways]
     template: |
-      {% if length(gateway.streams) > 0 %}
+      {% if length($gateway.streams) > 0 %}
       {% section "named defaults gateway-stream" %}
       defaults gateway-stream
           mode tcp
@@ -186,8 +186,8 @@ templateSnippets:
   section-gateway-ports:
     requires: [gateways]
     template: |
-      {% entries "gateway-streams", gateway.streams %}
-      {% for port in gateway.ports.filter(one => one.isStream) %}
+      {% entries "gateway-streams", $gateway.streams %}
+      {% for port in $gateway.ports.filter(one => one.isStream) %}
       {% section "frontend _" + port.key, port.objects %}
       frontend _{{ port.key | word }} from gateway-stream
           {% for address in port.binds %}
@@ -241,7 +241,7 @@ templateSnippets:
   section-gateway-streams:
     requires: [gateways]
     template: |
-      {% for backend in gateway.backends %}
+      {% for backend in $gateway.backends %}
       {% backend {name: backend.name, from: "gateway-stream", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
           balance leastconn
       {% endbackend %}
@@ -258,7 +258,7 @@ files:
     requires: [udproutes]
     reloadOnChange: false
     template: |
-      {{ json(gateway.udp) }}
+      {{ json($gateway.udp) }}
 
   gateway.lua:
     requires: [gateways]

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { Hooks, Log } from '@haptic/core/contract';
 import { startController, type Controller } from '@haptic/core/controller';
 import { enabledPlugins, readHostConfig, type EnabledPlugin, type Preset } from '@haptic/core/host';
+import { withOwnGateway } from './own-gateway.ts';
 import { ownedKeys } from './owned-keys.ts';
 import { clusterPreset } from './presets.ts';
 
@@ -17,7 +18,7 @@ export interface Composition {
 /** Sets up the plugins of the preset with the changes of the host configuration. The controller does not run yet. */
 export async function compose({ preset, hostConfig, builtIn = [], log }: Composition): Promise<Controller> {
   const where = hostConfig === undefined ? { folder: process.cwd() } : { file: resolve(hostConfig) };
-  const plugins = await enabledPlugins(preset, await readHostConfig(where));
+  const plugins = withOwnGateway(await enabledPlugins(preset, await readHostConfig(where)));
   // Configs for a cluster are also validated and rendered without its plugins, so their keys must be known.
   const foreignKeys = ownedKeys(clusterPreset({}, {}));
   return await startController({ plugins: [...plugins, ...builtIn], log, foreignKeys });

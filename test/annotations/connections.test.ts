@@ -21,7 +21,7 @@ const annotated = (name: string, annotations: Annotations, more = {}) =>
 const auto = nginx({ 'backend-protocol': 'AUTO_HTTP', 'proxy-next-upstream': 'off' });
 const classless = ingress('classless', { 'haproxy.org/ingress.class': 'haptic' }, { path: '/' });
 const objects = [
-  ...named.ingressclasses,
+  { ...named.ingressclasses[0]!, metadata: { name: 'haptic' } },
   ...backend('app', await echoPort('app'), 'shop'),
   ...backend('tls', await listening(createServer(pair, echo('tls'))), 'shop'),
   secret('ca', { 'ca.crt': authority.pair.cert, 'ca.crl': await authority.revoke(pair) }),
@@ -62,7 +62,8 @@ forEachVersion(({ binary }) => {
       '--annotations=ingress-nginx',
       '--annotations=haproxy-ingress',
     ];
-    ports.http = (await up({ haproxy: binary, resources: [dir], args })).port;
+    const run = await up({ haproxy: binary, resources: [dir], args });
+    ports.http = run.port;
   });
 
   test.each([

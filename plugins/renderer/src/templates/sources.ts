@@ -1,7 +1,7 @@
 import { didYouMean, type MergedConfig, type TemplateContent } from '@haptic/core/contract';
 import type { Template } from './codegen/linker.ts';
 import type { Macro } from './codegen/unit-context.ts';
-import type { NameRegistry } from './names/registry.ts';
+import { YIELDING_NAMES, type NameRegistry } from './names/registry.ts';
 import { Problems } from './problems.ts';
 import { TemplateSource } from './source.ts';
 import { bodiesOf, type Body, type IncludeNode, type MacroNode } from './syntax/nodes.ts';
@@ -69,7 +69,8 @@ function declareMacros({ source, body, macros }: Parsed, names: NameRegistry, pr
     if (node.kind !== 'macro') continue;
     const { name, start } = node.name;
     const taken = names.globals.has(name) ? 'a global' : names.helpers.has(name) ? 'a helper' : undefined;
-    if (taken !== undefined) problems.add(source, start, `"${name}" is ${taken} already: use another name`);
+    if (taken !== undefined && !YIELDING_NAMES.has(name))
+      problems.add(source, start, `"${name}" is ${taken} already: use another name`);
     else if (macros.has(name)) problems.add(source, start, `there are two macros "${name}"`);
     else macros.set(name, { node, source, macros });
     checkParameters(node, source, problems);

@@ -10,6 +10,7 @@ import {
   type Log,
 } from '@haptic/core/contract';
 import type { ConfigDocument } from './read-config-file.ts';
+import { yieldsTo } from './yielding.ts';
 import type { FileTree } from '../files/file-tree.ts';
 
 export interface ConfigFiles {
@@ -177,6 +178,20 @@ export class FileConfig {
     const values = tree.values();
     const shipped = libraries.flatMap((path) => values.get(path)?.value ?? []);
     const folder = [...values].flatMap(([path, { value }]) => (libraries.includes(path) ? [] : value));
-    return assemble({ shipped, folder }, settings);
+    return assemble(
+      { shipped: shipped.filter((library) => !this.#yields(library, folder)), folder },
+      settings,
+    );
+  }
+
+  #yields(library: ConfigDocument, folder: readonly ConfigDocument[]): boolean {
+    if (folder.some((own) => own.refs.length > 0 || (isLibrary(own) && sameName(own, library)))) return false;
+    const [taken] = folder.flatMap(({ source }) => yieldsTo(library.source, source) ?? []);
+    if (taken !== undefined)
+      this.#options.log.warn(
+        {},
+        `the shipped library "${library.source.name}" is left out, because the folder has its own ${taken}`,
+      );
+    return taken !== undefined;
   }
 }

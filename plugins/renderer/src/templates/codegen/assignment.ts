@@ -1,3 +1,4 @@
+import { YIELDING_NAMES } from '../names/registry.ts';
 import type { Name } from '../syntax/nodes.ts';
 import type { Compiled } from './compiled.ts';
 import { isText, type Scope, type StaticType } from './scope.ts';
@@ -40,7 +41,7 @@ export function assign(
 function takenName({ names, macros }: UnitContext, name: string): string | undefined {
   if (name === 'loop') return 'name that {% for %} sets';
   // A template cannot know the plugins of an installation, so its variables may hide their names.
-  if (names.ofPlugins?.has(name) === true) return undefined;
+  if (names.ofPlugins?.has(name) === true || YIELDING_NAMES.has(name)) return undefined;
   if (names.globals.has(name)) return 'global';
   if (names.helpers.has(name)) return 'helper';
   return macros.has(name) ? 'macro' : undefined;

@@ -34,6 +34,12 @@ export interface NameRegistry extends TemplateNames {
   reference(): readonly NameDoc[];
 }
 
+/**
+ * Names that operators may have used before HAPTIC did. Their plugins, macros and variables take these over. The shipped meaning stays
+ * available with `$` before the name, which is how the shipped libraries write it.
+ */
+export const YIELDING_NAMES: ReadonlySet<string> = new Set(['byteCount', 'gateway']);
+
 const identifier = /^[A-Za-z_$][\w$]*$/;
 
 /**
@@ -76,7 +82,7 @@ class Names implements NameRegistry {
     this.#claim(global.name);
     this.ofPlugins.add(global.name);
     const { name, doc, members } = global;
-    this.globals.set(name, {
+    this.#set(this.globals, {
       name,
       doc,
       members: () => members,
@@ -93,24 +99,39 @@ class Names implements NameRegistry {
   /** Without a check, for the built-in helpers. */
   add(helper: TemplateHelper | EffectHelper): void {
     this.#claim(helper.name);
-    this.helpers.set(helper.name, helper);
+    this.#set(this.helpers, helper);
   }
 
   reference(): readonly NameDoc[] {
     const docs: NameDoc[] = [];
-    for (const global of this.globals.values()) {
+    for (const [key, global] of this.globals) {
+      if (key !== global.name) continue;
       const { name, doc } = global;
       docs.push({ kind: 'global', name, signature: name, doc, members: documented(global) });
     }
-    for (const { name, signature, doc } of this.helpers.values()) {
+    for (const [key, { name, signature, doc }] of this.helpers) {
+      if (key !== name) continue;
       docs.push({ kind: 'helper', name, signature, doc, members: [] });
     }
     return docs.sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
+  #find(name: string): object | undefined {
+    return this.globals.get(name) ?? this.helpers.get(name);
+  }
+
+  #set<T extends { readonly name: string }>(table: Map<string, T>, known: T): void {
+    const { name } = known;
+    table.set(name, known);
+    if (YIELDING_NAMES.has(name) && !this.#find(`$${name}`)) table.set(`$${name}`, known);
+  }
+
   #claim(name: string): void {
     if (!identifier.test(name)) throw new Error(`"${name}" is no name that a template could write`);
-    if (this.globals.has(name) || this.helpers.has(name)) {
+    if (this.#find(name) === this.#find(`$${name}`)) {
+      this.globals.delete(name);
+      this.helpers.delete(name);
+    } else if (this.#find(name)) {
       throw new Error(`templates already have a name "${name}"`);
     }
   }

@@ -1,0 +1,35 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isJsonObject, type ConfigSource, type JsonObject } from '@haptic/core/contract';
+
+/** Shipped libraries that no other one needs, and whose names operators may have used before they were shipped. */
+const YIELDING = new Set(['gateway']);
+
+const KINDS = ['watchedResources', 'templateSnippets', 'maps', 'files'];
+
+function member(value: unknown, key: string): JsonObject {
+  const found = isJsonObject(value) ? value[key] : undefined;
+  return isJsonObject(found) ? found : {};
+}
+
+function groupOf({ apiVersion, apiVersions }: JsonObject): string | undefined {
+  const [first] = [apiVersion ?? apiVersions].flat();
+  return typeof first === 'string' ? first.split('/')[0] : undefined;
+}
+
+/**
+ * The name of an operator's source for which a shipped library is left out: one that their library defines differently, or a watch that
+ * their config has for another API group. Other names of a config override as usual.
+ */
+export function yieldsTo(shipped: ConfigSource, own: ConfigSource): string | undefined {
+  if (!YIELDING.has(shipped.name)) return undefined;
+  for (const kind of KINDS) {
+    const [ours, theirs] = [member(shipped.spec, kind), member(own.spec, kind)];
+    const taken = Object.keys(ours).find((name) => {
+      if (!Object.hasOwn(theirs, name)) return false;
+      if (own.kind === 'library') return !isDeepStrictEqual(ours[name], theirs[name]);
+      return groupOf(member(ours, name)) !== groupOf(member(theirs, name));
+    });
+    if (taken !== undefined) return `${kind}.${taken}`;
+  }
+  return undefined;
+}
