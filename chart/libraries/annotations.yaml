@@ -72,7 +72,9 @@ templateSnippets:
           {% endfor %}
           default_backend _tcp{{ port | word }}-servers
       {% endsection %}
-      {% backend {name: "_tcp" + port + "-servers", from: "ingress-tcp", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
+      {# Without the guids, which the backend for requests has. #}
+      {% set servers = backend.servers.map(one => ({name: one.name, address: one.address, port: one.port, state: one.state, keywords: one.keywords})) %}
+      {% backend {name: "_tcp" + port + "-servers", from: "ingress-tcp", mode: "tcp", servers, objects: backend.objects} %}
           balance leastconn
       {% endbackend %}
       {% endfor %}

@@ -63,6 +63,8 @@ forEachVersion(({ binary }) => {
       '--annotations=haproxy-ingress',
     ];
     const run = await up({ haproxy: binary, resources: [dir], args });
+    const held = run.events().find(({ event }) => event === 'held');
+    if (held) throw new Error(JSON.stringify(held));
     ports.http = run.port;
   });
 

@@ -13,7 +13,7 @@ export default { name: '${name}', apiVersion: 1, options: z.strictObject({}), se
 const gateways = { apiVersion: 'networking.istio.io/v1', resources: 'gateways' };
 const GLOBALS = '# {{ gateway }} {{ byteCount }}\n';
 const LOCALS =
-  '{% macro gateway() %}{% set byteCount = "mine" %}# mine {{ byteCount }}\n{% endmacro %}{{ gateway() }}\n';
+  '{% macro gateway() %}{% set byteCount = "mine" %}# mine {{ byteCount }}\n{% endmacro %}\n{{ gateway() }}\n';
 
 forEachVersion(({ binary }) => {
   test.each([
