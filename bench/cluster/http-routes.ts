@@ -9,6 +9,7 @@ import { controllerRules } from '../../test/kube/rbac/controller-rules.ts';
 import { percentile, timeUntil } from '../../test/kube/scale/measure.ts';
 import { counted } from '../../test/kube/scale/metrics.ts';
 import { manyAtOnce, resources, siteHost, siteName } from '../../test/kube/scale/objects.ts';
+import { installedCommand } from '../../test/program/index.ts';
 import { conformanceSuite } from '../../tools/conformance/index.ts';
 import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { Sites } from './sites.ts';
@@ -60,10 +61,14 @@ async function hasStatus(name: string): Promise<boolean> {
 await install();
 const haproxy = await haproxyBinary('3.4');
 const kubeconfig = await world.controllerKubeconfig(controllerRules(LIBRARIES, { also: ['gateway'] }));
-const controller = await world.startController([await world.startPod('haproxy-0', haproxy)], {
-  haproxy,
-  kubeconfig,
-});
+const controller = await world.startController(
+  [await world.startPod('haproxy-0', haproxy, { haptic: installedCommand })],
+  {
+    haptic: installedCommand,
+    haproxy,
+    kubeconfig,
+  },
+);
 const last = Array.from({ length: ROUTES }, (_, site) => siteName(site))
   .toSorted()
   .at(-1)!;

@@ -52,7 +52,7 @@ export function haptic(version: string, additions: Additions = {}): Subject {
     async prepare(world) {
       const haproxy = await haproxyBinary(version);
       await install(world);
-      const pod = await world.startPod('haproxy-0', haproxy);
+      const pod = await world.startPod('haproxy-0', haproxy, { haptic: installedCommand });
       const kubeconfig = await world.controllerKubeconfig();
       const reload = async (): Promise<void> => {
         const answer = await runtimeCommand(join(dirname(pod.socketPath), 'master.sock'), 'reload');

@@ -117,7 +117,11 @@ export class World {
    * Starts HAProxy and its agent like the two containers of a pod. With `ofSeveral` the pod gets its own mount namespace, since plans
    * contain absolute paths that are equal in all pods. This needs root.
    */
-  async startPod(name: string, haproxyBinary: string, { ofSeveral = false } = {}): Promise<HaproxyPod> {
+  async startPod(
+    name: string,
+    haproxyBinary: string,
+    { ofSeveral = false, haptic = hapticCommand } = {},
+  ): Promise<HaproxyPod> {
     const [dir, tokenFile] = [join(this.at.dir, name), join(this.at.dir, 'token')];
     await writeFile(tokenFile, 'a token that is long enough');
     const seen = ofSeveral ? join(this.at.dir, 'pod') : dir;
@@ -145,7 +149,7 @@ export class World {
     const listen = `--listen=unix:${join(seen, 'run/api.sock')}`;
     const agent = await this.#start(
       ['agent', ...folders, listen, `--token-file=${tokenFile}`, '--reload-interval-min=0s'],
-      { launcher },
+      { launcher, haptic },
     );
     await untilServing(
       haproxy,

@@ -8,6 +8,7 @@ import { freePort } from '../../haproxy/free-port.ts';
 import { runtimeCommand } from '../../haproxy/runtime-command.ts';
 import { until } from '../../haproxy/until.ts';
 import { forEachVersion } from '../../haproxy/versions.ts';
+import { installedCommand } from '../../program/index.ts';
 import { handshake } from '../../routing/tls-client.ts';
 import { tlsSecret } from '../../routing/tls-secrets.ts';
 import { issue } from '../../routing/tls-site.ts';
@@ -18,7 +19,7 @@ import { cpuSeconds, percentile, tell, timeUntil } from './measure.ts';
 import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
 
 const SITES = 3_000;
-/** For handshakes with one pod. `show ssl cert` would lock the certificates, and the agent would fall back to a reload. */
+/** For handshakes with one pod. */
 const OWN_BIND =
   '{% if length(settings.ssl.listeners) > 0 %}\nbind unix@{{ (haproxy.paths.workerSocket + ".tls") | raw }} name i80-pod {% include "ssl-bind-options" %}\n{% endif %}\n';
 const WAIT = { deadlineMs: 60_000 };
@@ -59,9 +60,9 @@ async function serve(world: World, haproxy: string) {
     }),
   );
   const pods = await Promise.all(
-    ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true })),
+    ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true, haptic: installedCommand })),
   );
-  const controller = await world.startController(pods, { haproxy });
+  const controller = await world.startController(pods, { haproxy, haptic: installedCommand });
   const askAll = (command: string): Promise<string[]> =>
     Promise.all(
       pods.map(({ socketPath }) => runtimeCommand(join(dirname(socketPath), 'worker.sock'), command)),
@@ -92,7 +93,7 @@ async function renew({ world, pods, controller }: Serving, first: number, count:
   await write(count - 1);
   const since = performance.now();
   // Handshakes without a pause would take one of the cores.
-  const ms = await timeUntil(() => sleep(10).then(() => isServed(first + count - 1)), {
+  const ms = await timeUntil(() => sleep(3).then(() => isServed(first + count - 1)), {
     since,
     deadlineMs: 15_000,
   });
