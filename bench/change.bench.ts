@@ -1,6 +1,7 @@
-import type { KubeObject } from '@haptic/core/contract';
+import type { KubeObject, Rendered } from '@haptic/core/contract';
 import { createNames, type NameRegistry } from '@haptic/core/templates';
 import { sha256 } from '@haptic/core/tools';
+import { PlanMemo, withEndpoints } from '@haptic/renderer/plan';
 import { CertificateAuthority } from '../test/cluster/certificates.ts';
 import { backend, gateway, gatewayClass, route, to } from '../test/gateway/objects.ts';
 import { ingressClass, site, sites, withModels } from '../test/render/sites.ts';
@@ -9,7 +10,7 @@ import { tlsSecret } from '../test/routing/tls-secrets.ts';
 import { compared, type BenchResult } from './bench.ts';
 
 /** `npm run bench -- change [SITES] [CASE…]`: processor time of one change, from the store to the operations for a pod. */
-const ROUNDS = Number(process.env['ROUNDS'] ?? 20);
+const ROUNDS = Number(process.env['ROUNDS'] ?? 100);
 
 type Change = (name: string, round: number) => readonly [put: KubeObject[], removed?: KubeObject[]];
 
@@ -92,6 +93,29 @@ async function timesOf<T>(work: () => Promise<T>) {
   return { result, models: inModels, render: now() - start - inModels };
 }
 
+function timeOf(work: () => unknown): number {
+  const start = now();
+  work();
+  return now() - start;
+}
+
+const memo = new PlanMemo();
+
+/** Times of the steps after a render; undefined if the change needs a reload. */
+function laterSteps({ diff }: Awaited<ReturnType<typeof sites>>, before: Rendered, next: Rendered) {
+  let mode = '';
+  const times = {
+    diff: timeOf(() => ({ mode } = diff(next.plan, before.plan))),
+    'digest of the main file': timeOf(
+      () => next.plan.files.findLast(({ kind }) => kind === 'config')!.digest,
+    ),
+    'endpoints alone, with diff': timeOf(() =>
+      diff((withEndpoints(before, next, memo) ?? before).plan, before.plan),
+    ),
+  };
+  return mode === 'runtime' ? times : undefined;
+}
+
 async function* measure(
   cluster: Cluster,
   count: number,
@@ -105,20 +129,20 @@ async function* measure(
   globalThis.gc?.();
   yield { name: `${count} sites: heap`, value: process.memoryUsage().heapUsed / 2 ** 20, unit: 'MiB' };
   for (const name of cases) {
-    const rounds: Record<'models' | 'render' | 'diff', number>[] = [];
+    const rounds: Record<string, number>[] = [];
     for (let round = 0; round < Math.min(ROUNDS, count); round += 1) {
       world.apply(...cluster.cases[name]!(names[(round * 7919) % count]!, round));
       const { result, ...times } = await timesOf(() => render({ current: last.plan }));
-      const start = now();
-      const { mode } = world.diff(result.plan, last.plan);
-      if (mode === 'runtime') rounds.push({ ...times, diff: now() - start });
+      const later = laterSteps(world, last, result);
+      if (later) rounds.push({ ...times, ...later });
       last = result;
     }
     if (rounds.length === 0) throw new Error(`"${name}" gave no runtime operations`);
-    for (const part of ['models', 'render', 'diff'] as const) {
-      const value = rounds.map((times) => times[part]).sort((a, b) => a - b)[rounds.length >> 1]!;
+    for (const part of Object.keys(rounds[0]!)) {
+      if (part.startsWith('endpoints') && name !== 'slice') continue;
+      const value = rounds.map((times) => times[part]!).sort((a, b) => a - b)[rounds.length >> 1]!;
       const result = { name: `${count} sites, ${name}: ${part}`, value, unit: 'ms' };
-      yield part === 'diff' ? result : compared(result, cold[part]);
+      yield part === 'models' || part === 'render' ? compared(result, cold[part]) : result;
     }
   }
 }

@@ -68,7 +68,11 @@ export async function sites(
   own: object = settings,
 ) {
   const libraries = await Promise.all([...DEFAULT_LIBRARIES, ...more].map((name) => library(name)));
-  const config = merged(libraries, { settings: own, controller: { renderTimeout: '5m' } });
+  // As from an API server: texts that are cut out of a YAML file may take two bytes a character.
+  const config = merged(JSON.parse(JSON.stringify(libraries)) as typeof libraries, {
+    settings: own,
+    controller: { renderTimeout: '5m' },
+  });
   const store = new Store(config.watchedResources);
   const watches = Object.entries(config.watchedResources);
   for (const [watch] of watches) store.replace(watch, []);

@@ -22,9 +22,15 @@ export function hasNewSecretText(
   { sections }: Pick<RenderPlan, 'sections'>,
   before: Pick<RenderPlan, 'sections'> | undefined,
 ): boolean {
-  const secret = sections.filter((section) => section.secret === true);
+  const old = before?.sections ?? [];
+  const shift = old.length - sections.length;
+  // Sections before a change keep their index, those after it their distance from the end. They need not be read.
+  const secret = sections.filter(
+    (section, at) =>
+      !Object.is(section, old[at]) && !Object.is(section, old[at + shift]) && section.secret === true,
+  );
   if (secret.length === 0) return false;
-  const known = new Set(before?.sections.map(({ digest }) => digest));
+  const known = new Set(old.map(({ digest }) => digest));
   return secret.some(({ digest }) => !known.has(digest));
 }
 

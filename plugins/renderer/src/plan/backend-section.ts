@@ -6,53 +6,7 @@ import { factsOf, type TextFacts } from './text-facts.ts';
 import type { Problems } from './problems.ts';
 import type { BaseHarm } from './proxy-lines.ts';
 import type { Recent } from './recent.ts';
-import { whyNotAddable } from './server-keywords.ts';
-import { isIp } from '../templates/names/ip.ts';
-import { bare, refusal } from '../templates/runtime/escape.ts';
-
-/** Valid names of backends, servers and profiles. */
-const NAME = /^[A-Za-z0-9_.:-]+$/;
-
-function isProxyName(name: string): boolean {
-  return NAME.test(name);
-}
-
-/** The first problem of a declared server; undefined if it is valid. */
-function serverFault(server: Server): string | undefined {
-  if (!isProxyName(server.name)) return `the name of server "${server.name}" must match ${NAME.source}`;
-  if (!isIp(server.address)) {
-    return `the address of server "${server.name}" must be a literal IP address, not "${server.address}"`;
-  }
-  if (!Number.isInteger(server.port) || server.port < 1 || server.port > 65_535) {
-    return `the port of server "${server.name}" must be from 1 to 65535, not ${server.port}`;
-  }
-  const { weight } = server;
-  if (weight !== undefined && (!Number.isInteger(weight) || weight < 0 || weight > 256)) {
-    return `the weight of server "${server.name}" must be from 0 to 256, not ${weight}`;
-  }
-  if (server.guid !== '' && !isProxyName(server.guid)) {
-    return `the guid of server "${server.name}" must match ${NAME.source}`;
-  }
-  for (const word of server.keywords) {
-    const why = word === '' ? 'is empty' : refusal(word);
-    if (why !== undefined) return `keyword ${JSON.stringify(word)} of server "${server.name}" ${why}`;
-  }
-  return undefined;
-}
-
-/** The state in words of the configuration: `disabled` is maintenance, `weight 0` drains. */
-function stateWords({ state, weight }: Server): readonly string[] {
-  if (state === 'drain') return ['weight 0'];
-  const weighted = weight === undefined ? [] : [`weight ${weight}`];
-  return state === 'maint' ? [...weighted, 'disabled'] : weighted;
-}
-
-/** Writes the `server` line. Expects a valid server. */
-function serverLine(server: Server): string {
-  const address = server.address.includes(':') ? `[${server.address}]` : server.address;
-  const words = [...stateWords(server), ...server.keywords.map(bare), `guid ${server.guid}`];
-  return `    server ${server.name} ${address}:${server.port} ${words.join(' ')}\n`;
-}
+import { isProxyName, keywordsOf, serverFault, serverLine } from './server-line.ts';
 
 export interface BuiltSection {
   readonly section: Section;
@@ -106,8 +60,8 @@ function serversOf({ name, servers }: BackendPiece): readonly Server[] {
 
 /** Why one of the servers cannot be added at run time; undefined if all can. */
 function serverReason(servers: readonly Server[]): string | undefined {
-  for (const { keywords } of servers) {
-    const reason = whyNotAddable(keywords);
+  for (const server of servers) {
+    const { reason } = keywordsOf(server);
     if (reason !== undefined) return reason;
   }
   return undefined;

@@ -78,13 +78,11 @@ export function proxyLines({ text, provenance }: SectionPiece, problems: Problem
 /** The `defaults` sections by name, with the limits that backends inherit. */
 export class DefaultsByName {
   readonly #lines = new Map<string, ProxyLine>();
+  readonly #harms = new Map<string, BaseHarm>();
 
   add(line: ProxyLine): void {
+    this.#harms.clear();
     if (line.kind === 'defaults') this.#lines.set(line.name, line);
-  }
-
-  has(name: string): boolean {
-    return this.#lines.has(name);
   }
 
   check(
@@ -99,6 +97,8 @@ export class DefaultsByName {
 
   /** Why backends from this section change only by a reload. Includes reasons that the section itself inherits. */
   harm(name: string): BaseHarm {
+    const known = this.#harms.get(name);
+    if (known !== undefined) return known;
     let harm: BaseHarm = {};
     const seen = new Set<string>();
     let line = this.#lines.get(name);
@@ -107,6 +107,7 @@ export class DefaultsByName {
       seen.add(line.name);
       line = line.from === undefined ? undefined : this.#lines.get(line.from);
     }
+    if (seen.size > 0) this.#harms.set(name, harm);
     return harm;
   }
 }

@@ -154,6 +154,37 @@ frontend f
   });
 });
 
+test('a snippet runs once for a fleet, unless it reads changing globals or calls a plugin', async () => {
+  const data = { count: 0 };
+  const helpers = [
+    { name: 'counter', signature: 'counter()', doc: '', minArgs: 0, maxArgs: 0, call: () => data.count },
+  ];
+  const section = (text: string) => `{% section "s" %}x ${text}{% endsection %}`;
+  const snippets = {
+    'part-1': section('{{ haproxy.version }}'),
+    'part-2': '{% include "inner" %}',
+    'part-3': section('{{ counter() }}'),
+    inner: section('{{ data.count }}'),
+  };
+  const render = renderer({ main: '{% include "part-*" %}', snippets, data, helpers });
+  const first = await render();
+  data.count = 1;
+  const { pieces } = await render();
+  expect(pieces[0]).toBe(first.pieces[0]);
+  expect(pieces).toMatchObject([{}, { text: 'x 1\n' }, { text: 'x 1\n' }]);
+  expect((await render({ haproxyVersion: '3.2.0' })).pieces[0]).toMatchObject({ text: 'x 3.2.0\n' });
+});
+
+test('entries follow a list and items that change in place', async () => {
+  const item = { key: 'a', value: '1' };
+  const data = { list: [item] };
+  const render = renderer({ main: '{% entries "m", data.list %}', data, maps: { m: {} } });
+  await render();
+  item.value = '2';
+  data.list.push(Object.freeze({ key: 'b', value: '3' }));
+  expect((await render()).entries.map(({ value }) => value)).toEqual(['2', '3']);
+});
+
 describe('what is refused', () => {
   const snippets = {
     reads: '{% section "x" %}\nx {{ data.x }}\n{% endsection %}',

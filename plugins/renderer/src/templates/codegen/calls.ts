@@ -25,7 +25,7 @@ export function compileCall(compiler: OperandCompiler, call: CallExpression, sco
     const { minArgs: min, maxArgs: max, signature } = helper;
     const args = compiler.args(call, scope, { min, max, signature, functions: !('compiled' in helper) });
     if ('compiled' in helper) return effect(compiler, helper, call, args);
-    return value(`rt.call(${context.pool.helper(helper)}, [${args.join(', ')}], ${context.site(call)})`);
+    return value(`rt.call(${context.helper(helper)}, [${args.join(', ')}], ${context.site(call)})`);
   }
   context.problem(nameSpan, unknown(compiler, name, scope));
   for (const arg of call.args) compiler.value(arg, scope);

@@ -6,7 +6,7 @@ import { bodiesOf, type Body, type IncludeNode } from '../syntax/nodes.ts';
 import type { TextMode, TextShape } from '../text/text-mode.ts';
 import { Flow } from './flow.ts';
 import { Pool } from './pool.ts';
-import { checkMemos, type MemoBody, type Reads } from './reads.ts';
+import { checkMemos, isConstant, type MemoBody, type Reads } from './reads.ts';
 import { Scope, type StaticType } from './scope.ts';
 import { shapeOf, withoutLastLineEnd } from './shape.ts';
 import { UnitCompiler, type UnitSource } from './unit.ts';
@@ -177,10 +177,15 @@ export class Linker implements UnitLinker {
 
   code(): string {
     const functions: string[] = [];
+    const plainIncludes: string[] = [];
     for (let unit = this.#waiting.pop(); unit !== undefined; unit = this.#waiting.pop()) {
       functions.push(this.#compile(unit));
+      if (!unit.isRoot && unit.macro === undefined && unit.parameters.length === 0)
+        plainIncludes.push(unit.js);
     }
     checkMemos(this.#memos, this.#reads, this.#problems);
+    for (const js of plainIncludes)
+      if (isConstant(js, this.#reads)) functions.push(`${js} = remembered(${js});`);
     return functions.join('\n');
   }
 

@@ -11,6 +11,8 @@ export interface Reads {
   readonly globals: Map<string, string>;
   /** Called units by their names in the compiled code. */
   readonly units: Set<string>;
+  /** Whether a unit calls a helper of a plugin, which may have state. */
+  callsPlugin?: boolean;
 }
 
 export function noReads(): Reads {
@@ -59,19 +61,34 @@ function missingKey(node: MemoNode, name: string): string {
   return `write {% memo ${[...names, name].join(', ')} %}${didYouMean(name, names)}`;
 }
 
+/** A part and all units that it calls, at any depth. */
+function withCalled(
+  part: Reads,
+  units: ReadonlyMap<string, Reads>,
+  seen = new Set<Reads>(),
+): ReadonlySet<Reads> {
+  seen.add(part);
+  for (const unit of part.units) {
+    const called = units.get(unit);
+    if (called !== undefined && !seen.has(called)) withCalled(called, units, seen);
+  }
+  return seen;
+}
+
 /** All globals that are read, also by called units. */
 function globalsOf(reads: Reads, units: ReadonlyMap<string, Reads>): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  const seen = new Set<Reads>();
-  const visit = (part: Reads): void => {
-    if (seen.has(part)) return;
-    seen.add(part);
-    for (const [name, where] of part.globals) if (!found.has(name)) found.set(name, where);
-    for (const unit of part.units) {
-      const called = units.get(unit);
-      if (called !== undefined) visit(called);
-    }
-  };
-  visit(reads);
+  for (const { globals } of withCalled(reads, units))
+    for (const [name, where] of globals) if (!found.has(name)) found.set(name, where);
   return found;
+}
+
+/** Whether a unit without parameters has the same result in all renders for one fleet. */
+export function isConstant(unit: string, units: ReadonlyMap<string, Reads>): boolean {
+  return withCalled(units.get(unit)!, units)
+    .values()
+    .every(
+      ({ globals, callsPlugin }) =>
+        callsPlugin !== true && globals.keys().every((name) => constants.has(name)),
+    );
 }

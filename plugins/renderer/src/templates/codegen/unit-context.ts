@@ -1,5 +1,6 @@
 import type { MergedConfig } from '@haptic/core/contract';
 import type { Span } from '../expression/ast.ts';
+import type { KnownHelper } from '../names/known.ts';
 import type { NameRegistry } from '../names/registry.ts';
 import type { Problems } from '../problems.ts';
 import type { TemplateSource } from '../source.ts';
@@ -96,6 +97,12 @@ export class UnitContext {
   readsGlobal(name: string, { start }: Span): void {
     const where = this.source.where(start);
     for (const { globals } of this.#reads) if (!globals.has(name)) globals.set(name, where);
+  }
+
+  /** The code for a helper. */
+  helper(helper: KnownHelper): string {
+    if (this.names.ofPlugins?.has(helper.name) !== false) this.reads.callsPlugin = true;
+    return this.pool.helper(helper);
   }
 
   /** Compiles the body of a memo and collects the names that it reads. */

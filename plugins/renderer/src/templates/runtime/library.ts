@@ -34,6 +34,20 @@ function withoutLineEnd(text: string): string {
   return text.endsWith('\n') ? text.slice(0, -1) : text;
 }
 
+type Unit = (rt: Runtime, site: number) => Generator<undefined, string | undefined, undefined>;
+
+/** Puts a memo around a snippet that reads only constants. In a block with objects each call would need a result of its own. */
+function remembered(unit: Unit): Unit {
+  const key = [unit];
+  return function* (rt, site) {
+    if (rt.declarations.objects.length > 0) return yield* unit(rt, site);
+    const known = rt.memo.find(key, site);
+    if (known !== undefined) return known.text;
+    const start = rt.log.mark();
+    return rt.memo.keep(key, start, (yield* unit(rt, site)) ?? '').text;
+  };
+}
+
 /** All functions that compiled code can use, besides `rt`, constants and its own variables. */
 export const library: Readonly<Record<string, unknown>> = {
   ...operators,
@@ -67,6 +81,7 @@ export const library: Readonly<Record<string, unknown>> = {
   yamlDouble,
   yamlSingle,
   matches,
+  remembered,
   withLineEnd,
   withoutLineEnd,
 };
