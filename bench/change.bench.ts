@@ -76,13 +76,11 @@ function asModel<T>(work: () => T): T {
   return result;
 }
 
-/** Names whose globals count their time as that of the models, also in getters. */
+/** Names whose globals count their time as that of the models. */
 function timedNames(): NameRegistry {
   const names = createNames(sha256);
   const add = names.global.bind(names);
-  const timed: ProxyHandler<object> = { get: (of, key) => asModel((): unknown => Reflect.get(of, key)) };
-  names.global = (global) =>
-    add({ ...global, build: (input) => new Proxy(asModel(() => global.build(input)) as object, timed) });
+  names.global = (global) => add({ ...global, build: (input) => asModel(() => global.build(input)) });
   return names;
 }
 

@@ -332,7 +332,9 @@ templateSnippets:
       {% for status in always %}
       {% set words = stock[status] %}
       {% set page = "<html><body><h1>" + status + " " + words[0] + "</h1> " + words[1] + " </body></html>" %}
+      {% memo status, page %}
           http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
+      {% endmemo %}
       {% endfor %}
       {% for status, page in settings.errorPages %}
           {% if length(page) > 12000 %}
@@ -505,7 +507,9 @@ templateSnippets:
       {% entries "ids", routing.ids %}
       {% endif %}
       {% for warning in routing.warnings %}
+      {% memo warning %}
       {% do warn(warning.object, warning.reason, warning.message) %}
+      {% endmemo %}
       {% endfor %}
 
 files:

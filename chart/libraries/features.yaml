@@ -41,6 +41,7 @@ templateSnippets:
           http-request set-var(txn.flags,ifnotempty) var(txn.r),field(3,|)
           acl featured var(txn.flags) -m found
           http-request allow if !featured !{ var(txn.secure) -m str yes }
+          {% memo settings %}
           {% for letter, name in {
             A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
             R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response",
@@ -48,6 +49,7 @@ templateSnippets:
           } %}
           acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
           {% endfor %}
+          {% endmemo %}
           acl unfinished var(txn.stage) -m found
           {# Any client can claim this, so no feature that protects may depend on it. #}
           acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc

@@ -14,6 +14,13 @@ export interface Chunking<T, V> {
   build(items: readonly T[]): V;
 }
 
+/** True for about one key of `count`, for `Chunking.ends`. */
+export function isOneIn(count: number, key: string): boolean {
+  let hash = 0;
+  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e3779b1);
+  return (hash >>> 0) * count < 2 ** 32;
+}
+
 /**
  * Cuts a list into chunks, and builds only those that the splices have touched. The result does not depend on earlier lists.
  *

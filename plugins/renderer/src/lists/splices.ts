@@ -58,6 +58,9 @@ export function splices<T>(
 ): readonly Splice<T>[] {
   const found: Splice<T>[] = [];
   if (before === next) return found;
+  // Once V8 has seen a frozen list in `identicalRun`, that loop is five times slower for all lists.
+  if (!Object.isExtensible(before) || !Object.isExtensible(next))
+    return splices([...before], [...next], equality);
   for (let at = 0, to = 0; at < before.length || to < next.length; at++, to++) {
     const run = identicalRun(before, at, next, to);
     at += run;

@@ -1,14 +1,7 @@
 import type { Digest, FileEntry, RenderPlan } from '@haptic/core/contract';
 import { canonicalJson, sha256 } from '@haptic/core/tools';
-import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
+import { isOneIn, rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
 import { splices } from '../lists/splices.ts';
-
-/** Average number of items in a chunk. Ids of plans depend on it. */
-const MEAN_LENGTH = 64;
-
-export function endsChunk({ digest }: { readonly digest: Digest }): boolean {
-  return Number.parseInt(digest.slice(-3), 16) % MEAN_LENGTH === 0;
-}
 
 export function digestOfAll(texts: readonly string[]): Digest {
   return sha256(texts.join('\n'));
@@ -24,7 +17,8 @@ export interface FilesDigest {
 export const NO_FILES: FilesDigest = { entries: [], chunks: [], digest: digestOfAll([]) };
 
 const FILES: Chunking<FileEntry, Digest> = {
-  ends: endsChunk,
+  // Not by digest: thousands of Secrets may hold the same certificate.
+  ends: ({ path }) => isOneIn(32, path),
   build: (entries) =>
     digestOfAll(
       entries.map(

@@ -1,5 +1,5 @@
 import { startSha256 } from '@haptic/core/tools';
-import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
+import { isOneIn, rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
 import type { Splice } from '../lists/splices.ts';
 import { encoded, factsOf, type TextFacts } from './text-facts.ts';
 
@@ -12,18 +12,11 @@ export interface LineText extends TextFacts {
 
 export const NO_LINES: LineText = { ...factsOf(''), chunks: [], hashes: [] };
 
-/** True for about one key of 128. */
-function isBoundary(key: string): boolean {
-  let hash = 0;
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e3779b1);
-  return hash >>> 25 === 0;
-}
-
 export function lineFormat<T>(
   keyOf: (item: T) => string,
   lineOf: (item: T) => string,
 ): Chunking<T, Uint8Array> {
-  return { ends: (item) => isBoundary(keyOf(item)), build: (items) => encoded(items.map(lineOf).join('')) };
+  return { ends: (item) => isOneIn(128, keyOf(item)), build: (items) => encoded(items.map(lineOf).join('')) };
 }
 
 /** A copy of a hash costs as much as hashing some kilobytes. */

@@ -3,7 +3,7 @@ import { startSha256 } from '@haptic/core/tools';
 import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
 import { mapSplices, spliced, splices } from '../lists/splices.ts';
 import type { BuiltSection } from './backend-section.ts';
-import { digestOfAll, endsChunk } from './digests.ts';
+import { digestOfAll } from './digests.ts';
 import { stampSection } from './stamp.ts';
 import { encoded } from './text-facts.ts';
 
@@ -25,8 +25,11 @@ export interface MainText {
   readonly entry: FileEntry;
 }
 
+/** Average number of sections in a chunk. The stamp depends on it. */
+const MEAN_LENGTH = 64;
+
 const SECTIONS: Chunking<BuiltSection, Written> = {
-  ends: ({ section }) => endsChunk(section),
+  ends: ({ section }) => Number.parseInt(section.digest.slice(-3), 16) % MEAN_LENGTH === 0,
   build: (built) => ({
     digest: digestOfAll(built.map(({ section }) => section.digest)),
     bytes: encoded(built.map(({ text }) => text).join('')),
