@@ -42,12 +42,13 @@ export class Sites {
     const pods = await applicationPods(2);
     await pods.start(pods.addresses[0]!, PORT);
     const sites = new Sites(world, pods, authority);
-    await manyAtOnce(count, () => sites.add());
+    // The API server would take minutes to find thousands of free addresses.
+    await manyAtOnce(count, () => sites.add({}, { clusterIP: 'None' }));
     return sites;
   }
 
   /** Writes the objects of one more site on the first server, one after the other like `kubectl apply`. Returns its number. */
-  async add(annotations: object = {}): Promise<number> {
+  async add(annotations: object = {}, serviceSpec: object = {}): Promise<number> {
     const site = this.count++;
     const name = siteName(site);
     const host = siteHost(site);
@@ -57,7 +58,7 @@ export class Sites {
       await this.#create(resources.secrets, secret(name, 'kubernetes.io/tls', data));
     }
     const routes = ingress(name, host, name, pair && { tls: [{ hosts: [host], secretName: name }] });
-    await this.#create(resources.services, service(name));
+    await this.#create(resources.services, service(name, serviceSpec));
     await this.#create(resources.slices, slice(name, this.origins.addresses, PORT));
     await this.#create(resources.ingresses, { ...routes, metadata: { name, annotations } });
     return site;

@@ -22,12 +22,12 @@ export function ingress(name: string, host: string, service: string, spec: objec
   };
 }
 
-export function service(name: string): object {
+export function service(name: string, spec: object = {}): object {
   return {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: { name },
-    spec: { ports: [{ port: 80, targetPort: 8080 }] },
+    spec: { ports: [{ port: 80, targetPort: 8080 }], ...spec },
   };
 }
 
