@@ -15,7 +15,7 @@ export interface Previews {
     changes: readonly Proposal[],
     signal: AbortSignal,
   ): Promise<{ readonly input: RenderInput; readonly rendered: Rendered }>;
-  /** The input as template globals got it, for finding what they keep by its identity. */
+  /** Returns the input object that template globals received. Plugins use it as the key of their per-render caches. */
   asRendered(input: RenderInput): RenderInput;
   plan(input: PlanInput): DeployPlan;
 }

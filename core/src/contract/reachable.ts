@@ -8,7 +8,7 @@ export interface Served {
   readonly objects: readonly KubeObject[];
   /** Own objects in quarantine without an accepted revision. Their status stays as it is. */
   readonly unavailable: readonly KubeObject[];
-  /** Those of `objects` that were taken over from another controller. Its addresses are removed. */
+  /** The members of `objects` that were taken over from another controller, whose addresses are removed from their status. */
   readonly adopted?: ReadonlySet<KubeObject>;
 }
 

@@ -37,7 +37,7 @@ function ticketChanges({ tickets = '', rotated = '' }: Texts, now: number): Text
   return { tickets: `${next.join('\n')}\n`, rotated: new Date(now).toISOString() };
 }
 
-/** Keeps that Secret up to date. HAProxy also serves without it, so a failure is only logged. */
+/** Keeps the Secret `<name>-https` up to date. HAProxy also serves without it, so a failure is only logged. */
 export class HttpsSecretKeeper {
   readonly #secrets: InstallationSecrets;
   readonly #clock: Clock;

@@ -146,7 +146,7 @@ export class InstallationSecrets {
       annotations: { ...before?.metadata.annotations, ...annotations },
       ownerReferences: [...others, owner],
     };
-    // Renders see Secrets of this type, and must not see the others.
+    // Renders watch Secrets of the type `kubernetes.io/tls`. The internal certificates must stay invisible to them.
     const type = use === 'https' ? 'kubernetes.io/tls' : 'Opaque';
     const options = { signal, timeout: TIMEOUT_MS };
     try {

@@ -1,6 +1,6 @@
 import type { PreparedRoute } from './prepared-route.ts';
 
-/** Whether a path that a server reads differently, such as one with `%2F`, could lead around an access rule of these routes of one host. */
+/** Whether a path that a server reads differently, such as one with `%2F`, could bypass an access rule of a host's routes. */
 export function refusesAmbiguousPaths(routes: readonly PreparedRoute[]): boolean {
   return (
     routes.some(({ route, features }) => route.security ?? features?.protects) &&

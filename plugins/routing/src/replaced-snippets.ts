@@ -8,7 +8,10 @@ export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, pr
   return [haproxyConfig, ...Object.values(templateSnippets)].some(({ template }) => tag.test(template));
 }
 
-/** Whether operators have added rules to all backends. These may read the client's connection, which a second pass lacks. */
+/**
+ * Whether operators have added rules to all backends. Such rules may read the client's connection, which a request lacks on its second
+ * pass through HAProxy.
+ */
 export function hasOwnProfileRules({ templateSnippets }: MergedConfig): boolean {
   return Object.entries(templateSnippets).some(
     ([name, { template }]) => /^profile-(?!base-|features)/.test(name) && template.includes('-request '),

@@ -27,7 +27,7 @@ export interface RouteSource {
   /** The kind of objects, such as `ingress`. */
   readonly name: string;
   routes(input: GlobalInput): RouteSet;
-  /** Called only when somebody asks, with the input of a render. */
+  /** The ports of this source in a render. Only inspection commands call it. */
   ports?(input: Pick<GlobalInput, 'view' | 'config'>): readonly SourcePort[];
 }
 

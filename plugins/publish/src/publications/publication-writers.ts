@@ -14,11 +14,11 @@ interface Options
   readonly store: StateStore | undefined;
 }
 
-/** Milliseconds, like the following. */
+/** The pace of writes in milliseconds. */
 const PACE_MS = 100;
 /** Resources carry traffic, so they follow the live objects without waiting for a release. */
 const FOLLOW_MS = 1_000;
-/** An object that cannot be written, as under a tenant's quota, delays the others no longer. */
+/** The longest time that an unwritable object, such as one beyond a tenant's quota, delays the others. */
 const LONGEST_RETRY_MS = 3_000;
 const LONGEST_WAIT_MS = 3_000;
 
@@ -80,7 +80,7 @@ export function pluginResources(options: Options): Writer<ConfigVersion> {
         .map((one) => input && one.resources(input))
         .filter((list) => list !== undefined);
       if (input === undefined || lists.length > 0) pass.lookAgainAt(clock.now() + FOLLOW_MS);
-      // The rights to delete them have gone with their library.
+      // Without its library the controller has no right to delete a plugin's resources.
       if (lists.length === 0) return;
       const versions = new Map(
         lists.flat().map(({ object, live }) => [object, live?.metadata.resourceVersion]),

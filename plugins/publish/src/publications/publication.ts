@@ -11,7 +11,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export interface StatusStamp {
   /** The generation that the status describes. */
   readonly generation: number;
-  /** For conditions that change. */
+  /** The `lastTransitionTime` of conditions that change. */
   readonly time: string;
 }
 

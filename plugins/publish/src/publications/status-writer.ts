@@ -68,7 +68,7 @@ export class StatusWriter {
     this.#isCheckUnfinished = false;
   }
 
-  /** Another process may have written since. */
+  /** Makes an unfinished complete check start over, since another leader may have written statuses. */
   termChanged(): void {
     this.#isCheckUnfinished = false;
   }

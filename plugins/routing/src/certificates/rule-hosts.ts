@@ -9,7 +9,7 @@ export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boole
   return listener.fallThrough === 'namespace';
 }
 
-/** The port keys of such routes, and those in the names of binds. */
+/** The port keys that `settings.ssl` applies to, from the listeners of routes and the names of binds. */
 export function sharedPorts(listeners: readonly Listener[], binds: readonly string[]): readonly string[] {
   const keys = listeners.filter((listener) => isOnSharedListener({ listener })).map(({ portKey }) => portKey);
   return [...new Set([...keys, ...binds.map((name) => name.split('-')[0]!)])].toSorted();

@@ -37,7 +37,7 @@ export interface Tls {
     readonly ports: readonly string[];
     readonly checksClients: boolean;
     readonly passesThrough: boolean;
-    /** The lines of the default certificate for hosts with options. */
+    /** The crt-list lines for hosts that have TLS options but use the default certificate. */
     readonly defaults?: Omit<ServedCertificate, 'secret'>;
     readonly ticketKeys?: string | undefined;
   };

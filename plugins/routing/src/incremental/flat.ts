@@ -5,7 +5,7 @@ import { difference, finder, joined, NONE, orBefore, removedOf, replaced, type C
 export interface Flat<T> {
   readonly items: readonly T[];
   readonly chunks: Chunks<T>;
-  /** Of the chunks. Reading each chunk would cost a miss in the processor's cache. */
+  /** The length of each chunk. Reading it from the chunk would cost a miss in the processor's cache. */
   readonly lengths: readonly number[];
 }
 

@@ -13,7 +13,7 @@ export class Input<S> {
     return this.ask(whole);
   }
 
-  /** Depends only on the answer. The question is repeated after `set` has named its key, or was called without keys. */
+  /** Runs a query and records a dependency on its result. The query runs again after a `set` with its key, or without keys. */
   ask<T>(question: (state: S) => T, key?: string): T {
     return this.#source.ask(question, key);
   }
@@ -31,7 +31,7 @@ export class Input<S> {
   }
 }
 
-/** The key for questions about one object. */
+/** The key under which lookups of one object are recorded. */
 export function objectKey(namespace: string | undefined, name: string): string {
   return `${namespace ?? ''}/${name}`;
 }

@@ -188,7 +188,7 @@ function influencesOf({ rules, isQuarantined }: ReadIngress): readonly Influence
   return found;
 }
 
-/** Builds a host from its group when it is first asked for. */
+/** An index of hosts by name. Each `Host` is built at its first lookup, from the items grouped under its name. */
 function hostIndex<T>(groups: Groups<string, T>, include: (host: Host, item: T) => void): HostIndex {
   const known = new WeakMap<readonly T[], Host>();
   return {
