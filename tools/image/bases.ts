@@ -106,7 +106,8 @@ async function fillNode(folder: string): Promise<void> {
     (await execa('npm', args)).stdout.trim();
   for (const name of ['bin', 'etc']) await mkdir(join(folder, name), { recursive: true });
   await copyFile(process.execPath, join(folder, 'bin/node'));
-  const npm = join(await npmOutput(['root', '--global']), 'npm');
+  // `npm root --global` follows the running Node.js, which may be the project's own and has no npm.
+  const npm = join(await npmOutput(['exec', '--call', 'echo "$npm_execpath"']), '../..');
   await cp(npm, join(folder, 'lib/node_modules/npm'), { recursive: true });
   await symlink('../lib/node_modules/npm/bin/npm-cli.js', join(folder, 'bin/npm'));
 
