@@ -123,8 +123,9 @@ templateSnippets:
           # --- redirect to https; authorities fetch the answers to their challenges over http
           {% include "ssl-paired-listeners" %}
           acl secure-host var(txn.secure) -m str yes
-          http-request set-var(txn.secure) var(txn.host),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https }
-          http-request set-var(txn.parent) var(txn.host),field(2,.,0) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !{ var(txn.secure) -m found }
+          {# The lookup stores its result, so that the conditions before it are tested once. #}
+          acl tls-listed var(txn.host),map_str({{ path("map", "secure-hosts") }}),set-var(txn.secure) -m found
+          http-request set-var(txn.parent) var(txn.host),field(2,.,0) if !{ req.hdr(X-Forwarded-Proto) -m str https } tls-paired !tls-listed
           http-request set-var(txn.secure) str(*.),concat(,txn.parent),map_str({{ path("map", "secure-hosts") }}) if { var(txn.parent) -m found }
           acl redirect-waits str(/features),map_str({{ path("map", "secure-hosts") }}) -m found
           acl special acl(secure-host,redirect-waits)
