@@ -41,18 +41,20 @@ async function* measure(pod: BenchPod, { objects, cases }: Group, size: number):
   for (const each of cases) {
     const times = { served: [] as number[], answered: [] as number[], bare: [] as number[] };
     for (let round = 0; round < each.rounds; round += 1) {
-      const { objects, site } = each.change(names[(round * 7919) % size]!, origin, round);
+      const { objects, site, certificate } = each.change(names[(round * 7919) % size]!, origin, round);
       const { deploy, plan, rendered } = await controller.prepare(objects);
       await sleep(PAUSE_MS);
-      const watch = site && (await probe.watch({ port: pod.port, host: `${site}.example.test`, origin }));
+      const wanted =
+        certificate === undefined ? { port: pod.port, origin } : { port: pod.tlsPort, certificate };
+      const watch = await probe.watch({ host: `${site}.example.test`, ...wanted });
       const start = now();
       times.answered.push(await timed(deploy));
-      if (watch) times.served.push((await watch.served) - start);
-      else times.bare.push(await bareRenewal(pod, plan, rendered));
+      times.served.push((await watch.served) - start);
+      if (certificate !== undefined) times.bare.push(await bareRenewal(pod, plan, rendered));
     }
-    const answered = { name: `${each.name}, answered`, value: middleOf(times.answered), unit: 'ms' };
-    if (times.bare.length > 0) yield compared(answered, middleOf(times.bare));
-    else yield* [{ name: `${each.name}, served`, value: middleOf(times.served), unit: 'ms' }, answered];
+    const served = { name: `${each.name}, served`, value: middleOf(times.served), unit: 'ms' };
+    yield times.bare.length > 0 ? compared(served, middleOf(times.bare)) : served;
+    yield { name: `${each.name}, answered`, value: middleOf(times.answered), unit: 'ms' };
   }
   const reloadMs = await timed(() => exchange(pod.masterSocket, 'reload', { timeoutMs: 60_000 }));
   yield compared({ name: 'first apply', value: firstMs, unit: 'ms' }, reloadMs);

@@ -8,12 +8,12 @@ import type { HaproxyMinor } from '../../tools/haproxy/index.ts';
 interface BenchCase {
   readonly name: string;
   readonly rounds: number;
-  /** Changes a site that no round has changed before. `site` is to be served by the origin afterwards. */
+  /** Changes a site that no round has changed before. Afterwards `site` has the certificate, or else the origin. */
   change(
     name: string,
     origin: number,
     round: number,
-  ): { readonly objects: KubeObject[]; readonly site?: string };
+  ): { readonly objects: KubeObject[]; readonly site: string; readonly certificate?: string };
 }
 
 /** Cases that share a pod. */
@@ -53,12 +53,19 @@ const renewals = (version: HaproxyMinor): Group => ({
   version,
   objects: (name, origin) => [...plain(name, origin, true), secret(name, 0)],
   cases: [
-    { name: 'one certificate', rounds: 20, change: (name) => ({ objects: [secret(name, 1)] }) },
+    {
+      name: 'one certificate',
+      rounds: 20,
+      change: (name) => ({ objects: [secret(name, 1)], site: name, certificate: pairs[1]!.cert }),
+    },
     {
       name: '100 certificates',
       rounds: 7,
       change: (_name, _origin, round) => ({
         objects: Array.from({ length: 100 }, (_, at) => secret(`app-${at}`, 2 + (round % 2))),
+        // Certificates are renewed in the order of their names.
+        site: 'app-99',
+        certificate: pairs[2 + (round % 2)]!.cert,
       }),
     },
   ],
