@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { KubeObject } from '@haptic/core/contract';
+import { fastSchema, perObject } from '@haptic/routing';
 
 const backendSchema = z.object({
   service: z
@@ -42,18 +43,11 @@ export type ReadIngress =
   | { readonly spec: IngressSpec; readonly problem?: never }
   | { readonly spec?: never; readonly problem: string };
 
-const read = new WeakMap<KubeObject, ReadIngress>();
-
 /** Parses an Ingress, or returns the result of the last call for the same object. */
-export function readIngress(object: KubeObject): ReadIngress {
-  let result = read.get(object);
-  if (result === undefined) {
-    const parsed = ingressSchema.safeParse(object);
-    result = parsed.success ? { spec: parsed.data.spec } : { problem: firstIssue(parsed.error) };
-    read.set(object, result);
-  }
-  return result;
-}
+export const readIngress = perObject((object: KubeObject): ReadIngress => {
+  const parsed = fastSchema(ingressSchema).safeParse(object);
+  return parsed.success ? parsed.data : { problem: firstIssue(parsed.error) };
+});
 
 function firstIssue({ issues }: z.ZodError): string {
   const [issue] = issues;

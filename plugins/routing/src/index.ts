@@ -27,6 +27,7 @@ export type * from './features/model.ts';
 export { featuresProblem, featuresSchema } from './features/schema.ts';
 export { tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
+export { fastSchema } from './fast-schema.ts';
 export type { Routing } from './routing.ts';
 export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
+import { fastSchema } from './fast-schema.ts';
 import { perObject } from './incremental/index.ts';
 
 const portNumber = z.number().int().min(1).max(65_535);
@@ -61,9 +62,11 @@ const endpointSliceSchema = z.object({
 export type EndpointSlice = z.output<typeof endpointSliceSchema>;
 
 /** Undefined for an object that does not fit the schema. */
-export const readService = perObject((object: KubeObject) => serviceSchema.safeParse(object).data);
+export const readService = perObject(
+  (object: KubeObject) => fastSchema(serviceSchema).safeParse(object).data,
+);
 
-const parseSlice = (object: KubeObject) => endpointSliceSchema.safeParse(object).data;
+const parseSlice = (object: KubeObject) => fastSchema(endpointSliceSchema).safeParse(object).data;
 const parseOnce = perObject(parseSlice);
 
 /** As `readService`. Most slices are small and read once, and their copies would only take memory. */

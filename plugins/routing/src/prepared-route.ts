@@ -92,8 +92,8 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     objects,
     features,
   };
-  // A character takes at most nine when it is encoded.
-  const mayBeLong = path.kind === 'regex' || conditions.length > 0 || 9 * target.tagged.length >= longestRule;
+  // Encoding makes at most nine characters of one, and a rule adds few of its own.
+  const mayBeLong = conditions.length > 0 || 9 * (path.value.length + target.tagged.length) > longestRule / 2;
   if (mayBeLong && ruleOf(result).length > longestRule)
     return { problem: 'its conditions are too long together' };
   return result;

@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { hostKey, parseHost, quoted, type HostPattern } from '@haptic/routing';
+import { hostKey, parseHost, quoted, type HostPattern, perObject } from '@haptic/routing';
 import { z } from 'zod';
 
 export const GROUP = 'gateway.networking.k8s.io';
@@ -68,14 +68,10 @@ export function withoutNulls(value: unknown): unknown {
 
 /** Returns a function that parses the `spec` of each object once. */
 export function specReader<T>(spec: z.ZodType<T>): (object: KubeObject) => T | Fault {
-  const known = new WeakMap<KubeObject, T | Fault>();
-  return (object) => {
-    if (!known.has(object)) {
-      const parsed = spec.safeParse(withoutNulls(object['spec']));
-      known.set(object, parsed.success ? parsed.data : faultOf(parsed.error.issues[0]!));
-    }
-    return known.get(object)!;
-  };
+  return perObject((object) => {
+    const parsed = spec.safeParse(withoutNulls(object['spec']));
+    return parsed.success ? parsed.data : faultOf(parsed.error.issues[0]!);
+  });
 }
 
 function faultOf({ path, message }: z.core.$ZodIssue): Fault {

@@ -1,4 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
+import { classOf } from '../ingress-class.ts';
 import { Context, type NamedKind, type Subject } from './context.ts';
 import { inputOf, readEffect, type Effect } from './read.ts';
 import type { AnnotationTables } from './tables.ts';
@@ -23,18 +24,18 @@ const SHARED_SIZE = 1_000_000;
 export class Effects {
   readonly #tables: AnnotationTables;
   readonly #shared = new Map<string, { readonly effect: Effect; readonly lookups: readonly Lookup[] }>();
+  /** Short names of the declared annotations. */
+  readonly #ids: ReadonlyMap<string, string>;
   #sharedSize = 0;
 
   constructor(tables: AnnotationTables) {
     this.#tables = tables;
+    this.#ids = new Map(tables.rows.keys().map((name, index) => [name, String(index)]));
   }
 
   of(subject: Subject): Effect {
     const { ingress, find } = subject;
-    const input = inputOf(this.#tables, subject);
-    let key = input.dialect?.name ?? '';
-    for (const { name, value, on } of input.written)
-      key += `\0${on}${name.length},${value.length}:${name}${value}`;
+    const key = `${this.#keyOf(ingress)}|${this.#keyOf(subject.service)}|${JSON.stringify(classOf(ingress))}`;
     const inNamespace = `${key}/${ingress.metadata.namespace}`;
     const shared = this.#shared.get(key) ?? this.#shared.get(inNamespace);
     if (shared?.lookups.every(([kind, namespace, name, found]) => find(kind, namespace, name) === found))
@@ -42,12 +43,24 @@ export class Effects {
 
     const lookups: Lookup[] = [];
     const context = new Context({ ...subject, find: recording(find, lookups) }, this.#tables.settings);
-    const read = readEffect(this.#tables, input, context);
+    const read = readEffect(this.#tables, inputOf(this.#tables, subject), context);
     const effect = read.outcomes.length + Object.keys(read.model).length === 0 ? NO_EFFECT : read;
     if (context.scope === 'none') return effect;
     this.#makeRoom(key.length);
     this.#shared.set(context.scope === 'all' ? key : inNamespace, { effect, lookups });
     return effect;
+  }
+
+  /** Equal only for objects with equal annotations, among those that concern HAPTIC. */
+  #keyOf(object: KubeObject | undefined): string {
+    const annotations = object?.metadata.annotations;
+    let key = '';
+    for (const name in annotations) {
+      const id = this.#ids.get(name) ?? (this.#tables.concerns(name) ? JSON.stringify(name) : undefined);
+      const value = annotations[name] ?? '';
+      if (id !== undefined) key += `${id},${value.length}:${value}`;
+    }
+    return key;
   }
 
   #makeRoom(size: number): void {

@@ -11,10 +11,13 @@ export interface Problem {
 export interface Evaluated<T> {
   readonly row: Row;
   /** The given value, or the default if none was given or it has a problem. */
-  value?: Value;
-  result?: T;
-  problem?: Problem;
+  value?: Value | undefined;
+  result?: T | undefined;
+  problem?: Problem | undefined;
 }
+
+type Texts = ReadonlyMap<string, { readonly value: string }>;
+type Convert<T> = (row: Row, value: Value, sibling: Sibling) => T;
 
 export function isOn(value: Value | undefined): boolean {
   return value !== undefined && value.text !== 'false' && value.text !== 'off';
@@ -28,60 +31,86 @@ export function isOn(value: Value | undefined): boolean {
  */
 export function evaluate<T>(
   tables: AnnotationTables,
-  texts: ReadonlyMap<string, { readonly value: string }>,
+  texts: Texts,
   defaults: readonly Row[],
-  convert: (row: Row, value: Value, sibling: Sibling) => T,
+  convert: Convert<T>,
 ): readonly Evaluated<T>[] {
-  const all = new Map<string, Evaluated<T>>();
-  const on = (name: string): boolean => isOn(visit(name)?.value);
+  return new Evaluation(tables, texts, convert).run(defaults);
+}
 
-  function visit(name: string): Evaluated<T> | undefined {
-    const known = all.get(name);
-    const row = known ? undefined : tables.rows.get(name);
-    if (row === undefined) return known;
+class Evaluation<T> {
+  readonly #tables: AnnotationTables;
+  readonly #texts: Texts;
+  readonly #convert: Convert<T>;
+  /** The visited rows and their entries. There are too few for a map to pay. */
+  readonly #rows: Row[] = [];
+  readonly #entries: Evaluated<T>[] = [];
+  readonly #isOn = (name: string): boolean => isOn(this.#valueOf(name));
+
+  constructor(tables: AnnotationTables, texts: Texts, convert: Convert<T>) {
+    this.#tables = tables;
+    this.#texts = texts;
+    this.#convert = convert;
+  }
+
+  run(defaults: readonly Row[]): readonly Evaluated<T>[] {
+    for (const name of this.#texts.keys()) this.#valueOf(name);
+    for (const row of defaults) this.#visit(row);
+    // The loop also reaches the entries that it adds.
+    for (const { row, value } of this.#entries)
+      if (isOn(value)) for (const follower of this.#tables.followers(row.name)) this.#visit(follower);
+    return this.#entries
+      .filter(({ value, problem }) => value ?? problem)
+      .sort((a, b) => a.row.position - b.row.position);
+  }
+
+  #valueOf(name: string): Value | undefined {
+    const row = this.#tables.rows.get(name);
+    return row && this.#visit(row).value;
+  }
+
+  #visit(row: Row): Evaluated<T> {
+    const index = this.#rows.indexOf(row);
+    if (index >= 0) return this.#entries[index]!;
     // Registered before it is evaluated, so that circular `needs` do not recurse forever.
-    const entry: Evaluated<T> = { row };
-    all.set(name, entry);
-    const text = texts.get(name)?.value.trim();
-    const inactive = whyInactive(row, on);
-    if (inactive === undefined) decide(entry, text);
+    const entry: Evaluated<T> = { row, value: undefined, result: undefined, problem: undefined };
+    this.#rows.push(row);
+    this.#entries.push(entry);
+    const text = this.#texts.get(row.name)?.value.trim();
+    const inactive = whyInactive(row, this.#isOn);
+    if (inactive === undefined) this.#decide(entry, text);
     else if (text !== undefined) entry.problem = { kind: 'inactive', message: inactive };
     return entry;
   }
 
-  function decide(entry: Evaluated<T>, text: string | undefined): void {
+  #decide(entry: Evaluated<T>, text: string | undefined): void {
     const { row } = entry;
     if (!text && !row.default && row.content.required) {
-      entry.problem = { kind: 'invalid', message: `it is required with ${row.needs.find(on)}` };
+      entry.problem = { kind: 'invalid', message: `it is required with ${row.needs.find(this.#isOn)}` };
     } else if (text === '') {
       // Other controllers take an empty value for none, and charts rely on that.
       entry.problem = {
         kind: row.prefix === OWN_PREFIX ? 'invalid' : 'inactive',
         message: 'its value is empty',
       };
-    } else if (text !== undefined) attempt(entry, text);
-    if (entry.value === undefined && row.default !== undefined) attempt(entry, row.default);
+    } else if (text !== undefined) this.#attempt(entry, text);
+    if (entry.value === undefined && row.default !== undefined) this.#attempt(entry, row.default);
   }
 
-  function attempt(entry: Evaluated<T>, given: string | Value): void {
+  #attempt(entry: Evaluated<T>, given: string | Value): void {
+    const { row } = entry;
     try {
-      const value = typeof given === 'string' ? entry.row.parse(given) : given;
-      entry.result = convert(entry.row, value, (short) => visit(entry.row.prefix + short)?.value?.text);
+      const value = typeof given === 'string' ? row.parse(given) : given;
+      entry.result = this.#convert(row, value, (short) => {
+        const sibling = this.#tables.under(row.prefix, short);
+        return sibling && this.#visit(sibling).value?.text;
+      });
       entry.value = value;
     } catch (error) {
       if (!(error instanceof BadValue)) throw error;
       entry.problem ??= { kind: error.kind, message: error.message };
     }
   }
-
-  for (const name of texts.keys()) visit(name);
-  for (const { name } of defaults) visit(name);
-  // The loop also reaches the entries that it adds.
-  for (const [name, { value }] of all)
-    if (isOn(value)) for (const row of tables.followers(name)) visit(row.name);
-  return [...all.values()]
-    .filter(({ value, problem }) => value ?? problem)
-    .sort((a, b) => a.row.position - b.row.position);
 }
 
 function whyInactive({ needs, unless }: Row, on: (name: string) => boolean): string | undefined {

@@ -1,7 +1,7 @@
 import { joined, perObject } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { evaluate, isOn, type Evaluated, type Problem } from './evaluate.ts';
-import { BadValue, type Outcome } from './outcome.ts';
+import { BadValue, type Outcome, type Spelling } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import { syntaxes } from './syntaxes/index.ts';
 import { Translated } from './syntaxes/syntax.ts';
@@ -25,7 +25,7 @@ const basisOf = perObject((tables: AnnotationTables) => {
     );
     const isOfOther = ({ prefix }: Row): boolean => others.has(prefix);
     const implied = Object.entries(dialect?.implies ?? {}).map(([short, value]): [string, Respelt] => [
-      tables.own.get(short)!.name,
+      tables.under(OWN_PREFIX, short)!.name,
       { value, sources: [] },
     ]);
     return {
@@ -65,7 +65,7 @@ export function respell(
     outcomes.push(outcome);
     const spelling = entry.result?.spelling;
     for (const short in spelling) {
-      const { name, content } = tables.own.get(short)!;
+      const { name, content } = tables.under(OWN_PREFIX, short)!;
       const before = content.list === 'lines' || content.type === 'header-map' ? own.get(name) : undefined;
       own.set(name, appended(before, spelling[short]!, outcome));
     }
@@ -88,26 +88,38 @@ function appended(before: Respelt | undefined, value: string, source: Outcome): 
 }
 
 function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Translated {
-  const { means, values = {}, syntax, unsupported } = content;
-  const listed = Object.hasOwn(values, value.text) ? values[value.text] : undefined;
+  const { means, values, syntax, unsupported } = content;
+  const listed = values && Object.hasOwn(values, value.text) ? values[value.text] : undefined;
   if (unsupported !== undefined && listed === undefined && isOn(value))
     throw new BadValue(unsupported, 'unsupported');
   const translated = syntax === undefined || listed ? value.text : syntaxes[syntax]!(value, sibling, context);
   if (translated instanceof Translated) return translated;
   if (typeof translated !== 'string') return new Translated(translated);
-  const spelling: Record<string, string> = { ...(listed ?? means) };
-  for (const name in spelling) {
-    const template = spelling[name]!;
-    if (!template.includes('$(')) continue;
-    spelling[name] =
-      template === '$(value)'
-        ? translated
-        : template.replace(/\$\(([\w.-]+)\)/g, (_, other: string) =>
-            other === 'value' ? translated : (sibling(other) ?? ''),
-          );
-  }
-  return new Translated(spelling);
+  return filler(listed ?? means ?? NOTHING)(translated, sibling);
 }
+
+const NOTHING = {};
+const PLACEHOLDER = /\$\(([\w.-]+)\)/g;
+
+/** Fills `$(value)` and `$(NAME)` into a spelling. Most values are defaults, which come again with every Ingress. */
+const filler = perObject((templates: Spelling) => {
+  const entries = Object.entries(templates);
+  const namesOthers = entries.some(([, template]) => template.replaceAll('$(value)', '').includes('$('));
+  let last: { readonly text: string; readonly result: Translated } | undefined;
+  return (text: string, sibling: Sibling): Translated => {
+    if (last?.text === text && !namesOthers) return last.result;
+    const spelling: Record<string, string> = {};
+    for (const [name, template] of entries) {
+      spelling[name] =
+        template === '$(value)'
+          ? text
+          : template.replace(PLACEHOLDER, (_, other: string) =>
+              other === 'value' ? text : (sibling(other) ?? ''),
+            );
+    }
+    return (last = { text, result: new Translated(spelling) }).result;
+  };
+});
 
 export function outcomeOf(
   { row, problem, result }: Evaluated<Translated>,

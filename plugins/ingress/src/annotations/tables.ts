@@ -24,8 +24,8 @@ export class AnnotationTables {
   readonly rows = new Map<string, Row>();
   /** Dialects whose library is on. */
   readonly dialects: readonly Dialect[];
-  /** The annotations of HAPTIC, by their names without the prefix. */
-  readonly own = new Map<string, Row>();
+  /** As `rows`, by prefix and the rest of the name. */
+  readonly #byPrefix = new Map<string, Map<string, Row>>();
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
   /** Rows that have a default or are required, by the name that they need; under '' those that need none. */
@@ -43,8 +43,10 @@ export class AnnotationTables {
         this.#add(rowOf(name, annotations[name]!, this.settings.defaults[name], position)),
       );
     }
-    for (const [name, row] of this.rows)
-      if (row.prefix === OWN_PREFIX) this.own.set(name.slice(OWN_PREFIX.length), row);
+    for (const [name, row] of this.rows) {
+      const rows = this.#byPrefix.get(row.prefix) ?? new Map<string, Row>();
+      this.#byPrefix.set(row.prefix, rows.set(name.slice(row.prefix.length), row));
+    }
     const translated = new Set(
       this.rows
         .values()
@@ -98,6 +100,10 @@ export class AnnotationTables {
   missingDialect(name: string): string | undefined {
     const reads = ({ prefixes }: Dialect): boolean => prefixes.includes(prefixOf(name));
     return this.dialects.some(reads) ? undefined : this.#known.find(reads)?.name;
+  }
+
+  under(prefix: string, short: string): Row | undefined {
+    return this.#byPrefix.get(prefix)?.get(short);
   }
 
   followers(name: string): readonly Row[] {

@@ -14,7 +14,7 @@ export function programEntries({ features }: PreparedRoute): readonly MapEntry[]
   return joined((features?.compiled ?? NONE).map((one) => one?.program.entries ?? NONE));
 }
 
-/** Undefined for most routes, which have neither users nor TLS to their servers. */
+/** Undefined for most routes, which have neither users nor certificates for their servers. */
 export function credentialEntries({
   objects,
   id,
@@ -24,7 +24,10 @@ export function credentialEntries({
   const parts: Partial<Record<keyof CredentialEntries, readonly Omit<MapEntry, 'objects'>[]>>[] = [];
   for (const one of features?.compiled ?? NONE)
     if (one?.features.basicAuth) parts.push(userEntries(id, one.features.basicAuth.users));
-  for (const { ref } of backends) if (ref.features?.tls) parts.push(tlsFiles(ref.features.tls));
+  for (const { ref } of backends) {
+    const files = ref.features?.tls && tlsFiles(ref.features.tls);
+    if (files && files.authorities.length + files.certificates.length > 0) parts.push(files);
+  }
   if (parts.length === 0) return undefined;
   const owned = (kind: keyof CredentialEntries): readonly MapEntry[] =>
     joined(parts.map((part) => part[kind] ?? NONE)).map(({ key, value }) =>

@@ -46,7 +46,7 @@ export function routeFeatures(route: Route): RouteFeatures | undefined {
   return {
     isClosed: false,
     protects: compiled.some((one) => one?.protects),
-    compiled,
+    compiled: compiled.slice(),
   };
 }
 
@@ -122,11 +122,12 @@ function timeout(milliseconds: number): number {
  * filter for a backend that was added at run time.
  */
 function needsRelay(
-  { timeouts, bandwidth, errorService, errorPages = {} }: Features,
+  { timeouts, bandwidth, errorService, errorPages }: Features,
   backend: BackendRef | undefined,
 ): boolean {
-  const replaced = [...(errorService?.statuses ?? []), ...Object.keys(errorPages).map(Number)];
-  if (replaced.some((status) => status >= 502 && status <= 504)) return backend !== undefined;
+  const isOwnError = (status: number | string): boolean => Number(status) >= 502 && Number(status) <= 504;
+  if (errorService?.statuses.some(isOwnError) || (errorPages && Object.keys(errorPages).some(isOwnError)))
+    return backend !== undefined;
   return (
     backend !== undefined &&
     (bandwidth !== undefined || (Boolean(timeouts?.request) && backend.features?.retry !== undefined))

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fastSchema } from '../fast-schema.ts';
 import { perObject } from '../incremental/index.ts';
 import { isNetwork } from './networks.ts';
 
@@ -76,6 +77,12 @@ function problemOf(schema: z.ZodType, value: unknown): string | undefined {
 /** As `problemOf`, once for each object. Of the many optional fields of the schema, it visits only those that the object has. */
 export function fieldsCheck(schema: z.ZodObject): (value: object) => string | undefined {
   const fields = new Map<string, z.ZodType>(Object.entries(schema.shape));
-  const isValid = ([name, field]: [string, unknown]) => fields.get(name)?.safeParse(field).success;
-  return perObject((value) => (Object.entries(value).every(isValid) ? undefined : problemOf(schema, value)));
+  return perObject((value) => {
+    for (const name in value) {
+      const field = fields.get(name);
+      if (!field || !z.validate(fastSchema(field), (value as Record<string, unknown>)[name]))
+        return problemOf(schema, value);
+    }
+    return undefined;
+  });
 }

@@ -98,7 +98,10 @@ function piecesOf<K, T>(part: Grouped<K, T>, groups: readonly Group<K, T>[]): Ma
 function setPiece<K, T>(group: Group<K, T>, part: Grouped<K, T>, piece: readonly T[]): void {
   const { parts, pieces } = group;
   const index = parts.indexOf(part);
-  if (index < 0) {
+  if (parts.length === 0) {
+    group.parts = [part];
+    group.pieces = [piece];
+  } else if (index < 0) {
     const at = parts.findLastIndex(({ position }) => position !== NOWHERE && position < part.position) + 1;
     group.parts = parts.toSpliced(at, 0, part);
     group.pieces = pieces.toSpliced(at, 0, piece);

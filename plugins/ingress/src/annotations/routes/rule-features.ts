@@ -157,11 +157,6 @@ export function backendFeaturesOf(
 export function withBackendFeatures(target: Target, features: BackendFeatures | undefined): Target {
   if (features === undefined || target.to.kind !== 'backend') return target;
   const { backend } = target.to;
-  return {
-    ...target,
-    to: {
-      kind: 'backend',
-      backend: { ...backend, features: backend.features ? { ...backend.features, ...features } : features },
-    },
-  };
+  const own = backend.features ? { ...backend.features, ...features } : features;
+  return { ...target, to: { kind: 'backend', backend: Object.assign({}, backend, { features: own }) } };
 }

@@ -20,7 +20,6 @@ function keyRefusal(key: string): string | undefined {
 
 function valueRefusal(value: string): string | undefined {
   if (value === '') return 'the value is empty';
-  if (holdsOnly(value, visible)) return undefined;
   if (badInValue.test(value)) return 'the value holds a control character';
   if (value.startsWith(' ') || value.endsWith(' '))
     return 'the value begins or ends with a blank, which HAProxy cuts';
