@@ -78,7 +78,10 @@ export class CertificateTable {
     this.#below,
   );
 
-  readonly #byName = this.#judged.groupBy(({ valid }) => valid?.candidate.name);
+  readonly #byName = this.#judged.groupBy(
+    ({ valid }) => valid?.candidate.name,
+    (claims) => claims.slice(0, 1),
+  );
   readonly #certificates = this.#crtList.certificates.map<ServedCertificate>((lines, before) =>
     this.#certificate(lines, before),
   );

@@ -79,8 +79,11 @@ export class CrtList {
     this.#below = all.flatMap((uses) => uses).groupBy(({ host }) => wildcardOf(host));
     this.certificates = all
       .map<NamedLines>((uses, before) => orEqual(this.#linesOf(uses), before))
-      .groupBy(({ certificate }) => certificate)
-      .map(joinedLines);
+      .groupBy(
+        ({ certificate }) => certificate,
+        (parts) => [joinedLines(parts)],
+      )
+      .map((parts) => parts[0]);
   }
 
   setOptions(byHost: ReadonlyMap<string, HandshakeOptions>): void {
@@ -130,7 +133,6 @@ function borrowed(host: string, ofWildcard: readonly Use[]): readonly Use[] {
 }
 
 function joinedLines(parts: readonly NamedLines[]): NamedLines {
-  if (parts.length === 1) return parts[0]!;
   return {
     certificate: parts[0]!.certificate,
     lines: joined(parts.map(({ lines }) => lines)),

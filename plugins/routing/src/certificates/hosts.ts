@@ -37,22 +37,20 @@ export type MayServe = (host: string, namespace: string) => boolean;
 export function assignHosts(candidates: List<Candidate>, mayServe: Input<MayServe | undefined>): Assignment {
   const winners = candidates
     .flatMap((candidate) => candidate.hosts.map(({ name }) => ({ host: name, candidate })))
-    .groupBy(({ host }) => host)
-    .flatMap((offers) => oldestOffers(offers, mayServe.value))
-    .groupBy(({ host }) => host);
+    .filter(({ host, candidate }) => mayServe.value?.(host, candidate.claim.object.namespace) !== false)
+    .groupBy(({ host }) => host, oldestOffers);
   return { winners, assigned: candidates.map((candidate) => assign(candidate, winners)) };
 }
 
-function oldestOffers(offers: readonly Offer[], mayServe: MayServe | undefined): readonly Offer[] {
+function oldestOffers(offers: readonly Offer[]): readonly Offer[] {
   const byKeyType = new Map<string, Offer>();
   for (const offer of offers) {
-    const { host, candidate } = offer;
+    const { candidate } = offer;
     const other = byKeyType.get(candidate.keyType);
-    const isFirst = other === undefined || compareClaims(candidate, other.candidate) < 0;
-    if (isFirst && mayServe?.(host, candidate.claim.object.namespace) !== false)
+    if (other === undefined || compareClaims(candidate, other.candidate) < 0)
       byKeyType.set(candidate.keyType, offer);
   }
-  return [...byKeyType.values()];
+  return [...byKeyType.keys()].sort().map((keyType) => byKeyType.get(keyType)!);
 }
 
 function assign(candidate: Candidate, winners: Assignment['winners']): Assigned {

@@ -1,6 +1,9 @@
 import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
+/** Turns several items of a group into fewer, at least one. It runs for each chunk, and again for those results together. */
+export type Reduce<T> = (items: readonly T[]) => readonly T[];
+
 interface Group<K, T> {
   readonly key: K;
   items: readonly T[];
@@ -18,7 +21,7 @@ interface Grouped<K, T> extends Part {
 /** Keeps the items of a list grouped by a key, as `Map.groupBy` would. An update that throws changes nothing. */
 export class Grouping<K, T> {
   readonly #keyOf: (item: T) => K;
-  readonly #keeps: 'all' | 'first';
+  readonly #reduce: Reduce<T>;
   readonly #groups = new Map<K, Group<K, T>>();
   readonly #parts = new Parts<T, Grouped<K, T>, readonly T[]>(() => ({
     position: NOWHERE,
@@ -26,10 +29,9 @@ export class Grouping<K, T> {
     groups: NONE,
   }));
 
-  /** @param keeps `first`: a group shows only its items in its first chunk. */
-  constructor(keyOf: (item: T) => K, keeps: 'all' | 'first') {
+  constructor(keyOf: (item: T) => K, reduce: Reduce<T> = (items) => items) {
     this.#keyOf = keyOf;
-    this.#keeps = keeps;
+    this.#reduce = reduce;
   }
 
   get(key: K): readonly T[] {
@@ -59,14 +61,14 @@ export class Grouping<K, T> {
       piecesOf(part, left.concat(entered)).forEach((piece, group) => {
         touched.add(group);
         outdated.add(group.parts[0]);
-        setPiece(group, part, piece);
+        setPiece(group, part, piece.length > 1 ? this.#reduce(piece) : piece);
         outdated.add(group.parts[0]);
       });
     }
     for (const group of touched) {
       const { pieces } = group;
       group.items = orBefore(
-        pieces.length > 1 && this.#keeps === 'all' ? joined(pieces) : (pieces[0] ?? NONE),
+        pieces.length > 1 ? this.#reduce(joined(pieces)) : (pieces[0] ?? NONE),
         group.items,
       );
       if (pieces.length === 0) this.#groups.delete(group.key);

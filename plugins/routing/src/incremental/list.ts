@@ -1,6 +1,6 @@
 import { joined, NONE, orBefore, type Chunks } from './chunks.ts';
 import { EMPTY, ofArray, ofChunks, type Flat } from './flat.ts';
-import { Grouping } from './grouping.ts';
+import { Grouping, type Reduce } from './grouping.ts';
 import { Mapping } from './mapping.ts';
 import { changes, Reader, Source } from './reads.ts';
 import { lastResult } from './reuse.ts';
@@ -10,7 +10,7 @@ import { lastResult } from './reuse.ts';
  * A list that is never read costs nothing.
  *
  * The functions of `map`, `filter` and `flatMap` run for new items, and again when something that they have read from an `Input` or
- * from `Groups` has changed. They must depend on no other changing state. Functions for keys depend on the item alone.
+ * from `Groups` has changed. They must depend on no other changing state. Those of `groupBy` depend on the items alone.
  */
 export class List<T> {
   readonly #update: () => Chunks<T>;
@@ -62,13 +62,14 @@ export class List<T> {
     return new List(() => sort(this.toArray()));
   }
 
-  groupBy<K>(keyOf: (item: T) => K): Groups<K, T> {
-    return new Groups(() => this.chunks(), new Grouping(keyOf, 'all'));
+  /** With `reduce`, a change of a large group does not visit all its items. */
+  groupBy<K>(keyOf: (item: T) => K, reduce?: Reduce<T>): Groups<K, T> {
+    return new Groups(() => this.chunks(), new Grouping(keyOf, reduce));
   }
 
   /** The first item with each key. */
   unique(keyOf: (item: T) => unknown): List<T> {
-    return new Groups(() => this.chunks(), new Grouping(keyOf, 'first')).map((items) => items[0]);
+    return this.groupBy(keyOf, (items) => items.slice(0, 1)).map((items) => items[0]);
   }
 
   protected chunks(): Chunks<T> {
