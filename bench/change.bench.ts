@@ -34,7 +34,12 @@ const plain: Cluster['objects'] = (names) => names.flatMap((name) => site(name))
 const CLUSTERS: readonly Cluster[] = [
   {
     objects: plain,
-    cases: { add: (name) => [site(`${name}-new`)], slice: moved, remove: (name) => [[], site(name)] },
+    cases: {
+      add: (name) => [site(`${name}-new`)],
+      edit: (name) => [site(name, { host: `${name}-other` })],
+      slice: moved,
+      remove: (name) => [[], site(name)],
+    },
   },
   { version: '3.2.0', objects: plain, cases: { spare: (name) => [site(`${name}-new`)] } },
   {
@@ -129,10 +134,13 @@ async function* measure(
   for (const name of cases) {
     const rounds: Record<string, number>[] = [];
     for (let round = 0; round < Math.min(ROUNDS, count); round += 1) {
-      world.apply(...cluster.cases[name]!(names[(round * 7919) % count]!, round));
+      const change = cluster.cases[name]!(names[(round * 7919) % count]!, round);
+      const start = now();
+      world.apply(...change);
+      const store = now() - start;
       const { result, ...times } = await timesOf(() => render({ current: last.plan }));
       const later = laterSteps(world, last, result);
-      if (later) rounds.push({ ...times, ...later });
+      if (later) rounds.push({ store, ...times, ...later });
       last = result;
     }
     if (rounds.length === 0) throw new Error(`"${name}" gave no runtime operations`);

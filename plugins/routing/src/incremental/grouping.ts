@@ -43,7 +43,7 @@ export class Grouping<K, T> {
     return this.#parts.output();
   }
 
-  /** Returns the keys of the groups that may have changed. */
+  /** Returns the keys of the groups that changed. */
   update(input: Chunks<T>): readonly K[] {
     if (this.#parts.isFor(input)) return NONE;
     const { changes, commit } = this.#parts.plan(input);
@@ -65,16 +65,17 @@ export class Grouping<K, T> {
         outdated.add(group.parts[0]);
       });
     }
-    for (const group of touched) {
-      const { pieces } = group;
-      group.items = orBefore(
-        pieces.length > 1 ? this.#reduce(joined(pieces)) : (pieces[0] ?? NONE),
-        group.items,
-      );
-      if (pieces.length === 0) this.#groups.delete(group.key);
-    }
+    const changed = [...touched].filter((group) => this.#settle(group));
     for (const part of outdated) if (part) this.#parts.setOutput(part, beginningIn(part));
-    return [...touched].map(({ key }) => key);
+    return changed.map(({ key }) => key);
+  }
+
+  /** Joins the pieces of a group. Returns whether its items changed. */
+  #settle(group: Group<K, T>): boolean {
+    const { key, pieces, items } = group;
+    group.items = orBefore(pieces.length > 1 ? this.#reduce(joined(pieces)) : (pieces[0] ?? NONE), items);
+    if (pieces.length === 0) this.#groups.delete(key);
+    return group.items !== items;
   }
 
   #groupOf(key: K): Group<K, T> {
