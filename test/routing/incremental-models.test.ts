@@ -7,6 +7,7 @@ import {
   type KubeObject,
   type MergedConfig,
   type PluginDefinition,
+  type RenderInput,
   type StoreView,
 } from '@haptic/core/contract';
 import { createHooks, Host, offer } from '@haptic/core/host';
@@ -57,7 +58,7 @@ async function models(plugins: readonly PluginDefinition[] = [routing, ingress, 
   });
   await host.close();
   return (view: StoreView, config: MergedConfig) => {
-    const input = { view, config, settings: config.settings } as GlobalInput;
+    const input = { view, config, settings: config.settings } as GlobalInput & RenderInput;
     const build = (name: string) => names.globals.get(name)!.build(input, undefined);
     // Each process makes its own.
     const { defaultCertificate: _, ...tables } = build('routing') as Routing;
@@ -152,9 +153,9 @@ test.each([
             await expectCold(fixtureView(watchedResources, { [watches[0]!]: [object] }), config);
           else if (action !== 'fail') await expectCold(proposed, config);
           else
-            await Promise.try(warm, failing(proposed, number), config).catch((error: unknown) =>
-              expect(error).toBeInstanceOf(RangeError),
-            );
+            await Promise.resolve()
+              .then(() => warm(failing(proposed, number), config))
+              .catch((error: unknown) => expect(error).toBeInstanceOf(RangeError));
         }
       },
     );

@@ -46,7 +46,7 @@ export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning
 export { COMPILATIONS, type Compilation } from './compilations.ts';
 export type { SourcePort, StreamRoute } from './source-port.ts';
 export { canonicalPath, forwardedPath } from './path.ts';
-export { prepareRoute, type PreparedRoute } from './prepared-route.ts';
+export { prepareRoute, ruleOf, type PreparedRoute } from './prepared-route.ts';
 export type { Table } from './table.ts';
 export { isWellFormedRegex } from './regex-structure.ts';
 export { quoted } from './quoted.ts';

@@ -1,4 +1,4 @@
-import { coveringTables, type PreparedRoute, type Route } from '@haptic/routing';
+import { coveringTables, ruleOf, type PreparedRoute, type Route } from '@haptic/routing';
 import { matchText } from '../routes.ts';
 import type { Entry, Trace } from './trace.ts';
 
@@ -39,7 +39,8 @@ function routeOfEntry(trace: Trace, table: string, entry: Entry, path: string): 
   // Several paths of one rule may have the same value.
   const routes = routesOf(trace, table)
     .filter(({ route, pathKey }) => route.path.kind === 'regex' || `${path}/?`.startsWith(pathKey))
-    .sort((a, b) => b.pathKey.length - a.pathKey.length);
+    .sort((a, b) => b.pathKey.length - a.pathKey.length)
+    .map((one) => ({ route: one.route, value: one.value, rule: ruleOf(one) }));
   const note = (name: string, route: Route, at: Entry): void =>
     trace.step(name, matchText(route), at, trace.served.describeRule(route.origin));
   const [, list] = /^\?([^|]+)/.exec(entry.value) ?? [];
