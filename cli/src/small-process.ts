@@ -16,7 +16,7 @@ const AGENT: Memory = {
 };
 
 /** By default V8 lets the heap grow to four times what lives. Below the initial size it makes no full collections, which helps the start. */
-const OLD_GENERATION = ['--heap-growing-percent=30', '--initial-old-space-size=96'];
+const OLD_GENERATION = ['--heap-growing-percent=25', '--initial-old-space-size=96'];
 
 /**
  * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds garbage. The fixed

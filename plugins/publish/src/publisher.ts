@@ -172,7 +172,8 @@ export class Publisher {
   released(rendered: Rendered, { owned, watchedResources }: MergedConfig): void {
     this.#follow();
     const { plan } = rendered;
-    this.#events.released(plan.events.map((event) => this.#located(event)));
+    if (plan.events !== this.#released?.rendered.plan.events)
+      this.#events.released(plan.events.map((event) => this.#located(event)));
     const { input } = this.#options.controller.status();
     if (input !== undefined) {
       this.#pluginStatuses.want(input);

@@ -113,6 +113,7 @@ export class TermEvents {
 
   problems(all: readonly Occurrence[]): void {
     if (this.#recorder === undefined) return;
+    if (all.length === 0 && this.#problems?.size === 0) return;
     this.#problems = byDigest(all);
     this.#forget();
     this.#recordAll(this.#recorder);
