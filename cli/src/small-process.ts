@@ -16,15 +16,15 @@ const AGENT: Memory = {
 };
 
 /** By default V8 lets the heap grow to four times what lives. Below the initial size it makes no full collections, which helps the start. */
-const OLD_GENERATION = ['--heap-growing-percent=25', '--initial-old-space-size=96'];
+const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=96'];
 
 /**
  * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds garbage. The fixed
- * threshold returns the buffers of large files to the system.
+ * threshold returns large buffers and the compiler's work space to the system.
  */
 const CONTROLLER: Memory = {
   flags: ['--max-semi-space-size=8', ...OLD_GENERATION],
-  env: { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' },
+  env: { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
 const COMMANDS: ReadonlyMap<string, Memory> = new Map([

@@ -71,7 +71,9 @@ export class KubeApi {
   async stream(call: ApiRequest): Promise<Readable> {
     using deadline = new Deadline(call, this.#closed.signal);
     return await guard(call, deadline, async () => {
-      const { statusCode, headers, body } = await this.#send(call, deadline.signal);
+      // The deadline ends with the head of the answer; its sources also end the body.
+      const signal = AbortSignal.any([deadline.signal, ...deadline.sources]);
+      const { statusCode, headers, body } = await this.#send(call, signal);
       if (statusCode >= 400) throw this.#refusal(call, statusCode, headers, await body.text());
       return body;
     });
@@ -138,28 +140,35 @@ export class KubeApi {
 }
 
 /**
- * Aborts when the caller's signal aborts, when the client is closed, or after the timeout of the call. For a stream the timeout ends with
- * the head of the answer.
+ * Aborts when the caller's signal aborts, when the client is closed, or after the timeout of the call. It does without
+ * `AbortSignal.any`, whose weak references keep the signals of each request until the next full garbage collection.
  */
 class Deadline implements Disposable {
   readonly #controller = new AbortController();
+  readonly #abort = (): void => this.#controller.abort();
   readonly #timer: NodeJS.Timeout;
-  readonly signal: AbortSignal;
-  /** Aborted by the caller or by closing the client, not by the timeout. */
-  readonly calledOff: AbortSignal;
+  /** The signals of the caller and of the client. */
+  readonly sources: readonly AbortSignal[];
+  readonly signal = this.#controller.signal;
   expired = false;
 
   constructor({ signal, timeout = DEFAULT_TIMEOUT_MS }: ApiRequest, closed: AbortSignal) {
-    this.calledOff = signal === undefined ? closed : AbortSignal.any([signal, closed]);
+    this.sources = signal === undefined ? [closed] : [signal, closed];
     this.#timer = setTimeout(() => {
       this.expired = true;
-      this.#controller.abort();
+      this.#abort();
     }, timeout);
-    this.signal = AbortSignal.any([this.calledOff, this.#controller.signal]);
+    for (const source of this.sources) source.addEventListener('abort', this.#abort);
+    if (this.isCalledOff) this.#abort();
+  }
+
+  get isCalledOff(): boolean {
+    return this.sources.some(({ aborted }) => aborted);
   }
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timer);
+    for (const source of this.sources) source.removeEventListener('abort', this.#abort);
   }
 }
 
@@ -167,10 +176,10 @@ class Deadline implements Disposable {
 async function guard<T>(call: ApiRequest, deadline: Deadline, work: () => Promise<T>): Promise<T> {
   const name = `${call.method ?? 'GET'} ${call.path}`;
   try {
-    deadline.calledOff.throwIfAborted();
+    deadline.signal.throwIfAborted();
     return await work();
   } catch (error) {
-    if (deadline.calledOff.aborted) throw new Cancelled(`${name} was cancelled`, { cause: error });
+    if (deadline.isCalledOff) throw new Cancelled(`${name} was cancelled`, { cause: error });
     if (deadline.expired) throw new Retry(`${name}: no answer in time`, { cause: error });
     if (error instanceof Error && error.name === 'ApiError') throw error;
     throw new Retry(`${name}: ${networkWords(error)}`, { cause: error });

@@ -99,6 +99,7 @@ export class Writer<T> {
 
   /** Resolves when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => this.#wake.abort(NOT_NEEDED), { once: true });
     while (!signal.aborted) {
       const term = this.#options.term();
       if (this.#desired === undefined || !term.leader) await this.#wait(FOREVER_MS, signal);
@@ -153,7 +154,7 @@ export class Writer<T> {
   async #wait(ms: number, signal: AbortSignal): Promise<boolean> {
     const wake = new AbortController();
     this.#wake = wake;
-    await this.#options.clock.sleep(ms, AbortSignal.any([signal, wake.signal])).catch(() => undefined);
+    await this.#options.clock.sleep(ms, wake.signal).catch(() => undefined);
     // The release that ends the wait may be on its way to the pods, which comes first.
     if (wake.signal.aborted) await turn();
     return !wake.signal.aborted && !signal.aborted;
