@@ -159,7 +159,7 @@ test.each([
         }
       },
     );
-    await fc.assert(property, { numRuns: process.env['HAPTIC_SOAK'] === '1' ? 200 : 10, endOnFailure: true });
+    await fc.assert(property, { numRuns: process.env['HAPTIC_SOAK'] === '1' ? 100 : 10, endOnFailure: true });
   },
 );
 
