@@ -109,7 +109,7 @@ function laterSteps({ diff }: Awaited<ReturnType<typeof sites>>, before: Rendere
   let mode = '';
   const times = {
     diff: timeOf(() => ({ mode } = diff(next.plan, before.plan))),
-    'digest of the main file': timeOf(
+    'text and digest of the main file': timeOf(
       () => next.plan.files.findLast(({ kind }) => kind === 'config')!.digest,
     ),
     'endpoints alone, with diff': timeOf(() =>

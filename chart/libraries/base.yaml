@@ -330,9 +330,10 @@ templateSnippets:
       } %}
       {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
       {% for status in always %}
-      {% set words = stock[status] %}
-      {% set page = "<html><body><h1>" + status + " " + words[0] + "</h1> " + words[1] + " </body></html>" %}
-      {% memo status, page %}
+      {% set title = stock[status][0] %}
+      {% set cause = stock[status][1] %}
+      {% memo status, title, cause %}
+      {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
           http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endmemo %}
       {% endfor %}
@@ -340,7 +341,9 @@ templateSnippets:
           {% if length(page) > 12000 %}
           {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
           {% endif %}
+          {% memo status, page %}
           {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
+          {% endmemo %}
           {% if !always.includes(status) %}
           http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
           {% endif %}

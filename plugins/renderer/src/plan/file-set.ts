@@ -57,7 +57,7 @@ export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }):
 export function fileSet(others: readonly FileEntry[], contents: Contents): FileSet {
   const bytes = new Map<string, Uint8Array>();
   const pieces = (path: string): readonly Uint8Array[] => {
-    const found = path === MAIN_CONFIG ? contents.main.pieces : contents.piecesOf(path);
+    const found = path === MAIN_CONFIG ? contents.main.pieces() : contents.piecesOf(path);
     if (found === undefined) throw new Bug(`the file set has no file "${path}"`);
     return found;
   };

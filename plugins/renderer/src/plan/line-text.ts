@@ -16,11 +16,11 @@ export function lineFormat<T>(
   keyOf: (item: T) => string,
   lineOf: (item: T) => string,
 ): Chunking<T, Uint8Array> {
-  return { ends: (item) => isOneIn(128, keyOf(item)), build: (items) => encoded(items.map(lineOf).join('')) };
+  return { ends: (item) => isOneIn(64, keyOf(item)), build: (items) => encoded(items.map(lineOf).join('')) };
 }
 
 /** A copy of a hash costs as much as hashing some kilobytes. */
-const CHUNKS_PER_HASH = 8;
+const CHUNKS_PER_HASH = 24;
 
 export function lineText<T>(
   known: LineText,

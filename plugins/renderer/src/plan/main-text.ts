@@ -10,7 +10,10 @@ import { encoded } from './text-facts.ts';
 interface Written {
   /** Over the digests of the sections. */
   readonly digest: Digest;
-  readonly bytes: Uint8Array;
+  readonly length: number;
+  readonly built: readonly BuiltSection[];
+  /** Encoded on first use: operations for a running worker do not wait for it. */
+  bytes: Uint8Array | undefined;
 }
 
 /** The main configuration. Its text is never joined unless a reader asks for it. */
@@ -21,7 +24,7 @@ export interface MainText {
   readonly textId: Digest;
   /** With the stamp. */
   readonly sections: readonly Section[];
-  readonly pieces: readonly Uint8Array[];
+  readonly pieces: () => readonly Uint8Array[];
   readonly entry: FileEntry;
 }
 
@@ -32,22 +35,33 @@ const SECTIONS: Chunking<BuiltSection, Written> = {
   ends: ({ section }) => Number.parseInt(section.digest.slice(-3), 16) % MEAN_LENGTH === 0,
   build: (built) => ({
     digest: digestOfAll(built.map(({ section }) => section.digest)),
-    bytes: encoded(built.map(({ text }) => text).join('')),
+    length: built.reduce((sum, { section }) => sum + section.length, 0),
+    built,
+    bytes: undefined,
   }),
 };
 
+function bytesOf({ value }: Chunk<Written>): Uint8Array {
+  return (value.bytes ??= encoded(value.built.map(({ text }) => text).join('')));
+}
+
 /** The stamp at the top changes with every section, so the digest takes a pass over the whole file. It is computed on first use. */
-function entryOf(pieces: readonly Uint8Array[]): FileEntry {
+function fileOf(stamp: string, chunks: MainText['chunks']): Pick<MainText, 'pieces' | 'entry'> {
+  let known: readonly Uint8Array[] | undefined;
   let digest: Digest | undefined;
-  return Object.freeze({
+  const pieces = (): readonly Uint8Array[] => (known ??= [encoded(stamp), ...chunks.map(bytesOf)]);
+  const entry: FileEntry = Object.freeze({
     path: MAIN_CONFIG,
     kind: 'config',
     get digest() {
-      return (digest ??= pieces.reduce((hash, piece) => hash.update(piece), startSha256()).digest('hex'));
+      return (digest ??= pieces()
+        .reduce((hash, piece) => hash.update(piece), startSha256())
+        .digest('hex'));
     },
-    size: pieces.reduce((sum, { length }) => sum + length, 0),
+    size: chunks.reduce((sum, { value }) => sum + value.length, stamp.length),
     reloadOnChange: true,
   });
+  return { pieces, entry };
 }
 
 export function mainText(built: readonly BuiltSection[], known?: MainText): MainText {
@@ -62,6 +76,5 @@ export function mainText(built: readonly BuiltSection[], known?: MainText): Main
     before,
     mapSplices(afterStamp, before, ({ section }) => section),
   ).with(0, stamp.section);
-  const pieces = [encoded(stamp.text), ...chunks.map(({ value }) => value.bytes)];
-  return { built, chunks, textId, sections, pieces, entry: entryOf(pieces) };
+  return { built, chunks, textId, sections, ...fileOf(stamp.text, chunks) };
 }
