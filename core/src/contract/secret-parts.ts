@@ -25,10 +25,10 @@ export function hasNewSecretText(
   const old = before?.sections ?? [];
   const shift = old.length - sections.length;
   // Sections before a change keep their index, those after it their distance from the end. They need not be read.
-  const secret = sections.filter(
-    (section, at) =>
-      !Object.is(section, old[at]) && !Object.is(section, old[at + shift]) && section.secret === true,
-  );
+  let [start, end] = [0, sections.length];
+  while (start < end && Object.is(sections[start], old[start])) start++;
+  while (end > start && Object.is(sections[end - 1], old[end - 1 + shift])) end--;
+  const secret = sections.slice(start, end).filter((section) => section.secret === true);
   if (secret.length === 0) return false;
   const known = new Set(old.map(({ digest }) => digest));
   return secret.some(({ digest }) => !known.has(digest));

@@ -46,6 +46,8 @@ export class LateChecks {
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
   #recent: readonly Digest[] = [];
+  /** The plan of the last check. It is kept, or no verdict would count while changes come faster than checks. */
+  checked: Digest | undefined;
   #newest: Digest | undefined;
   #mode: LatchState;
 
@@ -89,7 +91,7 @@ export class LateChecks {
     this.#checks.delete(id);
     this.#checks.set(id, { release, failures, notBefore });
     this.#newest = id;
-    const wanted = new Set([id, ...this.#plansOfPods(), ...underWay]);
+    const wanted = new Set([id, this.checked, ...this.#plansOfPods(), ...underWay]);
     const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
     // No pod reports a plan that was deployed before the one that it has.
     const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));

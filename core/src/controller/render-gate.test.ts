@@ -59,6 +59,27 @@ const planOf = (rig: Rig, index: number) => rig.fleet.deployments.at(index)!.ren
 const sent = (rig: Rig): string[] => rig.fleet.deployments.map(backends);
 
 describe('while the gate is open', () => {
+  it.each(['passed', 'refused'])(
+    'the verdict "%s" counts however many plans followed during its check',
+    async (kind) => {
+      await using rig = await start();
+      const judge = slowJudge();
+      rig.judge = judge.run;
+      for (let count = 0; count < 40; count++) await put(rig, `site-${count}`);
+      await judge.answer(kind === 'refused' ? refusing : undefined);
+      await rig.settle();
+      if (kind === 'refused') expect(rig.controller.status().gate).toMatchObject({ reason: 'refused' });
+      else expect(backends({ rendered: rig.released.at(-1)! })).toBe('one,site-0');
+    },
+  );
+
+  it('changes that arrive together on several connections are rendered together', async () => {
+    await using rig = await start();
+    for (const name of ['three', 'two']) setImmediate(() => rig.source.put('ingresses', ingress(name)));
+    await rig.settle();
+    expect(sent(rig)).toEqual(['one', 'one,three,two']);
+  });
+
   it('a render goes out before HAProxy has judged it, and is released when it has', async () => {
     await using rig = await start();
     const judge = slowJudge();

@@ -86,6 +86,7 @@ export class Rollout {
     if (wait > 0) return { check: wait };
     const { pending, rendered } = next.release;
     const { id } = rendered.plan;
+    checks.checked = id;
     this.#context.jobs.startInBackground('check', {
       signal,
       run: (signal) =>

@@ -54,8 +54,9 @@ export class Watching {
     return this.#store.isUnread(change);
   }
 
+  /** Reports changes after all connections were read. Otherwise an Ingress would be rendered without the slice that came with it. */
   onChange(listener: (changes: readonly StoreChange[]) => void): () => void {
-    return this.#store.onChange(listener);
+    return this.#store.onChange((changes) => void setImmediate(listener, changes));
   }
 
   stop(): void {
