@@ -93,9 +93,9 @@ certificates:
 controller:
   # One leads, the others are ready to take over.
   replicas: 2
-  # 3,000 sites with certificates take up to 900 MiB, and each running check of HAProxy some more.
+  # The request covers 3,000 sites and their checks, the limit 30,000 (docs/performance.md).
   resources:
-    requests: { cpu: 100m, memory: 256Mi }
+    requests: { cpu: 100m, memory: 320Mi }
     limits: { memory: 2Gi }
   # Plugins of your own, and options of shipped ones (docs/plugins.md):
   # [{ use: ./no-wildcard-hosts.mjs }, { use: '@haptic/health', options: { debug: { memory: true } } }].
