@@ -1,12 +1,14 @@
 import { deepStrictEqual } from 'node:assert';
 import {
   mergeJson,
+  PREVIEWS,
   TEMPLATE_NAMES,
   type GlobalInput,
   type JsonObject,
   type KubeObject,
   type MergedConfig,
   type PluginDefinition,
+  type Previews,
   type RenderInput,
   type StoreView,
 } from '@haptic/core/contract';
@@ -18,10 +20,11 @@ import ingress from '@haptic/ingress';
 import { PUBLICATIONS, type Publication } from '@haptic/publish';
 import routing, { type Routing } from '@haptic/routing';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { fixtureView, overlay, recordingView, Store } from '../../core/src/store/index.ts';
+import { WatchTable } from '../../core/src/store/watch-table.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
-import { gatewayClass } from '../gateway/objects.ts';
+import { gateway as gatewayObject, gatewayClass, route } from '../gateway/objects.ts';
 import { ingressClass, site } from '../render/sites.ts';
 import { library, merged, sha256 } from './libraries.ts';
 import { gatewayObjects, ingressObjects } from './random-objects.ts';
@@ -42,6 +45,8 @@ const specs: readonly JsonObject[] = [
 const configs = specs.map((spec) => merged(libraries, mergeJson({ settings: { ssl } }, spec)));
 const { watchedResources } = configs[0]!;
 
+const asRendered = (input: RenderInput): RenderInput => ({ ...input, view: recordingView(input.view) });
+
 /** Starts the plugins. The result gives all that templates and the status writer get of them. */
 async function models(plugins: readonly PluginDefinition[] = [routing, ingress, gateway]) {
   const names = createNames(sha256);
@@ -53,16 +58,19 @@ async function models(plugins: readonly PluginDefinition[] = [routing, ingress, 
     log: memoryLog(),
     services: [
       offer(TEMPLATE_NAMES, names),
+      offer(PREVIEWS, { asRendered } as Previews),
       offer(PUBLICATIONS, { add: (one) => void publications.push(one) }),
     ],
   });
   await host.close();
-  return (view: StoreView, config: MergedConfig) => {
+  return (view: StoreView, config: MergedConfig, published = view) => {
     const input = { view, config, settings: config.settings } as GlobalInput & RenderInput;
     const build = (name: string) => names.globals.get(name)!.build(input, undefined);
     // Each process makes its own.
     const { defaultCertificate: _, ...tables } = build('routing') as Routing;
-    const statuses = publications[0]!.statuses(input).map(({ object, content }) => ({ object, content }));
+    const statuses = publications[0]!
+      .statuses({ ...input, view: published })
+      .map(({ object, content }) => ({ object, content }));
     return { tables, ingress: build('ingress'), gateway: build('gateway'), statuses };
   };
 }
@@ -184,4 +192,37 @@ test('a change makes new objects only for what it touches, also after a proposal
       member,
     ).toBe(1);
   }
+});
+
+test('writing statuses between renders does not repeat the lookups of all routes', async () => {
+  const build = await models();
+  const app = (name: string) =>
+    route(name, [{ backendRefs: [{ name, port: 80 }] }], {
+      parentRefs: [{ name: 'main' }],
+      hostnames: [`${name}.test`],
+    });
+  const apps = Array.from({ length: 100 }, (_, at) => app(`app-${at}`));
+  const store = put(new Store(watchedResources), [gatewayClass, gatewayObject('main', [{}]), ...apps]);
+  const release = () => build(recordingView(store.view()), configs[0]!, store.view());
+  release();
+  put(store, [app('new')]);
+  const get = vi.spyOn(WatchTable.prototype, 'get');
+  onTestFinished(() => get.mockRestore());
+  release();
+  const names = get.mock.calls.map(([, name]) => name);
+  expect(names).toContain('new');
+  expect(names.filter((name) => name.startsWith('app-'))).toHaveLength(0);
+});
+
+test('a helper that reorders a list in place does not change later renders', async () => {
+  const [config, build] = [configs[0]!, await models()];
+  const sites = Array.from({ length: 100 }, (_, at) => site(`app-${at}`));
+  const store = put(new Store(watchedResources), [ingressClass, ...sites.flat()]);
+  const before = build(store.view(), config);
+  for (const member of Object.values({ ...before.tables, ...(before.ingress as object) }))
+    if (Array.isArray(member)) member.reverse();
+  const view = put(store, site('new')).view();
+  const after = build(view, config);
+  expect(new Set(after.tables.backends).size).toBe(101);
+  deepStrictEqual(after, (await models())(view, config));
 });

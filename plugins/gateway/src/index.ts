@@ -2,6 +2,7 @@ import {
   definePlugin,
   OBJECT_CHECKS,
   OBJECT_INTERESTS,
+  PREVIEWS,
   SECURITY_FIELDS,
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
@@ -45,10 +46,12 @@ export default definePlugin({
     for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
     for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
     context.tryUse(OBJECT_INTERESTS)?.add(policyInterest);
+    const previews = context.tryUse(PREVIEWS);
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
-        const model = reader.read(input);
+        // Takes the model of the render. Another view would repeat the lookups of all routes, here and in the next render.
+        const model = reader.read(previews?.asRendered(input) ?? input);
         return model ? statuses.of(model) : [];
       },
       resources(input) {

@@ -6,7 +6,7 @@ import {
   SECURITY_FIELDS,
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
-import { joined, ROUTES } from '@haptic/routing';
+import { joined, listCopier, ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { DeclaredNames } from './annotations/declared-names.ts';
 import { ingressCheck } from './ingress-check.ts';
@@ -58,6 +58,7 @@ export default definePlugin({
     for (const interest of declared.interests()) context.tryUse(OBJECT_INTERESTS)?.add(interest);
     for (const fields of declared.securityFields()) context.tryUse(SECURITY_FIELDS)?.add(fields);
     context.tryUse(REACHABLE_KINDS)?.add(reachableIngresses(options));
+    const withCopies = listCopier();
     context.use(TEMPLATE_NAMES).global({
       name: 'ingress',
       doc: 'The Ingresses of this controller.',
@@ -67,7 +68,7 @@ export default definePlugin({
           doc: '`{namespace, name, object, annotations, hosts, tls, routes}` each, by namespace and name.',
         },
       ],
-      build: (input) => ({ ingresses: reader.read(input).ingresses }),
+      build: (input) => withCopies({ ingresses: reader.read(input).ingresses }),
     });
   },
 });

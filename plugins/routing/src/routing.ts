@@ -7,7 +7,7 @@ import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
 import { defaultBackend, type DefaultBackend } from './default-backend.ts';
 import { FeatureResolver, type RoutingFeatures } from './features/resolver.ts';
-import { joined, lastResult, ListInput, NONE, orEqual } from './incremental/index.ts';
+import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from './incremental/index.ts';
 import type { RouteSet, RouteWarning } from './service.ts';
 import type { Shadowed } from './shadow.ts';
 import { tenancySchema } from './tenancy.ts';
@@ -37,6 +37,7 @@ export class RoutingBuilder {
   readonly #warnings = new ListInput<RouteWarning>();
   // The renderer does not read a frozen item again.
   readonly #frozenWarnings = this.#warnings.map((warning) => Object.freeze(warning));
+  readonly #withCopies = listCopier();
   #fallback: DefaultBackend | undefined;
 
   constructor(compilations: Compilations, standIns: StandIns) {
@@ -82,7 +83,7 @@ export class RoutingBuilder {
     const conflicts = { warnings: this.#conflicts(compiled.shadowed) };
     const steps = [...sets, conflicts, fallback, resolved, guarded, featured, secure];
     this.#warnings.set(joined(steps.map(({ warnings }) => warnings)));
-    return {
+    return this.#withCopies({
       ...compiled,
       backends: featured.backends,
       features: featured.features,
@@ -93,7 +94,7 @@ export class RoutingBuilder {
           ? NONE
           : this.#passthrough.resolve(secure.passthrough, view, keywords).backends,
       warnings: this.#frozenWarnings.toArray(),
-    };
+    });
   }
 }
 

@@ -28,6 +28,19 @@ export function orEqual<T>(value: T, before: T | undefined): T {
   return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
 }
 
+/**
+ * Returns a function that copies the lists of a template global. A plugin's helper may sort its argument in place, and `toArray`
+ * builds the next array from the last one. A copy stays the same array while it equals its list.
+ */
+export function listCopier(): <T extends object>(members: T) => T {
+  const copies: Record<string, unknown> = {};
+  return (members) => {
+    for (const [name, value] of Object.entries(members) as [string, unknown][])
+      if (!isSameAnswer(value, copies[name])) copies[name] = Array.isArray(value) ? value.slice() : value;
+    return { ...members, ...copies };
+  };
+}
+
 const FIXTURES = {};
 
 /** One state for the views of each store, and one for all others. So a validation test does not empty the lists of a cluster. */
