@@ -100,6 +100,7 @@ export class Applier {
     const reading = wantedSet(request, current);
     if (reading.kind === 'broken') return broken(reading.problems);
     if (reading.kind === 'other_base') return this.#conflict('unknown_baseline');
+    this.#idleGc.stop();
     const early = incoming.skew.length === 0 ? this.#early.of(request) : undefined;
     const observed = early?.observed ?? (await this.#observe(incoming));
     try {

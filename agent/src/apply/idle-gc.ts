@@ -2,6 +2,8 @@
 const IDLE_MS = 1_000;
 /** Less growth is not worth a collection, which stops the agent and slows the next apply. Bytes. */
 const GROWTH = 3 * 1024 * 1024;
+/** V8 returns the memory in the background, within this many milliseconds. */
+const RETURN_MS = 200;
 
 /** The types of Node.js lack these options of V8. */
 const collect = globalThis.gc as ((how: { type: 'major'; flavor: 'last-resort' }) => void) | undefined;
@@ -12,14 +14,20 @@ export class IdleGc {
   /** Resident bytes after the last collection. */
   #resident = 0;
 
+  /** Called before each apply, whose memory must not count as that of an idle agent. */
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
   /** Called after each apply. */
   restart(): void {
-    this.#timer = this.#timer?.refresh() ?? setTimeout(() => this.#collect(), IDLE_MS).unref();
+    this.stop();
+    this.#timer = setTimeout(() => this.#collect(), IDLE_MS).unref();
   }
 
   #collect(): void {
     if (process.memoryUsage.rss() < this.#resident + GROWTH) return;
     collect?.({ type: 'major', flavor: 'last-resort' });
-    this.#resident = process.memoryUsage.rss();
+    this.#timer = setTimeout(() => (this.#resident = process.memoryUsage.rss()), RETURN_MS).unref();
   }
 }
