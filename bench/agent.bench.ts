@@ -62,16 +62,16 @@ async function* measure(pod: BenchPod, { objects, cases }: Group, size: number):
 
 /** `npm run bench -- agent [SITES…] [GROUP…]`: from the hook `deploy` to HAProxy. */
 export async function run(
-  sizes: readonly number[] = [300, 3_000, 10_000],
+  sizes?: readonly number[],
   wanted: readonly string[] = Object.keys(groups),
 ): Promise<BenchResult[]> {
   const unknown = wanted.find((name) => !Object.hasOwn(groups, name));
   if (unknown !== undefined)
     throw new Error(`no group is named "${unknown}"; known: ${Object.keys(groups).join(', ')}`);
-  if (sizes.some((size) => size < 100)) throw new Error('expected at least 100 sites');
+  if (sizes?.some((size) => size < 100)) throw new Error('expected at least 100 sites');
   const results: BenchResult[] = [];
   for (const name of wanted) {
-    for (const size of sizes) {
+    for (const size of sizes ?? groups[name]!.sizes) {
       await using pod = await BenchPod.start(groups[name]!.version);
       const rows = await Array.fromAsync(measure(pod, groups[name]!, size));
       console.error(`measured ${name} with ${size} sites`);

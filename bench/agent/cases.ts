@@ -19,6 +19,8 @@ interface BenchCase {
 /** Cases that share a pod. */
 export interface Group {
   readonly version: HaproxyMinor;
+  /** Default numbers of sites. */
+  readonly sizes: readonly number[];
   readonly objects: (name: string, origin: number) => KubeObject[];
   readonly cases: readonly BenchCase[];
 }
@@ -51,6 +53,7 @@ const added: BenchCase = {
 
 const renewals = (version: HaproxyMinor): Group => ({
   version,
+  sizes: [3_000],
   objects: (name, origin) => [...plain(name, origin, true), secret(name, 0)],
   cases: [
     {
@@ -72,8 +75,8 @@ const renewals = (version: HaproxyMinor): Group => ({
 });
 
 export const groups: Readonly<Record<string, Group>> = {
-  'sites-3.4': { version: '3.4', objects: plain, cases: [server, added] },
-  'sites-3.2': { version: '3.2', objects: plain, cases: [added] },
+  'sites-3.4': { version: '3.4', sizes: [300, 3_000, 10_000], objects: plain, cases: [server, added] },
+  'sites-3.2': { version: '3.2', sizes: [10_000], objects: plain, cases: [added] },
   'tls-3.4': renewals('3.4'),
   'tls-3.2': renewals('3.2'),
   'tls-3.0': renewals('3.0'),
