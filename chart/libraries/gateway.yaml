@@ -242,6 +242,7 @@ templateSnippets:
     requires: [gateways]
     template: |
       {% for backend in $gateway.backends %}
+      {% memo backend %}
       {% backend {name: backend.name, from: "gateway-stream", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
           balance leastconn
       {% endbackend %}
@@ -251,6 +252,7 @@ templateSnippets:
       {% for file in backend.certificates %}
       {% cert file.key, file.value %}
       {% endfor %}
+      {% endmemo %}
       {% endfor %}
 
 files:

@@ -76,5 +76,7 @@ export function mainText(built: readonly BuiltSection[], known?: MainText): Main
     before,
     mapSplices(afterStamp, before, ({ section }) => section),
   ).with(0, stamp.section);
-  return { built, chunks, textId, sections, ...fileOf(stamp.text, chunks) };
+  // A section may have changed only in its provenance.
+  const { pieces, entry } = known?.textId === textId ? known : fileOf(stamp.text, chunks);
+  return { built, chunks, textId, sections, pieces, entry };
 }
