@@ -236,7 +236,8 @@ export class Deployer {
     else if (result === 'reload' || result === 'scheduled')
       log.info({ ...fields, reasons }, 'deployed a plan to a pod');
     else if (result !== 'noop') log.info(fields, 'deployed a plan to a pod');
-    if (result === 'rejected' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
+    // Only a refusal by HAProxy says something about the endpoints, and concerns the other pods.
+    if (stage === 'reload' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
     if (result === 'rejected') this.#parts.onRejected(rendered, outcome);
     this.#parts.retryIn(0);
   }

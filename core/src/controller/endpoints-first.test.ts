@@ -101,6 +101,31 @@ describe('endpoints, while a render waits for HAProxy,', () => {
     expect(sent(rig)).toEqual(['s1', 's2', 's1']);
   });
 
+  it('stay on the other pods when one pod has a full disk', async () => {
+    await using rig = await checking('new');
+    rig.fleet.pods.push({ ...rig.fleet.pods[0]!, name: 'full' });
+    rig.fleet.deploy = async (deployment, outcomes) => {
+      rig.fleet.take(deployment, outcomes, ['a']);
+      if (deployment.plans.some(({ pod }) => pod === 'full'))
+        outcomes.add({ pod: 'full', result: 'rejected', stage: 'stage', reasons: [], durationMs: 1 });
+    };
+    await move(rig, 2);
+    await rig.clock.advance(CHECK_MS / 2);
+    expect(onPod(rig)).toBe('s2');
+  });
+
+  it('stay when HAProxy refuses the deployed render below them', async () => {
+    await using rig = await checking('new');
+    await rig.clock.advance(20 * CHECK_MS);
+    rig.source.put('ingresses', ingress('bad'));
+    await rig.clock.advance(CHECK_MS / 2);
+    rig.term.current = { ...rig.term.current, epoch: 3 };
+    await move(rig, 2);
+    expect(onPod(rig)).toBe('s2 bad new');
+    await rig.clock.advance(0.7 * CHECK_MS);
+    expect(onPod(rig)).toBe('s2 new');
+  });
+
   it('are not sent by a former leader', async () => {
     await using rig = await checking('new');
     rig.term.current = { ...rig.term.current, leader: false };
