@@ -76,6 +76,9 @@ forEachVersion(({ binary }) => {
     await until(async () => (await pod.state()).inStep, { what: 'a reload', deadlineMs: 30_000 });
     expect(await isServed()).toBe(false);
     expect((await pod.state()).applied).toBe(before.applied);
+    // Otherwise each repeat of a failing apply would cost a reload.
+    await sendPrelude({ token: { epoch: 2, seq: 1 } });
+    expect(await isServed()).toBe(false);
   });
 
   test('a change is one apply, which confirms the change before it', async () => {

@@ -31,7 +31,7 @@ export class EarlyOperations {
   readonly #reload: () => void;
   readonly #deadline: ReloadSchedule;
   #last: (Early & { readonly key: string }) | undefined;
-  /** The files of the last apply could not be written. */
+  /** The files of the last apply did not arrive, or could not be written. */
   #isFailing = false;
 
   /** @param reload Schedules a reload of the files in place. */
@@ -97,7 +97,9 @@ export class EarlyOperations {
 
   #takeBack(): void {
     const { record, log } = this.#options;
-    if (this.#last !== undefined && record.value?.treeId === null) {
+    if (this.#last === undefined) return;
+    this.#isFailing = true;
+    if (record.value?.treeId === null) {
       log.warn({}, 'operations ran, but their files are not in place; reloading the former files');
       this.#reload();
     }
