@@ -118,7 +118,11 @@ export class AgentPoller {
 
   /** Requests the state now. @throws AgentUnreachable */
   async ask(signal: AbortSignal): Promise<AgentState> {
+    const before = this.state?.generation ?? 0;
     const state = await this.client.state({ plan: false }, signal);
+    // The answer to an apply was faster. A state from the middle of that apply would cause a reload.
+    if (this.state !== undefined && this.state.generation > Math.max(before, state.generation))
+      return this.state;
     this.knowledge.learn(state);
     return state;
   }
