@@ -1,5 +1,5 @@
 import { MAIN_CONFIG, type FileEntry, type Rendered, type Section } from '@haptic/core/contract';
-import type { FilePatch } from '@haptic/agent/protocol';
+import { chunkParts, type FilePatch } from '@haptic/agent/protocol';
 
 /** Smaller files are sent as a whole, bytes. */
 const SMALLEST = 4_096;
@@ -45,7 +45,7 @@ function rangeOf(pieces: Pieces, from: number, length: number): Buffer {
 
 /** Keeps the common beginning and end. */
 function middlePart(next: Pieces, before: Pieces): FilePatch['parts'] {
-  const pieces = commonEnds(next, before, 0, Object.is);
+  const pieces = commonEnds(next, before);
   const between = (all: Pieces): Buffer => Buffer.concat(all.slice(pieces.start, all.length - pieces.end));
   const [fresh, old] = [between(next), between(before)];
   const most = Math.min(fresh.length, old.length);
@@ -67,107 +67,44 @@ function sectionParts(
   next: readonly Section[],
   before: readonly Section[],
 ): FilePatch['parts'] {
-  const stamped = isStamped(next) && isStamped(before) ? 1 : 0;
-  const { start, end } = commonEnds(next, before, stamped, (a, b) => keyOf(a) === keyOf(b));
-  const middle = {
-    from: lengthOf(before.slice(0, start)),
-    sections: before.slice(start, before.length - end),
+  const digests = (sections: readonly Section[]): string[] => sections.map(({ digest }) => digest);
+  const offsets = [0];
+  for (const { length } of before) offsets.push(offsets.at(-1)! + length);
+  const parts: FilePatch['parts'] = [];
+  /** The next section, its offset, and the number of new bytes before it. */
+  let [index, at, fresh] = [0, 0, 0];
+  const addFresh = (): void => {
+    if (fresh > 0) parts.push(toBase64(rangeOf(bytes, at - fresh, fresh)));
+    fresh = 0;
   };
-  const offsets = new Map<string, number>();
-  let offset = middle.from;
-  for (const section of middle.sections) {
-    offsets.set(keyOf(section), offset);
-    offset += section.length;
-  }
-  const parts = new PatchParts(bytes);
-  const stamp = lengthOf(next.slice(0, stamped));
-  if (stamped > 0) parts.add(stamp, undefined);
-  const formerStamp = lengthOf(before.slice(0, stamped));
-  if (start > stamped) parts.add(middle.from - formerStamp, formerStamp);
-  for (const section of next.slice(start, next.length - end))
-    parts.add(section.length, offsets.get(keyOf(section)));
-  if (end > 0) parts.add(parts.missing, offset);
-  return parts.end();
-}
-
-function lengthOf(items: readonly { readonly length: number }[]): number {
-  return items.reduce((sum, { length }) => sum + length, 0);
-}
-
-/** The stamp is the first section and differs whenever another section does. */
-function isStamped([first]: readonly Section[]): boolean {
-  return first?.kind === 'stamp';
-}
-
-/** Numbers of equal items at the beginning and at the end. The first `from` items are not compared. */
-function commonEnds<T>(
-  next: readonly T[],
-  before: readonly T[],
-  from: number,
-  isEqual: (a: T, b: T) => boolean,
-): { readonly start: number; readonly end: number } {
-  const most = Math.min(next.length, before.length);
-  const same = (a: T, b: T): boolean => Object.is(a, b) || isEqual(a, b);
-  let start = from;
-  while (start < most && same(next[start]!, before[start]!)) start += 1;
-  let end = 0;
-  while (end < most - start && same(next[next.length - 1 - end]!, before[before.length - 1 - end]!)) end += 1;
-  return { start, end };
-}
-
-function keyOf({ kind, name, digest }: Section): string {
-  return `${kind}\0${name}\0${digest}`;
-}
-
-/** Collects the parts of a patch and joins adjacent ones. */
-class PatchParts {
-  readonly #bytes: Pieces;
-  readonly #parts: FilePatch['parts'] = [];
-  #at = 0;
-  #kept: { readonly from: number; length: number } | undefined;
-  #fresh: { readonly from: number; length: number } | undefined;
-
-  constructor(bytes: Pieces) {
-    this.#bytes = bytes;
-  }
-
-  /** Number of bytes that are still to be added. */
-  get missing(): number {
-    return lengthOf(this.#bytes) - this.#at;
-  }
-
-  /** Adds `length` bytes: from the offset `kept` of the old file, or new ones. */
-  add(length: number, kept: number | undefined): void {
-    if (kept === undefined) {
-      this.#flushKept();
-      this.#fresh ??= { from: this.#at, length: 0 };
-      this.#fresh.length += length;
-    } else {
-      this.#flushFresh();
-      if (this.#kept !== undefined && this.#kept.from + this.#kept.length !== kept) this.#flushKept();
-      this.#kept ??= { from: kept, length: 0 };
-      this.#kept.length += length;
+  for (const part of chunkParts(digests(next), digests(before))) {
+    if (typeof part === 'string') {
+      fresh += next[index]!.length;
+      at += next[index++]!.length;
+      continue;
     }
-    this.#at += length;
+    const [from, count] = part;
+    const length = offsets[from + count]! - offsets[from]!;
+    addFresh();
+    parts.push([offsets[from]!, length]);
+    at += length;
+    index += count;
   }
+  addFresh();
+  return parts;
+}
 
-  end(): FilePatch['parts'] {
-    this.#flushKept();
-    this.#flushFresh();
-    return this.#parts;
-  }
+function lengthOf(pieces: Pieces): number {
+  return pieces.reduce((sum, { length }) => sum + length, 0);
+}
 
-  #flushKept(): void {
-    if (this.#kept !== undefined) this.#parts.push([this.#kept.from, this.#kept.length]);
-    this.#kept = undefined;
-  }
-
-  #flushFresh(): void {
-    if (this.#fresh === undefined) return;
-    const { from, length } = this.#fresh;
-    this.#parts.push(toBase64(rangeOf(this.#bytes, from, length)));
-    this.#fresh = undefined;
-  }
+/** Numbers of identical pieces at the beginning and at the end. */
+function commonEnds(next: Pieces, before: Pieces): { readonly start: number; readonly end: number } {
+  const most = Math.min(next.length, before.length);
+  let [start, end] = [0, 0];
+  while (start < most && next[start] === before[start]) start += 1;
+  while (end < most - start && next.at(-1 - end) === before.at(-1 - end)) end += 1;
+  return { start, end };
 }
 
 export function toBase64(bytes: Uint8Array): string {
