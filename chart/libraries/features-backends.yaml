@@ -1,6 +1,13 @@
 # Features of backends, and the requests that HAProxy makes itself. Part of the library features.
 
 templateSnippets:
+  # A probe for alternative names has no client, so operators' rules for clients must not answer it.
+  profile-000-features:
+    template: |
+      {% if backend.features && backend.features.probesNames %}
+          http-request allow if { var(txn.probe) -m found }
+      {% endif %}
+
   profile-features:
     template: |
       {% if backend.features %}
@@ -148,7 +155,8 @@ templateSnippets:
           http-request set-var(txn.server) req.fhdr(x-haptic-server)
           http-request set-var(txn.r) req.fhdr(x-haptic-route)
           {# Requests with a route come from clients, whose headers must not choose a server. #}
-          http-request set-var(txn.named) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
+          http-request set-var(txn.probe) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
+          http-request set-var(txn.named) var(txn.probe)
           acl backs-off var(txn.r),field(3,|) -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request del-header x-haptic- -m beg
@@ -163,6 +171,8 @@ templateSnippets:
           http-request lua.before-attempt if backs-off
           http-response set-var(txn.answered) bool(true)
           http-after-response set-header x-haptic-error 1 if !{ var(txn.answered) -m found } { status ge 400 }
+          {# After a retry, the answer to a probe may come from another server. #}
+          http-after-response set-header x-haptic-error 1 if { var(txn.probe) -m found } !{ srv_name,strcmp(txn.probe) eq 0 }
           http-after-response lua.after-attempt if backs-off
           {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }

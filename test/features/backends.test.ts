@@ -40,16 +40,22 @@ const record = (type: number, text: string): string =>
   String.fromCharCode(1, type, 0, 1, text.length >> 8, text.length & 255, 0, 0) + text;
 
 const log: Seen[] = [];
+const other = await authority.issue({ commonName: 'other', names: ['app.internal'] });
+const dropped: (string | undefined)[] = [];
 const services = {
   app: [await echoPort('one', log), await echoPort('two', log)],
   tls: [await listening(createTlsServer(pair, echo('tls')))],
   mixed: [
     await listening(createTlsServer(pair, echo('named'))),
+    await listening(createTlsServer(other, echo('unnamed', log))),
+  ],
+  dropping: [
+    await listening(createTlsServer(pair, echo('named'))),
     await listening(
-      createTlsServer(
-        await authority.issue({ commonName: 'other', names: ['app.internal'] }),
-        echo('unnamed', log),
-      ),
+      createTlsServer(other, ({ url, socket }) => {
+        dropped.push(url);
+        socket.destroy();
+      }),
     ),
   ],
   mutual: [await listening(createTlsServer({ ...pair, ca, requestCert: true }, echo('mutual')))],
@@ -75,6 +81,11 @@ const row = (service: string, features: BackendFeatures, expected: Row['asks'][0
 });
 const verified = (tls: BackendTls, status = 200): Row =>
   row('tls', { tls: { ca, ...tls }, retry: { retries: 0 } }, { status });
+const secondName: BackendTls = {
+  ca,
+  sni: 'app.internal',
+  subjectAltNames: [{ kind: 'dns', value: 'second.internal' }],
+};
 const chunked = (bytes: number) => ({
   method: 'POST',
   headers: { 'transfer-encoding': 'chunked' },
@@ -116,9 +127,10 @@ const rows: Rows = {
     },
     502,
   ),
-  'one-alternative': row(
-    'mixed',
-    { tls: { ca, sni: 'app.internal', subjectAltNames: [{ kind: 'dns', value: 'second.internal' }] } },
+  'one-alternative': row('mixed', { tls: secondName }, { server: 'named' }),
+  'retried-probe': row(
+    'dropping',
+    { tls: secondName, retry: { retries: 2, on: ['connect', 'reset'] } },
     { server: 'named' },
   ),
   'body-beside-snippets': {
@@ -237,6 +249,8 @@ forEachVersion((haproxy) => {
     const objects = { ...options.objects, pods, services: [...options.objects!['services']!, virtual] };
     const config = {
       templateSnippets: {
+        // Probes for alternative names have to pass this rule.
+        'profile-deny': { template: 'http-request deny if METH_OPTIONS\n' },
         'section-php': {
           template: '{% section "php" %}\nfcgi-app php\n  docroot /srv/php\n{% endsection %}\n',
         },
@@ -269,6 +283,11 @@ forEachVersion((haproxy) => {
       )
       .toContain('Server deleted');
     expect(await serversOf('one-alternative', () => ({}))).toBe(1);
+  });
+
+  test("a server does not pass its probe by another server's answer", async () => {
+    expect(await serversOf('retried-probe', () => ({}))).toBe(1);
+    await expect.poll(() => new Set(dropped)).toEqual(new Set(['*']));
   });
 
   test('a cookie or a hash keeps the server', async () => {
@@ -313,8 +332,8 @@ forEachVersion((haproxy) => {
         'New server registered',
       );
     }
-    // FastCGI twice, compression, agent checks, the balance "first" and three with alternative names
-    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(8);
+    // FastCGI twice, compression, agent checks, the balance "first" and four with alternative names
+    expect(backends.filter(({ shape }) => shape !== 'dynamic')).toHaveLength(9);
     const withCookies = (await site.ask('cookie')).headers['x-backend'] as string;
     expect(await command(`show stat ${withCookies} 4 -1`)).toMatch(/,added,.*,[0-9a-f]{16},/);
   });
