@@ -8,13 +8,20 @@ export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, pr
   return [haproxyConfig, ...Object.values(templateSnippets)].some(({ template }) => tag.test(template));
 }
 
+const OWN_PROFILE = /^profile-(?!(?:base-body-limit|000-features|features|features-timeouts)$)/;
+const RULE = /\b(?:(?:http|tcp)-request|use-server|redirect|stick)\s/;
+/** Rules may also come from another snippet or from a setting. */
+const OTHER_TEXT = /\b(?:include|import|raw)\b/;
+
 /**
  * Whether operators have added rules to all backends. Such rules may read the client's connection, which a request lacks on its second
  * pass through HAProxy.
  */
 export function hasOwnProfileRules({ templateSnippets }: MergedConfig): boolean {
-  return Object.entries(templateSnippets).some(
-    ([name, { template }]) => /^profile-(?!base-|features)/.test(name) && template.includes('-request '),
+  return Object.entries(templateSnippets).some(([name, { template }]) =>
+    OWN_PROFILE.test(name)
+      ? RULE.test(template) || OTHER_TEXT.test(template)
+      : name === 'backends' && RULE.test(template),
   );
 }
 
