@@ -41,15 +41,20 @@ const objects = [
     'allowlist-source-range': '127.0.1.0/24,!127.0.1.2',
     'denylist-source-range': '127.0.1.3',
   }),
+  annotated('closed-first', { 'tcp-service-port': '5433', 'allowlist-source-range': 'mistyped' }),
+  annotated('open-second', { 'tcp-service-port': '5433' }),
   annotated('stranger', { 'tcp-service-port': '5432' }, { namespace: 'another' }),
 ];
 
 forEachVersion(({ binary }) => {
-  const ports = { http: 0, https: 0, tcp: 0 };
+  const ports = { http: 0, https: 0, tcp: 0, closed: 0 };
   beforeAll(async () => {
     const [dir, config] = [await tempDir(), await tempDir()];
-    [ports.https, ports.tcp] = [await freePort(), await freePort()];
-    const tcpPorts = { 5432: { namespace: 'shop', bind: `127.0.0.1:${ports.tcp}` } };
+    [ports.https, ports.tcp, ports.closed] = [await freePort(), await freePort(), await freePort()];
+    const tcpPorts = {
+      5432: { namespace: 'shop', bind: `127.0.0.1:${ports.tcp}` },
+      5433: { namespace: 'shop', bind: `127.0.0.1:${ports.closed}` },
+    };
     const own = {
       apiVersion: 'haproxy-haptic.org/v1alpha1',
       spec: { settings: { annotations: { tcpPorts } } },
@@ -74,6 +79,7 @@ forEachVersion(({ binary }) => {
     ['classless', false, 200],
     ['revoked', false, 503],
     ['tcp', false, 404],
+    ['closed-first', false, 404],
     ['stranger', false, 503],
   ])('%s with TLS %s is %i', async (name, tls, status) => {
     expect(await ask(tls ? ports.https : ports.http, name, { tls })).toMatchObject({ status });
@@ -107,5 +113,9 @@ forEachVersion(({ binary }) => {
     const socket = connect(ports.tcp, '127.0.0.1');
     socket.write(`PROXY TCP4 ${source} 127.0.0.1 1 1\r\nGET /a/../b HTTP/1.0\r\n\r\n`);
     expect((await text(socket).catch(() => '')).includes('/a/../b')).toBe(passes);
+  });
+
+  test('an Ingress with an invalid access rule keeps its TCP port closed', async () => {
+    await expect(ask(ports.closed, 'open-second')).rejects.toThrow('ECONNREFUSED');
   });
 }, versionsOfOwnLogic);

@@ -14,7 +14,9 @@ const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, w
 /** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
 export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
   const { model, closed } = rule.effect;
-  if (model.backend?.tcp && !closed) return [onTcpPort(rule.route, model)];
+  // A closed rule keeps its TCP port, which would otherwise go to a younger Ingress.
+  if (model.backend?.tcp && !isCanary(rule))
+    return [onTcpPort(closed ? { ...rule.route, targets: UNAVAILABLE } : rule.route, model)];
   const wanted = wantedRoutes(rule, isAffected, work);
   const routes = model.rules?.tlsForHttpsOnly ? wanted.map(withPlainBackends) : wanted;
   const { path, conditions } = routes[0] ?? rule.route;
