@@ -146,7 +146,7 @@ class KnownBad {
     for (const oldest of [...this.#plans.keys()].slice(0, -MOST)) this.#plans.delete(oldest);
   }
 
-  /** HAProxy has loaded the plan. */
+  /** Forgets the refusal of a plan that HAProxy has since loaded. */
   forget(planId: string): void {
     this.#plans.delete(planId);
   }

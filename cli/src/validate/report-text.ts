@@ -25,7 +25,7 @@ export function complaint({ failure, unjudged }: AssertionResult): string | unde
   return failure ?? (unjudged === undefined ? undefined : `not judged: ${unjudged}`);
 }
 
-/** A message of several assertions is printed once, below the last of them. */
+/** Lists assertions that have the same message together, and prints the message once below them. */
 export function complaintLines(assertions: readonly AssertionResult[]): readonly string[] {
   const complaints = Map.groupBy(
     assertions.filter((assertion) => complaint(assertion) !== undefined),

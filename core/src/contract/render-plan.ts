@@ -62,7 +62,7 @@ export interface Backend {
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;
-  /** Of a spare backend: the name of the backend that it serves for; empty while it is free. */
+  /** Only on a spare, a backend declared in advance to avoid a reload: the backend that it stands in for, or empty while unused. */
   readonly spareFor?: string;
   /** Sorted by name in code units. */
   readonly servers: readonly Server[];

@@ -231,7 +231,7 @@ export class FetchedContents {
     }
   }
 
-  /** Leaves out contents that the serving configuration does not request: its renders cannot validate them. */
+  /** Fetched contents that await validation. Only those that the current configuration reads, because no render would test the others. */
   #pending(): Contents {
     const keys = new Set(this.#requests.serving.map(({ key }) => key));
     return new Map([...(this.#source?.pending() ?? [])].filter(([key]) => keys.has(key)));

@@ -73,7 +73,7 @@ export class WaveGroup {
     const others = members.filter(({ id }) => id !== pod);
     if (loads && others.some((member) => this.#proves(member, planId))) return { kind: 'follow' };
     const halt = this.#halt;
-    // The pod lost the plan and gets it again, which proves nothing.
+    // This pod failed its health check with this plan. Sending it the plan again is no new trial, so the rollout stays halted.
     if (halt?.isUnhealthy === true && halt.pod === pod && halt.planId === planId) return { kind: 'follow' };
     if (halt !== undefined && halt.pod !== pod && others.some(({ id }) => id === halt.pod)) {
       const isHalted = halt.isUnhealthy || halt.planId === planId;

@@ -2,7 +2,10 @@ import type { Context } from '../context.ts';
 import type { Outcome, Spelling } from '../outcome.ts';
 import type { Sibling, Value } from '../value.ts';
 
-/** Translates a value of another controller: into the `$(value)` of `means`, or into annotations of HAPTIC. May throw BadValue. */
+/**
+ * Translates the value of another controller's annotation. Returns annotations of HAPTIC, or a text for the placeholder `$(value)` in the
+ * annotation's declaration. May throw BadValue.
+ */
 export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling | Translated;
 
 /** The annotations of HAPTIC that a value translates to. Has a verdict if that depends on the value rather than on the declaration. */
