@@ -55,7 +55,7 @@ function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
       const key = keyOf(rows[at]!);
       next = former.findIndex((chunk) => chunk.key === key);
       if (!isAt(part, at, former, next)) {
-        chunks.push(build(part.name, key, rows.slice(at, endOf(part, at))));
+        chunks.push(build(part, key, rows.slice(at, endOf(part, at))));
         next += 1;
         continue;
       }
@@ -92,9 +92,9 @@ function isStart(key: string): boolean {
   return ((sum ^ (sum >>> 11)) & (ROWS - 1)) === 0;
 }
 
-function build(name: string, key: string, rows: readonly Row[]): CutChunk {
+function build({ name, stored }: PlanPart, key: string, rows: readonly Row[]): CutChunk {
   // The default tables take longer to clear than a chunk to compress, and the result would hold a buffer of 16 KiB.
-  const bytes = gzipSync(JSON.stringify({ name, rows }), {
+  const bytes = gzipSync(JSON.stringify({ name, rows: stored ? rows.map(stored) : rows }), {
     level: 1,
     windowBits: 12,
     memLevel: 5,

@@ -9,6 +9,8 @@ export interface PlanPart {
   readonly name: string;
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string;
+  /** The form in which a row is stored, if it is not stored whole. */
+  readonly stored?: (row: Row) => Row;
 }
 
 const LARGE = ['backends', 'certificates', 'caFiles'] as const;
@@ -22,7 +24,12 @@ export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
   const head = { schema, id, releaseId, textId, binds, k8sResources: [], statuses: [], events: [] };
   const tables = { maps: without(maps, 'entries'), crtLists: without(crtLists, 'lines') };
   yield { name: 'head', rows: [{ ...head, ...tables }], keyOf: () => '' };
-  yield { name: 'sections', rows: sections, keyOf: (row) => (row as { readonly name: string }).name };
+  yield {
+    name: 'sections',
+    rows: sections,
+    keyOf: (row) => (row as { readonly name: string }).name,
+    stored: withoutObjects,
+  };
   yield { name: 'files', rows: files, keyOf: (row) => (row as { readonly path: string }).path };
   yield { name: 'profiles', rows: Object.entries(profiles), keyOf: keyOfEntry };
   for (const name of LARGE) yield { name, rows: rowsOf(plan, name), keyOf: keyOfEntry };
@@ -38,6 +45,12 @@ export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
       },
     };
   }
+}
+
+/** A backend may come from thousands of routes, and no diff reads them. */
+function withoutObjects(row: Row): Row {
+  const section = row as RenderPlan['sections'][number];
+  return { ...section, provenance: { ...section.provenance, objects: [] } };
 }
 
 function without(tables: Readonly<Record<string, object>>, field: string): Record<string, object> {

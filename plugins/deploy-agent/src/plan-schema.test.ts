@@ -67,7 +67,8 @@ function stored(value: unknown): StoredPlan {
 
 const single = (bytes: Buffer): StoredPlan => ({ chunks: ['x'], data: { x: bytes.toString('base64') } });
 
-const unpublished = { ...plan, k8sResources: [], statuses: [], events: [] };
+const sections = plan.sections.map((one) => ({ ...one, provenance: { ...one.provenance, objects: [] } }));
+const unpublished = { ...plan, sections, k8sResources: [], statuses: [], events: [] };
 
 test('a stored plan is restored without what is published in the cluster', () => {
   expect(readStoredPlan(stored(plan), digest)).toEqual(unpublished);
