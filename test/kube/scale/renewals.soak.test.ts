@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
 import { createObject, replaceObject } from '@haptic/kube';
 import { expect, test } from 'vitest';
 import { kubePrograms } from '../../../tools/kube/index.ts';
@@ -15,13 +16,15 @@ import { issue } from '../../routing/tls-site.ts';
 import { configObject, libraryObjects } from '../e2e/installation.ts';
 import { ingress, ingressClass, service } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
-import { cpuSeconds, percentile, tell, timeUntil } from './measure.ts';
+import { percentile, tell, timeUntil } from './measure.ts';
 import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
 
 const SITES = 3_000;
 /** For handshakes with one pod. */
 const OWN_BIND =
   '{% if length(settings.ssl.listeners) > 0 %}\nbind unix@{{ (haproxy.paths.workerSocket + ".tls") | raw }} name i80-pod {% include "ssl-bind-options" %}\n{% endif %}\n';
+/** A context for each handshake would take the client longer than the handshake. */
+const secureContext = createSecureContext();
 const WAIT = { deadlineMs: 60_000 };
 
 async function secretOf(namespace: string, index: number, commonName: string) {
@@ -79,14 +82,16 @@ async function renew({ world, pods, controller }: Serving, first: number, count:
   const renewed = await Promise.all(
     Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, 'renewed')),
   );
-  await untilIdle(controller.pid);
+  await untilChecked(controller);
   const write = (at: number): Promise<unknown> => {
     const key = { resource: resources.secrets, namespace, name: siteName(first + at) };
     return replaceObject(cluster.api, key, renewed[at]!.object);
   };
   const isServed = async (index: number): Promise<boolean> => {
     const paths = pods.map(({ socketPath }) => join(dirname(socketPath), 'worker.sock.tls'));
-    const seen = await Promise.all(paths.map((path) => handshake(0, siteHost(index), { path })));
+    const seen = await Promise.all(
+      paths.map((path) => handshake(0, siteHost(index), { path, secureContext })),
+    );
     return seen.every(({ certificate }) => certificate === 'renewed');
   };
   await manyAtOnce(count - 1, write);
@@ -129,11 +134,14 @@ withOwnClusters((start) => {
   });
 });
 
-/** Waits for a second in which the controller does next to nothing. */
-async function untilIdle(pid: number): Promise<void> {
-  await until(async () => {
-    const before = await cpuSeconds(pid);
-    await sleep(1000);
-    return (await cpuSeconds(pid)).own - before.own < 0.1;
+/** Waits until HAProxy has checked the former renewal, so that each one is measured by itself. */
+async function untilChecked(controller: Serving['controller']): Promise<void> {
+  const last = (message: string) => controller.log().findLast(({ msg }) => msg === message);
+  await until(() => {
+    const render = last('reconciled');
+    return (
+      render?.['verdict'] !== 'pending' || render['planId'] === last('HAProxy accepted a plan')?.['planId']
+    );
   }, WAIT);
+  await sleep(300);
 }
