@@ -303,7 +303,7 @@ annotations:
 
   # TCP
   haproxy-haptic.org/tcp-port: { feature: backend.tcp.port, type: port, syntax: tcp-port, security: true, doc: 'The Service gets all connections of this port of `settings.annotations.tcpPorts`, and no requests.' }
-  haproxy-haptic.org/tcp-accept-proxy: { feature: backend.tcp.acceptsProxy, type: bool, needs: [tcp-port], doc: Clients of that port begin with the PROXY protocol. }
+  haproxy-haptic.org/tcp-accept-proxy: { feature: backend.tcp.acceptsProxy, type: bool, needs: [tcp-port], doc: 'Clients of that port begin with the PROXY protocol. Any client can then name any address, also for allow lists; `settings.proxyProtocol` trusts only listed networks.' }
   haproxy-haptic.org/tcp-snippet: { feature: backend.tcp.snippet, type: text, list: lines, syntax: snippet, security: true, needs: [tcp-port], doc: 'Lines for the frontend of that port. Needs `settings.features.snippets`.' }
 
   # Errors and logs
