@@ -14,7 +14,7 @@ import { printTotals, totalsOf } from './totals-reporter.ts';
  */
 
 const MOST_UNSTEADY = 3;
-/** A change that breaks more files than this is no matter of chance, and repeating them all would take too long. */
+/** If more test files fail, none is repeated: the cause is not flakiness, and repeating would take too long. */
 const MOST_REPEATED = 10;
 
 /** The part of an error outside of every test that tells which file was running. */

@@ -32,7 +32,7 @@ export interface RunAgentOptions extends Omit<AgentOptions, 'plugins'> {
 export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { listen, token, tls, health: probes, plugins = [], signal, onListening, ...rest } = options;
   const builtIn: EnabledPlugin<AgentHooks>[] = [
-    // First, so that it counts from the beginning.
+    // The metrics plugin comes first, so that no measurement is lost.
     ...(probes === undefined ? [] : [{ plugin: metrics, options: { version: rest.version } }]),
     { plugin: udp, options: { baseDir: rest.baseDir } },
     { plugin: api, options: { listen, token, tls, onListening } },

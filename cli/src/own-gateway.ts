@@ -7,8 +7,8 @@ const library = shippedLibraries.find((path) => path.endsWith('gateway.yaml'));
 type Options = Readonly<Record<string, unknown>>;
 
 /**
- * An operator's plugin replaces the shipped one of its name, and gets its options. One named `gateway` may be older than the shipped one
- * and unrelated to it: unless it knows that one's option, it does not get it, and the library `gateway` is left out.
+ * Handles an operator's plugin named `gateway` that is unrelated to the shipped plugin which it replaces. If it does not know the option
+ * `serveWithoutClasses`, that option and the template library `gateway` are removed.
  */
 export function withOwnGateway(plugins: readonly EnabledPlugin<Hooks>[]): readonly EnabledPlugin<Hooks>[] {
   const own = plugins.find(({ plugin, origin }) => plugin.name === 'gateway' && origin?.from === 'config');

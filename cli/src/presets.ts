@@ -164,7 +164,7 @@ export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset
       // Disabled by default. Before the plugins that read its files.
       { use: '@haptic/certificates', plugin: certificates, enabled: false },
       { use: '@haptic/pod-discovery', plugin: podDiscovery },
-      // Before the plugins that read kinds, which tell it whose status gets addresses.
+      // Before the plugins that register kinds with it, such as Ingress, to get addresses into their status.
       { use: '@haptic/publish', plugin: publish },
       ...common(judge, false),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'discover' } },

@@ -15,7 +15,7 @@ const AGENT: Memory = {
   env: { MALLOC_ARENA_MAX: '1', MALLOC_TRIM_THRESHOLD_: '131072', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
-/** By default V8 lets the heap grow to four times what lives. Below the initial size it makes no full collections, which helps the start. */
+/** By default V8 lets the heap grow to four times the live data. Below the initial size it skips full collections, which speeds up the start. */
 const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=96'];
 
 /**
@@ -32,7 +32,7 @@ const COMMANDS: ReadonlyMap<string, Memory> = new Map([
   ['run', CONTROLLER],
 ]);
 
-/** The settings of this command that the operator has not made. */
+/** The command's Node.js memory flags that the operator has not set. */
 export function missingFlags(
   command: string | undefined,
   main: string,
@@ -41,7 +41,7 @@ export function missingFlags(
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
   // Node.js parses TypeScript with WebAssembly, which needs compiled code.
   if (main.endsWith('.ts')) given.add('--lite-mode');
-  // NODE_OPTIONS does not accept these flags, so the size of the heap stands for them.
+  // An operator's heap size disables our heap flags, because NODE_OPTIONS cannot override them directly.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   return COMMANDS.get(command ?? '')?.flags.filter((flag) => !given.has(nameOf(flag))) ?? [];
 }

@@ -71,7 +71,7 @@ export class KubeApi {
   async stream(call: ApiRequest): Promise<Readable> {
     using deadline = new Deadline(call, this.#closed.signal);
     return await guard(call, deadline, async () => {
-      // The deadline ends with the head of the answer; its sources also end the body.
+      // The timeout covers only the response headers. The caller's and the client's signals also abort the body.
       const signal = AbortSignal.any([deadline.signal, ...deadline.sources]);
       const { statusCode, headers, body } = await this.#send(call, signal);
       if (statusCode >= 400) throw this.#refusal(call, statusCode, headers, await body.text());

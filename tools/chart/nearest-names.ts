@@ -29,7 +29,7 @@ function complete(schema: Schema, place: string, definitions: Record<string, Sch
   return { ...completed, if: { propertyNames: { $ref: `#/definitions/${place}` } }, else: unknown };
 }
 
-/** Tries one name after the other. Each has a definition of its own, since nested ones would go 20 levels deep. */
+/** A schema that suggests the known name nearest to an unknown key. Uses one definition for each name, to avoid deep nesting. */
 function suggestion(names: readonly string[], place: string, definitions: Record<string, Schema>): Schema {
   definitions[place] = { enum: names };
   const known = { $ref: `#/definitions/${place}` };

@@ -11,7 +11,7 @@ import { writeDockerArchive } from '../nodes/docker-archive.ts';
 
 const MODULE = join(import.meta.dirname, 'suite');
 const API = 'sigs.k8s.io/gateway-api';
-/** The manifests of the suite name both; one program serves for them. */
+/** Tags of the echo image in the suite's manifests. The same program is used for both. */
 const ECHO_TAGS = ['v0.1.0', 'v0.2.0'];
 /** Without optimisation the build is much shorter, and the suite mostly waits. */
 const FLAGS = [

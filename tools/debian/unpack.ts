@@ -6,7 +6,7 @@ import { PrivateApt } from './apt.ts';
 interface Wanted {
   /** The Debian release. */
   readonly suite: string;
-  /** Their libraries come along, other dependencies do not. */
+  /** Unpacked with the libraries that they need, but without other dependencies. */
   readonly packages: readonly string[];
 }
 

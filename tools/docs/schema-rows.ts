@@ -28,8 +28,8 @@ export interface SchemaRow {
 }
 
 /**
- * All keys below a schema, each before its own keys. Plain members of a list have no row: the type of the list names them. Neither have
- * fields of objects that allow others, too: these are objects of Kubernetes.
+ * One row for each key below a schema, parents first. Scalar list items get no row, because the list's type describes them. Fields of
+ * embedded Kubernetes objects get none either.
  */
 export function schemaRows(schema: Schema, path: readonly string[] = []): readonly SchemaRow[] {
   if (schema['x-kubernetes-preserve-unknown-fields'] === true) return [];

@@ -40,7 +40,7 @@ XTABLES_LIBDIR=$lib/xtables exec "$system"/ld-linux-*.so.2 --library-path "$syst
 /** The image of the process that holds the namespaces of a pod. */
 export const pauseImage = 'haptic.test/pause:1';
 
-/** BusyBox only sleeps there. Its other commands serve pods of tests. */
+/** Writes the pause image, which runs BusyBox's `sleep`. Test pods use its other commands. */
 async function writePauseImage(run: Run, folder: string): Promise<void> {
   const work = join(folder, 'work');
   const root = join(work, 'pause');

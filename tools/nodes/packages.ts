@@ -3,7 +3,7 @@ import type { CondaPackage } from './conda.ts';
 /** The release of Kubernetes of clusters with nodes: the newest one that conda-forge has. */
 export const nodeMinor = '1.34';
 
-/** Changes when other things in the folder of the programs change than these packages. */
+/** Part of the cache key. Raise it when the cached folder changes for another reason than the package lists. */
 export const layout = 2;
 
 /** The release of Debian whose container programs run on Debian 12 and on everything newer. */

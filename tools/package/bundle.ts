@@ -12,7 +12,7 @@ interface Manifest {
 const manifest = (folder: string): Manifest =>
   JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as Manifest;
 
-/** What plugins import from the package: modules that `@haptic/core` exports under the same names. */
+/** Source files of the modules that plugins can import, by export name. `@haptic/core` exports the same names. */
 export const forPlugins = Object.fromEntries(
   Object.keys(manifest('.').exports).map((name) => [
     basename(name),

@@ -18,7 +18,7 @@ export async function readAfterPrelude(
     if (size > LIMITS.body) throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE();
     const end = hasBegun ? -1 : chunk.indexOf(LINE_END);
     if (end !== -1) {
-      // The apply has the same fields, and its answer names their problems.
+      // An invalid prelude is ignored: the apply in the second line repeats its fields, and is answered with the errors.
       const prelude = preludeSchema.safeParse(parse([...chunks, chunk.subarray(0, end)]));
       if (prelude.success) await begin(prelude.data);
       [hasBegun, chunks] = [true, []];

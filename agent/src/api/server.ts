@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<string, string>> = {
 };
 
 const DRAIN_MS = 5_000;
-/** Shared, since every call ends with it. */
+/** The abort reason of every finished request. One instance avoids a stack trace for each request. */
 const GONE = new Cancelled('the caller has gone');
 
 export interface ApiOptions {
@@ -129,7 +129,7 @@ function newServer(credentials: FollowedCredentials | undefined): FastifyInstanc
     rejectUnauthorized: true,
     handshakeTimeout: 10_000,
   };
-  // Only the type of `server` differs.
+  // With TLS, the Fastify instance differs only in the type of its `server` property.
   return fastify({ ...options, https });
 }
 

@@ -126,7 +126,7 @@ export class Applier {
     }
   }
 
-  /** Keeps the connection open where there are operations to send. */
+  /** Identifies the running worker. Keeps the socket connection open if the apply has runtime operations to send. */
   #observe({ ops, inPlaceOps }: Incoming): Promise<Observation> {
     const { watch, signal } = this.#options;
     return ops.length + inPlaceOps.length > 0 ? watch.connectWorker(signal) : watch.observeWorker(signal);

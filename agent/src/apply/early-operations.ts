@@ -8,7 +8,7 @@ import { ReloadSchedule } from './reload-schedule.ts';
 import { supportedOperations } from './supported-operations.ts';
 import type { Observation } from './worker-watch.ts';
 
-/** How long operations stay without their files, milliseconds. A controller repeats an interrupted apply sooner. */
+/** How long to wait for an apply's files after its operations ran, milliseconds. A controller retries an interrupted apply sooner. */
 const FILES_MS = 5_000;
 
 export interface EarlyOptions extends Omit<TransactionOptions, 'reloads'> {
@@ -25,7 +25,7 @@ export interface Early {
   readonly result: RunResult;
 }
 
-/** Runs the operations of a prelude, and keeps the result for its apply. Never called concurrently with an apply. */
+/** Runs an apply's runtime operations from its first line (the prelude), before its files arrive. Never runs concurrently with an apply. */
 export class EarlyOperations {
   readonly #options: EarlyOptions;
   readonly #reload: () => void;
@@ -41,7 +41,7 @@ export class EarlyOperations {
     this.#deadline = new ReloadSchedule(options.clock, options.signal);
   }
 
-  /** Does nothing where the apply may be rejected: only a reload takes operations back. */
+  /** Runs the operations, unless the apply might be rejected: undoing them would need a reload. */
   async run(prelude: Prelude): Promise<void> {
     const { trees, fence, loader, watch, signal, hasVerifiers } = this.#options;
     const current = trees.pointer('current');

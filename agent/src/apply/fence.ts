@@ -70,12 +70,12 @@ export class Fence {
     return { kind: 'conflict', reason: applied === null ? 'unknown_baseline' : 'prev_mismatch' };
   }
 
-  /** Makes the request the newest one. */
+  /** Stores the request as the newest one, so that older requests are refused. */
   enter(request: Fenced): void {
     this.#write(this.#entered(request));
   }
 
-  /** Like `enter` without a write, for a prelude: a restart takes its operations back. */
+  /** Like `enter`, but not written to disk. That suffices for a prelude, whose operations are undone after a restart. */
   enterInMemory(request: Fenced): void {
     this.#record = this.#entered(request);
   }
@@ -84,13 +84,13 @@ export class Fence {
     return { token, planId, answer: null, latest: this.lastAnswer, generation: this.generation };
   }
 
-  /** Stores the answer to a request. A repeat gets it if the request is the newest one. */
+  /** Stores the answer to a request. A retry of the newest request gets this stored answer. */
   answered(request: Pick<ApplyRequest, 'token' | 'planId'>, answer: ApplyAnswer): void {
     const last = this.#record;
     if (last !== undefined) this.#keep(last, answer, isSame(request, last));
   }
 
-  /** Stores the result of a scheduled reload. A repeat of the newest request gets it if that was answered with `scheduled`. */
+  /** Stores the result of a scheduled reload. It replaces the answer `scheduled` for retries of the newest request. */
   loadEnded(planId: string | null, answer: ApplyAnswer): void {
     const last = this.#record;
     if (last === undefined) return;

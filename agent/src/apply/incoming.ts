@@ -29,7 +29,7 @@ export interface CompleteIncoming extends Incoming {
   readonly set: WantedSet;
   /** The result of the operations, if they ran with the prelude. */
   readonly operated: RunResult | undefined;
-  /** The worker ran the files in place until a prelude changed it, which may belong to another apply. */
+  /** Operations of a prelude, possibly of another apply, have changed the worker, and their files are not written yet. */
   readonly isWorkerAhead: boolean;
 }
 

@@ -19,7 +19,7 @@ import { parseIdentity, SHOW_INFO } from '../haproxy/worker-socket.ts';
 
 export type StateOptions = AgentModules & { readonly agentVersion: string };
 
-/** @param recent An observation that is new enough. */
+/** @param recent A fresh observation of the worker, which saves asking HAProxy again. */
 export async function reportState(
   options: StateOptions,
   query: StateQuery,
@@ -123,7 +123,7 @@ async function workerDrift(
     trees.pointer('current')?.id === tree?.id &&
     record.value?.treeId === tree?.id &&
     record.value?.pid === worker?.pid;
-  // While an apply changes the worker, its record names another tree or none.
+  // Skips the comparison during an apply, when the worker's record does not name the current tree.
   if (tree === undefined || worker === undefined || known?.treeId !== tree.id || !isCurrent())
     return undefined;
   return await driftOfWorker(

@@ -49,7 +49,7 @@ export type ApplyResult =
       readonly fellBack?: string;
     };
 
-/** An apply, and what it means for the worker. */
+/** An apply, with the state that decides whether and when HAProxy reloads. */
 interface Situation {
   readonly incoming: CompleteIncoming;
   readonly current: Tree | undefined;

@@ -11,7 +11,7 @@ export class Waiters {
     if (signal.aborted) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(resolve, ms);
-    // The answer to an apply goes first.
+    // Deferred, so that the response to an apply is sent before those of long polls.
     const done = (): void => void setImmediate(resolve);
     signal.addEventListener('abort', done, { once: true });
     this.#waiting.add(done);

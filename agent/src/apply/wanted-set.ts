@@ -52,12 +52,12 @@ function broken(problems: readonly string[]): Reading {
   return { kind: 'broken', problems };
 }
 
-/** Ranges refer to the plan in place. */
+/** The chunks that `[index, count]` ranges in a delta request refer to: those of the applied plan. */
 function basePlan({ delta }: ApplyRequest, current: TreeRecord | undefined): readonly string[] {
   return delta === undefined ? [] : (current?.plan ?? []);
 }
 
-/** Conflicts between new paths and unchanged ones, which the rules for a whole set cannot find. */
+/** Path conflicts of a delta: a file that is both sent and removed, or a path that would be both a file and a folder. */
 function deltaProblems({ files, delta }: ApplyRequest, base: FileTable): string[] {
   const removed = new Set(delta?.removed);
   const stays = (path: string): boolean => base.get(path) !== undefined && !removed.has(path);

@@ -57,7 +57,7 @@ export class WorkerChanges {
     return result;
   }
 
-  /** Runs what it can before a scheduled reload. Errors are ignored: the reload brings the worker in step. */
+  /** Runs endpoint operations while a reload is still scheduled. Failures are ignored, because the reload applies the same changes. */
   async runInPlace(operations: readonly Operation[], texts: Texts, observed: Observation): Promise<void> {
     const worker = known(observed);
     if (worker === undefined) return;
@@ -122,7 +122,7 @@ export class WorkerChanges {
   }
 }
 
-/** For a file that cannot be read between operations. */
+/** Turns an error in the middle of the operations, such as an unreadable file, into the result `unknown`. */
 function unknownResult(error: unknown): RunResult {
   return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
 }

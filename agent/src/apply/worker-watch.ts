@@ -49,7 +49,7 @@ export class WorkerWatch {
     return this.#last?.pid ?? 0;
   }
 
-  /** The last observation, without asking HAProxy; undefined when it is not of the known worker, as after a reload. */
+  /** The cached observation. Undefined if its worker is not the recorded one, as after a reload. */
   get last(): Observation | undefined {
     const [worker, master, record] = [this.#last, this.#master, this.#options.record.value];
     const isKnown = worker !== undefined && master !== undefined && isWorker(record, worker);

@@ -26,7 +26,7 @@ export class PlanStore {
   readonly #file: AppendedFile;
   #places = new Map<string, Place>();
   #baseline = 0;
-  /** Chunks of the plan in place may be lost. */
+  /** Whether chunks of the applied plan may be missing from the file. If so, `missing` checks all chunks, not only added ones. */
   #mayLack = true;
 
   constructor(baseDir: string, durability: Durability = 'process', log?: Log) {
@@ -82,7 +82,7 @@ export class PlanStore {
     try {
       if (chunks.length > 0) handle = openSync(this.#path, 'r');
     } catch {
-      // Then every chunk is missing.
+      // An unreadable file counts as having no chunks.
     }
     try {
       return chunks.map((digest) => this.#part(digest, handle));

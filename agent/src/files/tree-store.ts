@@ -44,7 +44,7 @@ const WAY_BACK = 'former';
 /** Suffix of a tree that is being built. */
 const UNFINISHED = '.new';
 
-/** The last known good is a tree of its own at times. With fewer unused trees, each such time would build and remove a whole tree. */
+/** Unused trees kept for reuse. With fewer, a whole tree would be built and removed whenever `lkg` lags behind `current`. */
 const UNUSED_TREES = 2;
 
 /** Room for folders, links and records, beside the files of an apply. */
@@ -137,7 +137,7 @@ export class TreeStore {
     try {
       return this.#stage(set);
     } catch {
-      // The spare tree may be the cause.
+      // The reused spare folder may have been damaged, so try once more.
       return this.#stage(set);
     }
   }
@@ -255,7 +255,7 @@ export class TreeStore {
       .filter((name) => (this.tree(name)?.record ?? UNKNOWN_RECORD) !== UNKNOWN_RECORD)
       .toSorted()
       .slice(-UNUSED_TREES);
-    // The oldest one, so that no tree keeps replaced private keys for long.
+    // Reuses the oldest unused tree, so that replaced private keys do not stay on disk for long.
     this.#spare = unused[0];
     for (const name of rest) if (!unused.includes(name)) this.#remove(name);
     if (this.#maker === 'supervisor') return;

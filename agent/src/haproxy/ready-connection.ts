@@ -6,8 +6,8 @@ import { workerIdentity, type WorkerIdentity } from './worker-socket.ts';
 const RENEW_MS = 500;
 
 /**
- * A connection to the worker that waits for the next operations, since connecting takes longer than they do. It may lead to a
- * replaced worker, so `renew` must confirm the worker after each use.
+ * A connection to the worker, opened in advance because connecting takes longer than the runtime commands. A reload may replace the worker
+ * meanwhile, so call `renew` after each use to check which worker runs.
  */
 export class ReadyConnection {
   readonly #path: string;

@@ -128,8 +128,8 @@ export const applyRequestSchema = z.object({
     .max(4_096)
     .default([]),
   /**
-   * A plan that passed validation. If it is `planId` or `expect`, it becomes the last known good. Agents without `prelude` in their state only take
-   * `planId`.
+   * A plan that passed validation. It becomes the last known good if it equals `planId` or `expect`. Older agents, whose state lacks
+   * `prelude`, compare it only with `planId`.
    */
   validated: planIdSchema.optional(),
   /** Asks for the state after the apply as part of the answer, without plan and files. */

@@ -2,7 +2,7 @@
 export type ChunkParts = (string | [from: number, count: number])[];
 
 const MOST_ARGUMENTS = 4_096;
-/** So many searches in a list take about as long as building its index. */
+/** After this many linear searches the list is indexed, which costs about as much as those searches. */
 const MOST_SEARCHES = 32;
 
 /** Expands the ranges. Undefined when a range is outside of the other list, or the result is longer than `most`. */

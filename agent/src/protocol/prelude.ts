@@ -13,7 +13,7 @@ export const preludeSchema = applyRequestSchema
   .extend({
     /** By path, the files that the operations load into the worker. */
     texts: z.record(z.string(), z.string()),
-    /** At most this much changes on the disk. */
+    /** Upper bound of the apply's disk writes, so that the agent can check for free space first. */
     writes: z.object({ files: z.int().min(0), bytes: z.int().min(0) }),
   });
 export type Prelude = z.output<typeof preludeSchema>;

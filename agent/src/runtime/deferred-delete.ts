@@ -6,7 +6,7 @@ export const deferredDeleteSchema = z.discriminatedUnion('kind', [
     kind: z.literal('server'),
     backend: z.string(),
     name: z.string(),
-    /** Undefined where the controller did not send them. */
+    /** Keywords of the server line; undefined if the controller sent none. */
     keywords: z.array(z.string()).optional(),
     guid: z.string().optional(),
   }),

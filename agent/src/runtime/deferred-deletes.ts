@@ -85,7 +85,7 @@ export class DeferredDeletes {
         running: undefined,
       });
     }
-    // The answer to the apply goes first.
+    // Deferred, so that the response to the apply is sent before the deletes start.
     setImmediate(() => this.#pump());
   }
 

@@ -3,7 +3,7 @@ import { query, send } from '../haproxy/command.ts';
 import { MOST_READINGS } from '../protocol/index.ts';
 
 const LIMITS = { timeoutMs: 2_000, maxBytes: 32 * 1024 * 1024 };
-/** So many names fit into HAProxy's buffer. */
+/** Backends queried in one command line, which must fit into HAProxy's buffer. */
 const BACKENDS_OF_A_LINE = 25;
 /** A line of `show servers state` with the operational state "stopped" and no administrative state. */
 const DOWN = /^\d+ (\S+) \d+ (\S+) \S+ 0 0 /gm;

@@ -86,9 +86,9 @@ export function checkSize(command: Command, limits: CommandLimits): void {
 
 /** Limits of a command line of HAProxy, in bytes. */
 interface CommandLimits {
-  /** The line. The buffer of HAProxy has 16 KiB. */
+  /** Longest command line. HAProxy's buffer has 16 KiB. */
   readonly line: number;
-  /** The payload. Before 3.4 it shares the buffer with the line. */
+  /** Longest payload. Before 3.4 it shares the buffer with the command line. */
   readonly payload: number;
 }
 

@@ -87,7 +87,7 @@ class OperationRun {
   readonly #deletes = new Map<string, DeferredDelete>();
   readonly #options: OperationOptions;
   #commands: Command[] = [];
-  /** Texts of certificates by path, which follow the commands. */
+  /** New certificate contents by path. They are sent after the queued commands. */
   #renewals = new Map<string, string>();
   /** Kind of the last operation: `map`, `server`, `server.del`, … */
   family = '';

@@ -38,7 +38,7 @@ export function deleteCaFile(path: string): Command {
   return command(['del', 'ssl', 'ca-file', path], /^CA file '.*' deleted!$/);
 }
 
-/** Each key replaces the oldest one, so the worker ends with those of the file, whichever it had. */
+/** Sends all TLS ticket keys of a file. Each replaces the worker's oldest key, so the worker ends up with exactly these keys. */
 export function setTicketKeys(path: string, keys: string): Command[] {
   const words = ['set', 'ssl', 'tls-key', path];
   return keys

@@ -53,7 +53,7 @@ export async function runHaproxy(options: HaproxyOptions): Promise<void> {
 
 interface Start {
   readonly applied: Tree | undefined;
-  /** The tree at `current`, as far as this attempt knows. */
+  /** The tree that the link `current` pointed at when this start attempt last read or set it. */
   placed: Tree | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Log } from '@haptic/core/contract';
 import { keyOf, portsSchema } from './ports.ts';
 import { UdpListener, type FlowLimits } from './udp-listener.ts';
 
-/** The flows are shared equally by the ports. Each takes a file descriptor, which the agent needs for its other work, too. */
+/** `flows` is divided equally among the ports. It is limited because each flow takes one of the agent's file descriptors. */
 const LIMITS = { idleMs: 60_000, flows: 8_192 };
 const RETRY_MS = 2_000;
 

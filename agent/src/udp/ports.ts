@@ -19,7 +19,7 @@ export function keyOf({ address, port }: Endpoint): string {
   return `${address}:${port}`;
 }
 
-/** Its multiples spread evenly over the interval from 0 to 1, so that weights hold for few clients, too. */
+/** Multiples of this number, modulo 1, spread evenly between 0 and 1, so that weights hold even for few clients. */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 /** The server for the n-th client. */

@@ -14,7 +14,7 @@ interface Flow {
 
 export interface FlowLimits {
   readonly idleMs: number;
-  /** A further client replaces the one that has been silent for the longest time. */
+  /** The maximum number of clients. At the limit, a new client replaces the one that was idle longest. */
   readonly flows: () => number;
 }
 
@@ -33,7 +33,7 @@ export class UdpListener {
   private constructor(socket: Socket, limits: FlowLimits) {
     this.#socket = socket;
     this.#limits = limits;
-    // An error is a lost datagram.
+    // Socket errors are ignored: each only means a lost datagram.
     socket.on('error', () => {}).on('message', (data, client) => this.#forward(data, client));
   }
 

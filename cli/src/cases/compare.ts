@@ -32,7 +32,7 @@ export function differences(expected: Expectation, seen: Observation): string[] 
     const arrival = seen.arrivals.find(({ to }) => to === copy.to);
     found.push(
       ...unequal(`path of the copy at ${copy.to}`, copy.path, arrival?.path),
-      // Without the port that the runner added to the URL.
+      // Strips the port that the test runner added to the mirror URL.
       ...unequal('host of the copy', copy.host, arrival?.headers.host?.replace(/:\d+$/, '')),
     );
   }
@@ -48,10 +48,10 @@ function ofAnswer(
   if (wrongStatus.length > 0) return wrongStatus;
   if (expected.podWithout !== undefined && arrival === undefined) return ['no pod got the request'];
   const unexpected = GRANTS.filter((name) => !new Headers(expected.headers).has(name));
-  // The table speaks of ports 80 and 443, the site listens on free ones.
+  // Cases expect ports 80 and 443, but the test HAProxy listens on random ports.
   const port = arrival?.headers['x-forwarded-port'];
   const usual = { [ports.http]: '80', [ports.https]: '443' }[Number(port)] ?? port;
-  // In HTTP/1.1 no header Connection means keep-alive, and HAProxy never writes that.
+  // HAProxy omits `Connection: keep-alive`, because it is the default in HTTP/1.1.
   const implied = arrival && expected.pod?.['connection'] ? { connection: 'keep-alive' } : {};
   return [
     ...unequal('Service', expected.to, arrival?.to),

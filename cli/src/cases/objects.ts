@@ -22,7 +22,7 @@ const CALLED = /(^|\/)(auth-url|mirror(-target|-url)?)$/;
 
 const named = (name: string) => ({ name, namespace: 'default' });
 
-/** The start of the names of a case's Ingresses. The digest keeps ids apart that are no valid names. */
+/** The name prefix of a case's Ingresses. The digest keeps it unique after the id is sanitised and shortened. */
 export function namePrefix({ id }: Case): string {
   return `case-${id
     .toLowerCase()

@@ -74,7 +74,7 @@ export class Pods implements Disposable {
   }
 }
 
-/** Answers the status that the path names. */
+/** A fake authentication service: answers `/401` with status 401, and so on. */
 function authenticate(path: string, response: ServerResponse): void {
   const status = Number(/^\/(\d{3})/.exec(path)?.[1] ?? 200);
   response.writeHead(status, { 'x-user': 'jane', 'set-cookie': 'sid=1; Path=/' }).end();

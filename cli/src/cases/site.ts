@@ -86,7 +86,7 @@ function settingsOf(settings: JsonObject, { binds }: ProbeSite): JsonObject {
 }
 
 function configOf(settings: JsonObject, namePort: number): object {
-  // HAProxy's HTTP client asks the section "default" unless it is told another.
+  // HAProxy's HTTP client resolves names with the `resolvers` section named "default".
   const template = ['system', 'default']
     .map(
       (name) =>

@@ -44,7 +44,7 @@ async function lint(flags: LintFlags, { out, style }: Terminal): Promise<void> {
   if (length > 0) throw new Negative();
 }
 
-/** Found by their files, because a library of the user may have the name of a shipped one. */
+/** Names of the shipped libraries in use. Recognised by their folder, because a user's library may have the same name. */
 function shippedSources({ templateSnippets, k8sResources }: MergedConfig): ReadonlySet<string> {
   const folder = dirname(shippedLibraries[0]!);
   const origins = [templateSnippets, k8sResources].flatMap((group) =>

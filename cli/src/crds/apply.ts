@@ -34,8 +34,8 @@ export async function shippedDefinitions(): Promise<readonly KubeObject[]> {
 }
 
 /**
- * Applies a definition and waits until it is served. That of a newer release stays: all installations of a cluster share it, and the API
- * server would drop the fields that an older one lacks from their configurations.
+ * Applies a CRD and waits until it is served. Never downgrades a CRD: all installations of a cluster share it, and the API server would
+ * drop the newer fields from their configurations.
  */
 export async function applyDefinition(
   api: KubeApi,

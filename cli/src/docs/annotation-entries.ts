@@ -9,14 +9,14 @@ export interface AnnotationEntry {
   readonly accepts: string;
   readonly default: string | undefined;
   readonly appliesTo: readonly string[];
-  /** Sentences on what it needs, how it differs and what a mistake does. */
+  /** Sentences on the annotation's requirements, its differences from the original controller, and the effect of an invalid value. */
   readonly notes: readonly string[];
   readonly class: 'exact' | 'differs' | 'unneeded' | 'unsupported';
   readonly security: boolean;
   readonly means: readonly string[];
 }
 
-/** By name. */
+/** One entry for each declared annotation. */
 export function annotationEntries({ rows }: AnnotationTables): readonly AnnotationEntry[] {
   return [...new Set(rows.values())].map((row) => {
     const { aliases = [], doc, appliesTo, security, differs, unneeded, unsupported, values } = row.content;

@@ -9,7 +9,7 @@ export async function openRemote(flags: TargetFlags, signal: AbortSignal): Promi
   return flags.controller === undefined ? await inCluster(flags, signal) : atUrl(flags.controller);
 }
 
-/** Asks the target that the flags name. */
+/** Sends an inspection query to a running controller, or answers it locally from the folders of `--resources`. */
 export function ask<Name extends keyof Questions>(
   name: Name,
   question: Questions[Name],

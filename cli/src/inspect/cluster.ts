@@ -6,7 +6,7 @@ import { Remote, type RemoteStatus } from './remote.ts';
 import type { TargetFlags } from './target.ts';
 
 const SELECTOR = 'app.kubernetes.io/name=haptic,app.kubernetes.io/component=controller';
-/** A pod on a lost node never answers. */
+/** Timeout of a status request, since a pod on a lost node never answers. */
 const STATUS_MS = 10_000;
 
 interface Pod {
@@ -42,7 +42,7 @@ export interface ControllerPod {
   readonly state: string;
 }
 
-/** The pods of an installation are there, and none of them runs. */
+/** Controller pods exist, but none of them is running. */
 export class NoController extends Error {
   override readonly name = 'NoController';
   readonly pods: readonly ControllerPod[];

@@ -9,7 +9,7 @@ import type { RemoteStatus } from './remote.ts';
 import type { Run } from './render.ts';
 import type { DiffFlags } from './target.ts';
 
-/** Asks a controller what would change if the objects of a folder were applied. It gets only objects that it watches. */
+/** Asks a controller what would change if the objects of a folder were applied. Sends only objects that the controller watches. */
 export async function diffObjects(
   folder: string,
   { flags, terminal, signal }: Run<DiffFlags>,

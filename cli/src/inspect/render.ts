@@ -27,7 +27,7 @@ export interface Run<Flags = TargetFlags> {
 
 export interface RenderOptions {
   readonly set: ConfigSet;
-  /** The controller whose source has the objects, if not the one that renders. */
+  /** Reads the Kubernetes objects through this controller instead of the one that renders. */
   readonly objects?: Controller;
   /** The render that this one replaces. */
   readonly before?: Served;

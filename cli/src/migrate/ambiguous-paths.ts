@@ -1,14 +1,14 @@
 import { prepareRoute, refusesAmbiguousPaths, type Route } from '@haptic/routing';
 import { nameOf, remark, type Item } from './report.ts';
 
-/** A remark for each Ingress, by `namespace/name`, on a host that refuses paths which the other controllers pass on. */
+/** Warnings, by `namespace/name`, for Ingresses on hosts where HAPTIC refuses ambiguous paths that other controllers forward. */
 export function ambiguousPathRemarks(routes: readonly Route[]): ReadonlyMap<string, Item> {
   const item = remark(
     'ambiguousPaths',
     'differs',
     'paths with %2F, ";" or a backslash get 400, because they could lead around an access rule of the host',
   );
-  // Routes that answer 503 are reported for that already.
+  // Skips routes that answer 503, which the report lists already.
   const prepared = routes
     .filter(({ security }) => !security)
     .map(prepareRoute)

@@ -11,7 +11,7 @@ import { asRead, backendsOf, type Candidate } from './candidates.ts';
 import type { Inventory } from './inventory.ts';
 import { judged, remark, verdictOf, type IngressReport, type Item } from './report.ts';
 
-/** An Ingress with what its annotations mean, by the name of each of its Services. */
+/** An Ingress with its parsed annotations. `readings` is keyed by Service name, because Services can have annotations too. */
 export interface Read extends Candidate {
   readonly readings: ReadonlyMap<string, Reading>;
 }

@@ -7,7 +7,7 @@ import type { Named, Report } from './report.ts';
 export interface Candidate extends Named {
   readonly object: KubeObject;
   readonly spec: IngressSpec;
-  /** Empty if it names none. */
+  /** The Ingress's class; empty if it has none. */
   readonly className: string;
   readonly controller: string;
 }
@@ -73,7 +73,7 @@ function ownersOf(inventory: Inventory): ReadonlyMap<string, string | undefined>
   return owners;
 }
 
-/** The Ingress with a class that has the name of its controller, so that it is read in that dialect. */
+/** A copy of the Ingress with its controller's name as class, so that its annotations are parsed by that controller's rules. */
 export function asRead({ object, spec, controller }: Candidate): KubeObject {
   return { ...object, spec: { ...spec, ingressClassName: controller } };
 }

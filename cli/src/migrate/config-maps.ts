@@ -92,10 +92,10 @@ function hstsOf(data: object): string {
   return isOn('hsts', 'true') ? parts.filter(Boolean).join('; ') : '';
 }
 
-/** Most keys are defaults of the annotation with the same name. */
+/** Translates one ConfigMap key. Most keys become the default of the annotation with the same name. */
 function carry(key: string, value: string, controller: string, tables: AnnotationTables): Carried {
   const prefix = tables.dialects.find(({ name }) => name === controller)!.prefixes[0]!;
-  // A snippet of the ConfigMap adds to that of an Ingress, which a default would not.
+  // Snippets cannot become defaults: an Ingress's snippet would replace the default instead of adding to it.
   const row = key.endsWith('-snippet')
     ? undefined
     : tables.find(prefix + key.replace(/^global-auth-/, 'auth-'));

@@ -36,7 +36,7 @@ export const CHART_NAMES: ReadonlyMap<string | undefined, string> = new Map([
 
 type Fetch = (kind: Kind, namespace: string, name: string) => Promise<KubeObject | undefined>;
 
-/** The objects that a report is about. Of a cluster's Secrets and ConfigMaps it holds only those that were looked for. */
+/** The Kubernetes objects of a migration report. Secrets and ConfigMaps of a cluster are fetched only on demand. */
 export class Inventory {
   /** What could not be read. */
   readonly gaps = new Set<string>();

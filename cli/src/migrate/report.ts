@@ -66,7 +66,7 @@ export function verdictOf({ kind, closes }: Pick<Outcome, 'kind' | 'closes'>): V
   return closes ? 'blocked' : BY_KIND[kind];
 }
 
-/** An item that is no annotation. */
+/** Creates a report item about something other than an annotation. */
 export function remark(name: string, verdict: Exclude<Verdict, 'equal'>, message: string): Item {
   return {
     name,

@@ -2,7 +2,7 @@ import type { AnnotationTables } from '@haptic/ingress';
 import { PREFIXES, shippedCases, type Case } from '../cases/case-table.ts';
 import type { Read } from './assess.ts';
 
-/** The cases of the shipped table whose annotations stand together on one of the Ingresses. */
+/** Selects the built-in test cases whose annotations all occur on one of these Ingresses. */
 export async function casesFor(ingresses: readonly Read[], tables: AnnotationTables): Promise<Case[]> {
   const uses = ingresses.map(({ controller, readings }) => ({
     controller,

@@ -37,7 +37,7 @@ export function respell(
       name: index === 0 ? name : derivedName(name, services[0]!),
       namespace,
       ...(labels && { labels }),
-      // Tools such as cert-manager must act on one part only.
+      // Only the first part of a split Ingress keeps foreign annotations, so that tools such as cert-manager act once.
       annotations: { ...(index === 0 && Object.fromEntries(kept)), ...spellings[services[0]!] },
     },
     spec: { ...(groups.length === 1 ? spec : onlyFor(services, spec)), ingressClassName },

@@ -15,7 +15,7 @@ export interface ChartInput {
   readonly namespace: string;
   /** Files of values; later ones win. */
   readonly values: readonly string[];
-  /** The files have all values. Defaults of the chart would bring back what a `null` has removed. */
+  /** Ignores the chart's defaults, because the files have all values. Defaults would restore values that a `null` has removed. */
   readonly completeValues?: boolean;
 }
 

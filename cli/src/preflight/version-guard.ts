@@ -25,7 +25,7 @@ export async function checkChartVersion(expected: string | undefined): Promise<s
   throw new Refused(`the release has chart ${expected}, but this program holds chart ${version}; ${REMEDY}`);
 }
 
-/** Finds an edited chart of the same version. @throws Refused */
+/** Detects a chart that was edited without a change of its version. @throws Refused */
 export function checkRevisions(rendered: readonly string[], expected: string | undefined): void {
   if (expected === undefined || expected === rendered.join()) return;
   throw new Refused(

@@ -40,7 +40,7 @@ function describe({ version, sourceHash, haproxyVersion }: Build): string {
 
 async function fetchBuild(address: NonNullable<ControllerPod['address']>, stop: AbortSignal): Promise<Build> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
-  // The global agent may use a proxy of the environment.
+  // Avoids Node's global HTTP agent, which may use a proxy from the environment.
   const request = get({
     ...address,
     path: '/build',

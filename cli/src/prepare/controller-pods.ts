@@ -53,7 +53,7 @@ export async function controllerPods(
   const list = async (resource: Resource): Promise<unknown> =>
     ((await api.json({ path: collectionPath(resource, namespace), query, signal })) as { items: unknown })
       .items;
-  // In this order, so that the ReplicaSet of each pod is listed.
+  // Pods are listed first, so that the second list has the ReplicaSet of every pod.
   const found = (await list(pods)) as readonly Pod[];
   const sets = ((await list(replicaSets)) as readonly Workload[]).filter((set) => ownerOf(set) === uid);
   return found.flatMap((pod) => {

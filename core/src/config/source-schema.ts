@@ -81,7 +81,7 @@ const libraryRef = z.strictObject({
     ),
 });
 
-/** Of a library. */
+/** The revision of a template library. */
 export const revision = z
   .string()
   .min(1)
@@ -106,7 +106,7 @@ export type ParsedContent = Omit<z.output<typeof librarySchema>, 'revision'>;
 export type ParsedConfig = z.output<typeof configSchema>;
 
 /**
- * The schema of the config kind with the keys that plugins own. A plugin's schema that accepts nothing makes its key optional.
+ * The config's schema, extended by the keys that plugins own. A key is optional if its schema accepts `undefined`.
  * @throws PluginError for a key that is taken.
  */
 export function configSchemaWith(owned: readonly OwnedKey[]): z.ZodObject {

@@ -5,7 +5,7 @@ export interface Position {
   readonly file: string;
   readonly line: number;
   readonly column: number;
-  /** How the value there is read, where its spelling may mislead: `no` without quotes is false. */
+  /** Explains a value that YAML reads in a surprising way, such as an unquoted `no`, which is false. */
   readonly note?: string;
 }
 
@@ -109,7 +109,7 @@ export interface ControllerSettings {
 export interface Override {
   readonly kind: string;
   readonly name: string;
-  /** The library. */
+  /** The library whose content is replaced. */
   readonly of: string;
   /** The source that replaces it. */
   readonly by: string;

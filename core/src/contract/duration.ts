@@ -37,7 +37,7 @@ export const duration = measureSchema(parseDuration, { type: 'string', pattern: 
 /** A duration of more than 0. */
 export const positiveDuration = duration.refine((ms) => ms > 0, 'must be longer than nothing');
 
-/** A duration where a number has always counted milliseconds, as in options of plugins: numbers are taken, too. */
+/** Like `duration`, but also accepts a plain number of milliseconds, as options of plugins do. */
 export const milliseconds = measureSchema((value) => (isCount(value) ? value : parseDuration(value)), {});
 
 export const positiveMilliseconds = milliseconds.refine((ms) => ms > 0, 'must be longer than nothing');

@@ -46,7 +46,7 @@ export interface FindingCollector {
 /** What judges validate. Frozen. */
 export interface Candidate {
   readonly rendered: Rendered;
-  /** The configuration that it was rendered from. */
+  /** The configuration from which the files were rendered. */
   readonly config: MergedConfig;
   readonly view: StoreView;
   readonly fleet: FleetFacts;

@@ -41,5 +41,5 @@ export * from './traffic-probe.ts';
 export * from './view.ts';
 export { yamlMessage } from './yaml/faults.ts';
 export * from './yaml/read-yaml.ts';
-/** For plugins outside the host's tree: the zod that judges their options. */
+/** Exported so that external plugins declare their options with the host's copy of zod. */
 export { z } from 'zod';

@@ -1,6 +1,6 @@
 import type { Clock, Log } from './observability.ts';
 
-/** Repeats the message for people who read only the latest log. Milliseconds. */
+/** A lasting failure is logged again at this interval, so that it shows in recent logs. Milliseconds. */
 const AGAIN_MS = 600_000;
 
 /** Decides which failures of a repeated attempt are logged. */
@@ -38,7 +38,7 @@ export class Outage {
     return this.#clock.now() - this.#begun;
   }
 
-  /** Like `end`, and logs how long it lasted. */
+  /** Like `end`, and logs how long the outage lasted. */
   logEnd(log: Pick<Log, 'info'>, fields: Readonly<Record<string, unknown>>, message: string): void {
     const forMs = this.end();
     if (forMs !== undefined) log.info({ ...fields, forMs: Math.round(forMs) }, message);

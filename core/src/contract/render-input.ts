@@ -5,7 +5,7 @@ import type { StoreView } from './view.ts';
 
 /** The state of the HAProxy pods that templates can read. A change means a new render. */
 export interface FleetFacts {
-  /** The lowest version among the pods, such as `3.4.7`. Without pods the version of the judge. */
+  /** The lowest version among the pods, such as `3.4.7`. Without pods, the version of the controller's own HAProxy. */
   readonly haproxyVersion: string;
   readonly paths: {
     /** The base directory of the files in a pod. */

@@ -32,7 +32,7 @@ export interface Candidate {
 
 /** A candidate that is prepared for the kinds of objects that the cluster serves. */
 export interface Prepared extends Candidate {
-  /** The one to render. */
+  /** The configuration to render, without content that needs kinds which the cluster lacks. */
   readonly config: MergedConfig;
   /** Optional watches that were not served. */
   readonly unserved: string;

@@ -50,14 +50,14 @@ export class Configurations {
   readonly #failures: Record<Stage, number> = { load: 0, config: 0 };
   #refusals = 0;
   serving: Prepared | undefined;
-  /** Waits for its validation, or was refused because of objects that may change. */
+  /** The new configuration. It awaits validation, or was refused because of objects that may still change. */
   #candidate: Candidate | undefined;
   /** The store that is being filled for the next candidate. */
   #filling: Watching | undefined;
   #tests: Tests | undefined;
   /** Validations in a row whose result was stale. */
   #stale = 0;
-  /** When the first of them began, by the monotonic clock. */
+  /** When the first of the validations counted in `#stale` began, by the monotonic clock. */
   #since: number | undefined;
   /** Handles a result that arrived before the previous leader's state was restored. */
   #postponed: Handler | undefined;
@@ -189,7 +189,7 @@ export class Configurations {
       this.#stale++;
       return { config: 0 };
     }
-    // Their results are about the former configuration.
+    // These jobs still work with the former configuration.
     jobs.cancel('contents');
     jobs.cancel('retry');
     state.invalidate();
@@ -299,7 +299,7 @@ export class Configurations {
     return isAffected ? { ...next, ...this.#retryCandidate(candidate) } : next;
   }
 
-  /** Objects that nothing refers to need no render. A running render may still come to look for them in its older snapshot. */
+  /** False if no render has looked up the changed objects. Always true during a render, which may still look them up in its older snapshot. */
   #needsRender(watching: Watching, changes: readonly StoreChange[]): boolean {
     if (changes.length === 0 || this.#context.jobs.isRunning('render')) return true;
     return !changes.every((change) => watching.isUnread(change));

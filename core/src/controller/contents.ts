@@ -26,14 +26,14 @@ export interface Passed {
 export interface JudgedContents {
   readonly passed?: Passed | undefined;
   readonly refused: readonly { readonly contents: Contents; readonly reason: Error }[];
-  /** Why the others have no verdict; they stay pending. */
+  /** Why contents that neither passed nor were refused have no verdict. They stay pending. */
   readonly undecided?: Error;
 }
 
 /** The configuration whose templates request contents: the serving one, or a candidate that needs its first contents. */
 export type Requester = 'serving' | 'candidate';
 
-/** Renders that a candidate may need to find out its requests: some depend on the content of others. */
+/** Limit of renders to discover the URLs that a new configuration fetches. A URL may depend on the content of another one. */
 const MOST_ROUNDS = 8;
 
 /** A candidate waits no longer than this for its contents while another configuration serves. */
@@ -74,7 +74,7 @@ export class FetchedContents {
   readonly #requests: Record<Requester, readonly ContentRequest[]> = { serving: [], candidate: [] };
   #wanted = '[]';
   #isServing = false;
-  /** By key, the texts in renders that all judges passed. */
+  /** Fetched contents that were part of a render which passed validation. */
   #validated: Contents = NO_CONTENTS;
 
   constructor(source: ContentSource | undefined, clock: Clock) {
@@ -82,7 +82,7 @@ export class FetchedContents {
     this.#clock = clock;
   }
 
-  /** What renders read. */
+  /** The fetched contents that renders may read. */
   get accepted(): Contents {
     return this.#source?.accepted() ?? NO_CONTENTS;
   }

@@ -27,7 +27,7 @@ export interface DeployerParts {
   readonly log: Log;
   /** Schedules a call of `refresh` after this many milliseconds. */
   readonly retryIn: (ms: number) => void;
-  /** Called when a render is older than the endpoints of the pods, so that a newer one is needed. */
+  /** Requests a new render, because the pods already have newer endpoints than the render being deployed. */
   readonly onBehind: () => void;
   /** Called when a pod rejected a plan. */
   readonly onRejected: (rendered: Rendered, outcome: Outcome) => void;
@@ -47,7 +47,7 @@ export class Deployer {
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
   #wanted: Wanted | undefined;
-  /** A newer render, and the wanted one with its endpoints. Pods get that instead of the wanted one. */
+  /** Endpoints sent ahead of their render. `merged` is `#wanted` with the endpoints of `newer`, and is deployed in its place. */
   #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
   /** `releaseId` of the last deployment. */
@@ -78,7 +78,7 @@ export class Deployer {
     this.refresh();
   }
 
-  /** The endpoints of this render stay on the pods until a newer render is deployed. */
+  /** Deploys only the endpoints of this render. They stay on the pods until a newer render is deployed. */
   updateEndpoints(newer: Release): void {
     this.#want(this.#wanted, newer);
     this.refresh();
@@ -236,7 +236,7 @@ export class Deployer {
     else if (result === 'reload' || result === 'scheduled')
       log.info({ ...fields, reasons }, 'deployed a plan to a pod');
     else if (result !== 'noop') log.info(fields, 'deployed a plan to a pod');
-    // Only a refusal by HAProxy says something about the endpoints, and concerns the other pods.
+    // If HAProxy refused the plan with the endpoints that were sent ahead, no pod gets it any more. Other failures concern one pod only.
     if (stage === 'reload' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
     if (result === 'rejected') this.#parts.onRejected(rendered, outcome);
     this.#parts.retryIn(0);

@@ -46,7 +46,7 @@ export class LateChecks {
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
   #recent: readonly Digest[] = [];
-  /** The plan of the last check. It is kept, or no verdict would count while changes come faster than checks. */
+  /** The plan whose check began last. `add` never drops it; otherwise frequent changes would discard every verdict before it arrives. */
   checked: Digest | undefined;
   #newest: Digest | undefined;
   #mode: LatchState;
@@ -93,7 +93,7 @@ export class LateChecks {
     this.#newest = id;
     const wanted = new Set([id, this.checked, ...this.#plansOfPods(), ...underWay]);
     const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
-    // No pod reports a plan that was deployed before the one that it has.
+    // Keeps the plans that a pod may still report: those deployed after the plan of the slowest pod.
     const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));
     for (const late of recent.slice(Math.min(...reached) + 1)) wanted.add(late);
     for (const known of this.#checks.keys()) if (!wanted.has(known)) this.#checks.delete(known);

@@ -61,7 +61,7 @@ export class PodAttempts {
   ended({ pod, result }: Outcome): void {
     const running = this.#attempts.get(pod);
     if (running === undefined) return;
-    // The pod has the plan, so it will report nothing new. It must stay free for the confirmation of a late verdict.
+    // After a noop the pod reports no new plan. Waiting for one would block the message that its plan passed validation.
     if (running.mode === 'noop' && result === 'noop') return this.settled(pod);
     const failed = result === 'rejected' || result === 'unreachable';
     const failures = failed ? running.failures + 1 : 0;

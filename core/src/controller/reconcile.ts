@@ -197,7 +197,7 @@ export class Reconciler {
     return this.#ended(run, { reconcile: 0 });
   }
 
-  /** Leaves the cause of a render without a result to the next render. */
+  /** Hands the trigger and the unhandled refusal of an unfinished render over to the next render. */
   #putBack({ trigger, lateFailure }: Run): void {
     this.#state.changed.putBack(trigger);
     this.#state.lateFailure ??= lateFailure;
@@ -206,7 +206,7 @@ export class Reconciler {
   #ended(run: Run, next: RequeueAfter = {}): RequeueAfter {
     this.#runs = this.#runs.filter((other) => other !== run);
     const later = this.#state.isLeading && { recheck: RECHECK_MS, ...this.#nextRetry(run.input, 0) };
-    // This may be the first render of the configuration that requests a content which a candidate fetched.
+    // This render may have requested a content that was fetched for a candidate configuration and still needs validation.
     const hasPending = this.#undecided === 0 && this.#state.contents.hasPending;
     const now = { ...(hasPending && { contents: 0 }), ...(this.#isWaiting && { reconcile: 0 }) };
     return sooner(next, { ...later, ...now });

@@ -15,11 +15,11 @@ export interface Run {
   isRendered: boolean;
   /** HAProxy refused one of its renders. */
   isRefused: boolean;
-  /** It is not deployed before HAProxy has checked it. */
+  /** The render must pass `haproxy -c` before it is deployed. */
   awaitsHaproxy?: true;
 }
 
-/** Renders without the refused objects, including those of an earlier deployment. */
+/** Renders and validates, and quarantines refused objects, including those that made an already deployed plan fail. */
 export async function evaluateRun(
   context: Context,
   run: Run,

@@ -34,7 +34,7 @@ export interface LoopOptions {
   readonly renderer: Renderer;
   readonly fleet: Fleet;
   readonly judge: JudgeBinary;
-  /** Validates proposals while no configuration serves. */
+  /** The configuration accepted before the restart. Admission validates against it while no configuration serves. */
   readonly former: Pick<FormerConfig, 'current'>;
   readonly term: () => Term;
   readonly clock: Clock;
@@ -71,7 +71,7 @@ export class State {
   version = 0;
   /** When the last render began, by the monotonic clock. */
   lastRender = -Infinity;
-  /** Endpoints changed after this job began, and no later render is deployed. */
+  /** Set while endpoint changes are not deployed yet. `job` is the last job that began before the change. */
   unsentEndpoints: { readonly job: number; readonly trigger: Trigger } | undefined;
   /** Why the newest render was not accepted. */
   problem: Error | undefined;

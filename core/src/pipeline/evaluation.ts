@@ -15,7 +15,7 @@ export interface Rendering {
 /** A verdict of all judges. A failed or cancelled render throws instead, so it cannot be mistaken for a verdict. */
 export interface Evaluation {
   readonly rendered: Rendered;
-  /** Of all judges. */
+  /** The combined verdict of all judges. */
   readonly verdict: Verdict;
   /** The verdict of HAProxy alone. */
   readonly haproxy: Verdict;
@@ -25,7 +25,7 @@ export interface Evaluation {
 /** A render that all judges but HAProxy passed. HAProxy is still to check it, before or after it is deployed. */
 export interface PendingCheck {
   readonly candidate: Candidate;
-  /** Of the other judges. */
+  /** Findings of the judges other than HAProxy. */
   readonly findings: readonly Finding[];
   readonly durations: Evaluation['durations'];
 }

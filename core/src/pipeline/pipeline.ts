@@ -34,7 +34,7 @@ export interface PipelineParts {
   readonly merge: (set: ConfigSet) => MergedConfig;
   readonly renderer: Pick<Renderer, 'prepare'>;
   readonly clock: Clock;
-  /** Warnings about HAProxy's judge itself; they are added to every verdict. */
+  /** Warnings about the HAProxy that validates, such as a version that differs from the pods'. They are added to every verdict. */
   readonly remarks?: () => Promise<readonly Finding[]>;
 }
 

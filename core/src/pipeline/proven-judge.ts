@@ -6,10 +6,10 @@ import { JudgeFindings } from './judge-findings.ts';
 
 type JudgeHook = ReturnType<Hooks['validate']['for']>;
 
-/** Hooks whose judge has refused files that no HAProxy loads. */
+/** Hooks whose judge has refused a deliberately invalid configuration, which shows that it really validates. */
 const proven = new WeakSet<JudgeHook>();
 
-/** Questions to judges that are not answered yet: parallel validations ask once. */
+/** Running tests with that invalid configuration, so that parallel validations share one. */
 const asking = new WeakMap<JudgeHook, Promise<unknown>>();
 
 const UNLOADABLE = new TextEncoder().encode('these words are no configuration\n');

@@ -18,7 +18,7 @@ export interface OnceOptions {
 export interface RenderedOnce {
   readonly config: MergedConfig;
   readonly rendered: Rendered;
-  /** Of all judges; undefined if the render was not validated. */
+  /** The combined verdict of all judges; undefined if the render was not validated. */
   readonly verdict?: Verdict;
 }
 

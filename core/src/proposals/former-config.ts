@@ -66,7 +66,7 @@ export class FormerConfig {
     this.#isServing = true;
     this.#config = undefined;
     this.#watching?.stop();
-    // The tests of a configuration are not needed to render, and are large.
+    // Stored without the validation tests, which are large and not needed to render.
     this.#document.put(() => JSON.stringify({ version: 1, config: { ...config, validationTests: {} } }));
   }
 

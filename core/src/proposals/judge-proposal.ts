@@ -49,7 +49,7 @@ export async function judgeProposal(
   return live.rendered.plan.id === rendered.plan.id ? allowed : denied;
 }
 
-/** A render goes on after a mistake in annotations and reports it as an event. The author of a proposal gets it at once. */
+/** A render's events about annotations of the proposed object. Bad annotations do not fail a render, so admission reads these events. */
 function annotationEvents(events: readonly PlannedEvent[], proposed: KubeObject): readonly PlannedEvent[] {
   const name = describeRef(refOf(proposed));
   return events.filter(

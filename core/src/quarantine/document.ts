@@ -9,9 +9,9 @@ import type { Offence } from './offenders.ts';
 
 /** Bytes of a whole document. */
 export const DOCUMENT_BUDGET = 256 * 1024;
-/** Of one object, unpacked: more than a cluster stores. */
+/** Limit of one decompressed object in bytes. Larger than any object that a cluster stores. */
 const LARGEST_OBJECT = 4 * 1024 * 1024;
-/** Characters of a reason where there is no room for all of it. */
+/** Reasons are cut to this many characters when the document is too large. */
 const SHORT_REASON = 200;
 
 const Kept = z.strictObject({
@@ -24,7 +24,7 @@ const Kept = z.strictObject({
   refusedAt: z.number(),
   basis: z.string(),
   doubtful: z.boolean(),
-  /** Packed. */
+  /** The last accepted revision of the object, compressed. */
   accepted: z.base64().exactOptional(),
 });
 type Kept = z.output<typeof Kept>;
@@ -50,13 +50,13 @@ const Accepted = z.looseObject({
 
 export interface QuarantineDocument {
   readonly text: string;
-  /** Keys of entries whose accepted revision is not in it. */
+  /** Keys of entries whose accepted revision was left out of the document. */
   readonly lost: ReadonlySet<string>;
 }
 
 /**
- * The quarantine as a document. What has no room is left out in this order: accepted revisions, the largest first; the ends of reasons;
- * reasons. The entries themselves stay.
+ * Serialises the quarantine. To fit the size limit, it first drops accepted revisions (the largest first), then shortens reasons, then
+ * drops reasons. Entries are never dropped.
  */
 export function describeQuarantine(
   entries: readonly Entry[],
@@ -133,7 +133,7 @@ function entryOf({ accepted: text, ...kept }: Kept): Entry {
     (accepted.metadata.namespace ?? '') === kept.object.namespace &&
     accepted.kind === kept.object.kind &&
     !isSecret(accepted);
-  // Without what was to be served instead, its routes answer 503.
+  // If the accepted revision is missing or unusable, the object's routes answer 503.
   const instead = kept.instead === 'accepted' && !isOf ? 'unavailable' : kept.instead;
   return Object.freeze({ ...kept, instead, ...(isOf && { accepted }) });
 }

@@ -38,7 +38,7 @@ export interface DraftSubject {
   readonly view: StoreView;
   readonly config: Pick<MergedConfig, 'annotations'>;
   readonly basis: Basis;
-  /** Replacements before the validation. */
+  /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
   /** Quarantined objects that are rendered again to validate them. */
   readonly retried: ReadonlyMap<string, Entry>;
@@ -109,7 +109,7 @@ export class Draft {
     return this.#options.revisions.of(object);
   }
 
-  /** Whether a further replacement is left. */
+  /** Whether the object has a fallback left. The order is: accepted revision, 503, no routes. */
   canHold(held: WatchedObject): boolean {
     const hold = this.holdOf(held);
     return hold === undefined || nextInstead(hold.instead) !== undefined;

@@ -5,7 +5,7 @@ import { isSecret, keyOf, type Revisions } from './identity.ts';
 import { inSlices } from '../tools/in-slices.ts';
 import { sha256 } from '../tools/sha256.ts';
 
-/** Hexadecimal digits of a mark. This makes a collision within one cluster very unlikely. */
+/** Hexadecimal digits of a mark, the shortened digest of an accepted object. Enough to make collisions in a cluster very unlikely. */
 const MARK_HEX = 12;
 const MARK_BYTES = MARK_HEX / 2;
 /** Most marks in one document. Objects without a mark count as never accepted. */

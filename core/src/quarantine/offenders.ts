@@ -5,7 +5,7 @@ import { backoff } from '../tools/backoff.ts';
 const FORGIVEN = 3;
 const FIRST_MS = 1_000;
 const LONGEST_MS = 5 * 60_000;
-/** The refusals are forgotten after the wait and this time without another one. */
+/** A namespace's refusals are forgotten this long after its back-off ends, unless there is a new one. */
 const FORGOTTEN_MS = 10 * 60_000;
 
 export interface Offence {

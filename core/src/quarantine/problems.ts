@@ -29,7 +29,7 @@ export interface Problem {
   readonly line?: string;
 }
 
-/** The position of an expression. Other positions name a tag that serves all objects. */
+/** Matches `snippet:line:column`, the position of an expression. Other positions name a template tag that all objects share. */
 const EXACT = /^[^\s:]+:\d+:\d+(?: \(|$)/;
 
 export function problemsOf(failure: Failure): readonly Problem[] {
@@ -65,7 +65,7 @@ function problemOf(
   const { source, snippet, line } = provenance;
   const isSecret = path !== undefined && isSecretPlace(rendered, path, at);
   return {
-    // Reasons are published in Events and statuses.
+    // Hides secret text, because reasons are published in Events and statuses.
     message: isSecret ? SECRET_REASON : message,
     objects: objects ?? provenance.objects,
     // Messages about secret options are all equal, so the position distinguishes the causes.

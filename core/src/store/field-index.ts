@@ -1,7 +1,7 @@
 import { parseFieldPath, readField, type KubeObject } from '../contract/index.ts';
 import { ObjectList } from './object-list.ts';
 
-/** Finds objects by a field. All states of a watch share one index, which moves to the state that asks at the cost of their difference. */
+/** Finds objects by a field. All snapshots of a watch share one index; a lookup first applies the changes since the snapshot last queried. */
 export class FieldIndex {
   readonly #path: readonly string[];
   readonly #byKey = new Map<string, ObjectList>();

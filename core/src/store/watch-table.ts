@@ -141,7 +141,7 @@ export class WatchTable implements WatchView {
     return this.#of({ objects, unavailable: this.#unavailable.without(namespace, name) });
   }
 
-  /** Returns the same table if both marks are unchanged. */
+  /** A table with these changes; the same table if nothing differs. */
   #of(
     changed: Partial<Contents>,
     state: { readonly served: boolean; readonly synced: boolean } = this,

@@ -54,7 +54,7 @@ export class Watching {
     return this.#store.isUnread(change);
   }
 
-  /** Reports changes after all connections were read. Otherwise an Ingress would be rendered without the slice that came with it. */
+  /** Calls the listener after pending I/O, so that an Ingress and an EndpointSlice that arrive together are rendered together. */
   onChange(listener: (changes: readonly StoreChange[]) => void): () => void {
     return this.#store.onChange((changes) => void setImmediate(listener, changes));
   }

@@ -5,7 +5,7 @@ export type Level = 'debug' | 'info' | 'warn' | 'error';
 export interface LogRecord {
   readonly level: Level;
   readonly message: string;
-  /** Fields of the line and of the logs above it. */
+  /** Fields of the line, including those inherited from parent logs. */
   readonly fields: Readonly<Record<string, unknown>>;
 }
 

@@ -4,7 +4,7 @@ import type { Clock } from '../contract/observability.ts';
 /** Time that cancelled work gets to report what it knows and to close what it opened. */
 export const CANCEL_GRACE_MS = 1_000;
 
-/** One reason for all timers that end early, since each new error collects a stack trace. */
+/** The abort reason of all cancelled timers. Shared, because creating an error collects a stack trace. */
 export const NOT_NEEDED: Cancelled = new Cancelled('the timer is not needed');
 
 export class DeadlineExceeded extends Error {

@@ -1,4 +1,4 @@
-/** Does background work for each item, and lets the event loop run after each millisecond. A change needs many of its turns. */
+/** Calls `work` for each item, and yields to the event loop about every millisecond, so that deployments are not delayed. */
 export async function inSlices<T>(items: Iterable<T>, work: (item: T) => void): Promise<void> {
   let [count, since] = [0, performance.now()];
   for (const item of items) {

@@ -76,8 +76,8 @@ function withoutLaterFixtures(config: MergedConfig, { test, fixtures }: Prepared
 }
 
 /**
- * The test as the author of its library knows it: without snippets and shared fixtures of later sources. Returns the test itself
- * where there are none, and for tests of the config.
+ * A library's test in isolation: without the snippets and shared fixtures that later sources add. Returns the test unchanged if they add
+ * none, or if it belongs to the config.
  */
 export function asItsLibraryKnows(config: MergedConfig, prepared: PreparedTest): PreparedTest {
   const { origin } = prepared.test;

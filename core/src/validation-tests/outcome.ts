@@ -4,7 +4,7 @@ import type { Rendered } from '../contract/render-plan.ts';
 /** What the judges say about a test. */
 export interface JudgedRender {
   readonly verdict: Verdict;
-  /** The files that they judged. */
+  /** The files that the judges validated. */
   readonly judged: Rendered;
   /** Refusals that are not the fault of the configuration. */
   readonly notes: readonly string[];

@@ -20,7 +20,7 @@ export interface PreparedTest {
   readonly contents: Contents;
   /** The settings object of the configuration if no test changes it. */
   readonly settings: JsonObject;
-  /** Leaves out what sources after this library add. If undefined, everything is in place. */
+  /** Renders without the additions of sources after this library. If undefined, the whole configuration is rendered. */
   readonly library?: Origin;
 }
 

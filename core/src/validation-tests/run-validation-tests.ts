@@ -37,7 +37,7 @@ function skipReason(
   return `needs HAProxy ${least}, this is ${version}`;
 }
 
-/** A failed render leaves nothing to try. */
+/** A placeholder for tests whose render failed. Its functions must not be called. */
 const NO_TRIALS: Trials = {
   noHaproxy: undefined,
   deterministic: () => Promise.reject(new Bug('nothing was rendered')),
@@ -176,11 +176,10 @@ async function judgeWithoutObjects(
 }
 
 /**
- * Judges a test's render with everything in place. An operator's rule or judge may refuse objects of a library's fixtures, as it
- * would refuse such objects in a cluster. That is a note and no failure, if the configuration passes without objects. What
- * HAProxy refuses always counts.
+ * Validates a test's render of the whole configuration. An operator's rule or judge may refuse a library's fixtures, as it would refuse
+ * such objects in a cluster. That only adds a note, if the configuration passes without objects. A refusal by HAProxy always fails.
  *
- * @throws Refused for a render that fails by a mistake and not by a rule.
+ * @throws Refused if the render fails for another reason than a template's `fail`.
  */
 async function judgeWhole(
   stage: TestStage,

@@ -36,7 +36,7 @@ class Configurations {
   readonly #prepare: (config: MergedConfig) => MergedConfig;
   readonly #merged: MergedConfig;
   readonly #reduced = new Map<string, MergedConfig>();
-  /** By library and settings. Without a library everything is in place. */
+  /** Compiled configurations by library and settings. The key `undefined` stands for the whole configuration. */
   readonly #prepared = new Map<string | undefined, WeakMap<JsonObject, MergedConfig>>();
 
   constructor(merged: MergedConfig, prepared: MergedConfig, prepare: (config: MergedConfig) => MergedConfig) {

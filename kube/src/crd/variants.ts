@@ -66,7 +66,7 @@ function union(name: string, schemas: readonly Structural[], tag: string): Struc
   return { ...described(schemas), 'x-kubernetes-preserve-unknown-fields': true };
 }
 
-/** The description that all of them have. */
+/** The description of the schemas, if all have the same one. */
 export function described(
   schemas: readonly { readonly description?: unknown }[],
 ): Pick<Structural, 'description'> {
@@ -74,7 +74,7 @@ export function described(
   return typeof description === 'string' && others.length === 0 ? { description } : {};
 }
 
-/** CEL rules cannot refer to a field of any type. */
+/** Whether a CEL rule can refer to the field, which needs a declared type. */
 function isNameable(schema: Structural): boolean {
   return schema.type !== undefined || schema['x-kubernetes-int-or-string'] === true;
 }

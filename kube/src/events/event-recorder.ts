@@ -58,10 +58,10 @@ export type Settled = (isWritten: boolean) => void;
 
 interface Entry {
   series: Series;
-  /** Callbacks of the callers that recorded it. */
+  /** Called when the Event is written or dropped. */
   readonly settled: Settled[];
   readonly begun: number;
-  /** When it may be written next; undefined if everything is written. */
+  /** When the Event may be written next; undefined if all its repetitions are written. */
   due: number | undefined;
   writtenAt: number;
   refusals: number;

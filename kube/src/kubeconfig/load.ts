@@ -124,7 +124,7 @@ function listed(entries: ReadonlyMap<string, unknown>): string {
 /** A server without a scheme is one of plain http. */
 function serverUrl(server: string): string {
   const url = new URL(/^https?:\/\//i.test(server) ? server : `http://${server}`);
-  // Logs show this URL.
+  // Strips credentials, because logs show this URL.
   [url.username, url.password, url.search, url.hash] = ['', '', '', ''];
   return url.href.replace(/\/+$/, '');
 }

@@ -20,7 +20,7 @@ export function proxyOf({ server, cluster, environment }: KubeConfig): URL | und
 function parseProxy(text: string, source: string): URL {
   const proxy = URL.canParse(text) ? new URL(text) : undefined;
   if (proxy !== undefined && ['http:', 'https:', 'socks5:'].includes(proxy.protocol)) return proxy;
-  // The text may hold a password.
+  // The error does not quote the URL, which may hold a password.
   throw new Error(`${source}: expected a URL that begins with http://, https:// or socks5://`);
 }
 

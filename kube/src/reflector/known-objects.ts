@@ -24,7 +24,7 @@ function keyOf({ namespace, name }: ObjectName): string {
   return `${namespace}/${name}`;
 }
 
-/** The objects that the handler has. An update without a relevant difference is no change, and of a new list only the differences are. */
+/** A cache of the objects that the handler has received. Reduces watch events and relists to actual changes. */
 export class KnownObjects {
   #objects = new Map<string, KubeObject>();
 

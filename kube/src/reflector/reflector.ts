@@ -31,14 +31,14 @@ export interface ReflectorHandler {
 
 export type ReflectorEvent =
   | { readonly type: 'listed'; readonly objects: number }
-  /** The watch ended and begins again. Without an error its time was over. */
+  /** The watch ended and is restarted. Without `error` it only reached its timeout. */
   | { readonly type: 'restarted'; readonly error?: unknown };
 
 export interface ReflectorTiming {
   readonly pageSize: number;
   /** Range of the random time after which the server ends a watch. */
   readonly watchSeconds: readonly [least: number, most: number];
-  /** Milliseconds, like the following. */
+  /** A watch that is silent for this long is restarted. Milliseconds, as are the fields below. */
   readonly inactivity: number;
   readonly requestTimeout: number;
   readonly backoff: { readonly first: number; readonly most: number };
@@ -234,7 +234,7 @@ export class Reflector {
   async #recover(error: unknown, signal: AbortSignal): Promise<void> {
     if (this.#mustList(error)) this.#position = undefined;
     if (isApiError(error, 404)) this.#notServed();
-    // A version that the server forgot is no failure: a quiet kind without bookmarks gets no newer one.
+    // An expired resourceVersion (410) is not a failure: it is normal for a kind without changes or bookmarks.
     this.#options.observe?.({ type: 'restarted', ...(!isApiError(error, 410) && { error }) });
     const wait = this.#backoff.next(error);
     this.#outage.failed(error, { failures: this.#backoff.failures, waitMs: Math.round(wait) });

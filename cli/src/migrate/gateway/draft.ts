@@ -8,7 +8,7 @@ export function gatewayObject(kind: string, { namespace, name }: Named, spec: ob
   return { apiVersion: `${GROUP}/v1`, kind, metadata: { name, namespace }, spec };
 }
 
-/** The API limits the length of most lists. */
+/** Splits a list, because Gateway API limits the length of most lists. */
 export function chunks<T>(all: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(all.length / size) }, (_, index) =>
     all.slice(index * size, (index + 1) * size),

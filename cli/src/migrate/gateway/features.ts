@@ -20,7 +20,7 @@ const closes = (why: string) => (rule: RuleDraft, _: unknown, name: string) => r
 const differs = (how: string) => (rule: RuleDraft, value: unknown, name: string) =>
   value !== false && rule.of.differs(name, how);
 
-/** A duration of the API has at most five digits. */
+/** Formats a Gateway API duration, which allows at most five digits for a unit. */
 function duration(ms: number): string {
   if (ms < 100_000 && ms % 1000 !== 0) return `${ms}ms`;
   return ms < 99_999_000 ? `${Math.ceil(ms / 1000)}s` : `${Math.ceil(ms / 3_600_000)}h`;

@@ -94,7 +94,7 @@ export function cors(
   };
 }
 
-/** Filters call a Service, always with the path of the request. */
+/** Converts a URL into a filter's backendRef and path. Undefined unless it names a Service in the Ingress's namespace. */
 function serviceOf({ of }: RuleDraft, callee: Callee): { backendRef: object; path: string } | undefined {
   const [, name, namespace, port = 80, path = ''] =
     ('url' in callee && SERVICE_URL.exec(writeVariables(callee.url))) || [];

@@ -7,7 +7,7 @@ const MOST_GRANTS = 16;
 
 interface Secure {
   readonly name: string;
-  /** Its position among all listeners, after the plain one. */
+  /** The position among the Gateway's listeners, where the HTTP listener comes first. */
   readonly index: number;
   /** Undefined for passthrough. */
   readonly secret: Named | undefined;

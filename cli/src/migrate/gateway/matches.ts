@@ -2,7 +2,7 @@ import { escapeRegex, writeVariables } from '@haptic/ingress';
 import type { PathPattern, Route } from '@haptic/routing';
 import type { Draft } from './draft.ts';
 
-/** Paths that the API takes as Exact or PathPrefix. */
+/** Paths that Gateway API accepts as Exact or PathPrefix. */
 const PLAIN = /^(?!.*(\/\/|\/\.\.?(\/|$)))[\w/.~!$&'()*+,;=:@-]+$/;
 
 /** The usual ways to capture what follows a prefix: `/app(/|$)(.*)`, `/app/(.*)`, `/app/?(.*)`. */
@@ -17,7 +17,7 @@ export function matchOf({ path, conditions }: Route): object {
   return { path: pathOf(path), ...(headers.length > 0 && { headers }) };
 }
 
-/** A regular expression of the API must match the whole path. */
+/** Converts a path into a Gateway API match, where a regular expression must match the whole path. */
 function pathOf({ kind, value }: PathPattern): object {
   const type = 'RegularExpression';
   if (kind === 'regex') return { type, value: `(?:${value}).*` };
@@ -29,8 +29,8 @@ function pathOf({ kind, value }: PathPattern): object {
 }
 
 /**
- * The API has no capture groups. Most rewrites use them only to replace a prefix, which it can do.
- * @param neighbours All routes of the host. Regular expressions win over prefixes, so none of them may take the requests.
+ * Turns a regex rewrite that only replaces a prefix into a prefix rewrite, because Gateway API has no capture groups.
+ * @param neighbours All routes of the host. The route stays unchanged if another regex overlaps it, since a regex wins over a prefix.
  */
 export function withPrefixRewrite(route: Route, neighbours: readonly Route[], draft: Draft): Route {
   const { path, features } = route;

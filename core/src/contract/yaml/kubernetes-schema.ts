@@ -25,7 +25,7 @@ interface Conversion {
   readonly doc: Document;
 }
 
-/** Members of merged mappings. Without them a few lines that merge each other would take hours. */
+/** Caches mappings that `<<` merges. Without the cache, nested merges would take exponential time. */
 const converted = new WeakMap<Conversion, Map<YAMLMap, Record<string, unknown>>>();
 
 function membersOf(map: YAMLMap, conversion: Conversion): Record<string, unknown> {
