@@ -20,7 +20,7 @@ export { webhookConfiguration, type WebhookTarget } from './webhook-configuratio
 
 /** The leader fills in the webhooks of an existing ValidatingWebhookConfiguration. */
 const registerSchema = z.strictObject({
-  /** Its name. */
+  /** Name of the ValidatingWebhookConfiguration. */
   configuration: z.string().min(1),
   /** File with the authorities of the certificate. */
   ca: z.string().min(1),

@@ -104,7 +104,7 @@ function followCredentials(server: FastifyInstance<Server>, credentials: Followe
   });
 }
 
-/** Without authorities every client is answered. */
+/** TLS options that require a client certificate, if a client CA is configured. */
 function demands({ ca }: Credentials): { readonly requestCert?: true; readonly rejectUnauthorized?: true } {
   return ca === undefined ? {} : { requestCert: true, rejectUnauthorized: true };
 }

@@ -72,7 +72,7 @@ export class WebhookRegistration {
   readonly #options: WebhookRegistrationOptions;
   readonly #outage: Outage;
   readonly #backoff = new Backoff({ first: 500, most: 30_000, random: Math.random });
-  /** What was written last, and the version of the object since then. */
+  /** The webhooks last written, and the object's resourceVersion after that write. */
   #written: { readonly webhooks: unknown; readonly version: string | undefined } | undefined;
   #problem: string | undefined;
 
@@ -144,7 +144,7 @@ export class WebhookRegistration {
     log.info({ configuration: place.configuration, webhooks: namesOf(webhooks) }, 'registered the webhook');
   }
 
-  /** An apply leaves the webhooks that another client added. */
+  /** Removes webhooks that another client added, which server-side apply leaves in place. */
   async #removeOthers(
     key: ObjectKey,
     applied: KubeObject,

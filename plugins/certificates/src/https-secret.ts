@@ -61,7 +61,7 @@ export class HttpsSecretKeeper {
     }
   }
 
-  /** Every controller may try: of two writes, the API server takes one. */
+  /** Updates the Secret if due. Every replica may call this: the API server accepts only one of two concurrent writes. */
   async attempt(signal: AbortSignal): Promise<void> {
     try {
       const found = await this.#secrets.readHttps(signal);

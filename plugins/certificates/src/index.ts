@@ -52,7 +52,7 @@ export default definePlugin({
     const secrets = new InstallationSecrets({ api, namespace, name, config });
     if (https) {
       const shared = new HttpsSecretKeeper(secrets, clock, log);
-      // Before the first render, which would need a reload to turn tickets on later.
+      // Create the Secret before the first render, because enabling session tickets later needs a reload.
       await shared.attempt(signal);
       const repeating = shared.repeat(signal);
       context.onDispose(() => repeating);

@@ -33,7 +33,7 @@ export interface SideSecret {
 export interface Situation extends Partial<Readonly<Record<Side, SideSecret>>> {
   /** Time of the API server in milliseconds since the epoch. */
   readonly now: number;
-  /** Only the leader replaces what is still usable. */
+  /** Whether this replica is the leader. Only the leader renews certificates that are still usable. */
   readonly leads: boolean;
   readonly authority?: Texts;
 }

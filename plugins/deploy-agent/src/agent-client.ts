@@ -36,7 +36,7 @@ export type ApplyReply =
   | { readonly kind: 'conflict'; readonly conflict: Conflict }
   | { readonly kind: 'broken' | 'too_large'; readonly message: string };
 
-/** An apply that is built while its prelude is on the way. */
+/** An apply request in two parts. The prelude (the runtime operations) is sent first, while the rest is still being built. */
 interface TwoParts {
   readonly prelude: Prelude;
   readonly rest: () => string;
@@ -52,9 +52,9 @@ export interface StateRequest {
 }
 
 const ANSWER_LIMIT = 1.5 * LIMITS.plan;
-/** Pause after a prelude: all pods get theirs first, and an agent on the same node gets the processor. */
+/** Pause between the two parts of an apply, so that all pods get the first part early and an agent on this node gets CPU time. */
 const PRELUDE_MS = 3;
-/** A person waits for the answer. */
+/** Timeout for reading from a running HAProxy. Short, because a user is waiting. */
 const READ_MS = 3_000;
 
 /** Client for the agent protocol. Agents are not trusted: the size and the fields of every answer are checked. */
@@ -73,7 +73,7 @@ export class AgentClient {
   async state(request: StateRequest, signal: AbortSignal): Promise<AgentState> {
     const query: Record<string, string | number> = {
       plan: Number(request.plan),
-      // Without the digests of all files: an apply reports what the agent lacks.
+      // Skip the file digests: the reply to an apply lists the files that the agent lacks.
       files: 0,
       verify: Number(request.verify ?? false),
       ...(request.health === true && { health: 1 }),

@@ -18,7 +18,7 @@ export interface FleetOptions {
   readonly counts: (session: PodSession) => boolean;
 }
 
-/** The fleet as the core sees it. */
+/** Implements the core's `Fleet` interface, the set of HAProxy pods, on top of their agents. */
 export class AgentFleet implements Fleet {
   readonly #options: FleetOptions;
   /** The last known facts. */
@@ -85,7 +85,7 @@ const LISTED_MS = 2_000;
  */
 const REACHABLE_MS = 300;
 
-/** Used until a pod answers. Nothing is deployed before. */
+/** Placeholder paths until a pod reports its own. Nothing is deployed before then. */
 const UNKNOWN_PATHS = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
 
 /** Orders any text: the version comes from an agent. */

@@ -20,7 +20,7 @@ export interface PollerOptions extends Pick<PluginContext, 'clock' | 'log' | 'me
 
 /** Pauses after requests without an answer, milliseconds. */
 export const PAUSES = { first: 100, most: 5_000 };
-/** Longest long poll while the agent does not know what a new worker runs, milliseconds. The end of that state ends no long poll. */
+/** Long-poll timeout while the agent is still identifying a new worker's config. Short, because finishing that does not wake the poll. */
 const UNSETTLED_MS = 1_000;
 /** Time limit for agents that other pods wait for, milliseconds. Longer than an agent waits for HAProxy. */
 const BRIEF_MS = 10_000;
@@ -78,12 +78,12 @@ export class AgentPoller {
     while (!signal.aborted) {
       try {
         const next = await this.client.state(this.#nextRequest(), signal);
-        // An apply was faster than this answer, or the agent lost its files.
+        // A lower generation means that an apply overtook this response, or that the agent lost its files.
         const isStale = next.generation < (this.state?.generation ?? 0);
         const hasChanged = next.generation > (this.state?.generation ?? Infinity);
         if (isStale) await this.ask(signal);
         else this.#learn(next);
-        // A whole plan takes the agent longer than many applies, so a standby waits for a poll without a change.
+        // Sending a whole plan is expensive for the agent, so a standby replica fetches it only after a poll without changes.
         if (hasChanged && this.#options.standsBy()) this.#isPlanUnread = !this.#recall();
         else await this.learnPlan(signal);
         failures = 0;
@@ -120,7 +120,7 @@ export class AgentPoller {
   async ask(signal: AbortSignal): Promise<AgentState> {
     const before = this.state?.generation ?? 0;
     const state = await this.client.state({ plan: false }, signal);
-    // The answer to an apply was faster. A state from the middle of that apply would cause a reload.
+    // An apply finished meanwhile. Keep its newer state: one captured in the middle of the apply would cause a reload.
     if (this.state !== undefined && this.state.generation > Math.max(before, state.generation))
       return this.state;
     this.knowledge.learn(state);
@@ -179,7 +179,7 @@ export class AgentPoller {
 
   #remember(plan: RenderPlan): void {
     this.knowledge.remember(plan);
-    // The last state may refer to this plan.
+    // Process the agent's last state again, since it may refer to this plan.
     if (this.state !== undefined) this.knowledge.learn(this.state);
   }
 

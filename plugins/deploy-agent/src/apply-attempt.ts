@@ -1,6 +1,6 @@
 import type { Order } from './order.ts';
 
-/** One deployment to one pod, with what its conflicts have revealed so far. */
+/** The state of one deployment to one pod, carried across retries after conflicts. */
 export class ApplyAttempt {
   readonly order: Order;
   readonly missing = new Set<string>();
@@ -10,7 +10,7 @@ export class ApplyAttempt {
   full = false;
   sendAll = false;
   outbid = false;
-  /** Repeats have no prelude: another agent may answer by then. */
+  /** Only the first attempt sends its runtime operations ahead: a retry may reach another agent. */
   isFirst = true;
 
   constructor(order: Order) {

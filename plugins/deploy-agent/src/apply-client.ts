@@ -165,7 +165,7 @@ export class ApplyClient {
     let failures = 0;
     for (let count = 0; count < MAX_ATTEMPTS; count += 1) {
       try {
-        // After the end of a term a new token would belong to the next term.
+        // Stop once leadership is lost: a new fencing token would belong to the next leader term.
         signal.throwIfAborted();
         const reply = await attempt();
         if ('result' in reply) return reply;
@@ -208,7 +208,7 @@ export class ApplyClient {
     const before = this.#accepted;
     const isBase = !attempt.sendAll && before !== undefined && state.applied === before.plan.id;
     const base = isBase && attempt.missing.size === 0 && !poller.knowledge.hasDrifted ? before : undefined;
-    // The agent names what it lacks of a complete set. A pod without any files lacks all of it.
+    // Normally only contents that the agent reported missing are sent. A delta, or a message to an empty pod, includes all of its files.
     const sendsAll = attempt.sendAll || state.applied === null || base !== undefined;
     const loads = attempt.full || order.plan.mode === 'reload';
     const kept = new Set(
@@ -244,7 +244,7 @@ export class ApplyClient {
       attempt.outbid = true;
     }
     await poller.ask(signal);
-    // Only the validation was to be reported, and the pod has another plan by now.
+    // This apply only confirmed a validation, which is obsolete because the pod has another plan by now.
     if (mode === 'noop' && conflict.reason !== 'stale_epoch') return { result: 'noop', reasons };
     // The plan was made for other files, so everything is sent and loaded.
     attempt.full = mode !== 'noop';

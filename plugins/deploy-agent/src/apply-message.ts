@@ -65,7 +65,7 @@ export function applyMessage(options: MessageOptions): ApplyMessage {
   };
 }
 
-/** The chunks outside of the ranges. */
+/** The chunks that `parts` lists by digest, rather than as a range of the previous plan's chunks. */
 function namedChunks(parts: ChunkParts, chunks: readonly PlanChunk[]): PlanChunk[] {
   let at = 0;
   return parts.flatMap((part) => {

@@ -5,7 +5,7 @@ import type { ApplyAnswer } from '@haptic/agent/protocol';
 /** First and longest pause before an address is tried again, milliseconds. The agent tests it, which disturbs nothing. */
 const FIRST_MS = 10_000;
 const LONGEST_MS = 5 * 60_000;
-/** HAProxy stops accepting connections for two seconds when it fails to bind an address that the agent cannot test. */
+/** Backoff multiplier for addresses that the agent cannot test first: a failed bind stops HAProxy accepting connections for two seconds. */
 const UNTESTED_TIMES = 12;
 
 interface Failure {
@@ -30,7 +30,7 @@ export class BindFailures {
     }
   }
 
-  /** The pod runs a plan with these addresses. */
+  /** Clears the failures of addresses that the pod has bound successfully. */
   bound(addresses: readonly string[]): void {
     for (const address of addresses) this.#failures.delete(address);
   }

@@ -32,7 +32,7 @@ export class Confirmations {
     return this.#pending?.signal.aborted === false ? this.#pending.order.rendered.plan.id : undefined;
   }
 
-  /** @param waits Gives the next apply a second to carry the confirmation. */
+  /** @param waits Delays the confirmation by a second, so that the next apply can include it. */
   add(order: Order, signal: AbortSignal, waits = false): void {
     this.#pending = { order, signal, notBefore: this.#options.clock.now() + (waits ? PACE_MS : 0) };
     this.resume();

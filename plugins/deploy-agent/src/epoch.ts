@@ -30,12 +30,12 @@ export class Epoch {
     return this.#last;
   }
 
-  /** Without terms: exceeds an epoch that an agent has seen. */
+  /** Without leader election: raises our epoch above one that an agent has seen. */
   rise(seen: number): void {
     if (isPlausible(seen)) this.#own = Math.max(this.#own, seen + 1);
   }
 
-  /** With terms: exceeds a token for which an agent refused ours. False when this process does not lead any more. */
+  /** With leader election: raises our epoch above the fencing token that an agent reported. False if this process is not the leader. */
   async outbid(seen: Token, signal: AbortSignal): Promise<boolean> {
     const terms = this.#terms();
     if (terms === undefined || !isPlausible(seen.epoch)) return false;
@@ -69,7 +69,7 @@ export class Tokens {
     this.#epoch = epoch;
   }
 
-  /** A token higher than all earlier ones. Without terms the first token also exceeds the epoch that the pod has seen. @throws Cancelled */
+  /** The next fencing token. Without leader election, the first one also exceeds the epoch that the pod has seen. @throws Cancelled */
   next(seen: Token | null): Token {
     if (this.#acceptedIn === 0 && seen !== null) this.#epoch.rise(seen.epoch);
     const token = this.#epoch.next();

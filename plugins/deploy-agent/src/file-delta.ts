@@ -9,10 +9,10 @@ interface FileDelta {
   readonly digest: string;
 }
 
-/** The sum of each plan, from which the sum of the next one is derived. */
+/** Caches the checksum of each plan's files, so that the next plan's checksum can be computed incrementally. */
 const sums = new WeakMap<RenderPlan, FileSetSum>();
 
-/** The first call costs all files of the plan. */
+/** The checksum of a plan's files. A cache miss visits every file entry. */
 function sumOfPlan(plan: RenderPlan): FileSetSum {
   const sum = sums.get(plan) ?? sumOf(plan.files);
   sums.set(plan, sum);

@@ -28,7 +28,7 @@ function entryOf({ plan: { files } }: Rendered, path: string): FileEntry | undef
   return files[low]?.path === path ? files[low] : undefined;
 }
 
-/** The content of a file, which is never joined. */
+/** The content of a file as a list of buffers, to avoid concatenating them. */
 type Pieces = readonly Uint8Array[];
 
 function piecesOf({ files }: Rendered, path: string): Pieces {

@@ -11,7 +11,7 @@ export interface PlanChunk {
 }
 
 interface CutChunk extends PlanChunk {
-  /** Of its first row. */
+  /** The key of the chunk's first row. */
   readonly key: string;
   readonly rows: readonly Row[];
 }
@@ -65,7 +65,7 @@ function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
   return chunks;
 }
 
-/** Whether the former chunk with this index begins at a row, and ends where a new one would. */
+/** Whether `former[index]` can be reused at row `at`: it has the same rows and ends at a chunk boundary. */
 function isAt({ rows, keyOf }: PlanPart, at: number, former: readonly CutChunk[], index: number): boolean {
   const known = former[index]?.rows;
   if (known === undefined || at + known.length > rows.length) return false;
@@ -93,7 +93,7 @@ function isStart(key: string): boolean {
 }
 
 function build({ name, stored }: PlanPart, key: string, rows: readonly Row[]): CutChunk {
-  // The default tables take longer to clear than a chunk to compress, and the result would hold a buffer of 16 KiB.
+  // Small zlib buffers: initialising the default ones takes longer than compressing a chunk, and each result would retain 16 KiB.
   const bytes = gzipSync(JSON.stringify({ name, rows: stored ? rows.map(stored) : rows }), {
     level: 1,
     windowBits: 12,

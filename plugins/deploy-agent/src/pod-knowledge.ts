@@ -40,7 +40,7 @@ export class PodKnowledge {
     return applied !== undefined && !this.#plans.has(applied);
   }
 
-  /** The plan that the worker is in step with. */
+  /** Id of the applied plan, if the running HAProxy worker matches it. */
   get runs(): string | undefined {
     return this.#state?.inStep === true && !this.#drifted ? (this.#state.applied ?? undefined) : undefined;
   }
@@ -56,12 +56,12 @@ export class PodKnowledge {
     this.#loaded = { planId: running, profiles: new Set(Object.keys(plan.profiles)) };
   }
 
-  /** The agent does not answer. */
+  /** Marks the agent as unreachable. */
   lose(): void {
     this.#state = undefined;
   }
 
-  /** Its baseline counts as unknown until `repaired`, so that the next deployment sends and loads everything. */
+  /** Marks the pod as drifted until `repaired`, so that the next deployment sends all files and reloads. */
   drifted(): void {
     this.#drifted = true;
   }

@@ -84,13 +84,13 @@ export class PodSession {
     return this.#poller.knowledge.paths;
   }
 
-  /** A deployment is planned again when this has changed meanwhile. Undefined before the first answer. */
+  /** Fingerprint of the pod's version and paths; a deployment is replanned if it changes. Undefined until the agent first responds. */
   get kind(): string | undefined {
     const { paths, version } = this;
     return paths && JSON.stringify([version, paths.base, paths.workerSocket, this.isPlanUnread]);
   }
 
-  /** The plan that its worker is in step with. */
+  /** Id of the applied plan, if the running HAProxy worker matches it. */
   get runs(): string | undefined {
     return this.#poller.knowledge.runs;
   }
@@ -111,7 +111,7 @@ export class PodSession {
       this.#hasAnswered = true;
       this.#client.learned(state);
       this.#confirmations.resume();
-      // The state may be the same as before, so that the poller reports no change.
+      // Report a pending rollback here, because the poller reports nothing if the agent's state is unchanged.
       if (this.overdue !== undefined) this.#options.changed();
     });
   }
@@ -169,7 +169,7 @@ export class PodSession {
     this.#confirmations.add(order, signal, this.state?.prelude === true);
   }
 
-  /** See `ApplyClient.bindable`. */
+  /** The order without the listeners that this pod recently failed to bind. */
   bindable(order: Order): Order {
     return this.#client.bindable(order);
   }
@@ -190,7 +190,7 @@ export class PodSession {
     this.#rolledBack.add([plan]);
   }
 
-  /** For a new term, which decides anew. */
+  /** Called when a leader term begins: rollbacks of earlier terms do not apply to it. */
   forgetRolledBack(): void {
     this.#rolledBack.clear();
   }

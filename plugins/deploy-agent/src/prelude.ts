@@ -14,7 +14,7 @@ interface PreludeOptions {
   readonly token: Token;
 }
 
-/** The prelude of an apply without a reload. It needs no digest of a file, so its cost does not grow with the files. */
+/** Builds the prelude: the runtime operations of an apply, sent ahead of its files. Needs no file digests, so it is cheap. */
 export function preludeOf({ rendered, before, ops, token }: PreludeOptions): Prelude | undefined {
   const { plan, files } = rendered;
   const { fresh } = replacedFiles(plan.files, before.files);

@@ -108,7 +108,7 @@ function rebuilt(
   return Object.freeze({ ...next, plan: reduced, files: Object.freeze({ entries: reduced.files, read }) });
 }
 
-/** The stamp holds the id of the text, which has a fixed length. */
+/** Replaces the config digest in the stamp section. The digest has a fixed length, so offsets stay valid. */
 function stamped({ section, text }: Piece, before: string, textId: string): string {
   return section.kind === 'stamp' ? text.replace(before, textId) : text;
 }

@@ -50,7 +50,7 @@ export default definePlugin({
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
-        // Takes the model of the render. Another view would repeat the lookups of all routes, here and in the next render.
+        // Use the same store view as the render, whose model is cached. Another view would repeat the lookups of all routes.
         const model = reader.read(previews?.asRendered(input) ?? input);
         return model ? statuses.of(model) : [];
       },

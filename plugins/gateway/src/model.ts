@@ -58,7 +58,7 @@ function modelOf(topology: Topology, lists: TranslatedRoutes, budget: number): M
     ...[...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
     ...gateways.flatMap((gateway) => gatewayWarnings(gateway, topology)),
   ];
-  // Only the status needs it. It is read here because a change of a Service starts a render only if renders look it up.
+  // Only statuses need reachability. It is computed during the render so that a change of a Gateway's Service triggers a new render.
   const reachability = new Map(
     gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
   );

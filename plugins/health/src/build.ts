@@ -4,7 +4,7 @@ import { isAbsolute } from 'node:path';
 import type { ControllerAccess, JudgeBinary, LoadedPlugin } from '@haptic/core/contract';
 import type { BuildFacts } from './options.ts';
 
-/** The body of `/build`. Processes with equal answers judge equally. */
+/** The body of `/build`. Two processes with the same body validate configurations identically. */
 export interface Build extends BuildFacts {
   /** Version of the judge's HAProxy. */
   readonly haproxyVersion: string;

@@ -59,7 +59,7 @@ export class IngressClasses {
     for (const name of withDefault(adoptClasses)) this.#takeovers.set(name, 'adopt');
   }
 
-  /** Equal for classes that decide alike. */
+  /** A cache key: two sets of IngressClasses with the same key select the same Ingresses. */
   get key(): string {
     const classes = [...this.#controllers].map((entry) => JSON.stringify(entry));
     return JSON.stringify([classes.toSorted(), this.#defaults.toSorted(), [...this.#takeovers]]);
@@ -74,7 +74,7 @@ export class IngressClasses {
     return this.#hasOwnClass(ingress) ? undefined : this.#takeovers.get(this.#classOf(ingress) ?? '');
   }
 
-  /** The annotation of haproxytech can choose a class that is served. With another one, the default class decides. */
+  /** The Ingress's class. Falls back to haproxytech's class annotation, but only if that names a class that this controller serves. */
   #classOf(ingress: KubeObject): unknown {
     const name = ingress.metadata.annotations?.[HAPROXYTECH_CLASS];
     const isServed =
@@ -104,7 +104,7 @@ export class IngressClasses {
     return typeof name === 'string' && !this.#controllers.has(name) && nearest(name, names) !== undefined;
   }
 
-  /** Why an Ingress that is not own is not served, and what to do about it. */
+  /** Explains why this controller does not serve an Ingress, and how to fix that. */
   refusal(ingress: KubeObject): Refusal {
     const name = classOf(ingress);
     const shown = quoted(String(name));

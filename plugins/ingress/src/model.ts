@@ -69,7 +69,7 @@ class IngressLists {
 
   readonly #refusals = this.#objects.map((object) => refusalOf(object, this.#classes.value));
   readonly #plain = this.#translated(this.#objects, false).concat(this.#translated(this.#quarantined, true));
-  /** By configuration: the serving one and one under validation take turns. */
+  /** Cached per configuration, because renders alternate between the serving one and one under validation. */
   readonly #annotated = new WeakMap<object, ReturnType<typeof annotatedLists>>();
 
   constructor(options: ClassOptions) {
@@ -80,7 +80,7 @@ class IngressLists {
     const { view, config, settings } = input;
     this.#listeners.setUnlessEqual(this.#listenersOf(settings['ingress']));
     const listeners = this.#listeners.value;
-    // Only the library "ingress" watches them.
+    // This watch exists only if the library "ingress" is enabled.
     const ingresses = optionalWatch(view, 'ingresses');
     if (ingresses === undefined) return { ...NOTHING, listeners };
     this.#objects.set(ingresses.list());
@@ -114,7 +114,7 @@ class IngressLists {
           ? unavailableDestinations
           : new Destinations(object.metadata.namespace ?? '', this.#services, this.#externalNames.value);
         const { routes, warnings } = translate(object, spec, listeners, destinations);
-        // Most changes of a Service leave the routes to it as they are.
+        // Reuse the previous result if it is equal: most Service changes do not affect the routes.
         return orEqual(
           { object, spec, listeners, isQuarantined, routes, warnings },
           before?.listeners === listeners ? before : undefined,

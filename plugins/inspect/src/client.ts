@@ -1,4 +1,4 @@
-/** What a client of a controller needs. It loads none of the code that computes answers. */
+/** Exports for clients of the inspection API. Importing them loads no server-side code. */
 export type { Answers, Questions } from './answers.ts';
 export type { DiffReport } from './diff/diff.ts';
 export type { Diagnosis } from './doctor/diagnosis.ts';
@@ -6,5 +6,5 @@ export type { Step } from './why/trace.ts';
 export { parseRequest } from './why/request.ts';
 export { counted, endingLabel, listed, printable } from './wording.ts';
 
-/** Questions are posted as JSON to this path and their name. */
+/** Clients POST JSON to this prefix followed by the name of the query. */
 export const API_PATH = '/inspect/v1/';

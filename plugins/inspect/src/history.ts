@@ -7,7 +7,7 @@ const NAMED = 5;
 export interface Change {
   /** Milliseconds since the epoch. */
   readonly at: number;
-  /** The first few of `count` changes of objects. */
+  /** The first few changed objects; `count` is the total. */
   readonly objects: readonly string[];
   readonly count: number;
   /** From the change to the answer of the last pod. Absent for a change that was rolled back. */

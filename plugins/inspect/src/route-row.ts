@@ -14,7 +14,7 @@ export interface RouteRow {
   readonly path: string;
   readonly conditions: readonly string[];
   readonly targets: readonly TargetRow[];
-  /** Only names: `why` has the values. */
+  /** Feature names only; `haptic why` shows their values. */
   readonly features: readonly string[];
   readonly object: string;
   readonly rule: number;

@@ -72,7 +72,7 @@ function servedOf({ use, tryUse }: PluginContext, render: Pick<ServedOptions, 'i
   return new Served({ ...render, compiled, files: tryUse(OBJECT_FILES) });
 }
 
-/** Takes objects only. Templates of a client could print the Secrets that the controller watches. */
+/** Previews proposed objects. Templates are not accepted, because they could print the Secrets that the controller watches. */
 async function preview(context: PluginContext, subject: Subject, asked: unknown): Promise<DiffReport> {
   const { objects, text } = parsed(proposedSchema, asked);
   const previews = context.use(PREVIEWS);

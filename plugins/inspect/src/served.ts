@@ -61,7 +61,7 @@ export class Served {
     return hit;
   }
 
-  /** The backend that serves for this name: itself, or a spare one. */
+  /** Finds a backend by name, or the pre-declared spare backend that stands in for it. */
   backend(wanted: string): (Pick<Backend, 'servers'> & { readonly name: string }) | undefined {
     const name = this.lookup('spares', wanted)?.value ?? wanted;
     const backend = this.plan.backends[name];

@@ -12,7 +12,7 @@ export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem'
   /** Findings of the judges. Only for folders: a running controller does not serve refused renders. */
   readonly findings?: readonly Finding[];
   readonly fileProblems?: () => readonly Problem[];
-  /** Absent for folders. */
+  /** Absent when inspecting local files instead of a running controller. */
   readonly live?: Live;
 }
 

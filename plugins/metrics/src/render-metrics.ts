@@ -10,7 +10,7 @@ import {
 
 const CALLERS: readonly Caller[] = ['reconcile', 'admission', 'load-gate', 'promotion'];
 
-/** Whether a render is for the pods, and not just for an answer. */
+/** Whether a render is meant for deployment, rather than only for validation or a preview. */
 function isForPods(caller: Caller): boolean {
   return caller === 'reconcile' || caller === 'promotion';
 }

@@ -18,7 +18,7 @@ export interface State {
 
 /** Measures the current state. Called at each scrape. */
 export function measureState(meter: Meter, { status, fleet, term }: State): void {
-  // Without terms this is the only controller.
+  // Without leader election, this is the only controller and counts as the leader.
   const leads = term?.leader ?? true;
   const pods = fleet?.pods() ?? [];
   meter.gauge(GATE_LATCHED, Number(status.gate?.state === 'latched'));

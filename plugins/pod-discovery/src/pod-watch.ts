@@ -114,7 +114,7 @@ export class PodWatch {
 
   #observe(event: ReflectorEvent): void {
     if (event.type === 'listed') this.#refusal = undefined;
-    // After a refusal the watch begins with a list, so the next list clears it.
+    // The watch lists again after an error, so the next successful list clears `#refusal`.
     else this.#refusal = refusalOf(event.error) ?? this.#refusal;
   }
 

@@ -80,7 +80,7 @@ export class KeptProfiles implements ProfileStore {
     return this.#retention.profiles;
   }
 
-  /** The error because of which `restore` still retries. */
+  /** The last error from reading the stored profiles, while `restore` is retrying. */
   get unread(): Error | undefined {
     return this.#document.unread;
   }

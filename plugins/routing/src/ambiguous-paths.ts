@@ -12,7 +12,7 @@ function treatsPathsAlike({
   route: { host, declaredHost, path, security },
   features,
 }: PreparedRoute): boolean {
-  // More specific hosts may have rules for single paths.
+  // Require an exact host: under a wildcard, more specific hosts may have rules for single paths.
   if (
     security ||
     features?.isClosed ||

@@ -27,7 +27,7 @@ export function backendName(ref: BackendRef): string {
   return `${name}_${digest(JSON.stringify([profile, serverKeywords])).slice(0, 16)}`;
 }
 
-/** Many backends share one object of features. */
+/** Cached per features object, which many backends share. */
 const digestWith = perObject((features: BackendFeatures) =>
   lastResult((profile: string, keywords: readonly string[]) => {
     // A renewed client certificate keeps its backend.

@@ -77,7 +77,7 @@ export class BackendResolver {
   }
 }
 
-/** Many backends share one object of features. */
+/** Cached per features object, which many backends share. */
 const shared = perObject((features: BackendFeatures) => ({
   profile: profileFeatures(features),
   keywords: lastResult((common: readonly string[], ofService: readonly string[]) =>

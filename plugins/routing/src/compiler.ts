@@ -94,7 +94,7 @@ export class RouteCompiler {
     };
   }
 
-  /** Their keys are digests, so entries with equal keys are equal. */
+  /** The entries of one map from all tables. Keys are digests of the content, so duplicate keys can be dropped. */
   #entries(map: 'lists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
     return (map === 'routeIds' ? this.#tables : this.#elaborate)
       .flatMap((table) => table[map])

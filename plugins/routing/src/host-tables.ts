@@ -13,7 +13,7 @@ const securityMark = '!';
 /** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
 interface HostLine {
   readonly tables: readonly Table[];
-  /** Those of `tables` that are parts of other tables. */
+  /** The items of `tables` that are filtered subsets of another table. */
   readonly partial: readonly Table[];
   readonly context: string;
   readonly entry: MapEntry;
@@ -71,7 +71,7 @@ export class HostTables {
     const border = covering.indexOf(owner);
     for (let index = 1; index < covering.length; index += 1) {
       const wider = covering[index]!;
-      // Hosts that are less specific than the listener's own belong to other listeners, but its routes may have declared them.
+      // A host pattern wider than the listener's belongs to another listener, so look only at this listener's routes that declare it.
       const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
       const [table] = this.#wide.get(key);
       const visible = table && this.#cache.visible(table, new Set(mine?.namespaces));

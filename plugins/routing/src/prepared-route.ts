@@ -92,7 +92,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     objects,
     features,
   };
-  // Encoding makes at most nine characters of one, and a rule adds few of its own.
+  // Build the rule only if it could be too long: percent-encoding turns one character into at most nine.
   const mayBeLong = conditions.length > 0 || 9 * (path.value.length + target.tagged.length) > longestRule / 2;
   if (mayBeLong && ruleOf(result).length > longestRule)
     return { problem: 'its conditions are too long together' };

@@ -35,7 +35,7 @@ export function hasOwnErrorFiles({ templateSnippets }: MergedConfig): boolean {
 
 const CONNECTION_RULE = /^[ \t]*tcp-request\s+connection\s+(?:reject|silent-drop|track-sc)/m;
 
-/** Passthrough moves the TLS ports of all hosts to another frontend. One Ingress must not break them by that, or lift their rules. */
+/** Why the operator's snippets rule out TLS passthrough, if they do. It moves all TLS ports to another frontend, which affects every host. */
 export function passthroughObstacle({ templateSnippets: snippets }: MergedConfig): string | undefined {
   if (snippets['frontend-bind-ssl']?.template.includes('passesThrough') === false)
     return 'the replaced snippet "frontend-bind-ssl" does not support passthrough';

@@ -81,7 +81,7 @@ export interface Route {
   readonly conditions: readonly Condition[];
   /** Several targets share the traffic by weight. Without a target, the route answers 500. */
   readonly targets: readonly Target[];
-  /** Invalid features close the route with 503. Those that protect it are the default of `security`. */
+  /** Invalid features make the route answer 503. If any of them restricts access, `security` defaults to true. */
   readonly features?: Features;
   /** Whether the route has an access rule. Its host then answers 400 to ambiguous paths, which could bypass the rule. */
   readonly security?: boolean;

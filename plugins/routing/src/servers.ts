@@ -84,7 +84,7 @@ function candidateOf({ addresses, conditions, targetRef }: Endpoint, port: numbe
   const [address] = addresses;
   if (address === undefined || isIP(address) === 0) return undefined;
   const ready = conditions.ready ?? true;
-  // The API reads an absent "serving" as true; without it only the end of a pod explains why it is not ready.
+  // If `serving` is absent, assume that an unready endpoint still serves only if it is terminating.
   const isEnding = conditions.serving ?? conditions.terminating === true;
   if (!ready && !isEnding) return undefined;
   const pod = targetRef?.kind === 'Pod' ? targetRef.name : undefined;

@@ -18,7 +18,7 @@ function sliceFinder(slices: WatchView): SlicesOf {
   }
 }
 
-/** EndpointSlices, which the functions of lists look up by Service. */
+/** Wraps the EndpointSlice watch so that `List` callbacks can look up slices by Service. */
 export class ServiceSlices {
   readonly #finder = new Input<SlicesOf>();
   #watch: WatchView | undefined;

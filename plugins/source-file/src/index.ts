@@ -80,7 +80,7 @@ async function provideConfig(
   });
 }
 
-/** Errors that end the command are not logged besides. */
+/** Logs errors at debug level, for commands that fail with the same errors and would print them twice. */
 function withoutErrors(log: Log): Log {
   return {
     debug: (fields, message) => log.debug(fields, message),
@@ -130,7 +130,7 @@ export default definePlugin({
   apiVersion: 1,
   options,
   async setup(context, options) {
-    // Without both, another plugin provides the configuration.
+    // With neither `config` nor `libraries`, another plugin provides the configuration.
     if (options.config !== undefined || options.libraries.length > 0) await provideConfig(context, options);
     await provideResources(context, options);
   },

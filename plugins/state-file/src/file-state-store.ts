@@ -31,7 +31,7 @@ async function syncFolder(path: string): Promise<void> {
 async function replaceFile(path: string, text: string): Promise<void> {
   const temporary = `${path}.new`;
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  // Removes the rest of a killed process, and does not follow a link.
+  // Remove a temporary file left by a killed process. With `wx` below, a symlink in its place is never followed.
   await rm(temporary, { force: true });
   try {
     const handle = await open(temporary, 'wx', 0o600);

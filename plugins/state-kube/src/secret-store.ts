@@ -191,7 +191,7 @@ export class SecretStore implements StateStore {
     try {
       const change = { annotations: { [TERM]: mark }, ...(data && { data }) };
       const written = await this.#ask('written', () => this.#send(found, change, signal));
-      // Before any other write, so that a ConfigMap that is found later is newer than the Secret.
+      // Delete the old ConfigMap before any other write, so that one found later is known to be newer than the Secret.
       if (former !== undefined)
         await this.#ask('written', () => this.#former.remove(former, { timeout: TIMEOUT_MS, signal }));
       this.#configMap = undefined;

@@ -2,7 +2,7 @@ import { access, constants, stat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import { describeEnd, type ProcessResult } from './process/run-process.ts';
 
-/** The absolute path of the program. @throws Error with the searched folders and the solution */
+/** The absolute path of the program. @throws Error that lists the searched folders and says how to fix it */
 export async function findBinary(name: string, path = process.env['PATH'] ?? ''): Promise<string> {
   const candidates = name.includes('/')
     ? [resolve(name)]

@@ -44,7 +44,7 @@ export class Staging {
         if (tree !== undefined) this.#idle.push(tree);
         throw error;
       }
-      // The rest is removed with the whole folder, or at the next start.
+      // If this removal fails, the leftovers are removed with the work folder, or at the next start.
       if (tree !== undefined) await rm(tree.path, { recursive: true, force: true }).catch(() => undefined);
       throw new Retry(`cannot stage the files to check in ${root}: ${error.message}`, { cause: error });
     }

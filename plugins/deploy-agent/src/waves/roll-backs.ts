@@ -12,7 +12,7 @@ export function queued(pod: string, reasons: readonly string[], message?: string
   return { pod, result: 'held', reasons, ...(message !== undefined && { message }), durationMs: 0 };
 }
 
-/** Returns pods from a plan that failed validation after its deployment. */
+/** Reverts pods that run a plan which failed validation after it was deployed. */
 export class RollBacks {
   readonly #waves: Waves;
   readonly #log: Log;

@@ -93,7 +93,7 @@ export class Rollout {
     const kinds = new Map(this.#options.registry.sessions.map(({ id, kind }) => [id, kind]));
     await this.#firstAnswers(signal);
     const orders = plans.map((plan): Order => ({ plan, rendered, validated }));
-    // Pods without a reload come first: a pod that runs the plan proves it for the others.
+    // Deploy first to pods that need no reload: once one pod runs the plan, the others need no canary.
     const reloads = ({ plan }: Order): boolean => plan.mode === 'reload';
     const sorted = [...orders.filter((order) => !reloads(order)), ...orders.filter(reloads)];
     await Promise.all(sorted.map(async (order) => outcomes.add(await this.#deploy(order, kinds, signal))));
@@ -276,7 +276,7 @@ export class Rollout {
       this.#waves.abandon(version, trial);
       throw error;
     }
-    // The cause may be outside of the plan, so that the pod recovers by itself.
+    // Keep checking the unhealthy pod: the cause may be unrelated to the plan, and the pod may recover.
     while (this.#waves.isUnhealthy(version, trial.pod) && !signal.aborted) {
       await clock.sleep(RECHECK_MS, signal);
       const problem = await this.#checkHealth(session, settings().waves.soak, before);

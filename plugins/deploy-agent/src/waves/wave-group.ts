@@ -129,7 +129,7 @@ export class WaveGroup {
     if (this.#halt?.pod === pod) this.#halt = undefined;
   }
 
-  /** The result is unknown, so another pod may go first. */
+  /** Ends a canary trial without a result, so that another pod can become the canary. */
   abandon(trial: Trial): void {
     if (this.#trial === trial) this.#trial = undefined;
   }

@@ -9,7 +9,7 @@ export interface WavesOptions {
   readonly settings: () => AgentSettings['waves'];
   /** Pods whose agents answer. */
   readonly members: () => readonly Member[];
-  /** Called when a pod may go, or waits for another reason. */
+  /** Called when a queued pod may be deployed to, or its reason for waiting changes. */
   readonly released: () => void;
 }
 
@@ -71,7 +71,7 @@ export class Waves {
     return trial;
   }
 
-  /** The pod runs its plan already. */
+  /** Removes a pod from the queue because it already runs its plan. */
   leave(pod: string): void {
     this.#queued.delete(pod);
   }
@@ -92,7 +92,7 @@ export class Waves {
     return true;
   }
 
-  /** The health of the pod is unknown, or does not matter any more. */
+  /** Ends a canary trial without a result: the pod's health is unknown or irrelevant. */
   abandon(version: string | undefined, trial: Trial): void {
     this.#group(version).abandon(trial);
     this.recheck();
@@ -123,7 +123,7 @@ export class Waves {
     this.#queued.clear();
   }
 
-  /** Releases pods that may go, or wait for another reason by now. */
+  /** Re-evaluates queued pods, and releases those that may be deployed to or whose reason for waiting has changed. */
   recheck(): void {
     const members = this.#options.members();
     for (const [version, group] of this.#groups) {

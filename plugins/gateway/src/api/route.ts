@@ -141,5 +141,5 @@ export const routeSpec = parents.extend({ hostnames: list(hostname), rules: list
 export type RouteSpec = z.output<typeof routeSpec>;
 
 export const readRoute = specReader(routeSpec);
-/** Also works for routes whose rules cannot be read. */
+/** Parses only `parentRefs`, so it also works for routes with invalid rules. */
 export const readParents = specReader(parents);

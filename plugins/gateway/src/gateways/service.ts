@@ -38,7 +38,7 @@ export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster
     ];
   });
   const live = liveService(gateway, cluster);
-  // A mistake in a Gateway must not cost its address, so the Service keeps its last ports, without endpoints.
+  // If no port of the Gateway is valid, its Service keeps the last ports, without endpoints, so that the address is not lost.
   const servicePorts =
     ports.length > 0 ? ports : (live?.['spec'] as { ports?: JsonObject[] } | undefined)?.ports;
   if (servicePorts === undefined) return [];

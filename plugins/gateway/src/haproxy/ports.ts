@@ -15,7 +15,7 @@ export interface BoundPort {
 
 /** A port with listeners for HTTPS, TLS or TCP. */
 export interface ConnectionPort extends BoundPort {
-  /** Whether connections are routed before, or instead of, their requests. */
+  /** Whether the port routes at the connection level (TCP or SNI), before or instead of HTTP routing. */
   readonly isStream: boolean;
   readonly isTls: boolean;
   readonly https: readonly CrtLine[];

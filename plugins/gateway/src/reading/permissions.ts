@@ -33,7 +33,7 @@ export function mayAttach(
   if (from === 'Same') return name === namespaceOf(owner);
   if (from !== 'Selector' || selector === undefined) return from === 'All';
   const labels = new Map(Object.entries(find(lookups, 'gatewayNamespaces', '', name)?.metadata.labels ?? {}));
-  // Folders rarely have Namespace objects.
+  // Add the label that the API server would set: local manifests rarely include Namespace objects.
   labels.set('kubernetes.io/metadata.name', name);
   return (
     Object.entries(selector.matchLabels).every(([key, value]) => labels.get(key) === value) &&

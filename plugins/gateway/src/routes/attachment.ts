@@ -15,7 +15,7 @@ export interface Place {
   readonly port: Port;
   readonly portKey: string;
   readonly isShared: boolean;
-  /** A TLS listener of the Ingresses reads the same tables. */
+  /** Whether a TLS listener for Ingresses shares this listener's routing tables. */
   readonly hasTlsTwin: boolean;
   /** The port that clients connect to. */
   readonly publicPort: number;

@@ -13,7 +13,7 @@ export interface Effect {
   readonly isClosed?: boolean;
 }
 
-/** Copies of these could smuggle requests. */
+/** Wildcards, and hop-by-hop, framing and host headers. Copying them could enable request smuggling. */
 const CONTROL_HEADER =
   /\*|^(?:content-length|transfer-encoding|te|(?:proxy-)?connection|keep-alive|upgrade|trailer|http2-settings|expect|host|:?authority|proxy-authenticate|proxy-authorization)$/i;
 

@@ -77,7 +77,7 @@ export function httpRule(
   };
 }
 
-/** The compiler drops a route whose match is too long. With access checks, the route closes a wider match instead. */
+/** Strips a route's targets so that it answers 500. An over-long match with access checks is widened, or the compiler would drop it. */
 function closed({ features: _features, ...route }: Route): Route {
   const same = Object.freeze({ ...route, targets: [] });
   if (!route.security || !('problem' in prepareRoute(same))) return same;

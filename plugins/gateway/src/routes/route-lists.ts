@@ -52,7 +52,7 @@ export class RouteLists {
   readonly #warnings = this.#translated.flatMap(({ warnings }) => warnings);
 
   read(topology: Topology): TranslatedRoutes {
-    // Until its first lookup, every change in a watch starts a render.
+    // A dummy lookup in each watch: while a watch has no recorded lookup, every change in it triggers a render.
     for (const name of [...BY_NAME, ...BY_NAMESPACE]) watchOf(topology, name).get('', '');
     this.#topology.set(topology, changedObjects(topology, this.#topology.value));
     for (const { watch, objects, quarantined } of this.#kinds) {
@@ -68,7 +68,7 @@ export class RouteLists {
   }
 }
 
-/** The keys of the lookups that may have another answer. Undefined: all. */
+/** The lookup keys of the objects that changed. Undefined if every lookup must be repeated. */
 function changedObjects(now: Topology, before: Topology | undefined): readonly string[] | undefined {
   if (before === undefined || !sameItems(unkeyed(now), unkeyed(before))) return undefined;
   const keys = [
@@ -78,7 +78,7 @@ function changedObjects(now: Topology, before: Topology | undefined): readonly s
   return keys.every((some) => some !== undefined) ? joined(keys) : undefined;
 }
 
-/** All that lookups without a key depend on. */
+/** The inputs that are not tracked by key. A change of any of them invalidates all lookups. */
 function unkeyed(topology: Topology): readonly unknown[] {
   const { settings, gateways, sockets } = topology;
   const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));

@@ -3,7 +3,7 @@ import { ageOf, Fault, namespaceOf } from '../api/common.ts';
 import type { Stream } from './stream-rule.ts';
 import { warningsOf } from './translate.ts';
 
-/** The oldest routes for connections of each namespace. They are counted apart from its routes for requests. */
+/** Keeps each namespace's oldest TCP, TLS and UDP routes up to the limit. HTTP routes are counted separately. */
 export function withinBudget(
   all: readonly Stream[],
   limit: number,

@@ -6,7 +6,7 @@ import { terminatesTls } from '../gateways/listener.ts';
 import type { Place } from './attachment.ts';
 import type { References } from './references.ts';
 
-/** A route for connections or datagrams. */
+/** A TCPRoute, TLSRoute or UDPRoute attached to one listener. */
 export interface Stream extends Place {
   readonly object: KubeObject;
   /** The share of a target without a backend is dropped. */

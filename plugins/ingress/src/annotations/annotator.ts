@@ -19,7 +19,7 @@ import { ruleRoutes } from './routes/rule-routes.ts';
 import type { Work } from './routes/work.ts';
 import { AnnotationTables } from './tables.ts';
 
-/** An Ingress after its annotations, and those of others on its hosts, took effect. */
+/** An Ingress after applying its own annotations and those of other Ingresses on the same hosts. */
 export interface Annotated {
   readonly plain: PlainIngress;
   /** `plain.routes` itself if no annotation affects the Ingress. */

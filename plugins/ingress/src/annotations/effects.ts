@@ -51,7 +51,7 @@ export class Effects {
     return effect;
   }
 
-  /** Equal only for objects with equal annotations, among those that concern HAPTIC. */
+  /** A cache key made of the object's annotations, ignoring those that HAPTIC does not read. */
   #keyOf(object: KubeObject | undefined): string {
     const annotations = object?.metadata.annotations;
     let key = '';

@@ -42,7 +42,7 @@ class Evaluation<T> {
   readonly #tables: AnnotationTables;
   readonly #texts: Texts;
   readonly #convert: Convert<T>;
-  /** The visited rows and their entries. There are too few for a map to pay. */
+  /** The visited declarations and their results, as parallel arrays: they are too few to justify a Map. */
   readonly #rows: Row[] = [];
   readonly #entries: Evaluated<T>[] = [];
   readonly #isOn = (name: string): boolean => isOn(this.#valueOf(name));
@@ -88,7 +88,7 @@ class Evaluation<T> {
     if (!text && !row.default && row.content.required) {
       entry.problem = { kind: 'invalid', message: `it is required with ${row.needs.find(this.#isOn)}` };
     } else if (text === '') {
-      // Other controllers take an empty value for none, and charts rely on that.
+      // Other controllers treat an empty value as unset, and Helm charts rely on that. It is an error only in HAPTIC's own annotations.
       entry.problem = {
         kind: row.prefix === OWN_PREFIX ? 'invalid' : 'inactive',
         message: 'its value is empty',

@@ -25,7 +25,7 @@ function gravity(outcome: Outcome): number {
   return 2 * Number(reasonOf(outcome) === ANNOTATION_INVALID) + Number(outcome.closes);
 }
 
-/** Admission denies only the invalid ones. A missing Secret may be created a moment after its Ingress. */
+/** The Event reason. Missing objects get their own, which admission allows: a Secret may be created just after its Ingress. */
 function reasonOf({ kind, closes }: Outcome): string {
   if (kind === 'missing') return 'AnnotationObjectMissing';
   return kind === 'invalid' || closes ? ANNOTATION_INVALID : 'AnnotationIgnored';

@@ -4,7 +4,7 @@ import type { SnippetLine } from '../nginx-snippets/line.ts';
 export type Spelling = Readonly<Record<string, string>>;
 
 export type OutcomeKind =
-  /** Clients and pods see the same as with the controller that defined it. */
+  /** The annotation behaves exactly as in the controller that defined it. */
   | 'exact'
   | 'differs'
   /** HAProxy needs no such setting. */
@@ -13,9 +13,9 @@ export type OutcomeKind =
   | 'invalid'
   /** The annotation names a Secret, ConfigMap or Service that does not exist or cannot be used. */
   | 'missing'
-  /** It needs another annotation, or another one wins. */
+  /** The annotation lacks one that it depends on, or is overridden by another. */
   | 'inactive'
-  /** Its prefix is known and its name is not, or its library is off. */
+  /** The annotation has a known prefix but an unknown name, or its library is disabled. */
   | 'unknown';
 
 /** The result of reading one annotation. */
@@ -28,11 +28,11 @@ export interface Outcome {
   /** `default`: from a declaration or from `settings.annotations.defaults`. */
   readonly on: 'ingress' | 'service' | 'default';
   readonly kind: OutcomeKind;
-  /** How it differs, or why it has no effect. Empty for `exact`. */
+  /** How the annotation's behaviour differs, or why it has no effect. Empty for `exact`. */
   readonly message: string;
-  /** Whether the routes answer 503 because of it. */
+  /** Whether this annotation makes the routes answer 503. */
   readonly closes: boolean;
-  /** The annotations of HAPTIC that it stands for. */
+  /** The equivalent HAPTIC annotations. */
   readonly spelling: Spelling;
   /** For an nginx snippet: the result of each directive. */
   readonly lines?: readonly SnippetLine[];

@@ -27,7 +27,7 @@ export function readAnnotations(tables: AnnotationTables, subject: Subject): Rea
   return explained(tables, stepsOf(tables, inputOf(tables, subject), new Context(subject, tables.settings)));
 }
 
-/** What routes need of a reading. `outcomes` has only the problems. */
+/** The part of the parsed annotations that is needed to build routes. `outcomes` has only the problems. */
 export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
 
 export function readEffect(tables: AnnotationTables, input: ReadInput, context: Context): Effect {
@@ -42,7 +42,7 @@ export function readEffect(tables: AnnotationTables, input: ReadInput, context: 
   return { model, closed, outcomes: outcomes.filter(isProblem) };
 }
 
-/** All that a reading depends on, besides its context. */
+/** The inputs for parsing annotations, apart from the `Context`. */
 export interface ReadInput {
   readonly written: readonly Written[];
   readonly dialect: Dialect | undefined;
@@ -82,7 +82,7 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
   }
   const outcomes = [...others, ...revised.values()]
     .filter((outcome) => outcome.on !== 'default' || isProblem(outcome))
-    // The protections of the main Ingress hold for a canary, which therefore needs no Secrets.
+    // A canary uses the access checks of its main Ingress, so a missing Secret of its own does not cause a 503.
     .map((outcome) =>
       model.rules?.canary?.enabled && outcome.kind === 'missing' ? { ...outcome, closes: false } : outcome,
     )

@@ -31,7 +31,7 @@ export interface ReadRule {
   readonly written: IngressPath | undefined;
   readonly service: KubeObject | undefined;
   readonly effect: Effect;
-  /** True for a rule without paths. Its route yields to any other for all paths of the host. */
+  /** True for a rule without paths. Any other catch-all route of the host takes precedence over it. */
   readonly isBare?: boolean;
 }
 
@@ -40,7 +40,7 @@ export interface ReadIngress extends Pick<PlainIngress, 'object' | 'spec' | 'rou
   readonly rules: readonly ReadRule[];
 }
 
-/** Reads the annotations of Ingresses, as the function of a list. */
+/** Parses the annotations of Ingresses. Lookups of other objects are tracked, for use in an incremental `List`. */
 export class Readings {
   readonly #effects: Effects;
   readonly #watches = { Service: new WatchInput(), Secret: new WatchInput(), ConfigMap: new WatchInput() };

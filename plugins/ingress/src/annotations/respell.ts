@@ -17,7 +17,7 @@ export interface Respelt {
 
 const isForeign = (row: Row): boolean => row.content.feature === undefined;
 
-/** What all readings with one dialect begin with. */
+/** Caches the defaults and implied annotations of each dialect (another controller's set of annotations). */
 const basisOf = perObject((tables: AnnotationTables) => {
   const basis = (dialect: Dialect | undefined) => {
     const others = new Set(

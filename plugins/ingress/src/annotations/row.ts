@@ -3,10 +3,10 @@ import { valueParser, type Value } from './value.ts';
 
 export const OWN_PREFIX = 'haproxy-haptic.org/';
 
-/** A declaration, prepared for reading. */
+/** The declaration of one annotation, prepared for parsing its values. */
 export interface Row {
   readonly name: string;
-  /** Its place in the order of names. */
+  /** Index among all declarations, sorted by name. */
   readonly position: number;
   /** Includes the trailing slash. */
   readonly prefix: string;

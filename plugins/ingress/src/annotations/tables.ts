@@ -28,7 +28,7 @@ export class AnnotationTables {
   readonly #byPrefix = new Map<string, Map<string, Row>>();
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
-  /** Rows that have a default or are required, by the name that they need; under '' those that need none. */
+  /** Declarations that are required or have a default, keyed by the annotation that they depend on ('' for none). */
   readonly #followers = new Map<string, Row[]>();
 
   /** @throws Refused for mistakes in declarations and settings */

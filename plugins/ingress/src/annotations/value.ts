@@ -17,7 +17,7 @@ export interface Value {
 export type Sibling = (name: string) => string | undefined;
 
 const LONGEST_VALUE = 65_536;
-/** Half a buffer of HAProxy. */
+/** Maximum length of an item: half of HAProxy's buffer size. */
 const LONGEST_ITEM = 8192;
 const SEPARATORS = { commas: /[,\n]/, blanks: /\s/, lines: /\n/ } as const;
 const LIST_TYPES: Readonly<Record<string, Form['list']>> = { 'cidr-list': 'commas', 'header-map': 'lines' };
@@ -79,7 +79,7 @@ export function valueParser(form: Form): (text: string) => Value {
   });
 }
 
-/** Most values are defaults of a dialect, which come again with every Ingress. */
+/** Caches the last result: most values are defaults, which repeat for every Ingress. */
 function rememberingLast(parse: (text: string) => Value): (text: string) => Value {
   let last: readonly [string, Value] | undefined;
   return (text) => (last = last?.[0] === text ? last : [text, parse(text)])[1];

@@ -22,7 +22,7 @@ export function writtenOn(
     .map((name) => ({ name, value: annotations[name] ?? '', on }));
 }
 
-/** Finds the declarations. Of several annotations for one declaration one is chosen; all others have their outcome. */
+/** Matches annotations to declarations, one for each. Duplicates and unknown annotations are reported in `others`. */
 export function choose(
   tables: AnnotationTables,
   written: readonly Written[],

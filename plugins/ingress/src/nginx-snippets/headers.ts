@@ -11,7 +11,7 @@ const ON_ERRORS = { differs: 'error responses get the header too' };
 
 function editOf(scope: Scope, kind: 'set' | 'add', name: string, written: string): HeaderEdit {
   if (!NAME.test(name)) throw new Untranslatable('needs whole header names, without wildcards or options');
-  // Long policies are often wrapped.
+  // Join the lines: long values such as a Content-Security-Policy are often wrapped.
   const value = scope.variables.text(
     written
       .split(/[\r\n]/)

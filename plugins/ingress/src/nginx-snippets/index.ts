@@ -14,7 +14,7 @@ export type { SnippetPlace } from './scope.ts';
 
 export interface SnippetTranslation {
   readonly rules: readonly Rule[];
-  /** Annotations of HAPTIC for directives that are no rules, without the prefix. */
+  /** HAPTIC annotations (without the prefix) for the directives that do not translate to rules. */
   readonly spelling: Readonly<Record<string, string>>;
   /** One for each directive, nested ones included. */
   readonly lines: readonly SnippetLine[];

@@ -4,6 +4,6 @@ export interface SnippetLine {
   readonly text: string;
   readonly kind: 'exact' | 'differs' | 'unneeded' | 'unsupported';
   readonly message: string;
-  /** It has no translation and may be an access check: the routes must not be served. */
+  /** True if the directive is untranslatable and may be an access check, so the routes must not be served. */
   readonly closes: boolean;
 }

@@ -49,6 +49,6 @@ export const settingTranslators: Readonly<Record<string, Translator>> = {
     if (name.toLowerCase() !== 'x-forwarded-for') spelling['source-header'] = name;
     return TRUSTED;
   },
-  // It has an effect only where its variable is used.
+  // Only check the arguments: this directive takes effect where its variable is used.
   auth_request_set: (directive) => void argumentsOf(directive, 2),
 };

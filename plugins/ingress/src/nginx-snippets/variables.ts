@@ -53,7 +53,7 @@ export class Variables {
       throw new Untranslatable(
         `needs a rewrite or another path of the Ingress: ${variable} steers nginx itself`,
       );
-    // Headers get the last value of a variable, wherever they stand.
+    // In nginx, headers see a variable's final value regardless of their position, so a `set` after a use is untranslatable.
     const wasUsed = this.#used.has(name) || this.#flags.has(name);
     const [value, otherwise] = [this.text(written), this.#values.get(name) ?? ''];
     const isFlag = when.length === 1 && typeof value === 'string' && typeof otherwise === 'string';

@@ -11,7 +11,7 @@ const edit = (object: ObjectRef): string =>
 const secret = (object: ObjectRef): string =>
   `put a valid certificate for the host into the Secret: ${kubectl(object)} create secret tls NAME --cert FILE --key FILE`;
 
-/** By the reason of an Event. */
+/** Severity and suggested fix for each Event reason. */
 const ADVICE = new Map<string, Advice>([
   [
     'ServiceMissing',

@@ -12,7 +12,7 @@ interface View {
   readonly content: (subject: Subject, asked: Asked) => HtmlValue | Promise<HtmlValue>;
   /** Milliseconds between updates. Views that have one are in the menu. */
   readonly interval?: number;
-  /** What its search box finds. */
+  /** Describes what the view's search box searches for. */
   readonly search?: string;
 }
 

@@ -11,7 +11,7 @@ import { answer, type Ending, type Trace } from './trace.ts';
 
 const LONGEST_VALUE = 200;
 
-/** Features whose answer depends on more than the request. */
+/** Caveats for features whose outcome cannot be predicted from the request alone. */
 const UNDECIDED: Readonly<Record<string, string>> = {
   rules: 'one of the rules of the route may answer first',
   limits: 'a client above the limits is refused',
@@ -39,7 +39,7 @@ export function noteFeatures(trace: Trace, route: Route, target: Target): Featur
     : { ...route.features, ...target.features };
 }
 
-/** The answers that come before the redirect to https. */
+/** The response of a feature that HAProxy evaluates before the HTTPS redirect, if one applies. */
 export function earlyAnswer(
   trace: Trace,
   { plainOnly, appRoot, maxBody, cors, redirect }: Features,

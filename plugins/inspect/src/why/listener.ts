@@ -4,7 +4,7 @@ import type { Served } from '../served.ts';
 import { listed } from '../wording.ts';
 import type { Trace } from './trace.ts';
 
-/** Where requests of one scheme arrive. */
+/** A listener that accepts either HTTP or HTTPS requests. */
 export interface Entrance extends Pick<SourcePort, 'portKey' | 'numbers' | 'crtList'> {
   readonly text: string;
   /** Absent for a listener of the settings. */

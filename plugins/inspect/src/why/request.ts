@@ -24,7 +24,7 @@ export const requestSchema = z.object({
       ]),
     )
     .max(200),
-  /** A port key, where scheme and port leave a choice. */
+  /** Selects a listener by its port key, if several match the scheme and port. */
   listener: name.optional(),
   /** Whether the client shows a valid certificate. */
   clientCertificate: z.boolean().optional(),

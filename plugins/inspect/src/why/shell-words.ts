@@ -1,6 +1,6 @@
 import { Refused } from '@haptic/core/contract';
 
-/** A text field turns the line break after a backslash into a blank. */
+/** One shell token. A backslash and blank between words is a line continuation that was pasted into a single-line field. */
 const PART = /\\\r?\n|(\s+(?:\\ +)?)|\$'((?:[^'\\]|\\.)*)'|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|(.)/gs;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 

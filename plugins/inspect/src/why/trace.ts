@@ -35,7 +35,7 @@ export class Trace {
   /** The header Host as the maps spell it. */
   readonly host: string;
   readonly sni: string;
-  /** As the client sent it. */
+  /** The request path as the client sent it. */
   readonly path: string;
   readonly query: string;
   readonly regexes = new Regexes();
@@ -92,7 +92,7 @@ function plainName(name: string): string {
   return name.toLowerCase().replace(/\.+$/, '');
 }
 
-/** An answer of HAProxy itself to all such requests. */
+/** An outcome in which HAProxy itself responds to every matching request. */
 export function answer(status: number, text: string): Ending {
   return { percent: 100, status, text };
 }

@@ -12,7 +12,7 @@ import { answer, type Ending, type Trace } from './trace.ts';
 /** The ACL `ambiguous` of the base library. */
 const AMBIGUOUS = /[;\\]|%(?:00|2[DEF]|3\d|4[1-9A-F]|5[\dACF]|6[1-9A-F]|7[\dAE])|%(?![\dA-F]{2})/;
 
-/** Takes the steps of the frontend of the shipped libraries over the rendered maps. Tests compare both on the wire. */
+/** Simulates the shipped frontend rules on the rendered maps. Tests compare the result with a real HAProxy. */
 export function walk(trace: Trace): readonly Ending[] {
   const { request } = trace;
   const entrance = entranceOf(trace);

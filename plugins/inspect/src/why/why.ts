@@ -9,7 +9,7 @@ import { answer, Trace, type Ending, type Step } from './trace.ts';
 import { walk } from './walk.ts';
 
 const MOST_PROBLEMS = 10;
-/** If the request has a backend, these Events are about other paths of its object. */
+/** Event reasons that concern a single backend. If the request found its backend, they are about other paths. */
 const OF_ONE_BACKEND = new Set(['ServiceMissing', 'PortMissing', 'BackendUnsupported', 'BackendNotFound']);
 
 export interface WhyReport {
@@ -22,7 +22,7 @@ export interface WhyReport {
   readonly hints: readonly string[];
   /** Why the real answer may be another one. */
   readonly doubts: readonly string[];
-  /** Empty for folders. */
+  /** The result of checking each running pod. Empty when inspecting local files. */
   readonly pods: readonly PodCheck[];
 }
 

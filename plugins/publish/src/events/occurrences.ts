@@ -62,7 +62,7 @@ export interface EventMemory {
   keep(told: readonly string[]): void;
 }
 
-/** Upper bound; the next leader repeats what exceeds it. */
+/** Maximum number of stored Event digests. The next leader emits Events beyond it again. */
 const MOST_KEPT = 3_000;
 
 export function latest(told: Iterable<string>): readonly string[] {

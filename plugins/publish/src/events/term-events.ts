@@ -47,7 +47,7 @@ export class TermEvents {
   #held: Standing = new Map();
   /** Digests of written Events about lasting conditions; undefined until they are read from the state. */
   #written: Set<string> | undefined;
-  /** Lasting conditions that the recorder has or the server refused. */
+  /** Digests of Events that are queued in the recorder or were refused by the API server. */
   #queued = new Set<string>();
   #refusals: Refusals;
   #unwritten = 0;
@@ -214,7 +214,7 @@ export class TermEvents {
   }
 }
 
-/** Most warnings of a release are those of the one before. */
+/** Caches each warning's digest and Event, since most warnings carry over from one render to the next. */
 const descriptions = new WeakMap<PlannedEvent, readonly [digest: string, Occurrence]>();
 
 function described(event: PlannedEvent): readonly [string, Occurrence] {

@@ -16,7 +16,7 @@ interface Options
 
 /** The pace of writes in milliseconds. */
 const PACE_MS = 100;
-/** Resources carry traffic, so they follow the live objects without waiting for a release. */
+/** Interval for syncing plugins' resources, such as Gateway Services. Traffic depends on them, so they do not wait for a deployment. */
 const FOLLOW_MS = 1_000;
 /** The longest time that an unwritable object, such as one beyond a tenant's quota, delays the others. */
 const LONGEST_RETRY_MS = 3_000;
@@ -80,7 +80,7 @@ export function pluginResources(options: Options): Writer<ConfigVersion> {
         .map((one) => input && one.resources(input))
         .filter((list) => list !== undefined);
       if (input === undefined || lists.length > 0) pass.lookAgainAt(clock.now() + FOLLOW_MS);
-      // Without its library the controller has no right to delete a plugin's resources.
+      // No plugin manages resources in this configuration. Skip the clean-up too: the controller lacks the RBAC rights for it.
       if (lists.length === 0) return;
       const versions = new Map(
         lists.flat().map(({ object, live }) => [object, live?.metadata.resourceVersion]),

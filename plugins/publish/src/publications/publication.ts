@@ -33,9 +33,9 @@ export interface PluginResource {
 
 /** What a plugin writes to the cluster. Both functions are pure. */
 export interface Publication {
-  /** @param input Of the last render that all judges passed. */
+  /** The statuses to write. @param input The input of the last render that passed validation. */
   statuses(input: RenderInput): readonly PluginStatus[];
-  /** Undefined if the configuration has no use for them. @param input The live objects, also while renders are refused. */
+  /** The objects to apply; undefined if the configuration disables them. @param input The live state, even while renders are refused. */
   resources(input: RenderInput): readonly PluginResource[] | undefined;
 }
 

@@ -47,7 +47,7 @@ export class StatusWriter {
 
   /** @throws Later if objects could not be written */
   async write(statuses: readonly PluginStatus[], { signal, thorough, lookAgainAt }: Pass): Promise<void> {
-    // A failed complete check is repeated. It then continues, so that one object does not cause lists of all others.
+    // A retried resync continues where it stopped, so that one failing object does not cause all others to be listed again.
     if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
     const due: PluginStatus[] = [];
     await inSlices(statuses, (status) => {
@@ -136,7 +136,7 @@ export class StatusWriter {
 
   /** The fields to write; undefined if the object has them. */
   #changes(status: PluginStatus, live: KubeObject): object | undefined {
-    // The store ignores a generation that restores the spec which it has.
+    // Use the live generation if the specs are equal: the store skips updates with an unchanged spec, so its generation may lag.
     const { generation = 0 } = (isDeepStrictEqual(live['spec'], status.object['spec']) ? live : status.object)
       .metadata;
     const before = (live['status'] ?? {}) as Readonly<Record<string, unknown>>;

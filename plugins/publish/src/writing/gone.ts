@@ -1,8 +1,8 @@
 import type { Pass } from './writer.ts';
 
 /**
- * Objects of this installation that were deleted. While a late request may create one again, it is kept, and checked once more when none
- * can be pending.
+ * Tracks objects that this installation deleted. A delayed API request could recreate one, so each is remembered and checked
+ * once more when no such request can be pending.
  */
 export class Gone {
   readonly #keys = new Set<string>();

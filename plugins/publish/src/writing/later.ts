@@ -1,9 +1,7 @@
 import { Retry } from '@haptic/core/contract';
 import { apiErrorOf } from '@haptic/kube';
 
-/**
- * Something remains to be done. Unlike with other temporary failures, the outcome of each request is known, unless `cause` says otherwise.
- */
+/** Asks for another pass because work remains. Unlike with other retries, no request has an unknown outcome, unless `cause` says so. */
 export class Later extends Retry {
   readonly unanswered: boolean;
 

@@ -155,7 +155,7 @@ export class Writer<T> {
     const wake = new AbortController();
     this.#wake = wake;
     await this.#options.clock.sleep(ms, wake.signal).catch(() => undefined);
-    // The release that ends the wait may be on its way to the pods, which comes first.
+    // Yield to the event loop, so that the deployment that woke this writer is sent to the pods first.
     if (wake.signal.aborted) await turn();
     return !wake.signal.aborted && !signal.aborted;
   }

@@ -86,7 +86,7 @@ export function mapChanges<T, U>({ removed, added }: Changes<T>, map: (item: T) 
   return { removed: removed.map(map), added: added.map(map) };
 }
 
-/** Arguments of a call take room on the stack. */
+/** Limit for spread arguments in one call, to avoid a stack overflow. */
 const MOST_ARGUMENTS = 2_000;
 
 /** Like `flat`, which is many times slower for long lists. A single list is not copied. */

@@ -26,7 +26,7 @@ import { layOut } from './sections.ts';
 import { assignSpareBackends, SPARES_MAP } from './spare-backends.ts';
 import { encoded } from './text-facts.ts';
 
-/* The functions of a render are made outside of `assemble`, so that they keep neither the memo nor earlier plans alive. */
+/** These closures are created outside `assemble`, so that they do not keep its cache or earlier plans in memory. */
 
 function reader(parts: readonly FilePart[], declared: DeclaredFiles): Contents['piecesOf'] {
   return (path) => {

@@ -17,7 +17,7 @@ export interface BuiltProfile extends BuiltSection {
   readonly base: string;
 }
 
-/** A profile without the provenance, which its first user gives it. */
+/** A profile (a `defaults` section shared by backends) without provenance, which comes from the first backend that uses it. */
 export interface SharedProfile extends TextFacts {
   readonly name: string;
   readonly text: string;

@@ -20,7 +20,7 @@ export interface CrtIndex {
   readonly filters: Table<string>;
 }
 
-/** Stands for names that are not known here: those in the certificate of a line without filters, and what a negative filter leaves. */
+/** Placeholder for unknown server names: those of a crt-list line with no SNI filter or with a negative one. */
 const UNCLEAR = '';
 
 function filtersOf({ sni }: CrtListLine): readonly string[] {

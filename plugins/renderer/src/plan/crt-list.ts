@@ -34,7 +34,7 @@ const FORMAT = lineFormat(({ certificate, sni }) => sni[0] ?? certificate, textO
 
 export interface BuiltCrtList {
   readonly declared: readonly CrtLineDeclaration[];
-  /** The certificates among which those of all lines were found. */
+  /** The declared certificates that the lines were checked against. */
   readonly certificates: DeclaredFiles['certificateRows'];
   readonly record: CrtList;
   readonly text: LineText;

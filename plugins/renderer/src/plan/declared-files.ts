@@ -17,7 +17,7 @@ type DigestRows = Table<PlanRows['certificates'][number]>;
 
 /** Certificates, CA files and plain files. */
 export interface DeclaredFiles extends Pick<RenderOutput, 'files' | 'certificates'> {
-  /** By index of `files` and `certificates`. */
+  /** Parallel to `files`, as `builtCertificates` is to `certificates`. */
   readonly builtFiles: readonly Declared[];
   readonly builtCertificates: readonly Declared[];
   readonly byPath: Table<Declared>;
@@ -66,7 +66,7 @@ function declareFile(file: FileDeclaration, problems: Problems): Declared {
   const text = file.kind === 'ca' ? normalizePem(file.text) : file.text;
   const fault = file.kind === 'ca' ? pemRefusal(text) : undefined;
   if (fault !== undefined) problems.add(file.provenance, `CA file "${file.name}" ${fault}`);
-  // Agents of all releases know these kinds. The path tells ticket keys apart.
+  // Use only file kinds that older agents know. TLS ticket keys are recognised by their path.
   const kind = file.kind === 'ca' ? 'ca' : 'file';
   return declare({ ...file, kind, text, path: filePath(file.kind, file.name) }, problems);
 }

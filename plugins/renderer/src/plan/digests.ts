@@ -17,7 +17,7 @@ export interface FilesDigest {
 export const NO_FILES: FilesDigest = { entries: [], chunks: [], digest: digestOfAll([]) };
 
 const FILES: Chunking<FileEntry, Digest> = {
-  // Not by digest: thousands of Secrets may hold the same certificate.
+  // Chunk boundaries depend on the path, not the digest: thousands of Secrets may hold the same certificate.
   ends: ({ path }) => isOneIn(32, path),
   build: (entries) =>
     digestOfAll(

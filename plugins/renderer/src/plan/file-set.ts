@@ -42,7 +42,7 @@ function joinedBytes(pieces: readonly Uint8Array[]): Uint8Array {
 /** The contents of a file set. */
 export interface Contents {
   readonly main: MainText;
-  /** Of all other files; undefined for an unknown path. */
+  /** The content of any file other than the main configuration; undefined for an unknown path. */
   readonly piecesOf: (path: string) => readonly Uint8Array[] | undefined;
 }
 
@@ -68,7 +68,7 @@ export function fileSet(others: readonly FileEntry[], contents: Contents): FileS
       return bytes.get(path)!;
     },
   };
-  // Not enumerable, so that a copy with another `read` does not inherit them.
+  // These properties are not enumerable, so a copy that overrides `read` does not inherit stale contents.
   return Object.freeze(
     Object.defineProperties(files, { pieces: { value: pieces }, [CONTENTS]: { value: contents } }),
   );

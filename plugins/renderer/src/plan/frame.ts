@@ -10,7 +10,7 @@ import { samePiece } from './same-declaration.ts';
 export interface Frame {
   readonly cores: ReadonlyMap<Piece, BuiltCore>;
   readonly defaults: DefaultsByName;
-  /** Of the proxies in core sections. */
+  /** Names of the proxies that the core sections declare. */
   readonly names: readonly string[];
   readonly digest: Digest;
   /** Sections `named defaults …`, and the piece before which they are written. */

@@ -8,7 +8,7 @@ import { stampSection } from './stamp.ts';
 import { encoded } from './text-facts.ts';
 
 interface Written {
-  /** Over the digests of the sections. */
+  /** Hash of the digests of this chunk's sections. */
   readonly digest: Digest;
   readonly length: number;
   readonly built: readonly BuiltSection[];
@@ -18,11 +18,11 @@ interface Written {
 
 /** The main configuration. Its text is never joined unless a reader asks for it. */
 export interface MainText {
-  /** Without the stamp. */
+  /** All sections except the stamp, the first section, which holds the digest of the others. */
   readonly built: readonly BuiltSection[];
   readonly chunks: readonly Chunk<Written>[];
   readonly textId: Digest;
-  /** With the stamp. */
+  /** All sections, including the stamp. */
   readonly sections: readonly Section[];
   readonly pieces: () => readonly Uint8Array[];
   readonly entry: FileEntry;
@@ -76,7 +76,7 @@ export function mainText(built: readonly BuiltSection[], known?: MainText): Main
     before,
     mapSplices(afterStamp, before, ({ section }) => section),
   ).with(0, stamp.section);
-  // A section may have changed only in its provenance.
+  // Reuse the previous file if its text is unchanged, as when only a section's provenance changed.
   const { pieces, entry } = known?.textId === textId ? known : fileOf(stamp.text, chunks);
   return { built, chunks, textId, sections, pieces, entry };
 }

@@ -26,7 +26,7 @@ function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers 
   return users;
 }
 
-/** Reads all backends only if a profile gets another first user. */
+/** Finds the first backend that uses each profile. Scans all backends only if one of these has changed. */
 export function firstUsers(
   built: readonly (BuiltSection | undefined)[],
   { removed, added }: Changes<BuiltBackend>,

@@ -45,7 +45,7 @@ export interface ProfileUse {
 
 const uses = new WeakMap<RenderPlan, ProfileUse>();
 
-/** For the maker of a plan, who knows the facts without that pass. */
+/** Caches a plan's profile usage, which the plan's builder already knows, to avoid scanning the plan later. */
 export function noteProfileUse(plan: RenderPlan, use: ProfileUse): void {
   uses.set(plan, use);
 }

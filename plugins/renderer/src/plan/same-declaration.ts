@@ -60,7 +60,7 @@ export const PIECES: Equality<Piece> = {
   same: samePiece,
 };
 
-/* The following ones ignore the provenance: no result contains it, and lines are located in the latest declarations. */
+/** The comparisons below ignore provenance: cached results do not contain it, and lines are located in the latest declarations. */
 
 export const ENTRIES: Equality<EntryDeclaration> = {
   keyOf: ({ key }) => key,

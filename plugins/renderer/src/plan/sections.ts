@@ -28,7 +28,7 @@ type Built = BuiltCore | BuiltBackend | undefined;
 /** A layout with its sources. */
 export interface LaidOut extends Layout {
   readonly pieces: readonly Piece[];
-  /** By index of `pieces`. */
+  /** The built section for each item of `pieces`, at the same index. */
   readonly built: readonly Built[];
   readonly frame: Frame;
   /** In the order of `rows`. */

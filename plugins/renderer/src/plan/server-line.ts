@@ -15,7 +15,7 @@ interface Keywords {
   readonly words: readonly string[];
   readonly text: string;
   readonly refused: string | undefined;
-  /** Why a server with them cannot be added at run time. */
+  /** Why a server with these keywords cannot be added at run time. */
   readonly reason: string | undefined;
 }
 
@@ -23,7 +23,7 @@ function keywordFault(word: string): string | undefined {
   return word === '' ? 'is empty' : refusal(word);
 }
 
-/** Most servers have the keywords of the one before them. */
+/** Caches the last result: consecutive servers usually have the same keywords. */
 let last: Keywords | undefined;
 
 export function keywordsOf({ keywords }: Server): Keywords {

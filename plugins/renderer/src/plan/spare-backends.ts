@@ -96,7 +96,7 @@ function slotsOf(
 
 type Row = Layout['rows'][number];
 
-/** Backends that differ in no way that needs a slot. */
+/** Compares backends while ignoring changes, such as of servers, that need no spare backend. */
 const LOADED: Equality<Row> = {
   keyOf: keyOfRow,
   same: ([name, a], [other, b]) =>

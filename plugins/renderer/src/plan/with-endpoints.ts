@@ -41,7 +41,7 @@ function contentsIn({ plan, files }: Rendered): Contents {
   return { main: mainText(built.slice(1)), piecesOf: (path) => [files.read(path)] };
 }
 
-/** The earlier list, in which wanted items of the next one replace those of the same key. */
+/** Copies `before`, replacing each item by its counterpart in `next` where `isWanted` accepts the change. */
 function takenFrom<T>(
   before: readonly T[],
   next: readonly T[],

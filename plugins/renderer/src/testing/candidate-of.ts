@@ -57,7 +57,7 @@ function renderedFiles(files: Readonly<Record<string, string>>): Rendered {
   return { plan, files: { entries, read }, locate: () => undefined };
 }
 
-/** What a judge gets, made of given objects and files. */
+/** Builds the input of a validator from the given objects and files. */
 export function candidateOf({ objects = {}, files = {}, settings = {} }: CandidateParts = {}): Candidate {
   const fixtures = { ...NO_OBJECTS, ...objects };
   const config = templateConfig({ main: 'global\n', settings, fixtures });

@@ -22,7 +22,7 @@ export interface ServedCertificate extends CrtLines {
   readonly ocsp: boolean;
 }
 
-/** The functions are the same objects in each render, and read only inputs and groups of lists. */
+/** Input of `CertificateTable`. Its callbacks must keep their identity across renders and read only tracked state (`Input`, `Groups`). */
 export interface CertificatesToServe {
   readonly claims: readonly CertificateClaim[];
   readonly secrets: WatchView;
@@ -30,7 +30,7 @@ export interface CertificatesToServe {
   /** `controller.budgets.certificates` */
   readonly budget: number | undefined;
   readonly ocsp: OcspSetting;
-  /** Undefined if every namespace may. */
+  /** Whether a namespace may supply a host's certificate. Undefined if there is no restriction. */
   readonly mayServe: MayServe | undefined;
   readonly ruleHosts: HostsBelow;
   readonly hostOptions: ReadonlyMap<string, HandshakeOptions>;
@@ -56,7 +56,7 @@ export class CertificateTable {
   readonly #ocsp = new Input<OcspSetting>();
   readonly #mayServe = new Input<MayServe | undefined>();
   readonly #ruleHosts = new Input<HostsBelow>();
-  /** The time. It counts as changed when a certificate has expired. */
+  /** The current time. Dependent lists are recomputed only when a certificate has expired. */
   readonly #clock = new Input<{ now: number; nextExpiry: number } | undefined>();
   readonly #below: HostsBelow = (wildcard) => this.#ruleHosts.value(wildcard);
 
@@ -65,7 +65,7 @@ export class CertificateTable {
     const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
     return judgeClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
   });
-  // A renewal changes no candidate, and so nothing from here to the crt-list.
+  // A certificate renewal keeps its `Candidate` object, so the lists from here to the crt-list are not recomputed.
   readonly #allowed = withinCertificateBudget(
     this.#judged.map(({ valid }) => valid?.candidate),
     this.#budget,

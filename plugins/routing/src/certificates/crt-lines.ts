@@ -19,7 +19,7 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 export interface CrtLines {
   /** Its hosts, by line. `!a.shop.test` excepts a host from the wildcard of the same line. */
   readonly lines: readonly (readonly string[])[];
-  /** By line. */
+  /** The TLS options for each item of `lines`. */
   readonly options: readonly HandshakeOptions[];
 }
 
@@ -54,7 +54,7 @@ export class CrtList {
   readonly #below: Groups<string, Use>;
 
   constructor({ assigned, winners }: Assignment, exceptionsOf: ExceptionsOf, ruleHosts: HostsBelow) {
-    // The options of a wildcard are not for hosts with rules of their own.
+    // A host with rules of its own does not inherit the TLS options of its wildcard.
     const exempt = this.#given
       .flatMap(([host]) => (isWildcard(host) ? ruleHosts(host) : NONE))
       .map((host): HostOptions => [host, NO_OPTIONS]);

@@ -8,7 +8,7 @@ import { hostName, isOnSharedListener } from './rule-hosts.ts';
 
 const STRICTNESS = ['any', 'optional', 'required'];
 
-/** Returns a function that changes routes. The same route gives the same object, as the compiler needs it. */
+/** Returns a function that applies `change` to a route. Results are cached, because the compiler compares routes by identity. */
 function changing(change: Partial<Route>): (route: Route) => Route {
   const changed = new WeakMap<Route, Route>();
   return (route) => {

@@ -9,9 +9,9 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;
-  /** Hosts for which this claim brings the certificate. */
+  /** The hosts for which this claim's certificate was chosen. */
   readonly hosts: readonly SecureHost[];
-  /** All hosts of the claim that have its certificate, also those for which another claim with the same Secret brings it. */
+  /** All hosts of the claim that are served its certificate, even through another claim on the same Secret. */
   readonly secured: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
 }

@@ -64,7 +64,7 @@ function pemOf(data: unknown, key: string): string | { readonly problem: string 
     const text = atob(value).replaceAll('\r\n', '\n');
     if (!/[^\n -~]/.test(text)) return text;
   } catch {
-    // No base64: a folder may hold anything.
+    // Invalid base64: Secrets read from local files are not validated by an API server.
   }
   return { problem: `"${key}" is no PEM text` };
 }

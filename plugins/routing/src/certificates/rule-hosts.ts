@@ -24,7 +24,7 @@ export function hostName(host: HostPattern): string {
 /** Finds the hosts with rules that a wildcard covers, itself included. */
 export type HostsBelow = (wildcard: string) => readonly string[];
 
-/** The hosts with rules in force, for the functions of lists. */
+/** Indexes the hosts that have served rules, for lookups from `List` callbacks. */
 export class RuleHosts {
   readonly tables = new ListInput<Table>();
   readonly #byHost = this.tables

@@ -183,11 +183,11 @@ export interface ExternalAuth {
   readonly maxBody?: number;
   /** Headers of a 2xx that the server gets. The client's own headers of these names are removed, except for `*` alone. */
   readonly copyHeaders?: readonly string[];
-  /** Further such headers, under another name. */
+  /** Like `copyHeaders`, but each header is passed on under another name. */
   readonly renameHeaders?: readonly { readonly from: string; readonly to: string }[];
   /** If set, the client gets every refusal with its status, body and these headers; if empty, a plain 403. Otherwise only 401 and 403 are refusals. */
   readonly refusalHeaders?: readonly string[];
-  /** For all other answers, and for none. The defaults are 500 and 503. */
+  /** Status for the client if the auth service gives an unexpected response (default 500) or none (default 503). */
   readonly errorStatus?: number;
   /** The location of a 302 that replaces 401, or with `refusalHeaders` every refusal. */
   readonly signIn?: Text;

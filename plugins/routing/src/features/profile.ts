@@ -9,7 +9,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
-  /** The handshake, which verifies the SNI, proves none of these names. */
+  /** True if the server's subjectAltNames need a separate check, because verifying the SNI name proves none of them. */
   readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }

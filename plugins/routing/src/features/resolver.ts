@@ -26,7 +26,7 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly callTimeout: number;
   /** `settings.ssl.redirect.port`, or 443 without that library. */
   readonly httpsPort: number;
-  /** Whether the frontend counts bodies of unknown length for routes, instead of a second pass. */
+  /** Whether the frontend itself limits the size of bodies of unknown length, which avoids a second pass through HAProxy. */
   readonly countsInFrontend: boolean;
   readonly hasOwnErrorFiles: boolean;
 }
@@ -86,7 +86,7 @@ export class FeatureResolver {
   readonly #entries = this.#routes.map(credentialEntries);
   readonly #programs = this.#routes.flatMap(programEntries).unique(({ key }) => key);
   readonly #users = this.#entriesOf('users');
-  // These become lines of the configuration, where another order would cause a reload.
+  // Sorted, because these entries become lines of haproxy.cfg, where a change of order would cause a reload.
   readonly #userlist = this.#entriesOf('userlist').toSorted(byKey);
   readonly #authorities = this.#entriesOf('authorities').toSorted(byKey);
   readonly #certificates = this.#entriesOf('certificates').toSorted(byKey);

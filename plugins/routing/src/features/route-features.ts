@@ -13,7 +13,7 @@ export interface RouteFeatures {
   /** The route answers 503. */
   readonly isClosed: boolean;
   readonly protects: boolean;
-  /** By target. */
+  /** The compiled features of each target of the route. */
   readonly compiled: readonly (CompiledFeatures | undefined)[];
 }
 
@@ -118,8 +118,8 @@ function timeout(milliseconds: number): number {
 }
 
 /**
- * Whether requests pass HAProxy twice. Only so can it limit the time of all attempts together, replace its own errors, and run a
- * filter for a backend that was added at run time.
+ * Whether requests must pass through HAProxy twice. That is the only way to limit the total time of all retries, to replace
+ * HAProxy's own errors, or to run a filter for a backend that was added at run time.
  */
 function needsRelay(
   { timeouts, bandwidth, errorService, errorPages }: Features,

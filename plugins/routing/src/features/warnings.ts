@@ -58,7 +58,7 @@ export function warningsOf(
   ];
 }
 
-/** For a replaced frontend that lacks the rules of features. */
+/** Warns that a route answers 503 because the operator's custom frontend does not include the rules for features. */
 export function notIncludedWarning({ route, features }: PreparedRoute): readonly RouteWarning[] {
   if (features?.compiled.some((one) => one !== undefined) !== true) return [];
   const message = `${describeRoute(route)} answers 503: the frontend does not include "frontend-routed-*"`;

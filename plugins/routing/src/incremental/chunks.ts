@@ -23,12 +23,12 @@ export function difference<T>(before: readonly T[], now: readonly T[]): Differen
   return { start, removed: before.slice(start, former), added: now.slice(start, present) };
 }
 
-/** Of a list that runs parallel to the former one, the items in the range. */
+/** The items of `list` at the indexes that the difference removes. `list` is parallel to the old list. */
 export function removedOf<T>(list: readonly T[], { start, removed }: Difference<unknown>): readonly T[] {
   return list.slice(start, start + removed.length);
 }
 
-/** Calls take only so many arguments. */
+/** Limit for spread arguments in one call, to avoid a stack overflow. */
 const MOST_ARGUMENTS = 10_000;
 
 /** As `toSpliced`, for any number of items. */

@@ -15,7 +15,7 @@ const [SHORTEST, USUAL] = [8, 32];
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
 
-/** An array of `ofChunks` often becomes the input of other lists, which then need not compare its items. */
+/** Remembers the chunks of each array that `ofChunks` built, so that a list which gets it as input need not compare its items. */
 const made = new WeakMap<readonly unknown[], Flat<unknown>>();
 
 /** Keeps the array of `before` if the items are the same. */

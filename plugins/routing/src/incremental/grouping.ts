@@ -1,13 +1,13 @@
 import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
-/** Turns several items of a group into fewer, at least one. It runs for each chunk, and again for those results together. */
+/** Reduces a group's items to fewer, at least one. Applied to each chunk, then to the combined results. */
 export type Reduce<T> = (items: readonly T[]) => readonly T[];
 
 interface Group<K, T> {
   readonly key: K;
   items: readonly T[];
-  /** The parts with its items, in their order, and its items in each. */
+  /** The input chunks that contain items of this group, in order. `pieces` has the group's items from each. */
   parts: readonly Grouped<K, T>[];
   pieces: Chunks<T>;
 }
@@ -38,7 +38,7 @@ export class Grouping<K, T> {
     return this.#groups.get(key)?.items ?? NONE;
   }
 
-  /** The items of each group. They are the same array while they stay. */
+  /** The items of each group. An unchanged group keeps the same array. */
   output(): Chunks<readonly T[]> {
     return this.#parts.output();
   }
@@ -85,7 +85,7 @@ export class Grouping<K, T> {
   }
 }
 
-/** The items that some groups have in a part. */
+/** Collects the items of one chunk that belong to each of the given groups. */
 function piecesOf<K, T>(part: Grouped<K, T>, groups: readonly Group<K, T>[]): Map<Group<K, T>, readonly T[]> {
   const pieces = new Map<Group<K, T>, T[]>();
   for (const group of groups) pieces.set(group, []);

@@ -4,7 +4,7 @@ import { changes, Source } from './reads.ts';
 
 const whole = <S>(state: S): S => state;
 
-/** A value that the functions of lists may read. It must be set before the first read. */
+/** A tracked value: `List` callbacks that read it run again when it changes. It must be set before the first read. */
 export class Input<S> {
   #state!: S;
   readonly #source = new Source(() => this.#state);
@@ -25,7 +25,7 @@ export class Input<S> {
     changes.count += 1;
   }
 
-  /** For plain data that each render makes anew. */
+  /** Like `set`, but ignores a deeply equal value. For plain data that each render recreates. */
   setUnlessEqual(state: S): void {
     if (!isDeepStrictEqual(state, this.#state)) this.set(state);
   }
@@ -45,7 +45,7 @@ export function changedKeys(
   return now === before ? [] : before && now?.changedSince?.(before)?.map(keyOf);
 }
 
-/** A watch in which the functions of lists look up objects by name. */
+/** Wraps a watch so that `List` callbacks can look up objects by name, and run again when those objects change. */
 export class WatchInput {
   readonly #watch = new Input<WatchView | undefined>();
 

@@ -59,7 +59,7 @@ export class Mapping<T, V, U> {
     return this.#parts.output();
   }
 
-  /** A part that has read a changed key is checked as a whole. */
+  /** The ranges to recompute: the changed items, and every whole chunk that depends on a changed key. */
   #editsOf(changes: readonly Change<T, Results<T, V>>[]): readonly Edit<T, V>[] {
     const { changed } = this.#reader;
     const doubtful = changed ? this.#byKey.find(changed) : new Set(this.#parts.all);
@@ -70,7 +70,7 @@ export class Mapping<T, V, U> {
     return edits;
   }
 
-  /** Items that stay, also in another part, keep their values while their reads hold. */
+  /** Computes the values of the edited ranges. A known item, even a moved one, keeps its value if its dependencies are unchanged. */
   #resultsOf(edits: readonly Edit<T, V>[]): readonly Pick<Results<T, V>, 'values' | 'reads'>[] {
     const indexOf = finder(joined(edits.map(({ range }) => range.removed)));
     const knownValues = joined(edits.map(({ part, range }) => removedOf(part.values, range)));

@@ -1,7 +1,7 @@
 import { sameItems } from '../same-items.ts';
 import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
 
-/** What a step keeps for one chunk of its input. A part outlives the changes of its chunk, and parts never change their order. */
+/** The state that a list operation keeps for one chunk of its input. It survives edits of the chunk; parts are never reordered. */
 export interface Part {
   position: number;
 }
@@ -9,7 +9,7 @@ export interface Part {
 /** The position of a part that is new or has ended. */
 export const NOWHERE = -1;
 
-/** The new chunk of a part; empty if the part ends. */
+/** The new items of a part; empty if the part is removed. */
 export interface Change<T, P> {
   readonly part: P;
   readonly items: readonly T[];

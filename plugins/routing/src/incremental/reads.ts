@@ -4,7 +4,7 @@ import { NONE } from './chunks.ts';
 /** Counts the changes of all inputs. A list that was updated at this count is current. */
 export const changes = { count: 0 };
 
-/** A question that was asked for one item of a list. Its result holds while the answer stays. */
+/** A recorded dependency of one list item. The item's cached value is valid while `question` still returns `answer`. */
 export interface Read {
   readonly source: Source<unknown>;
   readonly key: unknown;
@@ -12,12 +12,12 @@ export interface Read {
   readonly answer: unknown;
 }
 
-/** With more changed keys than this, all questions are asked again. */
+/** With more changed keys than this, all dependencies are checked again. */
 const MOST_KEYS = 2000;
 
 let active: Reader | undefined;
 
-/** Records what the function of one list reads, and learns which of it has changed. */
+/** Records the dependencies of one list's callback, and collects the keys that have changed since. */
 export class Reader {
   readonly sources = new Set<Source<unknown>>();
   /** Undefined: any key may have changed. */
@@ -63,7 +63,7 @@ export function isSameAnswer(a: unknown, b: unknown): boolean {
   return a === b || (Array.isArray(a) && Array.isArray(b) && sameItems(a, b));
 }
 
-/** A state that the functions of lists may depend on. */
+/** State that `List` callbacks can depend on. It notifies their readers of changes. */
 export class Source<S> {
   /** The state, brought up to date. The call is not recorded. */
   readonly current: () => S;
@@ -87,7 +87,7 @@ export class Source<S> {
     return answer;
   }
 
-  /** @param keys Those of the questions that may have another answer. Undefined: all. */
+  /** Notifies all readers of a change. @param keys The changed keys; undefined if any may have changed. */
   announce(keys: readonly unknown[] | undefined): void {
     for (const reader of this.#readers) {
       const { changed } = reader;

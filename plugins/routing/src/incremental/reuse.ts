@@ -43,7 +43,7 @@ export function listCopier(): <T extends object>(members: T) => T {
 
 const FIXTURES = {};
 
-/** One state for the views of each store, and one for all others. So a validation test does not empty the lists of a cluster. */
+/** Keeps separate state for each store, and one for test fixtures, so that a validation test does not evict the cluster's cache. */
 export function perStore<T>(create: () => T): (view: StoreView) => T {
   const stateOf = perObject(create);
   return ({ store = FIXTURES }) => stateOf(store);

@@ -50,7 +50,7 @@ export class WatchFeed {
   #secrets: SecretChoice | undefined;
   /** Objects whose Secrets are not read yet. */
   readonly #waiting: WaitingObjects;
-  /** State of the store after the last call. */
+  /** What this feed last delivered to the store. */
   #sinkHas: 'nothing' | 'objects' | 'not served' = 'nothing';
 
   constructor(parts: FeedOptions) {

@@ -157,7 +157,7 @@ export class FileConfig {
     const { log } = this.#options;
     try {
       this.#sources = this.#assemble();
-      // A warning, so that a log without information messages shows the end of the error, too.
+      // Logged as a warning, so that the recovery is visible even when info messages are off.
       if (this.#refused !== undefined) log.warn({}, 'the config set is complete again');
       this.#refused = undefined;
       return true;

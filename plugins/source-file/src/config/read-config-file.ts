@@ -140,6 +140,6 @@ export function readConfigFile(
     }
   });
   if (problems.length > 0) throw new Refused(problems);
-  // Half of a configuration is often valid, so every change counts as one that may have lost content.
+  // A half-written configuration is often valid, so treat every change as possibly truncated.
   return { value, problems, isSmaller: true };
 }

@@ -17,8 +17,8 @@ function groupOf({ apiVersion, apiVersions }: JsonObject): string | undefined {
 }
 
 /**
- * The name of an operator's source for which a shipped library is left out: one that their library defines differently, or a watch that
- * their config has for another API group. Other names of a config override as usual.
+ * The name in an operator's source that clashes with a shipped library, which is then left out. A clash is a name that their
+ * library defines differently, or a watch that their config has for another API group. Other names override as usual.
  */
 export function yieldsTo(shipped: ConfigSource, own: ConfigSource): string | undefined {
   if (!YIELDING.has(shipped.name)) return undefined;

@@ -140,8 +140,8 @@ export class TrackedFile<T> {
   }
 
   /**
-   * A program that writes the file in place may be in the middle of it. Content is only taken away, and only called broken, when
-   * the file has come to rest and no program has it open for writing.
+   * Whether a program may still be writing the file. Lost content and errors are accepted only after the file has stopped
+   * changing and no program has it open for writing.
    */
   async #isUnfinished(stats: BigIntStats, { parsed, isCut }: Draft<T>): Promise<boolean> {
     const isIncomplete =
@@ -164,7 +164,7 @@ export class TrackedFile<T> {
     return true;
   }
 
-  /** The program may have written the rest and closed the file while it was looked for. */
+  /** Detects a writer that finished and closed the file during the scan for open files. */
   async #hasChangedSince(stats: BigIntStats): Promise<boolean> {
     if (this.#value === undefined) return false;
     const now = await stat(this.#path, { bigint: true }).catch(() => undefined);
@@ -188,7 +188,7 @@ export class TrackedFile<T> {
     if (before === now) return false;
     const { log } = this.#options;
     const fields = { path: this.#path, problem: now };
-    // A warning, so that a log without information messages shows the end of the error, too.
+    // Logged as a warning, so that the recovery is visible even when info messages are off.
     if (now === '') log.warn({ path: this.#path }, 'file is valid again');
     else if (value === undefined) log.error(fields, 'file is refused, its last good content stays');
     else log.error(fields, 'part of a file is refused, its last good content stays; the rest is used');

@@ -118,7 +118,7 @@ export class FileResources implements ResourceSource, ObjectFiles {
     }
   }
 
-  /** Fills a watch, unless the sink has it already and it is the same. */
+  /** Sends all objects of a watch to the sink, unless the watch's definition is unchanged. */
   #fill(name: string, watch: WatchContent, sink: StoreSink, before: Subscription | undefined): Watched {
     const definition = JSON.stringify(watch);
     const kept = before?.watches.get(name);

@@ -70,7 +70,7 @@ export const refusalChecks: Readonly<Record<string, Check>> = {
   },
 };
 
-/** Needs the time after which the validator gives up. */
+/** Checks for requests that stop halfway. They need the option `stallMs`. */
 export const stallChecks: Readonly<Record<string, Check>> = {
   'says that a request timed out that stops halfway, and closes': async (session) => {
     using peer = await session.connect();

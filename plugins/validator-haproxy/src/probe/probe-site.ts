@@ -36,7 +36,7 @@ export interface SiteParts {
   readonly folder: string;
   readonly ports: readonly HeldPort[];
   readonly standIn: StandIn;
-  /** Called when the site is gone. */
+  /** Called after this test HAProxy has been disposed. */
   readonly disposed: () => void;
 }
 

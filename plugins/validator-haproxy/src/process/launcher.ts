@@ -72,7 +72,7 @@ export class Launcher {
   #start(): ChildProcess {
     const child = fork(PROGRAM, [], {
       execArgv: NODE_FLAGS,
-      // Hides tokens and proxies.
+      // An empty environment keeps tokens and proxy settings from the child process.
       env: {},
       cwd: '/',
       // Keeps Ctrl-C in a terminal away from the launcher.

@@ -18,7 +18,7 @@ function unusable({ kind, metadata }: KubeObject, why: string): BadValue {
   return new BadValue(`${kind} ${metadata.namespace}/${metadata.name} cannot be used: ${why}`, 'missing');
 }
 
-/** Many Ingresses may name one Secret. */
+/** Caches `read` per Secret, since many Ingresses may refer to the same one. */
 function oncePerSecret<T>(read: (secret: KubeObject) => T): (secret: KubeObject) => T {
   const results = new WeakMap<KubeObject, T>();
   return (secret) => results.get(secret) ?? results.set(secret, read(secret)).get(secret)!;

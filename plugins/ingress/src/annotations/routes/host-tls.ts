@@ -3,7 +3,7 @@ import type { ReadRule } from '../readings.ts';
 import type { AnnotationTables } from '../tables.ts';
 import { hostName, isCanary } from './hosts.ts';
 
-/** What the annotations ask of the handshakes, for each host by the rule for `/` or else the first one. */
+/** The TLS settings of each host, from the annotations of its rule for `/`, or else of its first rule. */
 export function hostTlsOf(
   rules: readonly ReadRule[],
   routes: readonly Route[],

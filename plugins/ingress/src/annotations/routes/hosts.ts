@@ -53,7 +53,7 @@ interface HostIndex {
   get(name: string): Host | undefined;
 }
 
-/** Answers what annotations need to know of the other Ingresses, for the functions of lists. */
+/** Indexes Ingress rules by host, for annotations that depend on other Ingresses of the same host. */
 export class Hosts {
   readonly #options: HostOptions;
   /** Hosts with rules that affect other rules: canaries, aliases, `host-regex` or `host-rules`. Most clusters have few. */

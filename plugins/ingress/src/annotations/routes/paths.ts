@@ -20,7 +20,7 @@ export function pathOf(rule: ReadRule, isRegexHost: boolean, { ask, warn }: Work
   const type = isRegexHost ? 'host-regex' : annotatedType(rule);
   if (type === undefined || type === 'prefix') return path;
   if (type === 'exact') return { kind: 'exact', value };
-  // As a prefix it matches the same requests, and needs no search.
+  // The path `/` matches every request either way, and a prefix is cheaper than a regex.
   if (value === '/') return { kind: 'prefix', value };
   const isRegex = type !== 'begin' && valueTypes['regex']!.parse(value) !== undefined;
   if (type !== 'begin' && !isRegex)

@@ -27,7 +27,7 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
   return authRule === undefined ? features : askingRule(features, authRule, rule, work);
 }
 
-/** The compiler checks each object of features once, and most rules with one model have the same path. */
+/** Caches the last result per model, so that rules with the same path share one features object, which is validated only once. */
 const lastRewritten = perObject((model: Model) =>
   lastResult((written: string, kind: PathPattern['kind'], value: string) =>
     withRewrite(model, written, { kind, value }),
@@ -126,7 +126,7 @@ function askingRule(features: Features, path: string, { route }: ReadRule, { ask
   return { ...features, externalAuth: { ...externalAuth, to: { backend: to.backend, uri } } };
 }
 
-/** The compiler checks each object of features once, and most rules have the same path. */
+/** Caches the last result, so that rules with the same cookie path share one features object, which is validated only once. */
 const lastWithCookie = new WeakMap<
   BackendFeatures,
   { readonly key: string; readonly features: BackendFeatures }
@@ -138,7 +138,7 @@ export function backendFeaturesOf(
 ): BackendFeatures | undefined {
   const { backend, rules: { cookie: options } = {} } = model;
   if (backend?.cookie === undefined || options === undefined) return backend;
-  // Of a regular expression, the segments before its first special character.
+  // The cookie path. For a regex path, use the segments before the first special character.
   const path = route.path.value.replace(/\/[^/]*?(?:[^\w/.~-]|\.[*+]).*$/s, '') || '/';
   const domains = options.domainsOfRules
     ? [...new Set(ingress.routes.flatMap(({ host }) => (host.kind === 'exact' ? host.name : [])))]

@@ -14,7 +14,7 @@ function snippet(place: SnippetPlace): Syntax {
   return ({ text }, _, context) => {
     const { rules, spelling, lines } = translateSnippet(text, place, constantsOf(text, context));
     const verdict = verdictOf(lines);
-    // The translation answers 503 too, so that a migrated Ingress does not lose an access check.
+    // Translate to "respond 503", so that a migrated Ingress fails closed instead of losing an access check.
     if (verdict.closes)
       return new Translated({ [place === 'server' ? 'host-rules' : 'rules']: 'respond 503' }, verdict);
     const written = place === 'auth' ? headerLines(rules) : writeRules(rules);
@@ -39,7 +39,7 @@ function headerLines(rules: readonly Rule[]): string {
     .join('\n');
 }
 
-/** Looks at the Ingress only if the text asks for it, so that equal snippets share one reading. */
+/** Values of nginx variables such as `$namespace`. Reads the Ingress only if the snippet uses them, so other results stay shareable. */
 function constantsOf(text: string, context: Context): Record<string, string> {
   if (!/\$\{?(namespace|ingress_name|service_)/.test(text)) return {};
   const { ingress, service } = context.subject;

@@ -59,7 +59,7 @@ export function linesBeforeEquals(lists: CrtLists): readonly LineBeforeEqual[] {
   });
 }
 
-/** A renewal leaves the lines the same object. */
+/** Cached per array of lines, which stays the same object when a certificate is renewed. */
 const known = new WeakMap<readonly CrtListLine[], readonly LineBeforeEqual[]>();
 
 function beforeEqualsIn(lines: readonly CrtListLine[]): readonly LineBeforeEqual[] {

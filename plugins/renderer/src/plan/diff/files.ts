@@ -95,7 +95,7 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
   const { layer, match } = next;
   const reason = `map_changed:${map}`;
   const deferred = isReadLater(before);
-  // Beside paths, a whole key counts as the longest prefix: it may restrict the access to them.
+  // In the path layer, exact-match keys rank as the longest prefix (added first, removed last), since they may restrict access.
   const whole = layer === 'path' ? Number.MAX_SAFE_INTEGER : 0;
   const rank = (key: string): number => (match === 'beg' ? key.length : whole);
   const changes = differingEntries(next, before);

@@ -98,7 +98,7 @@ function isKept(next: Backend, before: Backend): boolean {
   );
 }
 
-/** Whether a spare backend changed its user without being free in between. */
+/** Whether a spare backend passed directly from standing in for one backend to another. */
 function isHandedOver({ spareFor: next = '' }: Backend, { spareFor: before = '' }: Backend): boolean {
   return next !== before && next !== '' && before !== '';
 }

@@ -50,7 +50,7 @@ function settings(backend: string, next: Server, before: Server): ServerSettings
 type Compared = {
   readonly steps: Steps;
   readonly backend: string;
-  /** Why the worker cannot change the servers at run time; undefined if it can. */
+  /** True if the worker cannot change the servers at run time. */
   readonly fixed: boolean;
   /** Whether the next plan has no servers for the backend. */
   readonly emptied: boolean;

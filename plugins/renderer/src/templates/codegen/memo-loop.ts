@@ -1,7 +1,7 @@
 import type { ForNode, MemoNode } from '../syntax/nodes.ts';
 import { checkOutput } from './text-writer.ts';
 
-/** The memo that is the whole body of a loop, and has the item among its keys. */
+/** Returns the `{% memo %}` block if it is the loop's whole body and has the loop variable among its keys. */
 export function memoOfItem({ names, body }: ForNode): MemoNode | undefined {
   const [memo] = body;
   if (names.length !== 1 || body.length !== 1 || memo?.kind !== 'memo') return undefined;
@@ -9,7 +9,7 @@ export function memoOfItem({ names, body }: ForNode): MemoNode | undefined {
   return keys.has(names[0]!.name) && !keys.has('loop') ? memo : undefined;
 }
 
-/** Hands the result of the memo to the loop, which writes all results at its end. */
+/** Generates code that records the memoised result of one iteration. The loop writes all results at its end. */
 export function addTurn(id: string, kept: string): string {
   return `m${id}.add(l${id}[i${id}], ${kept});`;
 }
@@ -23,7 +23,7 @@ interface Loop {
   readonly isText: boolean;
 }
 
-/** Makes the code of a loop run only for items without a result; see `MemoLoop`. */
+/** Wraps a loop's code so that it runs only for items without a cached result; see `MemoLoop`. */
 export function overMissingItems(turns: string, { id, key, site, isText }: Loop): string {
   const end = `rt.memo.endLoop(k${id}, m${id}, ${site});`;
   return `if (n${id} > 0) { const k${id} = ${key}, m${id} = rt.memo.loop(k${id}, l${id});

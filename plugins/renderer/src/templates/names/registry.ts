@@ -35,8 +35,8 @@ export interface NameRegistry extends TemplateNames {
 }
 
 /**
- * Names that operators may have used before HAPTIC did. Their plugins, macros and variables take these over. The shipped meaning stays
- * available with `$` before the name, which is how the shipped libraries write it.
+ * Built-in names that an operator's plugins, macros and variables may override, because they may predate the built-in.
+ * The built-in stays available as `$name`, which the shipped libraries use.
  */
 export const YIELDING_NAMES: ReadonlySet<string> = new Set(['byteCount', 'gateway']);
 
@@ -96,7 +96,7 @@ class Names implements NameRegistry {
     this.ofPlugins.add(helper.name);
   }
 
-  /** Without a check, for the built-in helpers. */
+  /** Registers a helper without validating it. Plugins go through `helper`, which validates first. */
   add(helper: TemplateHelper | EffectHelper): void {
     this.#claim(helper.name);
     this.#set(this.helpers, helper);

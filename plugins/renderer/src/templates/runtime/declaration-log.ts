@@ -27,7 +27,7 @@ export interface Kept {
 export class DeclarationLog {
   readonly runs: Run[] = [];
   readonly #rt: StepCounter & { steps: number };
-  /** Runs that may still grow: no mark and no reused run lies after them. */
+  /** The batches that new declarations are appended to. Setting a mark or reusing a cached batch closes them. */
   #open: Map<Run['list'], unknown[]> | undefined;
   #written = 0;
 

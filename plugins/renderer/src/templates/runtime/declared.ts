@@ -26,7 +26,7 @@ export function merged(runs: readonly Run[]): readonly Run[] {
 const RUNS = Symbol('runs');
 type WithRuns = RenderOutput & { readonly [RUNS]?: ReturnType<typeof byList> };
 
-/** The assembly reads these lists by file, so they are joined only for other readers. */
+/** A getter that concatenates a list on first use. Plan assembly reads the per-file lists and never needs it. */
 function joinedOnUse(list: ListName): PropertyDescriptor {
   const known = new WeakMap<WithRuns, readonly unknown[]>();
   return {

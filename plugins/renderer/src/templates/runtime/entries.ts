@@ -15,7 +15,7 @@ export interface EntryList {
   /** `MUTABLE` stands for an item that is not frozen, which is read again in each render. */
   readonly items: readonly unknown[];
   readonly entries: readonly EntryDeclaration[];
-  /** Of all keys and values. */
+  /** Total length of all keys and values. */
   readonly length: number;
 }
 

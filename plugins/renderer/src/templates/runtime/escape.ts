@@ -75,7 +75,7 @@ export function quoted(value: string): string {
   return `"${double(value)}"`;
 }
 
-/** Where HAProxy reads a log-format. */
+/** Escapes `%` for arguments that HAProxy parses as a log-format. */
 export function percent(value: string): string {
   return value.replaceAll('%', '%%');
 }
@@ -89,7 +89,7 @@ export function noPercent(value: string, site: number): string {
   );
 }
 
-/** The value between the level-2 quotes of an argument of a sample expression. */
+/** Escapes a value for use inside the inner quotes of a sample expression's argument. */
 export function argumentBody(value: string): string {
   return value.replace(/[\\"]/g, '\\$&');
 }

@@ -36,7 +36,7 @@ function withoutLineEnd(text: string): string {
 
 type Unit = (rt: Runtime, site: number) => Generator<undefined, string | undefined, undefined>;
 
-/** Puts a memo around a snippet that reads only constants. In a block with objects each call would need a result of its own. */
+/** Memoises a snippet that reads only constants. Not inside a block tied to Kubernetes objects, where each result differs. */
 function remembered(unit: Unit): Unit {
   const key = [unit];
   return function* (rt, site) {

@@ -9,7 +9,7 @@ export interface LoopResults {
   readonly turns: readonly Turn[];
   readonly chunks: readonly Chunk<Kept>[];
   readonly all: Kept;
-  /** Number of turns that have run in all renders. */
+  /** Number of loop iterations executed over all renders. */
   readonly made: number;
 }
 
@@ -45,7 +45,7 @@ export class MemoLoop {
   readonly #known: LoopResults;
   readonly #items: readonly unknown[];
   readonly #edits: readonly Splice<unknown>[];
-  /** Of removed items, which may only have moved, and of added ones. */
+  /** Results by item, for added items and for removed ones, which may only have moved. */
   readonly #turns = new Map<unknown, Turn>();
   readonly #log: DeclarationLog;
   readonly #start: Mark;
@@ -64,7 +64,7 @@ export class MemoLoop {
     this.missing = changesIn(this.#edits).added.filter((item) => !this.#turns.has(asKey(item)));
   }
 
-  /** Takes the result of the body. The turn of the loop is one more step. */
+  /** Records the body's result for one item. The iteration itself counts as one more step. */
   add(item: unknown, { text, runs, written, steps }: Kept): void {
     const endsChunk = ++this.#made % CHUNK_LENGTH === 0;
     this.#turns.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });

@@ -32,8 +32,7 @@ function functionArg(args: readonly unknown[], site: number): Callback {
   throw new SiteError(site, `argument 1 of "{}" is ${kindOf(value)}, expected a function: item => …`);
 }
 
-/** Checks the length before the text is built. */
-/** Without the third argument that JavaScript passes: the list itself. */
+/** Wraps a callback so that it gets only the item and index, not the list that JavaScript passes as a third argument. */
 function itemFunction(args: readonly unknown[], site: number): (item: unknown, index: number) => unknown {
   const call = functionArg(args, site);
   return (item, index) => call(item, index);

@@ -28,7 +28,7 @@ export interface TextReport {
 }
 
 export interface Printed {
-  /** Statements that append to `o`; `x` is free to use, `w` is the mode's own. */
+  /** Generated statements that append to the output `o`. `x` is a scratch variable, and `w` is reserved for the text mode. */
   readonly code: string;
   readonly state: TextState;
 }
