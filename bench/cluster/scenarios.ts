@@ -69,7 +69,7 @@ export async function annotatedChange(sites: Sites, sample: number): Promise<Sam
 export function moveEndpoints({ pod }: Sites): AsyncDisposable {
   let moving = Promise.resolve();
   const move = (): Promise<void> => pod.startNext().then(() => pod.write());
-  const timer = setInterval(() => (moving = moving.then(move)), 100);
+  const timer = setInterval(() => void (moving = moving.then(move)), 100);
   return {
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
