@@ -77,7 +77,7 @@ async function annotationsOf(
   return Object.fromEntries(await Promise.all(entries));
 }
 
-/** Gives a URL outside the cluster the port of its stand-in. An address becomes a name, so that no request leaves the machine. */
+/** Points an external URL at its local mock. IP addresses become `address.test`, so that requests stay local. */
 async function localUrl(url: string, pods: Pods): Promise<string> {
   const [, scheme, host, rest] =
     /^\s*(https?):\/\/(?:[^/@]*@)?(\[.*?\]|[\w.-]+)(?::\d+)?(.*)$/is.exec(url) ?? [];

@@ -40,7 +40,7 @@ export interface DraftSubject {
   readonly basis: Basis;
   /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
-  /** Quarantined objects that are rendered again to validate them. */
+  /** Quarantine entries to validate again: those in `retry`, and edited objects that need not wait. */
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the objects of a quarantine retry, which runs beside the reconciles. */
   readonly retry: ReadonlySet<string>;

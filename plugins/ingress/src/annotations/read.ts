@@ -73,7 +73,7 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
     const respelt = own.get(entry.row.name);
     if (chosen.has(entry.row.name)) inheritMissing(entry, evaluated);
     if (entry.problem) blame(tables, entry, respelt, revised);
-    // `haptic migrate` writes these annotations. It must keep invalid access checks, and those whose Secret it has not read.
+    // `haptic migrate` prints `spelling`. It keeps valid annotations, invalid access checks, and those that name an unread Secret.
     const stays =
       !entry.problem ||
       entry.problem.kind === 'missing' ||

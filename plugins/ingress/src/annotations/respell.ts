@@ -38,8 +38,8 @@ const basisOf = perObject((tables: AnnotationTables) => {
 });
 
 /**
- * Translates annotations into those of HAPTIC, by their full names. Where several mean the same one, this order decides: HAPTIC's own,
- * those of the dialect, other ones, defaults. Lines, such as headers, add up.
+ * Translates annotations into those of HAPTIC, by full name. Precedence: HAPTIC's own, the dialect's, other controllers', defaults.
+ * Translated lists of lines, such as headers, are joined. HAPTIC's own replace them, except for rules, which are appended.
  */
 export function respell(
   tables: AnnotationTables,

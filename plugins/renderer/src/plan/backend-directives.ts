@@ -33,7 +33,7 @@ const inherited: ReadonlySet<string> = new Set([
   'unique-id-header',
 ]);
 
-/** Options that are inherited and effective. */
+/** `option` keywords that work when a backend that is added at run time inherits them from `defaults`. */
 const inheritedOptions: ReadonlySet<string> = new Set([
   'abortonclose',
   'allbackups',

@@ -15,7 +15,7 @@ export interface Change<T, P> {
   readonly items: readonly T[];
 }
 
-/** The parts of one step, and the chunk of output of each. */
+/** Keeps one list operation's state and output for each chunk of its input. */
 export class Parts<T, P extends Part, U> {
   all: readonly P[] = NONE;
   readonly #create: () => P;
