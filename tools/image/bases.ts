@@ -2,6 +2,7 @@ import { execa } from 'execa';
 import { createHash } from 'node:crypto';
 import { chmod, copyFile, cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import type { Run } from '../cache/command.ts';
 import { unpackPackages } from '../debian/unpack.ts';
 import { installDirectory, installedBinary } from '../haproxy/cache.ts';
@@ -54,7 +55,7 @@ export async function makeBases(run: Run, store: ImageStore, branch: string): Pr
     {
       name: `${LIBRARY}/node:24-slim`,
       dockerfile: 'node.Dockerfile',
-      versions: [process.version],
+      versions: [process.version, ...getCACertificates('extra')],
       fill: fillNode,
     },
     {
@@ -111,12 +112,14 @@ async function fillNode(folder: string): Promise<void> {
   await cp(npm, join(folder, 'lib/node_modules/npm'), { recursive: true });
   await symlink('../lib/node_modules/npm/bin/npm-cli.js', join(folder, 'bin/npm'));
 
-  const settings: string[] = [];
+  // Without `cafile`, npm trusts the authorities of Node.js, which include those of NODE_EXTRA_CA_CERTS.
+  await writeFile(join(folder, 'etc/registry.pem'), getCACertificates().join('\n'));
+  const settings = ['cafile=/usr/local/etc/registry.pem'];
   for (const name of npmSettings) {
     const value = await npmOutput(['config', 'get', name]);
     if (value === '' || value === 'null' || value === 'undefined') continue;
     if (name === 'cafile') await copyFile(value, join(folder, 'etc/registry.pem'));
-    settings.push(name === 'cafile' ? 'cafile=/usr/local/etc/registry.pem' : `${name}=${value}`);
+    else settings.push(`${name}=${value}`);
   }
   await writeFile(join(folder, 'etc/npmrc'), `${settings.join('\n')}\n`);
 }
