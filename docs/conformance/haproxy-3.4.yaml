@@ -1,14 +1,14 @@
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-25T01:07:59Z"
+date: "2026-12-25T07:06:39Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
   contact:
-  - https://haproxy-haptic.org
+  - https://github.com/haproxy-haptic/haptic
   organization: haproxy-haptic
   project: haptic
-  url: https://haproxy-haptic.org
-  version: v0.2.0
+  url: https://github.com/haproxy-haptic/haptic
+  version: v0.3.0
 kind: ConformanceReport
 mode: default
 profiles:
