@@ -108,7 +108,8 @@ async function served(
   let wrongStatuses = 0;
   const isServed = async (): Promise<boolean> => {
     const answer = await sites.answer(site);
-    if (answer !== after && !before.includes(answer)) wrongStatuses++;
+    if (answer !== after && !before.includes(answer) && wrongStatuses++ === 0)
+      console.error(`  site ${site} answered ${answer} between ${before.join(' or ')} and ${after}`);
     return answer === after;
   };
   const ms = await timeUntil(isServed, { since, deadlineMs: 20_000 + 20 * sites.count });
