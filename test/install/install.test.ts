@@ -117,6 +117,8 @@ onNodes('an installation by Helm', (cluster) => {
   test('takes a validator, a plugin and a template of an operator as values', async () => {
     await release.helm('upgrade', await extensions());
     await release.rolledOut('deployment/haptic-controller');
+    // A controller that is stopping still answers admission requests, without the new validator.
+    await release.stoppedPodsGone();
     const greets = async (): Promise<boolean> => (await get(address, host)).headers['x-greeting'] === 'hello';
     await until(greets, { what: 'the header of the template' });
     await expect(apply(ingress('reserved.test'))).rejects.toThrow('reserved.test belongs to another team');
