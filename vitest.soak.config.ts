@@ -6,8 +6,12 @@ const resolve = { conditions: ['source'] };
 // vitest resolves the imports of `globalSetup` in a separate environment, which does not inherit this setting.
 const shared = { resolve, ssr: { resolve }, environments: { __vitest__: { resolve } } };
 // Each long run has a new seed, so that it tries new examples.
-const seed = process.env['HAPTIC_SEED'] ?? String(randomInt(2 ** 31));
-console.log(`HAPTIC_SEED=${seed} repeats the random choices of this run`);
+// vitest evaluates this file once for each project.
+if (process.env['HAPTIC_SEED'] === undefined) {
+  process.env['HAPTIC_SEED'] = String(randomInt(2 ** 31));
+  console.log(`HAPTIC_SEED=${process.env['HAPTIC_SEED']} repeats the random choices of this run`);
+}
+const seed = process.env['HAPTIC_SEED'];
 
 const long = {
   setupFiles: 'test/before-each-file.ts',

@@ -242,8 +242,9 @@ export class Scene {
           this.pods.map(async (pod) => ({ pod, state: await agentState(pod, { verify: true }) })),
         );
         const plan = told[0]?.state.applied ?? null;
-        const isSettled = ({ applied, inStep, pendingReload }: AgentState): boolean =>
-          plan !== null && applied === plan && inStep && pendingReload === null;
+        // An agent reports no drift, not even an empty one, while an apply runs.
+        const isSettled = ({ applied, inStep, pendingReload, drift }: AgentState): boolean =>
+          plan !== null && applied === plan && inStep && pendingReload === null && drift !== undefined;
         return told.every(({ state }) => isSettled(state)) && told;
       },
       { deadlineMs: PATIENCE_MS, what: 'all pods run one plan' },
