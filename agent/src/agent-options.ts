@@ -9,7 +9,7 @@ export interface AgentOptions {
   readonly baseDir: string;
   readonly socketDir: string;
   readonly version: string;
-  /** At least `api`. `runAgent` adds the built-in plugins. */
+  /** Must include the `api` plugin. `runAgent` adds the built-in plugins. */
   readonly plugins: readonly EnabledPlugin<AgentHooks>[];
   readonly log: Log;
   readonly clock?: Clock;
@@ -17,7 +17,7 @@ export interface AgentOptions {
   readonly reloadTimeout?: number;
   /** Shortest time between two reloads in milliseconds, default 0. */
   readonly reloadIntervalMin?: number;
-  /** How long a request may read a map entry after the entry went out of use, milliseconds, default 30 s. */
+  /** How long the deletion of an unused map entry waits for running requests, milliseconds, default 30 s. */
   readonly longestResponse?: number;
   /** `power` syncs every write to the disk. The default, `process`, survives only the death of processes. */
   readonly durability?: Durability;

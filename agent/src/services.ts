@@ -15,10 +15,10 @@ export type ApplyReply =
   | { readonly status: 409; readonly body: Conflict }
   | { readonly status: 422; readonly body: ErrorAnswer };
 
-/** The agent, for its plugins. */
+/** The agent's functions that its plugins can call. */
 export interface AgentService {
   state(query: StateQuery, signal: AbortSignal): Promise<AgentState>;
-  /** May run the operations of an apply that is still arriving. */
+  /** Runs an apply request's runtime operations early, if that is safe, while its files are still arriving. */
   begin(prelude: Prelude): Promise<void>;
   apply(request: ApplyRequest): Promise<ApplyReply>;
   /** @throws SocketFailure when no worker answers */

@@ -40,7 +40,7 @@ interface Started {
 async function startLocked(options: AgentOptions): Promise<Started> {
   const { log, clock = systemClock, plugins } = options;
   const stop = new AbortController();
-  // The modules exist before the host, whose `metrics` plugin provides the meter.
+  // A relay, because the modules are created before the `metrics` plugin provides the real meter.
   const meter = new RelayMeter(noMeter, log, clock);
   const hooks = createAgentHooks();
   const modules = agentModules(options, { hooks, clock, meter, signal: stop.signal });
@@ -93,7 +93,7 @@ function agentService(agentVersion: string, modules: AgentModules): AgentService
     state: async (query, signal) => {
       const { generation } = fence;
       await untilChanged(query, modules, signal);
-      // An apply that ends a long poll has just observed the worker.
+      // If an apply woke this long poll, reuse its observation of the worker instead of querying HAProxy again.
       return await reportState(
         options,
         query,

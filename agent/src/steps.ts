@@ -1,15 +1,15 @@
 /** The steps of an apply, roughly in their order. Tests kill the process at each step: a crash must lose nothing. */
 export const STEPS = [
-  // The fence has stored the request.
+  // The request's fencing token is persisted.
   'entered',
-  // The record of the worker says that operations run before their files are written.
+  // The worker's state is recorded as unknown, because runtime operations are about to run ahead of their files.
   'announced',
   // The chunks of the plan are stored.
   'stored-plan',
-  // The spare tree was renamed, to be changed into the new tree.
+  // An unused tree's folder was renamed, to be recycled for the new file tree.
   'reused',
   'staging',
-  // Before each file.
+  // A file is about to be written.
   'staged-file',
   'staged-files',
   // The record of the new tree is written.

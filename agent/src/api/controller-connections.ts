@@ -23,14 +23,14 @@ interface Peer {
   readonly verifiedBy: Credentials;
 }
 
-/** How long a running request may go on after the trusted authorities were replaced, milliseconds. */
+/** How long a running request may go on after the trusted CAs were replaced, milliseconds. */
 const GRACE_MS = 10_000;
 /** Shortest time between two log lines with the same reason, milliseconds. */
 const QUIET_MS = 60_000;
 
 /**
- * Verifies the clients of the TLS server. Node.js verifies a certificate only when a connection begins, so after a change of the trusted
- * authorities all older connections are closed.
+ * Verifies the clients of the TLS server. Node.js verifies a certificate only when a connection begins, so after a
+ * change of the trusted CAs all older connections are closed.
  */
 export class ControllerConnections {
   readonly #options: ConnectionOptions;
@@ -52,7 +52,7 @@ export class ControllerConnections {
     options.signal.addEventListener('abort', stop, { once: true });
   }
 
-  /** Whether the authorities changed since the connection was verified. Its requests are not answered. */
+  /** Whether the trusted CAs changed since the connection was verified. Requests on such a connection are not answered. */
   isStale(socket: TLSSocket): boolean {
     const peer = this.#peers.get(socket);
     return peer === undefined || !sameAuthorities(peer.verifiedBy, this.#options.credentials.current);

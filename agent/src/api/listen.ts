@@ -24,7 +24,7 @@ export function checkAddress(address: ListenAddress, hasTls: boolean): void {
     return;
   }
   const { host } = address;
-  // fastify opens a second server for the other address of `localhost`, which would not follow changed certificates.
+  // For `localhost`, fastify opens a second server (IPv4 and IPv6), which would not pick up rotated certificates.
   if (hasTls && host === 'localhost') refuse(host, 'expected an address with TLS, e.g. 127.0.0.1 or 0.0.0.0');
   if (hasTls || LOOPBACK.test(host)) return;
   refuse(
@@ -62,7 +62,7 @@ async function removeStaleSocket(path: string): Promise<void> {
     socket.once('error', () => resolve(false));
   });
   if (answered) refuse(path, 'another process listens on this socket');
-  // Other files are never removed.
+  // Remove the path only if it is a socket.
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === false)
     refuse(path, 'exists and is not a socket');
   unlinkIfThere(path);

@@ -12,13 +12,13 @@ export async function readAfterPrelude(
   let chunks: Buffer[] = [];
   let size = 0;
   let hasBegun = false;
-  // The connection stays open for the answer to an error.
+  // Do not destroy the stream on an early exit, so that an error response can still be sent.
   for await (const chunk of body.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     size += chunk.byteLength;
     if (size > LIMITS.body) throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE();
     const end = hasBegun ? -1 : chunk.indexOf(LINE_END);
     if (end !== -1) {
-      // An invalid prelude is ignored: the apply in the second line repeats its fields, and is answered with the errors.
+      // Ignore an invalid first line: the second line repeats its fields, and errors are reported for that one.
       const prelude = preludeSchema.safeParse(parse([...chunks, chunk.subarray(0, end)]));
       if (prelude.success) await begin(prelude.data);
       [hasBegun, chunks] = [true, []];

@@ -21,7 +21,7 @@ export const serverTlsSchema = z.strictObject({
 });
 export type ServerTls = z.input<typeof serverTlsSchema>;
 
-/** Only TLS 1.3, without session tickets: a client could resume a session after its authority was removed. */
+/** Only TLS 1.3, without session tickets: a client could resume a session after its CA was removed. */
 export function contextOptions({ cert, key, ca }: Credentials): SecureContextOptions {
   return { cert, key, ca, minVersion: 'TLSv1.3', secureOptions: constants.SSL_OP_NO_TICKET };
 }

@@ -147,7 +147,7 @@ export class Applier {
         : await this.#transactions.replace(incoming, observed);
     } catch (error) {
       this.#options.signal.throwIfAborted();
-      // E.g. a full disk. The new files are not in place.
+      // Writing failed, e.g. on a full disk. The previous files are still active.
       return rejected('stage', error);
     }
   }

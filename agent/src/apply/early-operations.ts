@@ -18,7 +18,7 @@ export interface EarlyOptions extends Omit<TransactionOptions, 'reloads'> {
   readonly hasVerifiers: () => boolean;
 }
 
-/** Operations that ran before their apply arrived. */
+/** Runtime operations that ran before the files of their apply request arrived. */
 export interface Early {
   /** The worker before the operations. */
   readonly observed: Observation;
@@ -34,7 +34,7 @@ export class EarlyOperations {
   /** The files of the last apply did not arrive, or could not be written. */
   #isFailing = false;
 
-  /** @param reload Schedules a reload of the files in place. */
+  /** @param reload Schedules a reload of the files that are currently on disk. */
   constructor(options: EarlyOptions, reload: () => void) {
     this.#options = options;
     this.#reload = reload;
@@ -64,7 +64,7 @@ export class EarlyOperations {
   async #operate(prelude: Prelude, ops: readonly Operation[], observed: Observation): Promise<void> {
     const { fence, changes, log, onStep } = this.#options;
     try {
-      // After a crash from here on, the next start reloads the files that are in place.
+      // Mark the worker's state as unknown first, so that a crash from here on leads to a reload at the next start.
       changes.forget();
     } catch (error) {
       log.warn({ err: error }, 'cannot record operations; they wait for their files');
@@ -77,12 +77,12 @@ export class EarlyOperations {
     this.#deadline.set(FILES_MS, () => this.#takeBack());
   }
 
-  /** Whether operations wait for their files. */
+  /** Whether runtime operations have run whose files have not arrived yet. */
   get isPending(): boolean {
     return this.#last !== undefined;
   }
 
-  /** The result of the prelude of this request, if that ran. */
+  /** The result of this request's runtime operations, if they already ran ahead of its files. */
   of(request: ApplyRequest): Early | undefined {
     return request.mode === 'auto' && this.#last?.key === keyOf(request) ? this.#last : undefined;
   }

@@ -22,7 +22,7 @@ const fenceRecordSchema = z.object({
 });
 type FenceRecord = z.output<typeof fenceRecordSchema>;
 
-/** An apply or its prelude. */
+/** The fields of an apply request that the fencing check reads. */
 type Fenced = Pick<ApplyRequest, 'token' | 'planId' | 'expect'> & { readonly mode?: string };
 
 /** `pass`: the request may write. `repeat`: it was carried out before, with this answer. */
@@ -63,7 +63,7 @@ export class Fence {
       const repeated = isSame(request, last);
       if (repeated && last.answer !== null) return { kind: 'repeat', answer: last.answer };
       if (order < 0 || (order === 0 && !repeated)) return { kind: 'conflict', reason: 'stale_epoch' };
-      // The interrupted attempt may have put its files in place, or have rolled back.
+      // A retry may find either the old or the new plan on disk, depending on where the first attempt stopped.
       if (repeated && (applied === request.planId || request.mode === 'revert_lkg')) return { kind: 'pass' };
     }
     if (request.expect === applied) return { kind: 'pass' };
@@ -75,7 +75,7 @@ export class Fence {
     this.#write(this.#entered(request));
   }
 
-  /** Like `enter`, but not written to disk. That suffices for a prelude, whose operations are undone after a restart. */
+  /** Like `enter`, but not persisted. Enough for operations that run ahead of their files: a restart undoes them. */
   enterInMemory(request: Fenced): void {
     this.#record = this.#entered(request);
   }

@@ -22,7 +22,7 @@ export class FilePatcher {
     if (this.#memory.byteLength > MOST_KEPT) this.#memory = Buffer.alloc(0);
     const made = new Map<string, Uint8Array>();
     for (const { path, patch, digest, size } of files) {
-      // Parts may repeat, so the size is limited like that of a message.
+      // A small patch can copy a range many times, so limit its output to the maximum request size.
       if (patch === undefined || size > LIMITS.body) continue;
       const source = this.#trees.sourceOf({ path, digest: patch.from });
       if (source === undefined) continue;
@@ -33,7 +33,7 @@ export class FilePatcher {
   }
 
   #take(size: number): Buffer {
-    // Earlier results keep the former buffer.
+    // Allocate a new buffer instead of reusing this one, which earlier results still refer to.
     if (this.#used + size > this.#memory.byteLength) {
       this.#memory = Buffer.allocUnsafeSlow(Math.ceil(1.2 * (this.#used + size)));
       this.#used = 0;

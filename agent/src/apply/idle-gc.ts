@@ -1,6 +1,6 @@
 /** The garbage is collected after this time without an apply, milliseconds. */
 const IDLE_MS = 1_000;
-/** Less growth is not worth a collection, which stops the agent and slows the next apply. Bytes. */
+/** Minimum memory growth in bytes that triggers a collection, which pauses the agent and slows the next apply. */
 const GROWTH = 3 * 1024 * 1024;
 /** V8 returns the memory in the background, within this many milliseconds. */
 const RETURN_MS = 200;
@@ -14,7 +14,7 @@ export class IdleGc {
   /** Resident bytes after the last collection. */
   #resident = 0;
 
-  /** Called before each apply, whose memory must not count as that of an idle agent. */
+  /** Cancels the idle timer. Called before each apply, so that memory is measured only while the agent is idle. */
   stop(): void {
     clearTimeout(this.#timer);
   }

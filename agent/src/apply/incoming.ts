@@ -14,7 +14,7 @@ const FILE_FIELDS: ReadonlySet<string> = new Set(['map', 'path', 'list']);
 /** A well-formed request with decoded contents. */
 export interface Incoming {
   readonly request: ApplyRequest;
-  /** By digest. */
+  /** File contents by digest. */
   readonly contents: ReadonlyMap<string, Uint8Array>;
   /** Chunks of the plan, by digest. */
   readonly chunks: ReadonlyMap<string, Uint8Array>;
@@ -27,9 +27,9 @@ export interface Incoming {
 /** A request whose complete set of files is known. */
 export interface CompleteIncoming extends Incoming {
   readonly set: WantedSet;
-  /** The result of the operations, if they ran with the prelude. */
+  /** The result of the runtime operations, if they already ran ahead of the files. */
   readonly operated: RunResult | undefined;
-  /** Operations of a prelude, possibly of another apply, have changed the worker, and their files are not written yet. */
+  /** True if runtime operations, of this or another apply, have changed the worker before their files were written. */
   readonly isWorkerAhead: boolean;
 }
 
@@ -48,7 +48,7 @@ export function readIncoming(request: ApplyRequest): Incoming | { readonly probl
     : { request, contents, chunks, ops, inPlaceOps, skew: skewOf(request) };
 }
 
-/** By digest. */
+/** Decodes the contents of the files, keyed by digest. */
 function readContents(files: readonly ApplyFile[], problems: string[]): Map<string, Uint8Array> {
   const contents = new Map<string, Uint8Array>();
   const sent = files.flatMap((file, index) => sentContent(file, index));
@@ -85,7 +85,7 @@ function readChunks({ plan }: ApplyRequest, problems: string[]): Map<string, Uin
   return chunks;
 }
 
-/** The known operations. A known operation with wrong fields is a problem of the message. */
+/** Parses the operations that this agent knows. Invalid fields are added to `problems`. */
 export function readOperations(field: string, given: readonly Op[], problems: string[]): Operation[] {
   const read: Operation[] = [];
   for (const [index, op] of given.entries()) {
@@ -102,7 +102,7 @@ export function readOperations(field: string, given: readonly Op[], problems: st
   return read;
 }
 
-/** Operations read files of the tree, so their paths follow the same rules. */
+/** Checks the file paths in an operation by the same rules as the paths of uploaded files. */
 function pathProblems(operation: Operation): string[] {
   return Object.entries(operation).flatMap(([field, path]) => {
     if (!FILE_FIELDS.has(field)) return [];

@@ -33,7 +33,7 @@ export type LoadResult =
       readonly kind: 'failed';
       readonly stage: 'reload' | 'no_verdict';
       readonly message: string;
-      /** The former tree is in place again. */
+      /** True if the previous files were restored. */
       readonly isRestored: boolean;
     };
 
@@ -54,7 +54,7 @@ export class Loader {
     return Math.max(0, this.#lastReload + reloadIntervalMin - clock.now());
   }
 
-  /** A loaded tree becomes the last known good one. After a failure the old worker keeps serving and `restoreTo` is in place. */
+  /** Reloads HAProxy on a file tree and marks it last known good. On failure, restores `restoreTo`; the old worker serves on. */
   async load(tree: Tree, restoreTo: Tree | undefined): Promise<LoadResult> {
     const { log } = this.#options;
     const result = await this.#reload(tree);
@@ -94,8 +94,8 @@ export class Loader {
   }
 
   /**
-   * Puts the former tree in place. The worker must load it as well when operations had changed the worker, or when another worker runs.
-   * False when the failed tree is still in place.
+   * Restores the previous file tree after a failed reload. Also reloads it if runtime operations had changed the
+   * worker, or if the worker was replaced. Returns false if the files could not be restored.
    */
   async #restore(tree: Tree, restoreTo: Tree | undefined, isOtherWorker: boolean): Promise<boolean> {
     const { trees, record, log } = this.#options;
@@ -128,7 +128,7 @@ export class Loader {
 
 /** How long a plan that HAProxy refused is not tried again, milliseconds. */
 const MEMORY_MS = 60_000;
-/** Oldest plans are forgotten first. */
+/** Maximum number of refused plans to remember; the oldest is evicted first. */
 const MOST = 16;
 
 /** Plans whose files HAProxy refused recently. Only errors from HAProxy itself count. */

@@ -123,7 +123,7 @@ async function workerDrift(
     trees.pointer('current')?.id === tree?.id &&
     record.value?.treeId === tree?.id &&
     record.value?.pid === worker?.pid;
-  // Skips the comparison during an apply, when the worker's record does not name the current tree.
+  // Skip the comparison while the worker is not known to match the current files, as during an apply.
   if (tree === undefined || worker === undefined || known?.treeId !== tree.id || !isCurrent())
     return undefined;
   return await driftOfWorker(

@@ -36,7 +36,7 @@ export type ApplyResult =
   | {
       readonly outcome: Exclude<ApplyAnswer['outcome'], 'rejected'>;
       readonly committed: boolean;
-      /** Why a reload replaced the operations. */
+      /** Why the agent fell back from runtime operations to a reload. */
       readonly fellBack?: string;
     }
   | {
@@ -44,7 +44,7 @@ export type ApplyResult =
       readonly stage: Stage;
       readonly message: string;
       readonly rolledBack: boolean;
-      /** With stage `bind`: the addresses. */
+      /** With stage `bind`: the addresses that could not be bound. */
       readonly unbindable?: readonly string[];
       readonly fellBack?: string;
     };
@@ -56,9 +56,9 @@ interface Situation {
   readonly observed: Observation;
   /** The request asks for a reload. */
   readonly loads: boolean;
-  /** The current tree is still to be loaded. */
+  /** True if the files on disk still await a reload. */
   readonly awaited: boolean;
-  /** The next reload must wait. */
+  /** True if the reload rate limit delays the next reload. */
   readonly paced: boolean;
 }
 
@@ -228,7 +228,7 @@ export class Transactions {
     return runsIt ? { outcome: 'file_only', committed: true } : await this.#load(lkg, current);
   }
 
-  /** Whether the worker may still have to load a tree. */
+  /** Whether a reload of this file tree may still be outstanding. */
   awaitsLoad(tree: Tree): boolean {
     const running = this.#options.record.value?.treeId;
     return running === null || (tree.record.needsLoad && running !== tree.id);
@@ -244,8 +244,8 @@ export class Transactions {
   }
 
   /**
-   * Addresses that the running HAProxy holds: those of its tree or, where that is unknown, of every tree that it may run. Undefined when
-   * the record of such a tree cannot be read.
+   * The addresses that the running HAProxy has bound. If its configuration is unknown, those of every file tree that it
+   * may have loaded. Undefined when the record of such a tree cannot be read.
    */
   #heldBinds(observed: Observation): string[] | undefined {
     const { trees } = this.#options;

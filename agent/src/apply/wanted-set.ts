@@ -13,14 +13,14 @@ export interface WantedSet {
 
 export type Reading =
   | { readonly kind: 'set'; readonly set: WantedSet }
-  /** The delta of the sender was made for another set than the one in place. */
+  /** The controller computed its delta against other files than the agent has. */
   | { readonly kind: 'other_base' }
   | { readonly kind: 'broken'; readonly problems: readonly string[] };
 
-/** Computes the set from the request and, with a delta, from the files in place. */
+/** Computes the desired file set from the request. A delta request is applied to the current files. */
 export function wantedSet(request: ApplyRequest, current: TreeRecord | undefined): Reading {
   if (request.mode === 'revert_lkg') return { kind: 'set', set: { files: FileTable.of([]), plan: [] } };
-  // A repeat whose first attempt already put these files in place.
+  // True for a retried request whose first attempt already committed these files.
   const isThere =
     request.delta !== undefined && current?.planId === request.planId && request.expect !== request.planId;
   const plan = isThere

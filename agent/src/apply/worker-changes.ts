@@ -18,20 +18,20 @@ export interface WorkerChangesOptions {
   readonly deferred: DeferredDeletes;
   readonly clock: Clock;
   readonly meter: Meter;
-  /** How long a request may read a map entry after the entry went out of use, milliseconds. */
+  /** How long the deletion of an unused map entry waits for running requests, milliseconds. */
   readonly longestResponse: number;
   readonly signal: AbortSignal;
   readonly onStep: (step: Step) => void;
 }
 
-/** A worker that answers and whose tree is known. */
+/** A responding HAProxy worker for which the agent knows which files it runs. */
 interface KnownWorker {
   readonly version: string;
   readonly record: WorkerRecord;
   readonly connection: WorkerConnection | undefined;
 }
 
-/** Changes the running worker to match the files in place. */
+/** Updates the running HAProxy worker through the runtime API to match the applied files. */
 export class WorkerChanges {
   readonly #options: WorkerChangesOptions;
 
@@ -47,7 +47,7 @@ export class WorkerChanges {
     return await this.#run(operations, texts, worker).catch(unknownResult);
   }
 
-  /** Records the result of `run` when the tree is in place. A worker that started meanwhile may lack some of the operations. */
+  /** Records the result of `run` once the files are committed. A worker that started meanwhile may have missed operations. */
   async finish(result: RunResult, tree: Tree, { worker, record }: Observation): Promise<RunResult> {
     if (result.kind !== 'done') return result;
     const answering = await this.#options.ready.renew(worker?.version ?? '');
@@ -70,14 +70,14 @@ export class WorkerChanges {
     this.#remember({ ...worker.record }, deletes);
   }
 
-  /** Records that the worker is in step with this tree. */
+  /** Records that the worker's runtime state matches this file tree. */
   follow(record: WorkerRecord, tree: Tree, deletes: readonly DeferredDelete[] = []): void {
     this.#remember({ ...record, treeId: tree.id }, deletes);
   }
 
   /**
-   * After a restart of the agent. Pending deletes continue only if no operation can have run since they were stored: a killed agent may
-   * have returned an object to service without storing that.
+   * Resumes pending deletes after an agent restart, but only if no operation can have run since they were stored: a
+   * killed agent may have returned an object to service without storing that.
    */
   resume(tree: Tree): void {
     const { record, deferred } = this.#options;
@@ -91,7 +91,7 @@ export class WorkerChanges {
     deferred.add(value, value.deferred);
   }
 
-  /** Records that the worker matches no tree until `follow` or the next reload. */
+  /** Marks the worker's runtime state as unknown until `follow` or the next reload. */
   forget(): void {
     const { value } = this.#options.record;
     if (value !== undefined) this.#options.record.set({ ...value, treeId: null, deferred: [] });

@@ -7,16 +7,16 @@ import type { DeferredDelete } from '../runtime/deferred-delete.ts';
 import type { DeferredDeletes } from '../runtime/deferred-deletes.ts';
 import { listWorker, workerInventory, type WorkerInventory } from '../runtime/worker-inventory.ts';
 
-/** Longest list of differences in a state. */
+/** Maximum number of differences reported in the agent's state. */
 const MOST = 20;
 
 export interface DriftOptions {
-  /** The tree that the worker is in step with. */
+  /** The file tree that the worker is expected to match. */
   readonly tree: Tree;
   readonly socket: string;
   readonly deferred: DeferredDeletes;
   readonly slowly: InBackground;
-  /** Whether the worker is still the same and in step with the tree. */
+  /** Whether neither a reload nor an apply has changed the worker since the comparison began. */
   readonly isCurrent: () => boolean;
 }
 
@@ -93,7 +93,7 @@ function isPending(pending: readonly DeferredDelete[], backend: string, name: st
   );
 }
 
-/** The inventory of a worker that matches a file tree. */
+/** The maps, certificates and servers that a worker should have, according to the files. */
 type ExpectedInventory = Pick<WorkerInventory, 'maps' | 'certificates'> & {
   /**
    * `backend/server` by backend. A backend with a `server-template` is missing: HAProxy names its servers. Undefined where `haproxy.cfg`

@@ -5,13 +5,13 @@ import type { Durability } from '../files/durable.ts';
 import { LastRecord } from '../files/stored-record.ts';
 import { deferredDeleteSchema } from '../runtime/deferred-delete.ts';
 
-/** What is known of a worker process. */
+/** The persisted state of a HAProxy worker process. */
 const workerRecordSchema = z.object({
   pid: z.int(),
   startedAt: z.int(),
   /** The plan that the worker loaded when it started. */
   planId: z.string().nullable(),
-  /** The tree that the worker is in step with. Null: operations changed the worker, and their files are not in place. */
+  /** The file tree that the worker matches. Null if runtime operations ran whose files are not committed yet. */
   treeId: z.string().nullable(),
   /** Objects that are still to be deleted from the worker. */
   deferred: z.array(deferredDeleteSchema).default([]),
@@ -34,15 +34,15 @@ export class WorkerRecordFile {
     return this.#record;
   }
 
-  /** Stores what is about to happen. @throws when it cannot be written; then the former record stays. */
+  /** Persists the record ahead of a change to the worker. @throws when the write fails; the previous record then stays. */
   set(record: WorkerRecord): void {
     this.#file.write(record);
     this.#record = record;
   }
 
   /**
-   * Stores what has happened already. A full disk is only logged: after a restart the older record on the disk names another worker or
-   * another tree, and the files are loaded once more.
+   * Persists the record after the worker has changed. A failed write is only logged: after a restart the outdated
+   * record does not match, which just causes one more reload.
    */
   learn(record: WorkerRecord): void {
     this.#record = record;

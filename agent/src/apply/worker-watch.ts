@@ -9,13 +9,13 @@ import { BOOTSTRAP_TEXT, type Layout } from '../protocol/index.ts';
 import { readStartRecord } from '../supervisor/start-record.ts';
 import type { WorkerRecord, WorkerRecordFile } from './worker-record.ts';
 
-/** The worker at one moment. */
+/** A snapshot of which HAProxy worker is running. */
 export interface Observation {
   readonly worker: WorkerIdentity | undefined;
   readonly master: number | undefined;
-  /** Undefined when another worker runs than the agent knows. */
+  /** Undefined if the running worker is not the one that the agent recorded. */
   readonly record: WorkerRecord | undefined;
-  /** From `connectWorker`. */
+  /** An open connection to the worker; set only by `connectWorker`. */
   readonly connection?: WorkerConnection;
 }
 
@@ -25,7 +25,7 @@ export interface WatchOptions {
   readonly record: WorkerRecordFile;
   readonly ready: ReadyConnection;
   readonly clock: Clock;
-  /** Called when another worker answers than before; 0: none answers. */
+  /** Called with the new pid when the worker changes, or with 0 when no worker responds. */
   readonly changed: (pid: number) => void;
 }
 
@@ -67,7 +67,7 @@ export class WorkerWatch {
     return undefined;
   }
 
-  /** Asks the master only when another worker runs than the agent knows. */
+  /** Identifies the running worker. Queries the master socket only if the worker is not the recorded one. */
   async observeWorker(signal?: AbortSignal): Promise<Observation> {
     const worker = await unlessSilent(workerIdentity(this.#options.layout.workerSocket, signal));
     const known = this.#options.record.value;
@@ -126,7 +126,7 @@ export class WorkerWatch {
   }
 }
 
-/** The pid is not enough: every HAProxy container may start with the same one. */
+/** Compares more than the pid, because a restarted HAProxy container may reuse it. */
 export function isWorker(
   record: WorkerRecord | undefined,
   { pid, startedAt }: WorkerIdentity,

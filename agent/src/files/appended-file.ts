@@ -51,7 +51,7 @@ export class AppendedFile {
   }
 }
 
-/** Cuts off half a line of a killed process. Returns the size. */
+/** Truncates a partial last line, left by a crash during a write. Returns the new file size. */
 function wholeSize(handle: number, known: number): number {
   const { size } = fstatSync(handle);
   if (size === known) return size;

@@ -39,7 +39,7 @@ export class FileTable implements Iterable<FileFacts> {
     return this.#size;
   }
 
-  /** The first call costs all files. Tables that are derived afterwards only pay for their changes. */
+  /** The digest of the file set. The first call hashes every entry; tables derived later update it incrementally. */
   get digest(): string {
     this.#sum ??= sumOf(this);
     return fileSetDigest(this.#sum);
@@ -109,7 +109,7 @@ function sameFile(a: FileFacts | undefined, b: FileFacts | undefined): boolean {
   );
 }
 
-/** Drops the content, which an apply carries in the same object. */
+/** Copies only a file's metadata, so that the table does not retain the content from the apply request. */
 function plain({ path, digest, size, kind, reloadOnChange }: FileFacts): FileFacts {
   return { path, digest, size, kind, reloadOnChange };
 }

@@ -32,8 +32,8 @@ export interface Filling {
 }
 
 /**
- * Writes a set of files to a folder. Only files that differ from `former` are touched. Their paths are canonical, and `join`
- * would take longer than linking a file.
+ * Writes a set of files to a folder. Only files that differ from `former` are touched. Paths are concatenated directly:
+ * they are already canonical, and `path.join` is slow.
  *
  * @throws when the folder does not match `former`.
  */
@@ -141,7 +141,7 @@ function linkOrCopy(from: string, to: string): void {
   try {
     linkSync(from, to);
   } catch (error) {
-    // The file system has no hard links, or no more for this file.
+    // Fall back to copying if the file system lacks hard links or the file has reached its link limit.
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'EPERM' && code !== 'EMLINK' && code !== 'ENOTSUP' && code !== 'EXDEV') throw error;
     copyFileSync(from, to);

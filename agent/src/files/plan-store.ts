@@ -13,10 +13,10 @@ interface Place {
 }
 
 const DIGEST_LENGTH = 64;
-/** The file is rewritten when it is longer than this many bytes and than twice its length after the last rewrite. */
+/** The file is compacted once it exceeds this many bytes and has doubled in size since the last compaction. */
 const LONGEST = 1024 * 1024;
 
-/** The first line looks like a chunk and holds the format. Versions before the format was introduced ignore it. */
+/** Name of the header line, which holds the format version. Padded like a chunk's digest, so that older agents ignore it. */
 const HEADER_NAME = 'format'.padEnd(DIGEST_LENGTH, '-');
 const HEADER = lineOf(HEADER_NAME, Buffer.from(recordText({})));
 
@@ -51,10 +51,7 @@ export class PlanStore {
     }
   }
 
-  /**
-   * Digests of chunks that are neither stored nor given.
-   * @param added Those of `chunks` that are not taken from the plan in place.
-   */
+  /** Digests of chunks that are neither stored nor in the request. @param added The chunks that the applied plan lacks. */
   missing(chunks: readonly string[], given: ReadonlyMap<string, Uint8Array>, added = chunks): string[] {
     const unstored = (this.#mayLack ? chunks : added).filter((digest) => !this.#places.has(digest));
     const missing = unstored.filter((digest) => !given.has(digest));
@@ -100,7 +97,7 @@ export class PlanStore {
     return undefined;
   }
 
-  /** Drops all other chunks when the file has grown enough. */
+  /** Compacts the file once it has grown enough, keeping only the `needed` chunks. */
   collect(needed: () => Iterable<string>): void {
     if (this.#file.size <= Math.max(LONGEST, 2 * this.#baseline)) return;
     const digests = [...new Set(needed())];
@@ -139,7 +136,7 @@ function note(places: Map<string, Place>, lines: readonly string[], start: numbe
   }
 }
 
-/** Finds the chunks of a file without keeping them in memory. Half a line at the end is ignored. */
+/** Indexes the offset of each chunk in the file. Ignores a partial last line. */
 function placesIn(path: string): Map<string, Place> {
   const places = new Map<string, Place>();
   let handle: number;

@@ -41,7 +41,7 @@ export function keepUnreadable(path: string, problem: string, log: Log | undefin
   }
 }
 
-/** The file is replaced when it is longer than this many bytes and than this many of its records. */
+/** Size in bytes below which the file is never compacted to its last record. */
 const LONGEST = 64 * 1024;
 const MOST_RECORDS = 8;
 

@@ -9,7 +9,7 @@ import { FileTable } from './file-table.ts';
 import { keepUnreadable, parseRecord, recordText } from './stored-record.ts';
 import type { Tree, TreeRecord } from './tree.ts';
 
-/** The process that made a tree. Each writes only its own log. */
+/** The process that created a file tree. Each process has its own log of trees. */
 export type Maker = 'agent' | 'supervisor';
 
 const fileSchema = z.object({
@@ -20,7 +20,7 @@ const fileSchema = z.object({
   reloadOnChange: z.boolean(),
 });
 
-/** A tree as its difference from an earlier tree in the log. */
+/** One log line: a file tree, stored as its difference from an earlier tree. */
 const lineSchema = z.object({
   id: z.string(),
   from: z.string().nullable(),
@@ -36,7 +36,7 @@ const lineSchema = z.object({
 });
 type TreeLine = z.output<typeof lineSchema>;
 
-/** The log is rewritten when it is longer than this many bytes and than twice its length after the last rewrite. */
+/** The log is compacted once it exceeds this many bytes and has doubled in size since the last compaction. */
 const LONGEST = 256 * 1024;
 
 export interface TreeLogOptions {
@@ -47,8 +47,9 @@ export interface TreeLogOptions {
 }
 
 /**
- * The records of all trees of one maker. Each line holds the difference from the tree before, so that the record of a tree with
- * thousands of files costs what changed. A tree is complete when its line is written and its folder has its final name.
+ * An append-only log of the file trees that one process created. Each line holds the difference from the tree before,
+ * so that its size depends only on the changed files. A tree is complete when its line is written and its folder has
+ * its final name.
  */
 export class TreeLog {
   readonly #file: AppendedFile;
@@ -122,7 +123,7 @@ export class TreeLog {
     this.#last = { id: line.id, record };
   }
 
-  /** Changes with every write to the file. */
+  /** A fingerprint of the log file that changes with every write. */
   #stamp(): string {
     const stats = statSync(this.#path, { throwIfNoEntry: false });
     return stats === undefined ? '' : `${stats.ino} ${stats.size} ${stats.mtimeMs}`;

@@ -38,16 +38,16 @@ export interface StagedSet {
 /** A symbolic link in the base directory that points at a tree. */
 export type Pointer = 'current' | 'lkg';
 
-/** A prepared link, renamed to `current` by a roll back. */
+/** Name of a symlink to the previous file tree. A rollback renames it to `current`. */
 const WAY_BACK = 'former';
 
 /** Suffix of a tree that is being built. */
 const UNFINISHED = '.new';
 
-/** Unused trees kept for reuse. With fewer, a whole tree would be built and removed whenever `lkg` lags behind `current`. */
+/** How many unused file trees are kept for reuse. With fewer, trees would be rebuilt whenever the last known good lags. */
 const UNUSED_TREES = 2;
 
-/** Room for folders, links and records, beside the files of an apply. */
+/** Free disk space and inodes needed for folders, links and records, on top of an apply's files. */
 const MARGIN = { bytes: 256 * 1024, files: 64 };
 
 /**
@@ -65,11 +65,11 @@ export class TreeStore {
   readonly #cache = new Map<string, Tree>();
   /** By tree, the files that changed on the disk. They are never linked into another tree. */
   readonly #drift = new Map<string, ReadonlySet<string>>();
-  /** One path for each digest. */
+  /** Caches, for each file set, an index from content digest to a path with that content. */
   readonly #paths = new WeakMap<FileTable, ReadonlyMap<string, string>>();
-  /** An unused tree, out of which the next one is made. */
+  /** An unused file tree whose folder is recycled for the next tree. */
   #spare: string | undefined;
-  /** Trees whose folders hold exactly their files. */
+  /** File trees whose folders are known to contain no stray files. */
   readonly #clean = new WeakSet<Tree>();
   /** Trees that this process wrote, with the current durability. */
   readonly #durable = new WeakSet<Tree>();
@@ -111,7 +111,7 @@ export class TreeStore {
     return tree;
   }
 
-  /** Drops trees that the other process has removed. */
+  /** Forgets file trees that the other process (agent or supervisor) has removed from disk. */
   #forgetGone(): void {
     for (const { id, folder } of this.#cache.values()) {
       if (statSync(folder, { throwIfNoEntry: false }) === undefined) this.#cache.delete(id);
@@ -131,7 +131,7 @@ export class TreeStore {
     }
   }
 
-  /** Builds a tree that no link points at yet. A failure leaves nothing behind. */
+  /** Writes a new file tree without activating it. A failure leaves nothing behind. */
   stage(set: StagedSet): Tree {
     if (this.#spare === undefined) return this.#stage(set);
     try {
@@ -205,7 +205,7 @@ export class TreeStore {
     if (this.#durability === 'power') syncPath(this.baseDir);
   }
 
-  /** All complete trees on the disk, with the spare one. */
+  /** All complete file trees on disk, including the one set aside for recycling. */
   all(): Tree[] {
     return readdirSync(this.#trees).flatMap((name) => this.tree(name) ?? []);
   }
@@ -276,8 +276,8 @@ export class TreeStore {
   }
 
   /**
-   * Renames the spare tree to the folder of the new one, so that an apply costs the changed files and not a link for every file. Returns
-   * the files in the folder.
+   * Recycles an unused tree's folder for the new tree, so that only changed files must be written. Returns the files
+   * that the folder holds.
    */
   #reuseSpare(building: string): FileTable | undefined {
     const name = this.#spare;
@@ -318,7 +318,7 @@ export class TreeStore {
     return undefined;
   }
 
-  /** Complete trees without the spare one, whose files are about to change. */
+  /** The file trees to hard-link files from. Excludes the tree being recycled, whose files are about to change. */
   #sources(): Tree[] {
     return this.all().filter(({ id }) => id !== this.#spare);
   }

@@ -12,15 +12,15 @@ export interface TreeRecord {
   readonly files: FileTable;
   /** Digests of the chunks of the plan. */
   readonly plan: readonly string[];
-  /** The tree was applied to be loaded by a reload. */
+  /** True if these files take effect only through a reload. */
   readonly needsLoad: boolean;
-  /** Operations changed the worker towards this tree before it was loaded, so a roll back needs a reload as well. */
+  /** True if runtime operations changed the worker before this tree was loaded, so a rollback needs a reload too. */
   readonly touchesWorker: boolean;
   /** Id of the tree to roll back to when HAProxy does not load this one. */
   readonly restoreTo: string | null;
 }
 
-/** Stands for a record that cannot be read. HAProxy can still load the files of the tree. */
+/** Placeholder for an unreadable record. HAProxy can still load the files of the tree. */
 export const UNKNOWN_RECORD: TreeRecord = Object.freeze({
   planId: null,
   textId: '',

@@ -53,7 +53,7 @@ function tryBind({ host, port }: Endpoint): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', (error: NodeJS.ErrnoException) => {
-      // The container of HAProxy may be allowed to bind a low port where this one is not.
+      // Ignore EACCES: HAProxy's container may be allowed to bind privileged ports even if the agent's is not.
       resolve(error.code === 'EACCES' ? undefined : reasonOf(error));
     });
     server.listen({ host, port, ipv6Only: host.includes(':'), exclusive: true }, () => {

@@ -7,7 +7,7 @@ import { exchange, SocketFailure, type ExchangeOptions } from './exchange.ts';
 export interface Command {
   /** Escaped, without the line end. */
   readonly text: string;
-  /** Stands for a secret text in messages. */
+  /** Shown in messages in place of `text` when that is secret. */
   readonly shown?: string;
   /** Lines that follow the command, each with its line end. */
   readonly payload?: string;
@@ -15,7 +15,7 @@ export interface Command {
   readonly success?: RegExp | undefined;
   /** For queries: matches the beginning of the data. */
   readonly data?: RegExp;
-  /** Matches a whole reply which says that the object does not exist, where that is fine. */
+  /** Matches a "does not exist" reply that counts as success for this command. */
   readonly nothingThere?: RegExp;
 }
 
@@ -129,7 +129,7 @@ export function quoted({ text, shown = text }: Command): string {
 export function blocks(received: string): string[] {
   const found: string[] = [];
   let lines: string[] = [];
-  // The last element is what follows the last line end: not a whole line.
+  // Drop the text after the last newline: it is not a complete line.
   for (const line of received.split('\n').slice(0, -1)) {
     if (line !== '') lines.push(line);
     else {

@@ -19,7 +19,7 @@ export type ReloadResult =
 
 export interface ReloadOptions {
   readonly sockets: HaproxySockets;
-  /** The stamp that the new worker must report. */
+  /** The config digest (`HAPTIC_TEXT`) that the new worker must report. */
   readonly textId: string;
   readonly timeoutMs: number;
   readonly clock: Clock;
@@ -35,8 +35,9 @@ const WITHOUT_RESULT = {
 } as const;
 
 /**
- * Reloads HAProxy and verifies the result: the master must report success, and a new worker with the right stamp must answer. After a
- * broken connection the reload is requested again, which does no harm. Callers must not reload concurrently.
+ * Reloads HAProxy and verifies the result: the master must report success, and a new worker with the expected config
+ * digest must answer. After a broken connection the reload is requested again, which does no harm. Callers must not
+ * reload concurrently.
  */
 export async function reload(options: ReloadOptions): Promise<ReloadResult> {
   const { sockets, clock, signal } = options;

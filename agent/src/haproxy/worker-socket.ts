@@ -7,7 +7,7 @@ export interface WorkerIdentity {
   readonly version: string;
   /** Seconds since the epoch. */
   readonly startedAt: number;
-  /** The stamp of the configuration (`HAPTIC_TEXT`); undefined when the configuration has none. */
+  /** The config digest that haproxy.cfg sets as `HAPTIC_TEXT`; undefined if it sets none. */
   readonly textId: string | undefined;
 }
 

@@ -50,7 +50,7 @@ function measureApply(meter: Meter, answer: ApplyAnswer, mode: ApplyMode): void 
   meter.gauge(GENERATION, answer.generation);
 }
 
-/** The kind in `mode x`, `op x` or `file kind x`. `x` is not a label, since the controller may send any name. */
+/** Reduces `mode x`, `op x` or `file kind x` to a metric label without `x`, whose values are unbounded. */
 function kindOf(skew: string): string {
   return /^(?:mode|op|file kind)(?= )/.exec(skew)?.[0].replace(' ', '_') ?? 'other';
 }

@@ -11,7 +11,7 @@ export type Stage = z.output<typeof stageSchema>;
 /** 200: the result of an apply. */
 export const applyAnswerSchema = z.object({
   outcome: z.enum(['runtime', 'file_only', 'reload', 'scheduled', 'noop', 'rejected']),
-  /** The plan whose files are in place; after a rejection the former one. */
+  /** The plan whose files are active on disk; after a rejection, the previous plan. */
   planId: z.string().nullable(),
   generation: z.int().min(0),
   /** Only with `rejected`. */
@@ -20,18 +20,18 @@ export const applyAnswerSchema = z.object({
   message: z.string().optional(),
   /** With stage `bind`: the addresses that HAProxy could not bind, as written in `binds`. */
   unbindable: z.array(z.string()).optional(),
-  /** The files had been put in place, and the former ones were put back. */
+  /** True if the new files had been activated and the previous ones were restored. */
   rolledBack: z.boolean().default(false),
-  /** Operations failed, and a reload replaced them. */
+  /** True if runtime operations failed and the agent reloaded instead. */
   fellBack: z.boolean().default(false),
-  /** Names in the request that this agent does not know; it reloaded everything instead. */
+  /** Modes, operations or file kinds that this agent version does not know. It fell back to a full reload. */
   skew: z.array(z.string()).default([]),
   durationMs: z.number().min(0),
 });
 /** The body of a 200. */
 export type ApplyAnswer = z.output<typeof applyAnswerSchema>;
 
-/** 409: the files are unchanged. */
+/** Body of a 409 response: the request conflicts with the agent's state, and no file was changed. */
 export const conflictSchema = z.object({
   /**
    * `prev_mismatch`: other files are in place than expected, plan again. `stale_epoch`: the agent has seen a newer request.
@@ -39,7 +39,7 @@ export const conflictSchema = z.object({
    */
   reason: z.enum(['prev_mismatch', 'stale_epoch', 'unknown_baseline', 'missing']),
   applied: z.string().nullable(),
-  /** The newest token seen. */
+  /** The newest fencing token that the agent has seen. */
   token: tokenSchema.nullable(),
   paths: z.array(z.string()).optional(),
   /** Digests of chunks of the plan. */
@@ -48,11 +48,11 @@ export const conflictSchema = z.object({
 /** The body of a 409. */
 export type Conflict = z.output<typeof conflictSchema>;
 
-/** Every other status: 401, 403, 404, 405, 413, 415, 422, 500, 503. */
+/** Body of all other error responses: 401, 403, 404, 405, 413, 415, 422, 500, 503. */
 export const errorAnswerSchema = z.object({
   error: z.string(),
   /** Problems by path in the message: `files.3.digest: expected …`. */
   problems: z.array(z.string()).optional(),
 });
-/** The body of any other status. */
+/** The body of a response with a status other than 200 and 409. */
 export type ErrorAnswer = z.output<typeof errorAnswerSchema>;

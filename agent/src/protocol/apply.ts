@@ -8,11 +8,11 @@ export const LIMITS = {
   body: 64 * 1024 * 1024,
   files: 65_536,
   ops: 1_000,
-  /** Far more terms than an installation can have. An agent that accepted a higher epoch would refuse all later controllers. */
+  /** Highest leader epoch accepted. An absurdly high one would lock out all later controllers. */
   epoch: 2 ** 40,
-  /** The relative path. A single name has at most 255 bytes. */
+  /** Length of a file's relative path. A single segment has at most 255 bytes. */
   path: 1_024,
-  /** The decompressed plan that a controller accepts from an agent. */
+  /** Size, after decompression, of a stored plan that a controller reads back from an agent. */
   plan: 64 * 1024 * 1024,
   /** Longest wait of a long poll, milliseconds. */
   wait: 60_000,
@@ -26,14 +26,14 @@ const base64 = z.base64('expected base64');
 const planIdSchema = z.string().min(1).max(128);
 
 /**
- * Orders the writes of all controllers. A lower epoch is stale, `seq` rises strictly within an epoch, and a request with the same token
- * and plan is a repeat, which gets the stored answer.
+ * A fencing token, which orders the writes of all controllers. A lower epoch is stale, `seq` rises strictly within an
+ * epoch, and a request with the same token and plan is a repeat, which gets the stored answer.
  */
 export const tokenSchema = z.object({ epoch: z.int().min(0), seq: z.int().min(0) });
 /** The token of a request, or the newest token that an agent has seen. */
 export type Token = z.output<typeof tokenSchema>;
 
-/** The limit holds for requests only: a stored or reported token must stay readable. */
+/** Only requests are checked against the epoch limit, so that a stored or reported token always parses. */
 const requestTokenSchema = tokenSchema.extend({
   epoch: tokenSchema.shape.epoch.max(LIMITS.epoch, `expected an epoch of at most ${LIMITS.epoch}`),
 });
@@ -52,12 +52,12 @@ export type FilePatch = z.output<typeof patchSchema>;
 export const storedPlanSchema = z.object({
   /** Digests of the chunks in their order. */
   chunks: z.array(digestSchema).max(LIMITS.files),
-  /** Base64, by digest. */
+  /** The contents of the chunks in base64, by digest. */
   data: z.record(z.string(), base64),
 });
 export type StoredPlan = z.output<typeof storedPlanSchema>;
 
-/** The plan in an apply. With `delta`, `[index, count]` stands for chunks of the plan `expect`. */
+/** The plan in an apply request. With `delta`, `[index, count]` refers to a range of the previous plan's chunks. */
 const sentPlanSchema = z.object({
   chunks: z
     .array(
@@ -96,12 +96,12 @@ export type Op = z.output<typeof opSchema>;
 
 /** `POST /v1/apply` */
 export const applyRequestSchema = z.object({
-  /** The plan of `files`; with mode `revert_lkg` the plan to take back. */
+  /** Id of the plan that `files` belong to; with mode `revert_lkg`, of the plan to roll back. */
   planId: planIdSchema,
-  /** The stamp in `haproxy.cfg`, which identifies the loaded plan. */
+  /** The config digest embedded in `haproxy.cfg`, by which the agent verifies what a worker has loaded. */
   textId: z.string().max(128),
   token: requestTokenSchema,
-  /** The plan whose files should be in place; null: none. Otherwise the answer is a conflict. */
+  /** Precondition: the plan that the agent must currently have, or null for none. A mismatch is answered with 409. */
   expect: planIdSchema.nullable(),
   /**
    * `auto`: write the files and run `ops`, without a reload. `reload`: write the files and reload. `revert_lkg`: go back to the last known
@@ -110,7 +110,7 @@ export const applyRequestSchema = z.object({
   mode: z.string(),
   /** The complete set with `haproxy.cfg`; with `delta` only files that differ from the set of `expect`. */
   files: z.array(applyFileSchema).max(LIMITS.files),
-  /** Marks `files` as a difference. */
+  /** Present if `files` lists only the changes since the plan `expect`. */
   delta: z
     .object({
       /** Paths that are in the set of `expect` but not in the new one. */

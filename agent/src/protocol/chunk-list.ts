@@ -24,7 +24,7 @@ export function expandChunks(
   return list.length > most ? undefined : list;
 }
 
-/** Replaces what a list has in common with another list by ranges. */
+/** Compresses a list by replacing the runs that also occur in `base` with `[index, count]` ranges. */
 export function chunkParts(list: readonly string[], base: readonly string[]): ChunkParts {
   let places: ReadonlyMap<string, number> | undefined;
   const parts: ChunkParts = [];

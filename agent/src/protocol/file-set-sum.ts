@@ -1,6 +1,6 @@
 import { sha256 } from '@haptic/core/tools';
 
-/** The properties of a file that define a set. */
+/** The metadata of a file that goes into the checksum of a file set. */
 export interface FileFacts {
   readonly path: string;
   readonly digest: string;
@@ -31,14 +31,14 @@ export function withoutFile(sum: FileSetSum, file: FileFacts): FileSetSum {
   return (sum + MODULUS - numberOf(file)) % MODULUS;
 }
 
-/** The sum of a set, in any order. */
+/** The checksum of a file set, independent of the order of the files. */
 export function sumOf(files: Iterable<FileFacts>): FileSetSum {
   let sum = EMPTY_SUM;
   for (const file of files) sum = withFile(sum, file);
   return sum;
 }
 
-/** The sum as an apply contains it. */
+/** Formats the checksum of a file set for an apply request. */
 export function fileSetDigest(sum: FileSetSum): string {
   return sum.toString(16).padStart(64, '0');
 }

@@ -6,13 +6,13 @@ export interface Layout {
   readonly masterSocket: string;
   /** The `stats socket` of the worker. The configuration must declare it. */
   readonly workerSocket: string;
-  /** Describes the running HAProxy. */
+  /** The file in which the supervisor records the running HAProxy. */
   readonly startRecord: string;
   /** A listener of the bootstrap configuration: HAProxy needs at least one. */
   readonly bootstrapSocket: string;
 }
 
-/** The stamp (`HAPTIC_TEXT`) of the configuration that HAProxy runs before the first plan. */
+/** The value of `HAPTIC_TEXT`, normally a config digest, in the bootstrap configuration that runs before the first plan. */
 export const BOOTSTRAP_TEXT = 'bootstrap';
 
 /** Bytes in the path of a unix socket, without the terminator. */

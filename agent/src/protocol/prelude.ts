@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { applyRequestSchema } from './apply.ts';
 
-/** The content type of an apply in two lines of JSON: the prelude, then the complete apply. */
+/** Content type of a two-line apply request: first the runtime operations (the prelude), then the complete request. */
 export const WITH_PRELUDE = 'application/x-ndjson';
 
 /**

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** The longest list of a query, and the longest list of failing servers. */
+/** Maximum length of each list in a query, and of the list of failing servers in the response. */
 export const MOST_READINGS = 500;
 
 const word = z.string().regex(/^[^\0-\x1f\x7f]{1,8000}$/);
@@ -19,7 +19,7 @@ export const readQuerySchema = z.strictObject({
 
 const server = z.object({ backend: word, server: word });
 
-/** Its answer: a `WorkerReading`. */
+/** The response to `POST /v1/read`: a `WorkerReading`. */
 export const readAnswerSchema = z.object({
   values: z.array(z.string().nullable()).max(MOST_READINGS),
   servers: z.array(

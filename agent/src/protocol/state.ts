@@ -8,7 +8,10 @@ export const stateSchema = z.object({
   agentVersion: z.string(),
   /** Names of the supported operations. */
   ops: z.array(z.string()),
-  /** The agent takes applies with a prelude, `withState`, and `validated` for the expected plan. */
+  /**
+   * Capability flag: the agent supports two-line requests (`WITH_PRELUDE`), `withState`, and `validated` naming
+   * `expect`.
+   */
   prelude: z.boolean().optional(),
   /** Full version of the running worker; null while HAProxy does not answer. */
   haproxyVersion: z.string().nullable(),
@@ -23,7 +26,7 @@ export const stateSchema = z.object({
   applied: z.string().nullable(),
   /** The plan that the worker loaded when it started; null when an unknown worker runs. */
   running: z.string().nullable(),
-  /** The worker matches the applied plan. False: only a full reload makes that certain. */
+  /** True if the worker is known to match the applied plan. If false, the pod needs a full reload. */
   inStep: z.boolean(),
   lkg: z.string().nullable(),
   token: tokenSchema.nullable(),
@@ -47,7 +50,7 @@ export const stateSchema = z.object({
   pendingDeletes: z.array(z.string()),
   lastApply: applyAnswerSchema.nullable(),
   /**
-   * Fingerprints of the certificate of the agent and of the trusted authorities; omitted without TLS. An old authority can be removed
+   * Fingerprints of the certificate of the agent and of the trusted CAs; omitted without TLS. An old CA can be removed
    * when every agent trusts the new one.
    */
   tls: z.object({ leaf: digestSchema, authorities: z.array(digestSchema) }).optional(),

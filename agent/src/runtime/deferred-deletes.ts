@@ -19,13 +19,13 @@ export interface DeferredOptions {
   readonly changed: () => void;
 }
 
-/** Identifies a worker. The pid is not enough: every HAProxy container may start with the same one. */
+/** Identifies a worker. The start time is needed because a restarted HAProxy container may reuse the pid. */
 export type DeferredOwner = Pick<WorkerIdentity, 'pid' | 'startedAt'>;
 
 interface Entry {
   readonly item: DeferredDelete;
   attempts: number;
-  /** By the monotonic clock. */
+  /** Earliest time of the next attempt, by the monotonic clock. */
   notBefore: number;
   running: { readonly stopWaiting: AbortController; readonly ended: Promise<void> } | undefined;
 }

@@ -31,9 +31,9 @@ export function fillMap(map: string, version: string, text: string, bytes: numbe
 }
 
 /**
- * HAProxy caches lookups without a match and clears that cache when an entry of the former version is deleted, not when a new version
- * becomes current. A lookup while the empty version is filled would stay without a match. So the first line is also added to the
- * former version, where it is the entry that gets deleted; in the meantime it matches what it will match afterwards.
+ * Works around HAProxy's pattern cache. Cached misses are cleared only when a commit deletes an entry of the old map
+ * version, so they would survive if the old version is empty. Adding the first new line to the old version gives the
+ * commit an entry to delete.
  */
 function clearingCache(map: string, line: string | undefined): Command[] {
   if (line === undefined) return [];

@@ -8,7 +8,7 @@ const BACKENDS_OF_A_LINE = 25;
 /** A line of `show servers state` with the operational state "stopped" and no administrative state. */
 const DOWN = /^\d+ (\S+) \d+ (\S+) \S+ 0 0 /gm;
 
-/** Reads from the running worker, beside any apply. @throws SocketFailure when no worker answers */
+/** Queries the running worker without waiting for applies. @throws SocketFailure when no worker answers */
 export async function readWorker(
   socket: string,
   wanted: WorkerQuery,
@@ -49,7 +49,7 @@ export async function readWorker(
   };
 }
 
-/** Reads the CSV of `show stat`. The columns that are used come before the first one that may hold a comma. */
+/** Parses the CSV of `show stat`. Splitting at commas is safe: no column up to the last one used contains a comma. */
 function serversOf(table: string): ServerReading[] {
   const [names = [], ...rows] = table.split('\n').map((line) => line.split(','));
   return rows.map((row) => {

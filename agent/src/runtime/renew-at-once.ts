@@ -7,8 +7,9 @@ import { setCertificate } from './tls-commands.ts';
 const RENEWED = /Transaction created for certificate .*!\n+> Committing .*\nSuccess!\n/g;
 
 /**
- * Replaces certificates in one write, so that HAProxy never waits for the agent between two of them. All versions take that in the
- * mode `prompt`. After any error they are replaced one by one, which repeats or reports the command that failed.
+ * Replaces certificates in one write, so that HAProxy never waits for the agent between two of them. All HAProxy
+ * versions support such pipelining in `prompt` mode. After any error they are replaced one by one, which repeats or
+ * reports the command that failed.
  *
  * @param texts By path.
  * @throws as `runCommands`
@@ -32,7 +33,7 @@ export async function renewAtOnce(texts: ReadonlyMap<string, string>, worker: Wo
   await runCommands(commands, worker);
 }
 
-/** HAProxy has one transaction for all certificates. */
+/** Aborts an open certificate transaction. HAProxy allows only one at a time. */
 function abortTransaction(path: string): Command {
   return {
     ...command(['abort', 'ssl', 'cert', path], /^Transaction aborted /),

@@ -33,7 +33,7 @@ export async function runCommands(commands: readonly Command[], worker: WorkerAc
   return replies;
 }
 
-/** How long a line waits for another client that holds the certificates, milliseconds. */
+/** How long commands are retried while another client holds HAProxy's certificate lock, milliseconds. */
 const LOCKED_MS = 2_000;
 
 /** Repeats commands that HAProxy refused because of its lock on certificates. Returns the replies to the last attempt. */
@@ -52,7 +52,7 @@ async function runLine(
   }
 }
 
-/** Groups commands within the limits; a payload ends its line. */
+/** Batches commands into lines within HAProxy's size limits. A command with a payload must be the last of its line. */
 function* lines(commands: readonly Command[], limits: CommandLimits): Iterable<readonly Command[]> {
   let line: Command[] = [];
   let size = 0;

@@ -55,7 +55,7 @@ export type RunResult =
   /** It is unknown how many operations were carried out. */
   | { readonly kind: 'unknown'; readonly message: string };
 
-/** How long the add of an object waits until HAProxy can delete the former object of that name. */
+/** How long to wait for the deletion of a server or backend before adding a new one with the same name. */
 const WAIT = '2s';
 
 export async function runOperations(
@@ -74,7 +74,7 @@ export async function runOperations(
   return { kind: 'done', deletes: run.deletes };
 }
 
-/** @throws every error that does not come from HAProxy. */
+/** Converts a socket or HAProxy error into a result. Rethrows all other errors. */
 function failure(error: unknown): Exclude<RunResult, { kind: 'done' }> {
   if (error instanceof CommandRefused) return { kind: 'refused', message: error.message };
   if (error instanceof SocketFailure) return { kind: 'unknown', message: error.message };
@@ -83,7 +83,7 @@ function failure(error: unknown): Exclude<RunResult, { kind: 'done' }> {
 
 /** Collects commands that do not depend on each other, and sends them together. */
 class OperationRun {
-  /** By id. */
+  /** The deferred deletes that these operations have requested, by `idOf`. */
   readonly #deletes = new Map<string, DeferredDelete>();
   readonly #options: OperationOptions;
   #commands: Command[] = [];
@@ -189,7 +189,7 @@ class OperationRun {
     this.#deletes.set(idOf(item), item);
   }
 
-  /** Keeps an object that an earlier apply, or an earlier operation of this one, took out of service. */
+  /** Cancels the pending deletion of a server, backend or map entry that is needed again. */
   async #cancelDelete(id: string): Promise<DeferredDelete | undefined> {
     const own = this.#deletes.get(id);
     this.#deletes.delete(id);

@@ -63,7 +63,7 @@ function setWeight(server: string, weight: number): Command {
   return command(['set', 'server', server, 'weight', String(weight)]);
 }
 
-/** The whole line: HAProxy adds a remark when the backend cannot take servers at run time. */
+/** Anchored at the end, because HAProxy appends a warning if the backend cannot take servers at run time. */
 const REGISTERED = /^New backend registered\.$/;
 
 export function addBackend(op: Extract<BackendOperation, { op: 'backend.add' }>): Command[] {

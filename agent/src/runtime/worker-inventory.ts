@@ -2,7 +2,7 @@ import type { InBackground } from '../background.ts';
 import { query, send } from '../haproxy/command.ts';
 import { LONG_EXCHANGE } from '../haproxy/worker-connection.ts';
 
-/** What a running worker holds, as far as HAProxy lists it cheaply. */
+/** The maps, servers and certificates of a running worker, in as much detail as is cheap to list. */
 export interface WorkerInventory {
   /** Number of entries by the name of the map. */
   readonly maps: ReadonlyMap<string, number>;

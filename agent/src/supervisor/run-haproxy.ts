@@ -33,7 +33,7 @@ export interface HaproxyOptions {
 
 /** Time limit of `haproxy -c` before a start. */
 const CHECK_MS = 30_000;
-/** After this time the end of HAProxy is not blamed on its configuration, milliseconds. */
+/** If HAProxy ran this long before it exited, the restart back-off is reset. Milliseconds. */
 const STEADY_MS = 10_000;
 /** Pauses before the second and later restarts, milliseconds. */
 const PAUSES = { first: 100, most: 5_000 };
@@ -64,9 +64,9 @@ class Supervisor {
   readonly #log: Log;
   readonly #stop: AbortSignal;
   #failingSince: number | undefined;
-  /** Addresses of trees that did not start, since the last successful start. */
+  /** Bind addresses of the configurations that failed to start since the last successful start. */
   readonly #failedBinds = new Set<string>();
-  /** The last logged problem of an address. */
+  /** The last bind error that was logged, to avoid repeating it. */
   #logged = '';
 
   constructor(options: HaproxyOptions) {
@@ -126,7 +126,7 @@ class Supervisor {
       const haproxy = await this.#startOn(stageBootstrap(this.#trees, this.#layout, binds), start);
       if (haproxy !== undefined) return haproxy;
     }
-    // A valid tree may start later, so it stays in place.
+    // The files passed `haproxy -c`, so the failure may be temporary. Keep them active and retry.
     this.#failingSince ??= performance.now();
     if (applied !== undefined && loadable.has(applied) && this.#trees.pointer('current') === start.placed) {
       this.#trees.point('current', applied);
@@ -191,7 +191,7 @@ class Supervisor {
       return undefined;
     }
     const after = this.#trees.pointer('current')?.id;
-    // After an apply in between it is unknown which tree HAProxy loaded; the agent will reload.
+    // Record the loaded file tree only if no apply replaced it during the start. Otherwise the agent will reload.
     if (before === after && before !== undefined) {
       writeStartRecord(this.#layout.startRecord, { ...record, treeId: before });
     }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { replaceFile, unlinkIfThere } from '../files/durable.ts';
 import { parseRecord, recordText } from '../files/stored-record.ts';
 
-/** The running HAProxy, stored in the socket folder. After the death of the supervisor, its successor, the guard and the agent read it. */
+/** The running HAProxy, stored in the socket folder. Read by the agent, the next supervisor and the clean-up script. */
 const startRecordSchema = z.object({
   /** Pid of the master process, and process group of all workers. */
   master: z.int().min(2),

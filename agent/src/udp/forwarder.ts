@@ -25,7 +25,7 @@ export class UdpForwarder {
     this.#limits = { idleMs, flows: () => flows / this.#listeners.size };
   }
 
-  /** Reads the file. What fails is logged once and retried; an invalid file changes nothing. */
+  /** Syncs the listeners with the ports file. Failures are logged once and retried; an invalid file changes nothing. */
   update(): Promise<void> {
     this.#queue = this.#queue.then(() => this.#update());
     return this.#queue;

@@ -7,7 +7,7 @@ import { PORTS_FILE } from './ports.ts';
 
 const options = z.strictObject({ baseDir: z.string().min(1) });
 
-/** Forwards the UDP ports of the applied files, which HAProxy cannot. */
+/** Forwards the UDP ports that the applied files list, since HAProxy cannot proxy UDP. */
 const udp: PluginDefinition<typeof options, AgentHooks> = {
   name: 'udp',
   apiVersion: API_VERSION,

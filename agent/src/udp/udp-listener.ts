@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import { chooseServer, keyOf, type Endpoint, type UdpTarget } from './ports.ts';
 
-/** A client and its server. Each has a socket of its own, by which the answers are told apart. */
+/** A client's session with one server. Each flow has its own upstream socket, which maps replies back to the client. */
 interface Flow {
   readonly server: Endpoint;
   readonly socket: Socket;

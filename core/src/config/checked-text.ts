@@ -22,8 +22,8 @@ export const labelSelector = checkedText(parseLabelSelector);
 export const fieldSelector = checkedText(parseFieldSelector);
 
 /**
- * A pattern of an assertion; `^` and `$` stand for the ends of lines. RE2 syntax, because its time is linear in the text: no
- * pattern of a library can hang a gate.
+ * A pattern of an assertion; `^` and `$` stand for the ends of lines. RE2 syntax, because its time is linear in the
+ * text: no pattern can make validation hang.
  * @throws Refused for text that is no pattern.
  */
 export function parsePattern(text: string): RE2JS {

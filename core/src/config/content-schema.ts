@@ -4,7 +4,7 @@ import type { JsonObject } from '../contract/object.ts';
 
 export const jsonObject = z.custom<JsonObject>(isJsonObject, 'expected an object').meta({ type: 'object' });
 
-/** Watches, or fields of watches, that the content needs: it is dropped where they are missing. Checked after merging. */
+/** The watches, or fields of watches, that a snippet, file or test needs. It is dropped if the cluster lacks one. */
 export const requires = z
   .array(z.string())
   .default([])

@@ -6,7 +6,7 @@ export function fixtureIdentity({ apiVersion, kind, metadata }: KubeObject): str
   return JSON.stringify([apiVersion, kind, metadata.namespace ?? '', metadata.name]);
 }
 
-/** Unites the objects of a test and the shared test; an object of `own` replaces the same object of `shared`. */
+/** Merges the fixtures that all tests share with a test's own. For the same object, the test's version wins. */
 export function mergeFixtures(shared: Fixtures, own: Fixtures): Fixtures {
   const merged: Record<string, readonly KubeObject[]> = { ...shared };
   for (const [watch, objects] of Object.entries(own)) {
@@ -22,7 +22,7 @@ export function contentKey(url: string): string {
   return new URL(url).href;
 }
 
-/** Unites contents by URL; `own` replaces `shared`. */
+/** Merges the mocked HTTP responses of tests by URL; `own` replaces `shared`. */
 export function mergeContents(shared: readonly HttpResource[], own: readonly HttpResource[]): Contents {
   return new Map([...shared, ...own].map(({ url, content }) => [contentKey(url), content]));
 }

@@ -3,7 +3,7 @@ import type { Problem } from '../contract/errors.ts';
 import { originAt, problemAt, sourceName, type ParsedSource } from './parse-source.ts';
 import type { ParsedContent } from './source-schema.ts';
 
-/** Kinds of named content. A library must not redefine a name of another library. */
+/** The configuration sections whose entries have names. Two libraries must not define the same name. */
 export type NamedKind =
   'templateSnippets' | 'maps' | 'files' | 'sslCertificates' | 'k8sResources' | 'annotations';
 
@@ -22,7 +22,7 @@ export function nullRecord<T>(entries: Iterable<readonly [string, T]>): Readonly
   return record;
 }
 
-/** The place of a definition, for messages about a second one. */
+/** Where a name is defined, for the error about a duplicate definition. */
 export function definedIn({ source }: ParsedSource, path: readonly string[]): string {
   const position = source.locate?.(path, 'key');
   return position === undefined

@@ -123,7 +123,7 @@ function mergeMainTemplate(
   return { template, requires: [], origin: originAt(winner.source, ['haproxyConfig', 'template']) };
 }
 
-/** The text by which definitions are compared. Only the order of API versions counts: it is the order of preference. */
+/** Serialises a watch definition for comparison. Order matters only among API versions, where it is the preference. */
 function identity(watch: ParsedWatch): string {
   const { indexBy, ignoreFields, namespaces } = watch;
   return canonicalJson({
@@ -134,7 +134,7 @@ function identity(watch: ParsedWatch): string {
   });
 }
 
-/** Changes of endpoints are not delayed, because traffic depends on them. */
+/** EndpointSlice changes are not debounced, because stale endpoints lose traffic. */
 function defaultDebounce(watch: ParsedWatch, usual: number): number {
   return watch.resources === 'endpointslices' ? 0 : usual;
 }

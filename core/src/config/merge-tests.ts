@@ -11,7 +11,7 @@ function fixturesOf(fixtures: object): Fixtures {
   return fixtures as Fixtures;
 }
 
-/** Adds one source's objects of the shared test to those of the sources before it. */
+/** Adds one source's fixtures of the shared test `_global` to those of earlier sources. */
 function addGlobalFixtures(
   parsed: ParsedSource,
   seen: Map<string, ParsedSource>,
@@ -40,7 +40,7 @@ function addGlobalFixtures(
   }
 }
 
-/** Adds one source's contents of the shared test. Two contents for one URL are an error. */
+/** Adds one source's mocked HTTP responses of the shared test `_global`. Two bodies for one URL are an error. */
 function addGlobalContents(parsed: ParsedSource, all: Map<string, HttpResource>, report: MergeReport): void {
   const own = parsed.content.validationTests[GLOBAL_TEST]?.httpResources ?? [];
   for (const [index, resource] of own.entries()) {
@@ -53,7 +53,7 @@ function addGlobalContents(parsed: ParsedSource, all: Map<string, HttpResource>,
   }
 }
 
-/** The shared test of all sources: objects, contents, settings and requirements accumulate. */
+/** Merges the `_global` test of all sources: its fixtures, HTTP responses, settings and requirements accumulate. */
 function mergeGlobal(sources: readonly ParsedSource[], report: MergeReport): ValidationTest | undefined {
   const contributors = sources.filter(({ content }) => content.validationTests[GLOBAL_TEST] !== undefined);
   const first = contributors[0];

@@ -21,7 +21,7 @@ export const snippetName = name(
   'a name of letters, digits, "_", "-", "." and "/" that begins with a letter, a digit or "_"',
 );
 
-/** Watches are members of `resources` in templates and first words of `requires`. */
+/** A watch name must be usable as `resources.NAME` in templates and as the first segment of a `requires` path. */
 export const watchName = name(
   /^(?!(?:constructor|prototype)$)[A-Za-z_]\w*$/,
   100,

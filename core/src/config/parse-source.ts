@@ -33,7 +33,7 @@ export function originAt(source: ConfigSource, path: Path): Origin {
   return { kind: source.kind, source: source.name, ...(position === undefined ? {} : { position }) };
 }
 
-/** A problem with its position; without one, the name of the source. */
+/** Builds a problem located at its file position, or at the source's name if the position is unknown. */
 export function problemAt(
   source: ConfigSource,
   path: Path,

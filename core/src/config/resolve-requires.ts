@@ -12,7 +12,7 @@ import { digestOf, type Hash } from './digest.ts';
 import { nullRecord } from './merge-named.ts';
 import { parseFieldPath } from '../contract/field-path.ts';
 
-/** Answers whether a watch, or a field of it, is served where the controller runs. */
+/** Whether the API server serves a watched resource, or a field of it. */
 export type Served = (requirement: Requirement) => boolean;
 
 export type Dropped = DroppedContent;
@@ -74,7 +74,7 @@ function resolveTests(
 }
 
 /**
- * The configuration without optional watches that are not served, and without what requires them.
+ * Removes optional watches that the API server does not serve, and everything that requires them.
  * @throws Refused when a watch that is not optional is not served.
  */
 export function resolveRequires(config: MergedConfig, served: Served, hash: Hash): Resolved {
@@ -102,10 +102,10 @@ export function resolveRequires(config: MergedConfig, served: Served, hash: Hash
   return { config: deepFreeze({ ...resolved, digest: digestOf(resolved, hash) }), dropped };
 }
 
-/** What content needs: a served watch, or a field that the served schema of a watch has. */
+/** A parsed `requires` entry: a watched resource, or a field of its schema, that the API server must serve. */
 export interface Requirement {
   readonly watch: string;
-  /** Empty: the watch alone. */
+  /** The field's path. Empty if only the resource itself is required. */
   readonly field: readonly string[];
 }
 

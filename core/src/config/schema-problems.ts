@@ -101,7 +101,7 @@ function unwrap(schema: z.ZodType): Def {
   return inner === undefined ? def : unwrap(inner);
 }
 
-/** The member of a union that reads `value`: the one that would accept its `type`. */
+/** The member of a discriminated union whose `type` field matches that of `value`. */
 function memberFor(options: readonly z.ZodType[], value: unknown): z.ZodType | undefined {
   const type = (value as { readonly type?: unknown } | null | undefined)?.type;
   return options.find((option) => unwrap(option).shape?.['type']?.safeParse(type).success === true);
@@ -160,7 +160,7 @@ function visit(value: unknown, path: Path, problems: PathProblem[]): void {
     for (const [index, item] of value.entries()) visit(item, [...path, index], problems);
   } else if (typeof value === 'object' && value !== null) {
     for (const [key, member] of Object.entries(value)) {
-      // Code that copies members by assignment would change a prototype here.
+      // Refuse this key: code that copies properties by assignment would overwrite the prototype.
       if (key === '__proto__')
         problems.push({ path: [...path, key], of: 'key', message: 'no key may be called "__proto__"' });
       else visit(member, [...path, key], problems);

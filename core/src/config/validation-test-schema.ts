@@ -61,7 +61,7 @@ const assertion = z.discriminatedUnion('type', [
 ]);
 
 const httpResource = z.strictObject({
-  // Hosts may be addresses or single words.
+  // The URL's host may be an IP address or a name without dots.
   url: z
     .url({ protocol: /^https?$/, error: 'expected a URL of http or https' })
     .describe('The URL that a template fetches.'),

@@ -24,7 +24,7 @@ function check(schema: z.ZodObject, kind: string, args: readonly unknown[]): voi
   throw new TypeError([`expected ${expected}`, ...problems].join('; '));
 }
 
-/** Plugins in JavaScript have no compiler that checks what they hand to `TEMPLATE_NAMES`. @throws TypeError */
+/** Checks the arguments for registering a template helper, since JavaScript plugins are not type-checked. @throws TypeError */
 export function checkTemplateHelper(...args: readonly unknown[]): void {
   check(Helper, 'helper', args);
 }

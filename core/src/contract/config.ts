@@ -38,17 +38,17 @@ export interface ConfigSet {
   readonly version?: ConfigVersion;
 }
 
-/** The source of a named content, and where its text begins. */
+/** The library or config that defines a snippet, file or map, and the position of its text there. */
 export interface Origin {
   readonly kind: 'library' | 'config';
   readonly source: string;
   readonly position?: Position;
 }
 
-/** Named content whose text is a template. */
+/** A configuration entry whose text is a template, such as a snippet or a file. */
 export interface TemplateContent {
   readonly template: string;
-  /** Optional watches, or `watch.field.path`. Without them the content is dropped. */
+  /** Optional watches, or `watch.field.path`. The entry is dropped if the cluster does not serve one of them. */
   readonly requires: readonly string[];
   readonly origin: Origin;
 }
@@ -61,7 +61,7 @@ export interface FileContent extends TemplateContent {
 
 /** The match method of the map, as in HAProxy's converters `map_str`, `map_beg`, … */
 export type MapMatch = 'str' | 'beg' | 'end' | 'sub' | 'dom' | 'dir' | 'reg' | 'ip';
-/** Entries refer to entries of a lower layer: `host` to `path`, `path` to `list`, `list` to `leaf`. */
+/** A map's place in the lookup chain. Values of `host` maps are keys of `path` maps, and so on to `list` and `leaf`. */
 export type MapLayer = 'leaf' | 'list' | 'path' | 'host';
 
 /** A declared map. Templates add the entries. */
@@ -70,7 +70,7 @@ export interface MapContent {
   readonly value: 'str' | 'int' | 'ip';
   /** The order of runtime changes. Leaves are added first and hosts last, so that an entry never refers to a missing one. */
   readonly layer: MapLayer;
-  /** If true, the map is only published, shown and compared by digest. */
+  /** If true, the entries are never published or shown; only the map's digest is. */
   readonly secret: boolean;
   readonly requires: readonly string[];
   readonly origin: Origin;
@@ -105,7 +105,7 @@ export interface ControllerSettings {
   readonly budgets: JsonObject;
 }
 
-/** A content of the config that replaces a content of a library. Logged when the config is accepted. */
+/** An entry of the config that replaces a library's entry of the same name. Logged when the config is accepted. */
 export interface Override {
   readonly kind: string;
   readonly name: string;
@@ -163,7 +163,7 @@ export interface RouteExpectation {
   readonly status?: number;
 }
 
-/** A server as `current.servers` of a test has it. */
+/** A server of the previous render, which a validation test supplies to templates as `current.servers`. */
 export interface CurrentServer {
   readonly name: string;
   readonly address: string;

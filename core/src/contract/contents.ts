@@ -1,12 +1,12 @@
 import type { JsonObject } from './object.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
-/** Texts from URLs that templates read, by key. An input of a render, so a map never changes: new contents come in a new map. */
+/** Bodies of the URLs that templates fetch, by key. Immutable: newly fetched bodies come in a new map. */
 export type Contents = ReadonlyMap<string, string>;
 
 export const NO_CONTENTS: Contents = new Map();
 
-/** A content that a render asked for, available or not. */
+/** A template's request for the body of a URL, whether or not it has been fetched yet. */
 export interface ContentRequest {
   readonly key: string;
   /** Options for the plugin that fetches the content. */
@@ -15,7 +15,7 @@ export interface ContentRequest {
   readonly place: string;
 }
 
-/** Gives contents to template globals, and records the requests with the render. */
+/** Lets template globals read fetched URL bodies, and records which ones the render asked for. */
 export interface ContentReader {
   /**
    * The text, or undefined if it is not available yet.
@@ -26,29 +26,29 @@ export interface ContentReader {
 }
 
 /**
- * Thrown by a template global that needs a content which is not available yet. The render waits for it, and no object goes into
- * quarantine.
+ * Thrown by a template global that needs a URL body which has not been fetched yet. The render waits for it, and no
+ * object goes into quarantine.
  */
 export class ContentMissing extends Error {
   override readonly name = 'ContentMissing';
 }
 
 /**
- * Fetches contents. At most one plugin provides it. The core accepts a content only after all judges have passed a render of
- * the live objects with it.
+ * Fetches contents, the bodies of the URLs that templates read. At most one plugin provides it. The core accepts a
+ * content only after all judges have passed a render of the live objects with it.
  */
 export interface ContentSource {
-  /** Contents that renders may read. Returns the same map until a content is accepted. */
+  /** The validated URL bodies, which renders may read. Returns the same map until another body is accepted. */
   accepted(): Contents;
-  /** New contents that are not validated yet, without refused ones. */
+  /** Newly fetched URL bodies that await validation. Excludes refused ones. */
   pending(): Contents;
-  /** Called with all requests of the renders when they change. Other contents need no refresh. */
+  /** Sets the URLs that templates currently request. All other URLs need not be refreshed. */
   want(requests: readonly ContentRequest[]): void;
-  /** Resolves after one attempt to fetch each content, successful or not. Unwanted contents are ignored. */
+  /** Resolves after one attempt to fetch each URL, successful or not. Ignores URLs that no template requests. */
   attempted(keys: readonly string[], signal: AbortSignal): Promise<void>;
-  /** Makes these contents available to renders. A content that arrived in the meantime stays pending. */
+  /** Makes these URL bodies available to renders. A newer body that arrived in the meantime stays pending. */
   accept(contents: Contents): void;
-  /** Keeps the accepted contents. The refused texts are not pending again until they change or `reconsider` is called. */
+  /** Rejects these URL bodies; earlier ones stay in use. They are retried when they change or after `reconsider`. */
   refuse(contents: Contents, reason: Error): void;
   /** Called for a new configuration. Refused contents become pending again. */
   reconsider(): void;

@@ -18,7 +18,7 @@ export type LatchState =
   /** `since`: milliseconds since the epoch. */
   | { readonly state: 'latched'; readonly reason: LatchReason; readonly since: number };
 
-/** State of the render gate. */
+/** Whether renders wait for `haproxy -c` before they are deployed, and which deployed plans are still unchecked. */
 export type GateStatus = LatchState & {
   /** Ids of deployed plans that HAProxy has not checked yet. */
   readonly pending: readonly string[];
@@ -35,13 +35,13 @@ export interface ControllerStatus {
   readonly config?: MergedConfig;
   /** The last plan that all judges passed. */
   readonly plan?: RenderPlan;
-  /** That plan with its files. */
+  /** `plan` together with the contents of its files. */
   readonly rendered?: Rendered;
-  /** The input of that plan. */
+  /** The input from which `plan` was rendered. */
   readonly input?: RenderInput;
   /** Id of the deployed plan: `plan`, or a newer one that HAProxy has not checked yet. */
   readonly dispatched?: string;
-  /** The render gate; absent before `run`. */
+  /** Whether renders wait for `haproxy -c` before they are deployed. Absent before `run`. */
   readonly gate?: GateStatus;
   /** Objects in quarantine, and what is served instead. */
   readonly quarantine?: readonly QuarantinedObject[];
@@ -54,14 +54,13 @@ export type Proposal =
   | { readonly watch: string; readonly object: KubeObject }
   | { readonly watch: string; readonly delete: { readonly namespace: string; readonly name: string } };
 
-/** The answer to a proposed change. */
 export type ProposalAnswer =
   /** Findings are warnings for the author of the change. */
   | { readonly allowed: true; readonly findings: readonly Finding[] }
   /** `Refused` if the change is invalid, `Retry` without a verdict. */
   | { readonly allowed: false; readonly error: Error };
 
-/** One line of the health body. */
+/** The result of one health check, shown as a line in the health endpoint's response. */
 export interface HealthReport {
   readonly plugin: string;
   readonly name: string;
@@ -85,8 +84,8 @@ export interface ControllerAccess {
   /** Loaded plugins in the order of set-up. */
   plugins(): readonly LoadedPlugin[];
   /**
-   * What proposals are judged on top of: the serving configuration and the live objects. After a start on a refused configuration it is
-   * the configuration that was accepted before. Undefined when there is none.
+   * The state against which admission requests are validated: the serving configuration and the live objects. After a
+   * start on a refused configuration it is the configuration that was accepted before. Undefined when there is none.
    */
   served(): RenderInput | undefined;
   /**

@@ -16,7 +16,7 @@ export interface Pod {
   readonly loaded?: Digest;
   /** True while the agent postpones the reload that `applied` needs. */
   readonly awaitsReload?: boolean;
-  /** A plan that is not sent yet, because the pod waits for its wave. The fleet reports a change when the pod may get it. */
+  /** Id of a plan that is withheld until it is this pod's turn in the rollout. `Fleet.onChange` fires then. */
   readonly held?: Digest;
   /**
    * Names of the profiles that HAProxy read at its last reload. A backend can use one of them again without a reload. If
@@ -30,12 +30,10 @@ export interface Pod {
 /** Nothing to do, runtime commands, files that need no reload, or a reload. */
 export type DeployMode = 'noop' | 'runtime' | 'file_only' | 'reload';
 
-/** The way from a pod's baseline to the next plan. */
+/** The steps that take a pod from the plan that it runs (its baseline) to the next plan. */
 export interface DeployPlan {
   readonly pod: string;
-  /**
-   * Id of the baseline. If the pod has another baseline by now, only a `reload` is right. Undefined: the plan fits any baseline.
-   */
+  /** Id of the plan that the pod must be running; on any other it needs a `reload`. Undefined if any plan will do. */
   readonly from?: Digest;
   readonly mode: DeployMode;
   /**
@@ -60,7 +58,7 @@ export interface DeployPlan {
   readonly replan?: (rendered: Rendered) => DeployPlan;
 }
 
-/** The baseline of a pod with new endpoints. */
+/** An interim deployment: the plan that a pod already runs, with only its endpoints updated. */
 export interface Meanwhile {
   readonly rendered: Rendered;
   readonly plan: DeployPlan;

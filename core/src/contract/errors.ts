@@ -44,7 +44,7 @@ export interface Problem {
   readonly excerpt?: string;
   /** Watched objects that cause the problem, if any. */
   readonly objects?: readonly ObjectRef[];
-  /** A template refused the data by `fail`. Other problems are mistakes in a template or in data. */
+  /** True if a template rejected the data on purpose by calling `fail`, rather than hitting an error. */
   readonly isRule?: true;
 }
 
@@ -69,9 +69,7 @@ export type HoldReason = 'LibraryMissing' | 'RevisionMismatch';
  */
 export type RejectionReason = HoldReason | 'ConfigInvalid' | 'HAProxyValidationFailed' | 'LoadGateFailed';
 
-/**
- * The configuration set is incomplete, because several objects change one after the other. The source reports the next change.
- */
+/** The config and its libraries do not match yet, as during an upgrade. Loading is repeated at the next change. */
 export class Held extends Refused {
   readonly reason: HoldReason;
 
@@ -92,7 +90,7 @@ export class Retry extends Error {
   override readonly name = 'Retry';
 }
 
-/** Cancelled work. Gives no verdict, event or metric. */
+/** Thrown when work is aborted. It is not a failure, so it is neither reported nor counted. */
 export class Cancelled extends Error {
   override readonly name = 'Cancelled';
   constructor(message = 'cancelled', options?: ErrorOptions) {

@@ -19,7 +19,7 @@ export interface Finding {
   /** Counts from 1. */
   readonly line?: number;
   readonly column?: number;
-  /** Objects that cause it (`refOf`). If absent, they follow from path and line. */
+  /** The Kubernetes objects at fault (see `refOf`). If absent, they are derived from `path` and `line`. */
   readonly objects?: readonly ObjectRef[];
   /** The template and objects that the line comes from. Set by the core. */
   readonly provenance?: Provenance;
@@ -43,7 +43,7 @@ export interface FindingCollector {
   unanswered(judge: string, message: string): void;
 }
 
-/** What judges validate. Frozen. */
+/** The frozen input of validators: a render and its configuration. */
 export interface Candidate {
   readonly rendered: Rendered;
   /** The configuration from which the files were rendered. */

@@ -26,7 +26,7 @@ export interface HookContext {
   readonly background?: boolean;
 }
 
-/** Receives the configuration set of the one source. */
+/** Receives the libraries and the config from the config source plugin. */
 export interface ConfigSetCollector {
   /** Sets the version of the config. Call it before anything that may throw, so that errors can be reported for this version. */
   version(version: ConfigVersion): void;
@@ -39,7 +39,7 @@ export interface Hooks {
   readonly load: AsyncSeriesHook<[ConfigSetCollector, HookContext]>;
   readonly merge: SyncWaterfallHook<[MergedConfig, ConfigSet]>;
   readonly render: AsyncSeriesBailHook<[RenderInput, HookContext], Rendered>;
-  /** By judge kind. A plugin only sees the hook of its own kind. */
+  /** One hook for each `JudgeKind`. A validator plugin sees only the hook of the kind that it declares. */
   readonly validate: HookMap<AsyncSeriesHook<[Candidate, FindingCollector, HookContext]>>;
   readonly plan: SyncBailHook<[PlanInput], DeployPlan>;
   readonly deploy: AsyncSeriesHook<[Deployment, OutcomeCollector, HookContext]>;
@@ -79,7 +79,7 @@ export interface AppliedFacts {
   readonly sinceChangeMs: number;
 }
 
-/** The judges' warnings, the configuration and the leader's epoch of a release. */
+/** Details for the `released` hook: validation warnings, the configuration and the leader's epoch. */
 export interface ReleaseFacts {
   /** Warnings of the judges. */
   readonly findings: readonly Finding[];

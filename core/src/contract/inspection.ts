@@ -36,7 +36,7 @@ export interface WorkerQuery {
 export interface ServerReading {
   readonly backend: string;
   readonly server: string;
-  /** HAProxy's word: `UP`, `DOWN`, `DRAIN`, `MAINT`, `no check`. */
+  /** The status as HAProxy reports it: `UP`, `DOWN`, `DRAIN`, `MAINT`, `no check`. */
   readonly status: string;
   readonly requests: number;
   readonly active: number;

@@ -52,7 +52,7 @@ function parseRequirement(text: string): LabelRequirement | undefined {
 }
 
 function holds({ key, operator, values }: LabelRequirement, labels: Labels): boolean {
-  // An object always has members such as `constructor`, which are no labels.
+  // Read own properties only, so that inherited ones such as `constructor` are not mistaken for labels.
   const label = Object.hasOwn(labels, key) ? labels[key] : undefined;
   switch (operator) {
     case 'In':

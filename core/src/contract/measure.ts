@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A schema of values that `read` parses; what `read` throws is the schema's message. */
+/** A zod schema that parses a value with `read`. An error thrown by `read` becomes the validation message. */
 export function measureSchema(read: (value: unknown) => number, json: Readonly<Record<string, unknown>>) {
   return z
     .unknown()

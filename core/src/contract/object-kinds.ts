@@ -41,19 +41,19 @@ export const SECURITY_FIELDS: ServiceKey<SecurityFieldsRegistry> = serviceKey('s
 
 /** Selects the objects of a kind that are kept in memory. */
 export interface KeepRule {
-  /** A new key means that the selection changed, and all objects are checked again. */
+  /** Identifies the selection. When it changes, `keep` is evaluated again for all objects. */
   readonly key: string;
   keep(object: KubeObject): boolean;
-  /** True for a kept object that still belongs to another controller. Admission leaves it alone. */
+  /** True for an object that is cached but belongs to another controller. The admission webhook does not validate it. */
   isForeign?(object: KubeObject): boolean;
 }
 
-/** What a plugin that reads a kind needs from the source of its objects. */
+/** Tells the resource source which objects of a kind a plugin needs, and which Secrets they refer to. */
 export interface ObjectInterest {
   readonly apiVersion: string;
   /** Plural name, as in a watch: `ingresses`. */
   readonly resources: string;
-  /** Selects own objects by objects of another kind, such as Ingresses by their classes. Pure. */
+  /** Selects this controller's objects with the help of another kind, such as Ingresses by IngressClass. Pure. */
   readonly own?: {
     readonly by: { readonly apiVersion: string; readonly resources: string };
     rule(deciding: readonly KubeObject[]): KeepRule;
@@ -62,7 +62,7 @@ export interface ObjectInterest {
   secrets?(object: KubeObject): readonly { readonly namespace: string; readonly name: string }[];
 }
 
-/** Provided by sources that hold more objects than needed. Plugins that read a kind add their interest during `setup`. */
+/** Lets a resource source drop objects that no plugin needs. Plugins register their `ObjectInterest` during `setup`. */
 export interface ObjectInterests {
   add(interest: ObjectInterest): void;
   /** False for an object of another controller. */

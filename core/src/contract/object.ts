@@ -46,7 +46,6 @@ export const objectRefSchema = z.strictObject({
   uid: z.string().exactOptional(),
 });
 
-/** The reference to an object. */
 export function refOf({ apiVersion, kind, metadata }: KubeObject): ObjectRef {
   const { name, namespace = '', uid } = metadata;
   return { apiVersion, kind, namespace, name, ...(uid !== undefined && { uid }) };

@@ -17,7 +17,7 @@ export interface MetricDefinition {
   readonly labels?: readonly string[];
 }
 
-/** Measures for the metrics plugin. Without that plugin, calls do nothing. */
+/** Records metrics. Without the metrics plugin, calls do nothing. */
 export interface Meter {
   count(metric: MetricDefinition, labels?: Labels, by?: number): void;
   gauge(metric: MetricDefinition, value: number, labels?: Labels): void;

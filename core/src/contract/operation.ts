@@ -24,7 +24,7 @@ export type MapOperation =
   | { readonly op: 'map.add'; readonly map: string; readonly key: string; readonly value: string }
   /** Changes an existing key. */
   | { readonly op: 'map.set'; readonly map: string; readonly key: string; readonly value: string }
-  /** `deferred`: waits for the longest running response or for the next apply. */
+  /** Deletes a key. With `deferred`, the agent waits until running requests have ended, or until the next apply. */
   | { readonly op: 'map.del'; readonly map: string; readonly key: string; readonly deferred: boolean }
   /**
    * Replaces all entries by those of the apply's file, in its order: `prepare map`, `add map @v`, `commit map @v`. For maps
@@ -171,7 +171,8 @@ const OPERATION_SINCE: Readonly<Partial<Record<OperationName, readonly [Release,
   'backend.add': [[3, 4, 0]],
   // Earlier releases crash when the backend that is listed first is deleted, according to the release notes.
   'backend.del': [[3, 4, 4]],
-  // Earlier releases do not serve a certificate that is set afterwards, and read freed memory at the next CA change.
+  // After this operation, earlier HAProxy releases ignore certificate updates and read freed memory at the next CA
+  // change.
   'ca.set': [
     [3, 0, 13],
     [3, 2, 8],

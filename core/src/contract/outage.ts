@@ -6,7 +6,7 @@ const AGAIN_MS = 600_000;
 /** Decides which failures of a repeated attempt are logged. */
 export class Outage {
   readonly #clock: Pick<Clock, 'now'>;
-  /** Time of the last message by reason. */
+  /** When each failure reason was last logged. */
   readonly #told = new Map<string, number>();
   #begun = 0;
 

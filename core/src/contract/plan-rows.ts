@@ -3,17 +3,17 @@ import type { Backend, RenderPlan } from './render-plan.ts';
 /** The records of a plan that grow with the number of routes. */
 export type LargeRecord = 'backends' | 'certificates' | 'caFiles';
 
-/** Those records as lists, sorted by name. Unchanged rows of successive plans are identical objects. */
+/** The large records of a plan as lists, sorted by name. Successive plans share the objects of unchanged rows. */
 export type PlanRows = {
   readonly [K in LargeRecord]: readonly (readonly [name: string, value: RenderPlan[K][string]])[];
 };
 
-/** Key of the rows in a plan that builds its records on first use. Not enumerable, so a changed copy does not inherit them. */
+/** The property that holds a plan's `PlanRows`. Not enumerable, so that a modified copy of the plan has no stale rows. */
 export const PLAN_ROWS: unique symbol = Symbol('rows');
 
 type WithRows = RenderPlan & { readonly [PLAN_ROWS]?: PlanRows };
 
-/** The members of a large record, without the cost of building it. */
+/** The entries of a plan's `backends`, `certificates` etc. as a list, without building the lazy record. */
 export function rowsOf<K extends LargeRecord>(plan: WithRows, record: K): PlanRows[K] {
   const rows: unknown =
     plan[PLAN_ROWS]?.[record] ?? Object.entries(plan[record]).sort(([a], [b]) => (a < b ? -1 : 1));

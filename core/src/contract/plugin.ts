@@ -14,7 +14,7 @@ export type PluginHooks<H> = H extends Hooks
     }
   : { readonly [K in keyof H]: PluginHook<H[K]> };
 
-/** Sets another deadline for a tap. */
+/** Options for tapping a hook with a deadline other than the default. */
 export interface TapOptions {
   /** The plugin's name: `context.name`. */
   readonly name: string;
@@ -54,8 +54,8 @@ export interface PluginContext<H = Hooks> {
   /** Returns a service, or undefined if no plugin provides it. */
   readonly tryUse: <T>(key: ServiceKey<T>) => T | undefined;
   /**
-   * Adds a check to the health body. Each probe runs it. It returns undefined if healthy; a text or an error states the
-   * problem.
+   * Adds a check to the health endpoint. Each probe runs it. It returns undefined if healthy; a text or an error states
+   * the problem.
    */
   readonly health: (name: string, check: HealthCheck) => void;
   /** Registers a function to run when the host stops, in reverse order. If the host has stopped, it runs at once. */

@@ -10,7 +10,7 @@ export type ServedInstead = 'accepted' | 'unavailable' | 'nothing';
 export interface QuarantinedObject {
   readonly watch: string;
   readonly object: ObjectRef;
-  /** Identifies the refused content. A change means another try. Empty if it would reveal data of a Secret. */
+  /** Identifies the refused version of the object; a new version is retried. Empty if it would reveal a Secret's data. */
   readonly revision: string;
   /** The message of the refusal, mostly HAProxy's. */
   readonly reason: string;
@@ -19,11 +19,10 @@ export interface QuarantinedObject {
   readonly acceptedRevision?: string;
   /** Milliseconds since the epoch. */
   readonly since: number;
-  /** The accepted revision is too large or too secret to be stored. After a restart its routes answer 503. */
+  /** True if the last valid revision is too large or sensitive to persist. After a restart the object's routes answer 503. */
   readonly lostAtRestart?: boolean;
 }
 
-/** A change of the quarantine. */
 export interface QuarantineChange {
   readonly added: readonly QuarantinedObject[];
   /** Objects with a new refused revision, a new reason, or another replacement. */

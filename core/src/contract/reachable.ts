@@ -2,11 +2,11 @@ import type { KubeObject } from './object.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 import type { StoreView } from './view.ts';
 
-/** The served objects of a kind whose status shows addresses. */
+/** The objects of one kind that this controller serves, for writing load balancer addresses to their status. */
 export interface Served {
   /** Accepted objects, which get the addresses. */
   readonly objects: readonly KubeObject[];
-  /** Own objects in quarantine without an accepted revision. Their status stays as it is. */
+  /** Quarantined objects that have no earlier valid revision. Their status is left unchanged. */
   readonly unavailable: readonly KubeObject[];
   /** The members of `objects` that were taken over from another controller, whose addresses are removed from their status. */
   readonly adopted?: ReadonlySet<KubeObject>;

@@ -6,7 +6,7 @@ import type { ObjectRef } from './object.ts';
 export class RenderError extends Refused {
   /** The objects that were rendered at that moment, if the template names them. */
   readonly objects: readonly ObjectRef[];
-  /** Contents that templates asked for before the failure. */
+  /** The URLs that templates asked to fetch before the failure. */
   readonly requests: readonly ContentRequest[];
 
   constructor(
@@ -24,9 +24,9 @@ export class RenderError extends Refused {
   }
 }
 
-/** A render that needs a content which is not available yet. No object goes into quarantine for it. */
+/** Thrown when a template needs a URL body that has not been fetched yet. No object is quarantined for it. */
 export class RenderAwaitsContent extends Retry {
-  /** Contents that templates asked for before the failure. */
+  /** The URLs that templates asked to fetch before the failure. */
   readonly requests: readonly ContentRequest[];
 
   constructor(problem: Problem, requests: readonly ContentRequest[], options?: ErrorOptions) {

@@ -25,11 +25,11 @@ export interface RetainedProfile {
   /** Text of the section. */
   readonly text: string;
   readonly secret: boolean;
-  /** Digest of the core sections. A profile may refer to their contents, so it is dropped when they change. */
+  /** Digest of the sections that templates write directly. The profile may refer to them, so it is dropped if they change. */
   readonly core: Digest;
 }
 
-/** An address that replaces all servers in tests. */
+/** The address of a stub server that replaces all backend servers in validation tests. */
 export interface StandIn {
   /** IP address. */
   readonly address: string;

@@ -17,7 +17,7 @@ export interface Provenance {
   readonly objects: readonly ObjectRef[];
 }
 
-/** A section of haproxy.cfg. `core` is declared by a template. `stamp` identifies the text that a worker runs. */
+/** A section of haproxy.cfg. Kind `core` is written by a template; kind `stamp` holds a digest of all other sections. */
 export interface Section {
   readonly kind: 'core' | 'profile' | 'backend' | 'stamp';
   readonly name: string;
@@ -36,7 +36,6 @@ export interface Profile {
   readonly base: string;
 }
 
-/** One server of a backend. */
 export interface Server {
   /** The name of the pod, or `<ip>-<port>`. */
   readonly name: string;
@@ -62,14 +61,13 @@ export interface Backend {
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;
-  /** Only on a spare, a backend declared in advance to avoid a reload: the backend that it stands in for, or empty while unused. */
+  /** Set on spare backends, which are pre-declared to avoid reloads: the name of the backend it serves, or empty if free. */
   readonly spareFor?: string;
   /** Sorted by name in code units. */
   readonly servers: readonly Server[];
   readonly digest: Digest;
 }
 
-/** A map with its entries. */
 export interface MapFile {
   readonly match: MapMatch;
   readonly layer: MapLayer;
@@ -118,11 +116,11 @@ export interface PlannedEvent {
  */
 export interface RenderPlan {
   readonly schema: 1;
-  /** Merkle root over everything that a pod gets, except the stamp. The key of verdicts, fences and the last known good. */
+  /** Merkle root of everything that a pod gets, except the `stamp` section. Identifies the plan to validators and agents. */
   readonly id: Digest;
   /** Digest of `id` and of what is published with the deployment: resources, statuses, events. */
   readonly releaseId: Digest;
-  /** Digest of all sections except the stamp. The stamp in `haproxy.cfg` contains it. */
+  /** Digest of haproxy.cfg without its `stamp` section. That section embeds it, so a worker can report what it loaded. */
   readonly textId: Digest;
   readonly sections: readonly Section[];
   readonly profiles: Readonly<Record<string, Profile>>;
@@ -139,13 +137,13 @@ export interface RenderPlan {
   readonly events: readonly PlannedEvent[];
 }
 
-/** A complete, immutable set of files: what a judge judges and a pod gets. */
+/** The complete, immutable set of rendered files that is validated and sent to pods. */
 export interface FileSet {
   /** Sorted. */
   readonly entries: readonly FileEntry[];
   /** @throws Bug for a path that is not in the set. The caller must not change the bytes. */
   read(path: string): Uint8Array;
-  /** The same bytes in parts. Unchanged parts of successive renders are mostly identical objects. */
+  /** A file's bytes in chunks. Successive renders mostly share the objects of unchanged chunks. */
   pieces?(path: string): readonly Uint8Array[];
 }
 
@@ -153,7 +151,7 @@ export interface FileSet {
 export interface Rendered {
   readonly plan: RenderPlan;
   readonly files: FileSet;
-  /** Contents that its templates requested; absent if there are none. */
+  /** The URLs that the templates asked to fetch; absent if there are none. */
   readonly requests?: readonly ContentRequest[];
   /** The objects of `plan.k8sResources` by the template that declared them; absent if there are none. */
   readonly resources?: ReadonlyMap<string, readonly JsonObject[]>;

@@ -13,15 +13,15 @@ export interface DroppedContent {
   readonly missing: readonly string[];
 }
 
-/** Profiles that backends used recently. They are remembered from one render to the next, and over a restart. */
+/** Remembers recently used profiles (shared `defaults` sections) across renders and restarts. */
 export interface ProfileStore {
-  /** For the next render. The same list until a profile changes. */
+  /** The profiles to keep in the next render. The same array until a profile changes. */
   readonly all: readonly RetainedProfile[];
   /** Why `restore` still waits for the state store. */
   readonly unread: Error | undefined;
   /** Reads the profiles that an earlier process stored. @throws Cancelled */
   restore(signal: AbortSignal): Promise<void>;
-  /** Takes over the profiles of an accepted render. */
+  /** Records the profiles that an accepted render uses. */
   accepted(rendered: Rendered): void;
   /** Drops unused profiles, which must not block a render. Returns whether there were any. */
   forget(): boolean;

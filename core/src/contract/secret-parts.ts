@@ -5,7 +5,7 @@ export const SECRET_WORDS = 'refuses a secret part of the configuration; its mes
 
 type Files = Pick<Rendered, 'plan' | 'locate'>;
 
-/** Whether a place belongs to a secret section, backend, map or file. */
+/** Whether a file position lies in a section, backend, map or file that is marked secret. */
 export function isSecretPlace(rendered: Files, path: string, line?: number): boolean {
   const { files, sections } = rendered.plan;
   if (files.some((file) => file.path === path && file.secret === true)) return true;
@@ -24,7 +24,7 @@ export function hasNewSecretText(
 ): boolean {
   const old = before?.sections ?? [];
   const shift = old.length - sections.length;
-  // Sections before a change keep their index, those after it their distance from the end. They need not be read.
+  // Skip the sections that both plans share at the beginning and at the end.
   let [start, end] = [0, sections.length];
   while (start < end && Object.is(sections[start], old[start])) start++;
   while (end > start && Object.is(sections[end - 1], old[end - 1 + shift])) end--;
@@ -59,7 +59,7 @@ export function withoutSecretWords(words: string, rendered: Files): string {
     return { text, at, isSecret };
   });
   if (!lines.some(({ isSecret }) => isSecret)) return words;
-  // A line without a position may quote the line before it.
+  // Drop output lines without a position too: they may continue a message that quotes secret text.
   return lines
     .flatMap(({ text, at, isSecret }) => {
       if (at === undefined) return [];

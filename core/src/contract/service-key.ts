@@ -1,7 +1,7 @@
 /** The key of a service. One plugin provides the service, and other plugins use it without importing that plugin. */
 export interface ServiceKey<T> {
   readonly name: string;
-  /** Carries the type and never has a value. */
+  /** A phantom field that carries the service's type. It is never set. */
   readonly _type?: T;
 }
 

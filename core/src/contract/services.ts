@@ -38,7 +38,7 @@ export interface ConfigChanges {
 }
 export const CONFIG_CHANGES: ServiceKey<ConfigChanges> = serviceKey('config-changes');
 
-/** Provided by the `haproxy` judge: its HAProxy binary. */
+/** The HAProxy binary used for validation. Provided by the plugin that runs `haproxy -c`. */
 export interface JudgeBinary {
   version(): Promise<string>;
   /** Starts HAProxy on rendered files for tests that send requests. Absent if the judge cannot. */

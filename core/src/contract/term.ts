@@ -8,7 +8,7 @@ export interface Term {
   readonly signal: AbortSignal;
 }
 
-/** The term of a controller without competitors. */
+/** The permanent leader term of a controller that runs without leader election. */
 export const ALWAYS_LEADER: Term = Object.freeze({
   leader: true,
   epoch: 1,

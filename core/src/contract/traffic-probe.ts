@@ -2,7 +2,7 @@ import type { RouteRequest } from './config.ts';
 import type { StandIn } from './render-input.ts';
 import type { Rendered } from './render-plan.ts';
 
-/** The answer of a test's HAProxy. */
+/** HAProxy's response to a request of a validation test. */
 export interface ProbeAnswer {
   /** Undefined if HAProxy closed the connection or did not answer in time. */
   readonly status?: number;
@@ -11,7 +11,7 @@ export interface ProbeAnswer {
   readonly backends: readonly string[];
 }
 
-/** A HAProxy of a test with its own ports and sockets. */
+/** A HAProxy instance for one validation test, with its own ports and sockets. */
 export interface ProbeSite extends AsyncDisposable {
   /** Addresses for `bind` lines, on loopback. */
   readonly binds: readonly string[];

@@ -1,15 +1,15 @@
 import type { Clock, StoreChange } from '../contract/index.ts';
 
-/** Names in one log line; a relist can change a whole cluster. */
+/** Maximum number of object names in one log line; a relist can change every object of a cluster. */
 const LISTED = 20;
 
 /** What triggered a render. */
 export interface Trigger {
   /** Names of changed objects, `updated ingresses default/shop`; none for a new configuration. */
   readonly changes: readonly string[];
-  /** When the first of them was seen, by the monotonic clock. */
+  /** When the first change was seen, by the monotonic clock. */
   readonly since: number;
-  /** Changes that are not named. */
+  /** The number of further changes that `changes` does not list. */
   readonly omitted?: number;
 }
 
@@ -42,7 +42,7 @@ export class ChangedObjects {
     return { changes, since, omitted };
   }
 
-  /** Returns the changes of a render without a result, so that the next render reports them too. */
+  /** Puts back the changes of an abandoned render, so that the next render reports them too. */
   putBack({ changes, since, omitted = 0 }: Trigger): void {
     const newer = this.#names;
     this.#names = new Set(omitted > 0 ? changes.slice(0, -1) : changes);

@@ -22,15 +22,15 @@ import { ConfigRefusal } from './errors.ts';
 import type { LoopOptions } from './state.ts';
 import type { Watching } from '../store/index.ts';
 
-/** A loaded configuration with its store. No judge has seen it. */
+/** A newly loaded configuration that is not validated yet, with the store of its watched objects. */
 export interface Candidate {
   readonly merged: MergedConfig;
   readonly watching: Watching;
-  /** Of the object that holds the configuration, where the source has one. */
+  /** The version of the Kubernetes object that holds the configuration, if there is one. */
   readonly version?: ConfigVersion | undefined;
 }
 
-/** A candidate that is prepared for the kinds of objects that the cluster serves. */
+/** A new configuration, compiled for the resource kinds that the API server serves. */
 export interface Prepared extends Candidate {
   /** The configuration to render, without content that needs kinds which the cluster lacks. */
   readonly config: MergedConfig;
@@ -38,7 +38,7 @@ export interface Prepared extends Candidate {
   readonly unserved: string;
 }
 
-/** A render of a candidate that all judges passed. */
+/** A render of a new configuration that passed validation. */
 export interface GatePassed {
   readonly prepared: Prepared;
   readonly input: RenderInput;
@@ -65,7 +65,7 @@ export function unservedOf({ merged, watching }: Candidate): string {
     .join();
 }
 
-/** Assertions that ask a judge, which may give another answer later. */
+/** Assertion types that run HAProxy, so that a retry may give another result. */
 const JUDGED: ReadonlySet<string> = new Set(['haproxy_valid', 'routes']);
 
 /**
@@ -153,7 +153,7 @@ async function evaluateAroundObjects(
   const errors = verdict.findings.filter(({ severity }) => severity === 'error');
   const isOfUnused = errors.some(({ provenance }) => provenance && isOfRetainedProfile(provenance));
   if (input.retainedProfiles !== undefined && isOfUnused) {
-    // No backend uses these profiles, so they must not block a configuration.
+    // Retry without the retained profiles: no backend uses them, so they must not block a configuration.
     const { retainedProfiles: _, ...rest } = input;
     return await evaluateAroundObjects(options, rest, context);
   }

@@ -23,26 +23,26 @@ import { Watching } from '../store/index.ts';
 import type { Handler, RequeueAfter } from './work-queue.ts';
 
 /**
- * Repeated validations that block no object change. After them object changes wait for the candidate. Otherwise a busy cluster
- * could keep a new configuration out for ever.
+ * How often a new configuration is re-validated in the background because objects changed meanwhile. After that, object
+ * changes wait for it. Otherwise a busy cluster could keep a new configuration out for ever.
  */
 const BACKGROUND_REPEATS = 3;
 
-/** While a configuration serves, a refused candidate is validated again at this pace when objects change. */
+/** Interval at which object changes trigger re-validation of a refused configuration, while the previous one serves. */
 const RETRY_MS = 5_000;
-/** Pauses before an unchanged candidate is validated again, since a judge may give another verdict. */
+/** Back-off for re-validating a refused configuration without any change, since a validator may answer differently. */
 const REFUSED_PAUSES = { first: RECHECK_MS, most: 60 * RECHECK_MS };
 
 type Stage = 'load' | 'config';
 
-/** The tests of a candidate. They run again when the cluster serves other kinds of objects. */
+/** The validation tests of a new configuration. They run again when the set of served resource kinds changes. */
 interface Tests {
   readonly unserved: string;
-  /** Undefined while they run, and after they failed. */
+  /** The compiled configuration once its tests have passed; undefined while they run or after a failure. */
   readonly passed?: Prepared;
 }
 
-/** The serving configuration and the candidate for its place, each with its store. Loads, validates and accepts candidates. */
+/** Holds the serving configuration, and loads, validates and accepts a new one (the candidate) to replace it. */
 export class Configurations {
   readonly #context: Context;
   readonly #rollout: Rollout;
@@ -52,7 +52,7 @@ export class Configurations {
   serving: Prepared | undefined;
   /** The new configuration. It awaits validation, or was refused because of objects that may still change. */
   #candidate: Candidate | undefined;
-  /** The store that is being filled for the next candidate. */
+  /** The object store of the next configuration, while its watches sync. */
   #filling: Watching | undefined;
   #tests: Tests | undefined;
   /** Validations in a row whose result was stale. */
@@ -257,7 +257,7 @@ export class Configurations {
     log.info({ config: config.digest }, 'accepted a configuration');
   }
 
-  /** A store with these watches: a known one, or a new one. */
+  /** Returns an object store for these watches, reusing an existing one if it has the same watches. */
   #watch(watches: MergedConfig['watchedResources']): Watching {
     const { source, log, queue } = this.#context;
     let watching = [...this.#watchings].find((known) => known.serves(watches));
@@ -294,7 +294,7 @@ export class Configurations {
     }
     const candidate = this.#candidate;
     if (candidate?.watching !== watching) return next;
-    // Failed tests do not depend on objects.
+    // Tests use only fixtures, so retry after failed tests only if the served resource kinds changed.
     const isAffected = this.#tests?.passed !== undefined || this.#tests?.unserved !== unservedOf(candidate);
     return isAffected ? { ...next, ...this.#retryCandidate(candidate) } : next;
   }

@@ -13,30 +13,30 @@ import {
 import { DeadlineExceeded, withDeadline } from '../tools/deadline.ts';
 import { verdictError, type Evaluation } from '../pipeline/index.ts';
 
-/** Renders the live objects with these contents, and asks all judges. */
+/** Renders the live objects with these fetched URL bodies, and runs all validators. */
 export type Evaluate = (contents: Contents) => Promise<Evaluation>;
 
-/** A render that all judges passed, and its contents. */
+/** A render that passed validation, and the fetched URL bodies that it used. */
 export interface Passed {
   readonly evaluation: Evaluation;
   readonly contents: Contents;
 }
 
-/** Verdicts on pending contents. */
+/** The validation results of newly fetched URL bodies. */
 export interface JudgedContents {
   readonly passed?: Passed | undefined;
   readonly refused: readonly { readonly contents: Contents; readonly reason: Error }[];
-  /** Why contents that neither passed nor were refused have no verdict. They stay pending. */
+  /** Why validation was inconclusive for some URL bodies. They stay pending. */
   readonly undecided?: Error;
 }
 
-/** The configuration whose templates request contents: the serving one, or a candidate that needs its first contents. */
+/** The configuration whose templates fetch URLs: the serving one, or a new one under validation. */
 export type Requester = 'serving' | 'candidate';
 
 /** Limit of renders to discover the URLs that a new configuration fetches. A URL may depend on the content of another one. */
 const MOST_ROUNDS = 8;
 
-/** A candidate waits no longer than this for its contents while another configuration serves. */
+/** How long a new configuration waits for its URLs to be fetched, while another configuration serves. */
 const LIVE_PATIENCE_MS = 2_000;
 
 type Attempt = { readonly passed: Passed } | { readonly passed?: never; readonly error: Error };
@@ -54,7 +54,7 @@ async function attempt(evaluate: Evaluate, contents: Contents): Promise<Attempt>
   }
 }
 
-/** The requests of a refused render, or of the error that ended it. */
+/** The URLs that templates asked to fetch in a render that was refused or threw an error. */
 function requestsOf(failed: unknown): readonly ContentRequest[] {
   if (failed instanceof RenderError || failed instanceof RenderAwaitsContent) return failed.requests;
   return (failed as Partial<Rendered>).requests ?? [];
@@ -65,8 +65,9 @@ function merged(below: Contents, above: Iterable<readonly [string, string]>): Co
 }
 
 /**
- * Contents from outside (`http.fetch`): which ones templates request, and which ones renders may read. A pending content is accepted
- * only after all judges passed a render of the live objects with it. Without a source there are no contents.
+ * Tracks contents, the URL bodies of `http.fetch`: which ones templates request, and which ones renders may read. A
+ * pending content is accepted only after all judges passed a render of the live objects with it. Without a source there
+ * are no contents.
  */
 export class FetchedContents {
   readonly #source: ContentSource | undefined;
@@ -87,11 +88,11 @@ export class FetchedContents {
     return this.#source?.accepted() ?? NO_CONTENTS;
   }
 
-  /** Takes the requests of a complete render: contents that it does not request are no longer fetched. */
+  /** Replaces the URLs to fetch by those that a completed render asked for. */
   setRequests(requester: Requester, { requests = [] }: Pick<Rendered, 'requests'>): void {
     this.#requests[requester] = requests;
     const { serving, candidate } = this.#requests;
-    // The serving configuration's options win.
+    // If both configurations request a URL, the fetch options of the serving one win.
     const all = new Map([...candidate, ...serving].map((request) => [request.key, request]));
     const text = JSON.stringify(Array.from(all.values(), ({ key, options }) => [key, options]));
     if (text === this.#wanted) return;
@@ -99,7 +100,7 @@ export class FetchedContents {
     this.#source?.want([...all.values()]);
   }
 
-  /** Adds the requests of a render that failed or was refused: it may have ended before its other requests. */
+  /** Adds the URLs that a failed render asked for. None are removed, since the render may have stopped early. */
   addRequests(requester: Requester, failed: unknown): void {
     const requests = requestsOf(failed);
     if (requests.length === 0) return;
@@ -108,15 +109,15 @@ export class FetchedContents {
     this.setRequests(requester, { requests: [...known, ...requests] });
   }
 
-  /** Whether a render uses a content that is not validated yet. All judges must then pass the render before it is deployed. */
+  /** Whether a render uses a URL body that is not validated yet. It must then pass all validators before it is deployed. */
   isUnvalidated({ requests = [] }: Pick<Rendered, 'requests'>, contents: Contents = NO_CONTENTS): boolean {
     return requests.some(({ key }) => contents.has(key) && contents.get(key) !== this.#validated.get(key));
   }
 
   /**
-   * A candidate was accepted with these contents: its pending ones are accepted too, and refused ones get another chance.
+   * Called when a new configuration is accepted. Accepts the URL bodies that it used, and retries refused ones.
    *
-   * @returns what renders read from now on
+   * @returns the URL bodies that renders read from now on
    */
   adopt({ rendered }: Pick<Evaluation, 'rendered'>, contents: Contents = NO_CONTENTS): Contents {
     this.#isServing = true;
@@ -159,7 +160,7 @@ export class FetchedContents {
     }
   }
 
-  /** Whether the serving configuration requests a content that is pending. */
+  /** Whether the serving configuration requests a URL whose new body awaits validation. */
   get hasPending(): boolean {
     return this.#pending().size > 0;
   }
@@ -184,7 +185,7 @@ export class FetchedContents {
     return await this.#judgeEach(evaluate, pending);
   }
 
-  /** Applies the verdicts. Returns whether renders get other contents from now on. */
+  /** Accepts or refuses the validated URL bodies. Returns whether the bodies that renders read have changed. */
   settle({ passed, refused }: JudgedContents): boolean {
     for (const { contents, reason } of refused) this.#source?.refuse(contents, reason);
     if (passed === undefined) return false;
@@ -193,7 +194,7 @@ export class FetchedContents {
     return true;
   }
 
-  /** All judges passed a render of the serving configuration with these contents. */
+  /** Marks these URL bodies as validated, after a render of the serving configuration passed with them. */
   passed(rendered: Pick<Rendered, 'requests'>, contents: Contents = NO_CONTENTS): void {
     this.#markValidated(rendered, contents);
     this.setRequests('serving', rendered);
@@ -237,7 +238,7 @@ export class FetchedContents {
     return new Map([...(this.#source?.pending() ?? [])].filter(([key]) => keys.has(key)));
   }
 
-  /** The accepted contents, and pending ones where none was accepted. */
+  /** The accepted URL bodies, plus the unvalidated body of each URL that has no accepted one. */
   #firstContents(): Contents {
     return merged(this.#source?.pending() ?? NO_CONTENTS, this.accepted);
   }

@@ -29,7 +29,7 @@ import { validateOnce, type Validated, type ValidateOptions } from '../validatio
 import { Loop } from './loop.ts';
 
 export interface ControllerOptions {
-  /** With their options, in order; `createController` sets them up. */
+  /** The plugins with their options, in the order in which `createController` sets them up. */
   readonly plugins: readonly EnabledPlugin<Hooks>[];
   readonly log: Log;
   readonly meter?: Meter;
@@ -149,7 +149,7 @@ export class Controller implements AsyncDisposable {
     return await judgeProposal(this.pipeline, served, proposal, { signal, caller: 'admission' });
   }
 
-  /** Called when the configuration may have changed; `run` listens for itself. */
+  /** Registers a listener for possible configuration changes. `run` registers its own. */
   onConfigChange(listener: () => void): void {
     this.#parts.onConfigChange(listener);
   }
@@ -176,7 +176,7 @@ export class Controller implements AsyncDisposable {
     return new Quarantine({
       clock,
       log: log.child({ component: 'quarantine' }),
-      // A failure of the meter must not reach the loop.
+      // The relay catches errors of the metrics plugin, so that they cannot break the reconcile loop.
       meter: new RelayMeter(this.host.tryUse(METER) ?? meter, log, clock),
       security: this.#parts.security,
       store: this.host.tryUse(STATE_STORE),

@@ -52,7 +52,7 @@ export class Deployer {
   #signal: AbortSignal | undefined;
   /** `releaseId` of the last deployment. */
   #deployed: string | undefined;
-  /** By pod, the plan that the pod knows to be validated. */
+  /** By pod, the id of the last plan that the pod was told had passed validation. */
   readonly #confirmed = new Map<string, string>();
   /** By pod, the plan for which a `noop` was reported. */
   readonly #unchanged = new Map<string, string>();
@@ -161,7 +161,7 @@ export class Deployer {
     return plan;
   }
 
-  /** Leaves out a `noop` that was reported before. Otherwise each new pod would repeat the reports of all others. */
+  /** Filters out `noop` deployments that were already reported. Otherwise each new pod would re-report all other pods. */
   #due({ rendered: { plan }, validated }: Wanted, plans: readonly DeployPlan[]): readonly DeployPlan[] {
     if (plan.releaseId !== this.#deployed) return plans;
     const isChange = ({ pod, mode }: DeployPlan): boolean =>

@@ -22,7 +22,7 @@ export function sendEndpointsFirst(context: Context, serving: Prepared, rollout:
       else if (rendered) rollout.deployEndpoints({ rendered, input, job, trigger: change.trigger });
       return { endpoints: 0 };
     },
-    // The render of all changes reports the error.
+    // Ignore the error here: the full reconcile reports it.
     failed: () => ({ endpoints: 0 }),
   });
   return {};

@@ -9,9 +9,9 @@ const POLL_MS = 1_000;
 
 export interface JobOptions<T> {
   readonly signal: AbortSignal;
-  /** Reads the state of the loop and changes none of it. */
+  /** The asynchronous work. It may read the loop's state but must not change it. */
   readonly run: (signal: AbortSignal) => Promise<T>;
-  /** Takes the result, in the loop. */
+  /** Handles the result synchronously in the reconcile loop. */
   readonly done: (result: T) => RequeueAfter;
   readonly failed: (error: Error) => RequeueAfter;
 }

@@ -13,22 +13,22 @@ import type { Evaluation, PendingCheck } from '../pipeline/index.ts';
 import { backoff } from '../tools/backoff.ts';
 import type { Release } from './releases.ts';
 
-/** A release that was deployed before HAProxy has checked it. */
+/** A render that was deployed before `haproxy -c` checked it. */
 export interface Unvalidated extends Release {
   readonly pending: PendingCheck;
 }
 
 interface Check {
-  /** The newest release of the plan. Releases with the same plan need only one check. */
+  /** The newest render that produced this plan. Renders with the same plan share one check. */
   readonly release: Unvalidated;
   /** Number of checks without a verdict since the last verdict. */
   readonly failures: number;
   readonly notBefore: number;
 }
 
-/** Number of recent plans that a pod may report late. Each holds the files of a render. */
+/** How many recent plans are kept in case a pod reports one late. Limited because each holds a render's files. */
 const KEPT_SPARE = 16;
-/** Number of remembered verdicts. HAProxy checks older plans again. */
+/** How many `haproxy -c` results are cached. */
 const KEPT_VERDICTS = 64;
 
 const OPEN: LatchState = Object.freeze({ state: 'open' });
@@ -73,7 +73,7 @@ export class LateChecks {
     this.#mode = this.#validateFirst('first-render');
   }
 
-  /** Returns false if the mode is active already. Its first reason stays. */
+  /** Makes renders wait for `haproxy -c` before they are deployed. Returns false, keeping the old reason, if they already do. */
   enterValidateFirst(reason: LatchReason): boolean {
     if (this.#mode.state === 'latched') return false;
     this.#mode = this.#validateFirst(reason);
@@ -120,7 +120,8 @@ export class LateChecks {
   /** Repeats a check without a verdict after a growing delay. Returns whether validate-first mode must begin. */
   postpone(id: Digest): boolean {
     const check = this.#checks.get(id);
-    // If a validated plan was deployed since, this one must not start validate-first mode: no later verdict would end the mode.
+    // Enter validate-first mode only if the newest plan is still unchecked. Otherwise no later check would end the
+    // mode.
     const isAwaited = this.#newest !== undefined && this.#checks.has(this.#newest);
     if (check === undefined) return false;
     const failures = check.failures + 1;
@@ -176,7 +177,7 @@ export class LateChecks {
   }
 }
 
-/** Looks up the origin of the line again, because an equal plan may come from other objects. */
+/** Recomputes a cached finding's template and objects, because an identical plan may come from other objects. */
 function located(finding: Finding, rendered: Rendered): Finding {
   const { path, line } = finding;
   const provenance = path === undefined || line === undefined ? undefined : rendered.locate(path, line);

@@ -10,7 +10,7 @@ import { KEYS, WorkQueue, type Handler, type Key, type RequeueAfter } from './wo
 /** How long a new leader waits for the state of the previous one, milliseconds. */
 const RESTORE_MS = 5_000;
 
-/** Changes of several configuration objects that belong together are loaded together. */
+/** Debounce time, so that a config and its libraries that are updated together are loaded together. */
 const CONFIG_QUIET_MS = 500;
 const CONFIG_LIMIT_MS = 5_000;
 
@@ -24,7 +24,7 @@ export class Loop {
   readonly #configurations: Configurations;
   readonly #reconciler: Reconciler;
   readonly #handlers: Readonly<Record<Key, Handler>>;
-  /** Keys to handle. Some must wait: see `#waits`. */
+  /** Work queue keys that are due. A key stays here while other work blocks it: see `#waits`. */
   readonly #due = new Set<Key>();
 
   constructor(options: LoopOptions, signal: AbortSignal) {
@@ -94,7 +94,7 @@ export class Loop {
   async run(): Promise<void> {
     const { fleet, contents, quarantine, renderer, term, queue, jobs, state } = this.#context;
     const stopFleet = fleet.onChange(() => queue.add({ pods: 0 }));
-    // A candidate may be waiting for a content.
+    // A newly fetched URL body needs validation, and a new configuration may be waiting for it.
     const stopContents = contents?.onPending(() => queue.add({ contents: 0, config: 0 }));
     try {
       const { leader, signal: restored } = term();
@@ -130,7 +130,7 @@ export class Loop {
       this.#context.queue.add(Object.fromEntries(next));
     } catch (error) {
       this.#context.log.error({ err: error }, 'the reconcile loop caught an unexpected error');
-      // A recheck repairs what the handler left undone.
+      // Schedule a resync to finish the work of the failed handler.
       this.#context.queue.add({ recheck: RECHECK_MS });
     }
   }
@@ -148,7 +148,7 @@ export class Loop {
     if (state.observeFleet()) this.#context.queue.add({ reconcile: 0 });
   }
 
-  /** Whether the key must wait for other work. That work always ends. */
+  /** Whether other work blocks this work queue key for now. */
   #waits(key: Key): boolean {
     const { isRestoring, releases, fleet } = this.#context.state;
     if (key === 'load' || key === 'check' || key === 'endpoints') return false;

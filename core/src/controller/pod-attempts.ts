@@ -7,7 +7,7 @@ const REPORT_MS = 30_000;
 interface Attempt {
   readonly planId: string;
   readonly mode: DeployPlan['mode'];
-  /** The baseline that the pod reported when the attempt began. */
+  /** Id of the plan that the pod was running when the attempt began. */
   readonly baselineId: string | undefined;
   /** Undefined while the attempt runs. */
   readonly result?: Outcome['result'];
@@ -78,7 +78,7 @@ export class PodAttempts {
     return this.#attempts.values().some(({ result }) => result === undefined);
   }
 
-  /** The pod runs the deployed plan. */
+  /** Forgets the attempt, because the pod runs the deployed plan. */
   settled(pod: string): void {
     this.#attempts.delete(pod);
   }

@@ -28,7 +28,7 @@ export class Reconciler {
   readonly #configurations: Configurations;
   readonly #rollout: Rollout;
   #runs: readonly Run[] = [];
-  /** A render is due that may not start yet. */
+  /** True if a render is due but must wait for a running one. */
   #isWaiting = false;
   #failures = 0;
   #undecided = 0;
@@ -89,14 +89,14 @@ export class Reconciler {
     return this.#state.isLeading && !this.isRendering ? this.reconcile() : {};
   }
 
-  /** Validates pending contents. Renders use the accepted ones meanwhile. */
+  /** Validates newly fetched URL bodies. Meanwhile renders use the previously accepted ones. */
   judgeContents(): RequeueAfter {
     const { jobs, quarantine, pipeline } = this.#context;
     const { contents, checks, signal } = this.#state;
     const { serving } = this.#configurations;
     if (serving === undefined || jobs.isRunning('contents') || !contents.hasPending) return {};
     const live = this.#state.renderInput(serving);
-    // Quarantined objects are not retried here: a failure must be about a content.
+    // Keep quarantined objects out of this render, so that a failure can be attributed to a fetched URL body.
     const input = { ...live, view: quarantine.effective(live) };
     jobs.start('contents', {
       signal,
@@ -149,7 +149,7 @@ export class Reconciler {
     return running.length < 2 && isReady;
   }
 
-  /** Renders in a process that does not lead. This fills its caches, and finds the contents that templates request. */
+  /** Renders on a standby replica, to warm its caches and discover the URLs that templates fetch. */
   #follow({ input }: Run, context: HookContext): Promise<Rendered> {
     const { pipeline, quarantine } = this.#context;
     return pipeline.render({ ...input, view: quarantine.effective(input) }, context);
@@ -197,7 +197,7 @@ export class Reconciler {
     return this.#ended(run, { reconcile: 0 });
   }
 
-  /** Hands the trigger and the unhandled refusal of an unfinished render over to the next render. */
+  /** Passes an abandoned render's changed objects, and any `haproxy -c` failure it was to handle, to the next render. */
   #putBack({ trigger, lateFailure }: Run): void {
     this.#state.changed.putBack(trigger);
     this.#state.lateFailure ??= lateFailure;
@@ -206,13 +206,13 @@ export class Reconciler {
   #ended(run: Run, next: RequeueAfter = {}): RequeueAfter {
     this.#runs = this.#runs.filter((other) => other !== run);
     const later = this.#state.isLeading && { recheck: RECHECK_MS, ...this.#nextRetry(run.input, 0) };
-    // This render may have requested a content that was fetched for a candidate configuration and still needs validation.
+    // The render may have requested a URL that was fetched for a new configuration and is not validated yet.
     const hasPending = this.#undecided === 0 && this.#state.contents.hasPending;
     const now = { ...(hasPending && { contents: 0 }), ...(this.#isWaiting && { reconcile: 0 }) };
     return sooner(next, { ...later, ...now });
   }
 
-  /** The render passed without the objects that it quarantined, so they stay out of later renders. */
+  /** Commits the quarantine under which the render passed, so that later renders leave out the same objects. */
   #keep(draft: Draft): void {
     this.#failures = 0;
     this.#context.quarantine.keep(draft);
@@ -228,7 +228,7 @@ export class Reconciler {
     this.#state.contents.addRequests('serving', rendered);
     const verdict = failure.kind === 'verdict' ? failure.verdict : undefined;
     this.#report(run, error, verdict && { stage: 'validate', plan: rendered.plan, verdict });
-    // No backend uses retained profiles, so they must not block a render.
+    // Retry without the retained profiles: no backend uses them, so they must not block a render.
     if (!this.#context.renderer.profiles.forget()) return {};
     this.#state.changed.putBack(run.trigger);
     return { reconcile: 0 };
@@ -269,7 +269,7 @@ export class Reconciler {
   #contentsJudged(judged: JudgedContents): RequeueAfter {
     const { undecided } = judged;
     const isNew = this.#state.contents.settle(judged);
-    // Running renders and validations used the former contents, so their results are stale.
+    // Running renders and validations used the previous URL bodies, so their results are stale.
     if (isNew) this.#state.invalidate();
     if (undecided !== undefined)
       this.#context.log.warn({ err: undecided }, 'new contents got no verdict, they are validated again');

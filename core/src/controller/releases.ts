@@ -6,7 +6,7 @@ export interface Release {
   readonly rendered: Rendered;
   readonly input: RenderInput;
   readonly trigger: Trigger;
-  /** The number of the job that made it. Releases are deployed in the order of their jobs. */
+  /** The sequence number of the render job. Renders are deployed in this order. */
   readonly job: number;
 }
 
@@ -18,7 +18,7 @@ export class Releases {
   readonly #profiles: ProfileStore;
   /** The render that pods should run: the accepted one, or a newer one that HAProxy has not checked yet. */
   deployed: Release | undefined;
-  /** The last one that every judge passed. */
+  /** The last render that passed all validators. */
   accepted: Release | undefined;
   #warnings: readonly Finding[] = [];
 

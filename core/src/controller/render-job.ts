@@ -9,11 +9,11 @@ export interface Run {
   readonly input: RenderInput;
   readonly trigger: Trigger;
   readonly signal: AbortSignal;
-  /** The refusal of a deployed plan. This render finds the objects at fault. */
+  /** Why HAProxy refused an already deployed plan. This render must find and quarantine the objects at fault. */
   readonly lateFailure: Failure | undefined;
   /** The templates have run. The job only waits for judges. */
   isRendered: boolean;
-  /** HAProxy refused one of its renders. */
+  /** True if HAProxy refused a render of this job. */
   isRefused: boolean;
   /** The render must pass `haproxy -c` before it is deployed. */
   awaitsHaproxy?: true;
@@ -36,13 +36,13 @@ export async function evaluateRun(
     return { kind: 'complete', evaluation: await evaluation };
   };
 
-  /** Leaves HAProxy's check for later, unless the render must not be deployed without it, or the verdict is known. */
+  /** Defers `haproxy -c` until after the deployment, unless the render must be checked first or the result is cached. */
   const judge = async (rendering: Rendering): Promise<FirstPhase> => {
     if (validatesFirst || run.isRefused) return await checkedFirst(pipeline.judge(rendering, call));
     const first = await pipeline.judgeFirstPhase(rendering, call);
     if (first.kind === 'complete') return first;
     const { rendered } = rendering.candidate;
-    // The HAProxy of a pod logs a line that it refuses, so new secret text is checked here first.
+    // Check new secret text before deploying it, because a pod's HAProxy would log a line that it refuses.
     if (
       state.contents.isUnvalidated(rendered, input.contents) ||
       hasNewSecretText(rendered.plan, input.current)

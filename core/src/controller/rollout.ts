@@ -6,7 +6,7 @@ import type { Release } from './releases.ts';
 import type { Context, State } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
-/** How long a check waits for the answer of the first pod. It would take processor time from the deployment. */
+/** How long `haproxy -c` waits for the first pod to respond, so that it does not compete with the deployment for CPU. */
 const HEAD_START_MS = 20;
 
 export type Origin = Omit<Release, 'rendered'>;
@@ -123,7 +123,7 @@ export class Rollout {
     return {};
   }
 
-  /** Pods keep a plan without a verdict: it may be valid, and a rollback would be one more change. */
+  /** Handles an inconclusive `haproxy -c`. Pods keep the plan: it may be valid, and a rollback is a risk too. */
   #unanswered(planId: string, reason: string): RequeueAfter {
     const { log } = this.#context;
     log.warn({ planId, reason }, 'HAProxy gave no verdict on a deployed plan, it is asked again');

@@ -39,13 +39,13 @@ function access(controller: () => Controller | undefined): ControllerAccess {
   };
 }
 
-/** Keys of plugins that are not enabled are optional. */
+/** Adds the configuration keys of disabled plugins as optional keys. */
 function withForeign(owned: readonly OwnedKey[], foreign: readonly OwnedKey[]): readonly OwnedKey[] {
   const others = foreign.filter(({ key }) => owned.every((own) => own.key !== key));
   return [...owned, ...others.map((other) => ({ ...other, schema: other.schema.optional() }))];
 }
 
-/** Taps of the core itself. */
+/** The name under which the core taps hooks. */
 const CORE = 'core';
 
 /** A controller with exactly these plugins, set up; one of them renders and plans. @throws PluginError when a plugin cannot start. */

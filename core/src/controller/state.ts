@@ -67,7 +67,7 @@ export class State {
   fleet: FleetFacts = UNKNOWN_FLEET;
   /** Version of the controller's own HAProxy, for renders before a pod has answered. */
   judgeVersion = '';
-  /** Jobs are numbered as they start. Results of those before this number are stale. */
+  /** The lowest job number whose result is still current. Jobs are numbered as they start. */
   version = 0;
   /** When the last render began, by the monotonic clock. */
   lastRender = -Infinity;
@@ -75,7 +75,7 @@ export class State {
   unsentEndpoints: { readonly job: number; readonly trigger: Trigger } | undefined;
   /** Why the newest render was not accepted. */
   problem: Error | undefined;
-  /** The refusal of a deployed plan. The next render finds the objects at fault. */
+  /** Why HAProxy refused an already deployed plan. The next render finds and quarantines the objects at fault. */
   lateFailure: Failure | undefined;
   /** Aborts when the process stops. */
   readonly stopping: AbortSignal;
@@ -155,7 +155,8 @@ export class State {
     const { leader, epoch, signal } = this.term;
     this.term = term;
     if (term.leader === leader && term.signal === signal) {
-      // The epoch rises within a term when a pod has seen a higher one. Another leader may have changed that pod.
+      // The epoch was raised because a pod had seen a higher one. Another leader may have changed that pod, so validate
+      // first.
       if (term.epoch !== epoch) this.checks.enterValidateFirst('first-render');
       return false;
     }
@@ -164,7 +165,7 @@ export class State {
     this.signal = this.stopping;
     if (!term.leader) return true;
     this.signal = AbortSignal.any([this.stopping, term.signal, this.#termEnd.signal]);
-    // A plan without a verdict belongs to the term that deployed it.
+    // Do not carry an unvalidated plan over into another leader term.
     this.releases.deployed = this.releases.accepted;
     this.checks.restart();
     this.lateFailure = undefined;

@@ -18,7 +18,7 @@ export type Key = (typeof KEYS)[number];
 /** Keys to work on next, each with its delay in milliseconds: what `requeueAfter` is in controller-runtime. */
 export type RequeueAfter = Partial<Record<Key, number>>;
 
-/** Combines both. For a key in both, the earlier time counts. */
+/** Merges two sets of requeue delays. For a key in both, the shorter delay wins. */
 export function sooner(one: RequeueAfter, other: RequeueAfter): RequeueAfter {
   const both = { ...one, ...other };
   for (const key of KEYS) if (key in one && key in other) both[key] = Math.min(one[key]!, other[key]!);

@@ -25,7 +25,6 @@ function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** The real time. */
 export const systemClock: Clock = Object.freeze({
   now: () => performance.now(),
   wall: () => Date.now(),

@@ -56,8 +56,8 @@ export const controllerRules = Object.freeze({
 } satisfies Pick<HostOptions<Hooks>, 'observers' | 'deadlines' | 'check'>);
 
 /**
- * Checks that the hooks which need exactly one plugin have one, since a hook without taps succeeds. `isUsed()` does not help:
- * an interceptor makes it true.
+ * Checks that each hook that needs exactly one plugin has one, since an untapped hook would silently succeed. Counts
+ * the taps, because tapable's `isUsed()` is also true for a hook that has only an interceptor.
  */
 function checkSet(hooks: Hooks): void {
   exactlyOne(hooks.load.taps, 'load', 'config source', 'enable one plugin that taps load');

@@ -40,7 +40,7 @@ export function checkDefinition<H>(use: string, value: unknown): PluginDefinitio
   });
 }
 
-/** Returns the position in a file at which a path of a value stands. */
+/** Returns the file position of the value at a path. */
 export type Locate = (path: readonly (string | number)[]) => string;
 
 export function parseOptions<H>(
@@ -56,7 +56,7 @@ export function parseOptions<H>(
   });
 }
 
-/** One `place path: message` for each problem. A message about a key contains the key already. */
+/** Formats each schema error as `position path: message`. */
 function describeProblems(schema: z.ZodType, error: z.ZodError, value: unknown, locate?: Locate): string {
   return schemaProblems(schema, error, value)
     .map(({ path, of, message }) => {

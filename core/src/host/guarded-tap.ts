@@ -4,7 +4,7 @@ import { DeadlineExceeded, withDeadline } from '../tools/deadline.ts';
 import { isJudgeCollector, type JudgeCollector } from './judge-collector.ts';
 import type { PendingRuns } from './pending.ts';
 
-/** The function of a tap of any hook. */
+/** A plugin's callback for any hook. */
 export type Run = (...args: unknown[]) => unknown;
 
 /**
@@ -50,7 +50,7 @@ interface Settlement {
   failed(error: unknown): unknown;
 }
 
-/** A tap with the rules of the host around it. */
+/** Wraps a plugin's hook callback with a deadline, metrics, and errors that name the plugin. */
 export class GuardedTap {
   readonly #plugin: string;
   readonly #run: Run;
@@ -94,7 +94,7 @@ export class GuardedTap {
     return settle.done(result);
   }
 
-  /** Prepares the arguments, and handles result and failure, by the role of the hook. */
+  /** Prepares the callback's arguments and the handlers of its result and errors, which depend on the `HookRole`. */
   #settlement(args: readonly unknown[]): Settlement {
     const { role } = this.#hook;
     if (role === 'judge') {
@@ -144,7 +144,7 @@ export class GuardedTap {
     }
   }
 
-  /** Makes a rejection of an exception: a plugin in JavaScript may pass a synchronous function to `tapPromise`. */
+  /** Turns a synchronous exception into a rejection: a JavaScript plugin may pass a plain function to `tapPromise`. */
   async #work(args: readonly unknown[]): Promise<unknown> {
     return await this.#run(...args);
   }
@@ -169,10 +169,7 @@ export class GuardedTap {
     return { plugin: this.#plugin, hook: this.#hook.name };
   }
 
-  /**
-   * Wraps an error in a PluginError. `Cancelled`, `Refused` and `Retry` are answers and no faults of the plugin, so they stay
-   * as they are.
-   */
+  /** Wraps an error in a PluginError, except `Cancelled`, `Refused` and `Retry`, which are expected outcomes. */
   #blame(cause: unknown, signal: AbortSignal | undefined): Error {
     if (cause instanceof Cancelled || cause instanceof Refused || cause instanceof Retry) return cause;
     if (signal?.aborted === true) return new Cancelled('cancelled', { cause });

@@ -20,9 +20,9 @@ const SETUP_DEADLINE_MS = 30_000;
 
 type Deadlines<H> = { readonly [K in keyof H]?: Deadline };
 
-/** Options of a host. The controller and the agent have different hooks and the same rules. */
+/** Options of a plugin host. The controller and the agent each run one, with different hooks. */
 export interface HostOptions<H extends object> {
-  /** Hooks by name. A `HookMap` holds the hooks of judges. Taps that exist already get the rules of the host, too. */
+  /** Hooks by name; validator hooks are in a `HookMap`. Existing taps get deadlines and error handling too. */
   readonly hooks: H;
   /** Hooks whose taps only observe. Their failures are logged and counted, and go no further. */
   readonly observers: readonly (keyof H & string)[];
@@ -31,10 +31,10 @@ export interface HostOptions<H extends object> {
   /** Pass a `RelayMeter` to measure into the meter that a plugin provides. */
   readonly meter?: Meter | RelayMeter;
   readonly clock?: Clock;
-  /** By hook. The default is 10 s, and `Infinity` means none. */
+  /** Time limits of taps in milliseconds, by hook. The default is 10 s, and `Infinity` means none. */
   readonly deadlines?: Deadlines<H>;
   readonly services?: readonly ServiceOffer[];
-  /** Checks the whole set after set-up. @throws PluginError `PLUGIN_SET` */
+  /** Checks, after all plugins are set up, that the required hooks are tapped. @throws PluginError `PLUGIN_SET` */
   readonly check?: (hooks: H) => void;
 }
 

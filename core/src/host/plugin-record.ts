@@ -46,7 +46,7 @@ export class PluginRecord {
     return failures;
   }
 
-  /** Disposes what a `setup` opens after its deadline has passed. */
+  /** Releases a resource that a timed-out `setup` registered after the plugin was disposed. */
   async #disposeLate(dispose: Dispose): Promise<void> {
     try {
       await dispose();

@@ -11,7 +11,7 @@ export interface ShutdownStep {
 }
 
 export interface ShutdownOptions {
-  /** In order. */
+  /** Run in this order. */
   readonly steps: readonly ShutdownStep[];
   readonly host: Pick<Host<object>, 'close' | 'pending' | 'undisposed'>;
   readonly log: Log;

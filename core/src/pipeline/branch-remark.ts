@@ -5,7 +5,7 @@ function branchOf(version: string): string {
   return version.split('.').slice(0, 2).join('.');
 }
 
-/** A warning while the fleet runs other branches of HAProxy than the one that judges. */
+/** Warns if pods run another HAProxy branch (major.minor) than the binary used for validation. */
 export async function branchRemark(
   fleet: Pick<Fleet, 'pods'> | undefined,
   judge: JudgeBinary,

@@ -6,7 +6,7 @@ export const OTHER_JUDGES: readonly JudgeKind[] = Object.freeze(['external', 'cu
 /** The input of a render; its configuration comes from `Pipeline.prepare`. */
 export type RenderSubject = RenderInput;
 
-/** A render that no judge has seen. */
+/** A render that is not validated yet. */
 export interface Rendering {
   readonly candidate: Candidate;
   readonly renderMs: number;

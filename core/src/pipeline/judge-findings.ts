@@ -42,7 +42,7 @@ export class JudgeFindings implements JudgeCollector {
     return entry;
   }
 
-  /** Not allowed: every finding must go through the record of its judge. */
+  /** Always throws: findings must be added through a `JudgeRecord`, which attributes them to a plugin. */
   add(): never {
     throw new Bug('a finding was added past the record of its judge');
   }
@@ -51,7 +51,7 @@ export class JudgeFindings implements JudgeCollector {
     return this.#entries.flatMap((entry) => entry.findings);
   }
 
-  /** Not allowed: every missing answer must go through the record of the judge that asked. */
+  /** Always throws: a missing answer must be reported through a `JudgeRecord`, which attributes it to a plugin. */
   unanswered(): never {
     throw new Bug('a missing answer was noted past the record of its judge');
   }
@@ -61,7 +61,7 @@ export class JudgeFindings implements JudgeCollector {
     return this.#entries.some((entry) => entry.refused);
   }
 
-  /** The reasons of all expected judges that did not finish. */
+  /** The failure reason of each expected validator that did not finish. */
   unfinished(expected: readonly string[]): string[] {
     const reasons = this.#entries.flatMap((entry) => entry.unfinished);
     const missing = expected.slice(this.#entries.length).map((judge) => `${judge} was not asked`);

@@ -100,14 +100,14 @@ export class Pipeline {
     return merged;
   }
 
-  /** Drops what is not served and compiles the rest. @throws Refused with all problems. */
+  /** Drops the parts that need resource kinds which the cluster lacks, and compiles the templates. @throws Refused */
   prepare(merged: MergedConfig, served: Served): Prepared {
     const { config, dropped } = resolveRequires(merged, served, sha256);
     this.#parts.renderer.prepare(config, dropped);
     return { config, dropped };
   }
 
-  /** Renders without judging: never for deploying. */
+  /** Renders without validation. The result must not be deployed. */
   async render(subject: RenderSubject, context: HookContext): Promise<Rendered> {
     return (await this.renderCandidate(subject, context)).candidate.rendered;
   }
@@ -120,7 +120,7 @@ export class Pipeline {
     return await this.judge(await this.renderCandidate(subject, context), context);
   }
 
-  /** The first half of `evaluate`. */
+  /** The render step of `evaluate`. */
   async renderCandidate(subject: RenderSubject, context: HookContext): Promise<Rendering> {
     check(context);
     const { hooks, clock } = this.#parts;
@@ -135,7 +135,7 @@ export class Pipeline {
     return { candidate: Object.freeze({ rendered, config, view, fleet }), renderMs };
   }
 
-  /** The second half of `evaluate`. */
+  /** The validation step of `evaluate`. */
   async judge(rendering: Rendering, context: HookContext): Promise<Evaluation> {
     const haproxy = await this.#judge(['haproxy'], rendering.candidate, context);
     const others = await this.#judge(OTHER_JUDGES, rendering.candidate, context);
@@ -162,19 +162,19 @@ export class Pipeline {
     return verdict.kind === 'passed' ? candidate.rendered : undefined;
   }
 
-  /** Has HAProxy check a render that all other judges passed. @throws Cancelled when called off. */
+  /** Has HAProxy check a render that all other judges passed. @throws Cancelled when the signal aborts. */
   async completeCheck(pending: PendingCheck, context: HookContext): Promise<Evaluation> {
     check(context);
     const haproxy = await this.#judge(['haproxy'], pending.candidate, context);
     return await this.#answer({ ...judgedByOthers(pending), haproxy }, context);
   }
 
-  /** Completes a check with HAProxy's earlier verdict on the same plan: only for renders of the reconcile path. */
+  /** Like `completeCheck`, but uses a cached `haproxy -c` result for the same plan. Only reconciles may do this. */
   recallCheck(pending: PendingCheck, verdict: Verdict, context: HookContext): Promise<Evaluation> {
     return this.#answer({ ...judgedByOthers(pending), haproxy: { verdict, judgeMs: 0 } }, context);
   }
 
-  /** Returns every verdict, and reports it to observers. Drops it if the work was cancelled meanwhile. */
+  /** Reports a validation result to observers and returns it, unless the work was cancelled meanwhile. */
   async #answer(
     { candidate: { rendered }, renderMs, haproxy, others }: AllJudged,
     context: HookContext,
@@ -199,7 +199,7 @@ export class Pipeline {
   }
 }
 
-/** Combines verdicts into one. A single refusal refuses. Otherwise a single missing verdict means that there is none. */
+/** Combines verdicts: refused if any is refused, else interrupted if any is interrupted, else passed. */
 function combineVerdicts(verdicts: readonly Verdict[]): Verdict {
   const findings = verdicts.flatMap((verdict) => verdict.findings);
   if (verdicts.some(({ kind }) => kind === 'refused')) return { kind: 'refused', findings };

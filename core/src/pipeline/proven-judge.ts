@@ -9,14 +9,14 @@ type JudgeHook = ReturnType<Hooks['validate']['for']>;
 /** Hooks whose judge has refused a deliberately invalid configuration, which shows that it really validates. */
 const proven = new WeakSet<JudgeHook>();
 
-/** Running tests with that invalid configuration, so that parallel validations share one. */
+/** Running self-tests with a deliberately invalid configuration, so that parallel validations share one. */
 const asking = new WeakMap<JudgeHook, Promise<unknown>>();
 
 const UNLOADABLE = new TextEncoder().encode('these words are no configuration\n');
 
 const readUnloadable = (): Uint8Array => UNLOADABLE;
 
-/** Files that every HAProxy refuses, in the place of the rendered ones. */
+/** Replaces the rendered files with deliberately invalid ones that every HAProxy refuses. */
 function unloadable({ plan }: Rendered): Rendered {
   const entry = {
     path: MAIN_CONFIG,
@@ -37,8 +37,9 @@ export function isUnloadable({ files }: Partial<Rendered>): boolean {
 }
 
 /**
- * Why a pass of the `haproxy` judge does not count; undefined where it does. A plugin that never asks HAProxy could declare itself
- * this judge, and would pass everything. So the judge has to refuse files that cannot load, once, before its first pass counts.
+ * Self-tests the `haproxy` validator once: it must refuse deliberately invalid files before its passes count. Otherwise
+ * a plugin that never runs HAProxy could take this role and pass everything. Returns why the self-test failed, or
+ * undefined.
  */
 export async function unprovenReason(
   hook: JudgeHook,

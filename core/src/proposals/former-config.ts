@@ -51,7 +51,7 @@ export class FormerConfig {
     });
   }
 
-  /** Undefined while another configuration serves, and until the store of this one is filled. */
+  /** The configuration accepted before the restart. Undefined until its watches sync, and once another one serves. */
   get current(): { readonly config: MergedConfig; readonly watching: Watching } | undefined {
     return this.#config && this.#watching && { config: this.#config, watching: this.#watching };
   }

@@ -11,11 +11,11 @@ export type Blame =
   | { readonly kind: 'configuration'; readonly reason: string }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** Limit of objects that a configuration without an accepted render may refuse: this many, or one in a hundred of their kind. */
+/** A new configuration is itself blamed if it refuses more objects than this, or than 1 % of their kind if that is more. */
 const FEW = 5;
 const SHARE = 0.01;
 
-/** Most changed objects that are quarantined on suspicion, if the errors name no object. */
+/** If the errors name no object, up to this many recently changed objects are quarantined as suspects. */
 const GUESSED = 5;
 
 /** Most objects listed in one message. */
@@ -24,12 +24,12 @@ const LISTED = 5;
 /** One problem with the objects that may have caused it. */
 interface Traced extends Problem {
   readonly guilty: readonly WatchedObject[];
-  /** Named objects whose content was accepted before: the cause must be something else. */
+  /** Objects that the error names but that passed earlier with the same content, so they are not the cause. */
   readonly cleared: readonly WatchedObject[];
   readonly isOutdated: boolean;
 }
 
-/** Finds the objects to quarantine for one draft. It remembers the results of earlier rounds. */
+/** Finds the objects to quarantine for a refused render, across repeated attempts to render without them. */
 export class Investigation {
   readonly #draft: Draft;
   /** By template line, the namespaces of the objects for which it failed. */
@@ -87,7 +87,7 @@ export class Investigation {
     return hold.instead === 'accepted' && this.#isUnproven && reference.basis !== undefined;
   }
 
-  /** Whether the refused render had the same content for the object as the draft has. */
+  /** Whether the refused render used the same version of the object as the next attempt would. */
   #isAsRendered(held: WatchedObject, rendered: StoreView): boolean {
     if (rendered === this.#draft.view) return true;
     if (!rendered.watches.includes(held.watch)) return false;
@@ -101,7 +101,7 @@ export class Investigation {
     );
   }
 
-  /** Suspects the last changes: no error names an object, and the configuration was accepted before. */
+  /** Blames the most recently changed objects. Used when no error names an object and the configuration passed before. */
   #guess(traced: readonly Traced[]): Blame {
     const { view } = this.#draft.subject;
     const reason = traced.map(({ message }) => message).join('\n');

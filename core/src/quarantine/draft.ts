@@ -11,7 +11,7 @@ import { isSameObject, keyOfObject, type WatchedObject, type Revisions } from '.
 import type { Basis, Reference } from './reference.ts';
 import type { SecurityFieldsOfKinds } from './security-fields.ts';
 
-/** The replacement of one quarantined object. */
+/** A quarantined object and what is rendered in its place. */
 export interface Hold extends WatchedObject {
   readonly instead: ServedInstead;
   readonly accepted?: KubeObject;
@@ -42,7 +42,7 @@ export interface DraftSubject {
   readonly holds: readonly Hold[];
   /** Quarantine entries to validate again: those in `retry`, and edited objects that need not wait. */
   readonly retried: ReadonlyMap<string, Entry>;
-  /** Keys of the objects of a quarantine retry, which runs beside the reconciles. */
+  /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;
 }
 
@@ -52,7 +52,7 @@ function proposalOf({ watch, object, instead, accepted }: Hold): Overlay {
   return { watch, delete: { namespace: object.metadata.namespace ?? '', name: object.metadata.name } };
 }
 
-/** The quarantine of one view while it is being validated. It takes effect when `Quarantine.keep` is called. */
+/** Tentative changes to the quarantine while a render is validated. `Quarantine.keep` commits them. */
 export class Draft {
   readonly subject: DraftSubject;
   readonly #options: DraftOptions;
@@ -89,7 +89,7 @@ export class Draft {
     return [...this.subject.retried].flatMap(([key, entry]) => (this.#holds.has(key) ? [] : [entry]));
   }
 
-  /** The entry of the object before the validation. */
+  /** The object's quarantine entry from before this validation began. */
   before(key: string): Entry | undefined {
     const { retried, holds } = this.subject;
     return retried.get(key) ?? holds.find((hold) => keyOfObject(hold) === key)?.entry;
@@ -116,8 +116,8 @@ export class Draft {
   }
 
   /**
-   * After many rounds, adds all unaccepted objects of the same watches and namespaces, each to be retried alone. Not before the first
-   * accepted render of a configuration, when no object counts as accepted.
+   * Widens the suspects to all unvalidated objects of the same watch and namespace; each is later retried alone. Does
+   * nothing before a configuration's first accepted render, when all objects are unvalidated.
    */
   withNeighbours(accused: readonly Accused[]): readonly Accused[] {
     if (this.reference.basis !== this.subject.basis) return accused;
@@ -186,8 +186,8 @@ export class Draft {
 }
 
 /**
- * The result of a kept draft, needed until its view is accepted. Keeping the draft itself would leak memory: it refers to the view
- * that was accepted before it, which refers to an earlier one.
+ * The part of a committed `Draft` that is needed until its render is accepted. Keeping the draft itself would leak
+ * memory: it refers to the view that was accepted before it, which refers to an earlier one.
  */
 export interface Settled {
   readonly view: StoreView;

@@ -13,7 +13,7 @@ export interface Entry extends Omit<QuarantinedObject, 'acceptedRevision' | 'los
   readonly doubtful: boolean;
 }
 
-/** The next weaker replacement; undefined after the last one. */
+/** The next fallback for a quarantined object (last valid revision, 503, no routes); undefined after the last. */
 export function nextInstead(instead: ServedInstead): ServedInstead | undefined {
   if (instead === 'accepted') return 'unavailable';
   return instead === 'unavailable' ? 'nothing' : undefined;

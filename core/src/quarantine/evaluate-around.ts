@@ -21,10 +21,10 @@ export type Around<T> =
   /** Quarantining objects does not help: the whole render is rejected. */
   | { readonly kind: 'refused'; readonly failure: Failure; readonly culprit: Culprit };
 
-/** Most rounds of one evaluation. A failed render names only one object. */
+/** Maximum number of render attempts in one evaluation. A template error reveals only one bad object at a time. */
 const MOST_ROUNDS = 64;
 
-/** After this many rounds, all changes of the named objects' namespaces are quarantined too. Otherwise one namespace could delay all others. */
+/** After this many failed attempts, all changes in the bad objects' namespaces are quarantined, so others need not wait. */
 const PATIENT_ROUNDS = 8;
 
 /**

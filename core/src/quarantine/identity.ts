@@ -65,7 +65,7 @@ export function isSecret({ kind }: Pick<KubeObject, 'kind'>): boolean {
   return kind === 'Secret';
 }
 
-/** The revision as it may be stored. It is empty instead of a digest of a Secret's data; the object then counts as changed. */
+/** The revision to persist. A digest of a Secret's data is replaced by '', so the Secret counts as changed after a restart. */
 export function keptRevision(ref: ObjectRef, revision: string): string {
   return isSecret(ref) && !revision.startsWith(WRITE) ? '' : revision;
 }

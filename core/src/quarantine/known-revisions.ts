@@ -8,7 +8,7 @@ import { sha256 } from '../tools/sha256.ts';
 /** Hexadecimal digits of a mark, the shortened digest of an accepted object. Enough to make collisions in a cluster very unlikely. */
 const MARK_HEX = 12;
 const MARK_BYTES = MARK_HEX / 2;
-/** Most marks in one document. Objects without a mark count as never accepted. */
+/** Maximum number of object digests to persist. Objects beyond it count as never accepted after a restart. */
 const MOST_MARKS = 16_384;
 
 const Document = z.strictObject({

@@ -34,7 +34,7 @@ export class Offenders {
     return [...this.#offences.values()];
   }
 
-  /** Namespaces whose changes are validated apart. */
+  /** Namespaces that were refused so often that their changes are validated separately. */
   get repeated(): readonly Offence[] {
     return this.all.filter(({ count }) => count >= FORGIVEN);
   }

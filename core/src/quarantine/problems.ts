@@ -68,7 +68,7 @@ function problemOf(
     // Hides secret text, because reasons are published in Events and statuses.
     message: isSecret ? SECRET_REASON : message,
     objects: objects ?? provenance.objects,
-    // Messages about secret options are all equal, so the position distinguishes the causes.
+    // Redacted messages are all the same, so use the file position to tell the causes apart.
     line: `${source} ${snippet}:${line} ${isSecret ? `${path}:${at}` : message}`,
   };
 }

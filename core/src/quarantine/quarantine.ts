@@ -33,7 +33,7 @@ export interface QuarantineOptions {
   readonly onChange: (change: QuarantineChange) => void;
 }
 
-/** Delay of writes of accepted revisions. They are needed after a restart only, and change with every endpoint. */
+/** Debounce time for persisting the digests of accepted objects. They change often and are read only after a restart. */
 const REFERENCE_QUIET_MS = 30_000;
 
 /**
@@ -51,7 +51,7 @@ export class Quarantine {
   readonly #passed = new Map<string, string>();
   #reference: Reference;
   #lost: ReadonlySet<string> = new Set();
-  /** Results of kept drafts by their view. */
+  /** The results of the drafts that `keep` committed, by the view that each rendered. */
   readonly #kept = new WeakMap<StoreView, Settled>();
   readonly #substitutions = new Substitutions();
   readonly #gauge: QuarantineGauge;
@@ -164,7 +164,7 @@ export class Quarantine {
     const added: Entry[] = [];
     const changed: Entry[] = [];
     for (const [key, entry] of draft.fresh) {
-      // Another draft with a newer state of the object was kept meanwhile.
+      // Skip the object if a concurrent validation has changed its quarantine entry meanwhile.
       const known = next.get(key);
       if (known !== draft.before(key)) continue;
       if (known === undefined) added.push(entry);
@@ -251,7 +251,7 @@ export class Quarantine {
     await Promise.all([this.#document.close(), this.#known.close()]);
   }
 
-  /** Drops passed revisions that the accepted view contains. */
+  /** Forgets successfully retried revisions once they are part of the accepted state. */
   #forgetPassed(): void {
     const { view } = this.#reference;
     for (const [key, revision] of this.#passed) {
@@ -327,7 +327,7 @@ export class Quarantine {
     try {
       take(text);
     } catch (error) {
-      // A copy for the operator; the store itself keeps documents of newer releases.
+      // Save a copy of the broken document for the operator. The store itself preserves documents of newer releases.
       if (!(error instanceof NewerFormat))
         void this.#options.store?.write(`${document}-broken`, text).catch(() => {});
       this.#options.log.error(

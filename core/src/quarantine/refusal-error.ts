@@ -25,7 +25,7 @@ export function refusalError({
   if (culprit.kind !== 'unknown' && namesObjects(failure))
     problems.push({ where: '', message: `the cause is the configuration, not an object: ${culprit.reason}` });
   const refusal = new Refused(problems);
-  // Contents that the templates requested before they failed are still fetched.
+  // Attach the URLs that templates requested before they failed, so that these are still fetched.
   const requests = failure.kind === 'render' ? (failure.error as Partial<RenderError>).requests : undefined;
   return requests === undefined ? refusal : Object.assign(refusal, { requests });
 }

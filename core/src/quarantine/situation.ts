@@ -106,7 +106,7 @@ export class Situation {
     return this.#options.offenders.isRepeated(object.namespace);
   }
 
-  /** Entries whose object exists in the view. */
+  /** The quarantine entries whose object still exists, each with that object. */
   #placed(): readonly Placed[] {
     const { view, entries, revisions } = this.#options;
     return [...entries].flatMap(([key, entry]) => {

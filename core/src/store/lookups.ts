@@ -1,6 +1,6 @@
 import type { KubeObject, StoreChange } from '../contract/index.ts';
 
-/** With more recorded keys than this, every change of the watch counts. */
+/** Limit of tracked lookup keys. Beyond it, every change in the watch triggers a render. */
 const MOST_KEYS = 200_000;
 
 /** The keys of an object in an index; undefined for a field that the object lacks. */
@@ -35,7 +35,7 @@ export class Lookups {
     this.#add(this.#keysByIndex, index, keys.join('\0'));
   }
 
-  /** Whether no lookup can find the object. False for a watch without lookups: its purpose may be to trigger renders. */
+  /** Whether a change affects no recorded lookup. False for a watch without lookups: it may exist only to trigger renders. */
   misses({ before, after }: StoreChange): boolean {
     return this.#size > 0 && ![before, after].some((object) => object !== undefined && this.find(object));
   }

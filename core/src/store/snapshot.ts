@@ -44,7 +44,7 @@ export class Snapshot implements StoreView {
   }
 }
 
-/** A change on top of a view. */
+/** A hypothetical change to one object, applied on top of a snapshot of the store. */
 export type Overlay =
   | Proposal
   /** The routes of the object stay and answer 503. */

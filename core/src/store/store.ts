@@ -102,7 +102,7 @@ function identity({ metadata }: KubeObject): string {
   return `${metadata.namespace ?? ''}\0${metadata.name}`;
 }
 
-/** Applies steps to a table and collects the changes. */
+/** Applies upserts and deletions to a watch's table and collects the resulting changes. */
 class Steps {
   table: WatchTable;
   readonly changes: StoreChange[] = [];

@@ -12,7 +12,7 @@ function sameProposal(a: Overlay, b: Overlay): boolean {
   return 'delete' in b && a.delete.name === b.delete.name && a.delete.namespace === b.delete.namespace;
 }
 
-/** Applies long-lived overlays. Watches without changes keep their identity, so that renders reuse earlier results. */
+/** Applies overlays to successive snapshots. Unchanged watches keep their identity, so that render caches stay valid. */
 export class Substitutions {
   readonly #tables = new Map<
     string,

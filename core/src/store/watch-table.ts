@@ -60,7 +60,7 @@ export class WatchTable implements WatchView {
     return new WatchTable(definition, contents, { served: true, synced: false });
   }
 
-  /** Shared by all states of the watch. */
+  /** The lookups that renders have made in this watch. Shared by all its snapshots. */
   get lookups(): Lookups {
     return this.#definition.lookups;
   }

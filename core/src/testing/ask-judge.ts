@@ -10,7 +10,7 @@ export interface AskJudgeOptions extends AloneOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The verdict of one judge on a candidate, asked as the pipeline asks it. */
+/** Runs one validator plugin on a render, as the pipeline does, and returns its verdict. */
 export async function askJudge(
   plugin: PluginDefinition,
   candidate: Candidate,

@@ -8,7 +8,7 @@ import type { Host } from '../host/host.ts';
 import type { ServiceOffer } from '../host/services.ts';
 import { startAlone } from './start-alone.ts';
 
-/** A check for any test runner. */
+/** A named test case that works with any test runner. */
 export interface ContractCheck {
   readonly name: string;
   readonly run: () => Promise<void>;
@@ -18,9 +18,9 @@ export interface ContractCheck {
 export interface PluginSubject {
   /** Valid options. */
   readonly options: Readonly<Record<string, unknown>>;
-  /** Services of other plugins. Called for each host. Services of the core are there. */
+  /** Services that other plugins would provide; the core's are added automatically. Called for each host. */
   readonly services?: () => readonly ServiceOffer[];
-  /** Plugins that it names in `after`. */
+  /** The plugins that the plugin under test lists in `after`. */
   readonly others?: readonly PluginDefinition[];
   /** Time for sockets and processes to close after the disposal. Default 5 s. */
   readonly closeMs?: number;

@@ -9,7 +9,7 @@ import { memoryLog } from './memory-log.ts';
 
 export interface AloneOptions {
   readonly options?: unknown;
-  /** Services that other plugins would provide. Those of the core are there. */
+  /** Services that other plugins would provide; the core's are added automatically. */
   readonly services?: readonly ServiceOffer[];
   readonly log?: Log;
   readonly clock?: Clock;

@@ -9,7 +9,7 @@ export interface AddedNames {
   readonly globals: readonly TemplateGlobal[];
 }
 
-/** What a plugin adds to templates: `renderBody(template, await templateNamesOf(plugin))` calls it. */
+/** The template helpers and globals that a plugin registers. Use: `renderBody(template, await templateNamesOf(plugin))`. */
 export async function templateNamesOf(
   plugin: PluginDefinition,
   { services = [], ...options }: AloneOptions = {},

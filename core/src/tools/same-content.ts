@@ -3,7 +3,7 @@ import type { KubeObject } from '../contract/object.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 const NONE: readonly string[] = [];
-/** The API server changes these also with writes to fields that a watch ignores. */
+/** Metadata fields that the API server increments even when only ignored fields changed. */
 const WRITES = ['resourceVersion', 'generation'];
 
 function isFields(value: unknown): value is Fields {

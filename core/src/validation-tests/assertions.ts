@@ -15,7 +15,7 @@ import type { Json } from '../contract/object.ts';
 import { canonicalJson } from '../tools/canonical-json.ts';
 import { targetData } from './target-text.ts';
 
-/** Judges assertions that need more than one render. */
+/** Evaluates the assertions that need further renders or a running HAProxy. */
 export interface Trials {
   /** Why HAProxy is unavailable; undefined if it is available. */
   readonly noHaproxy: string | undefined;
@@ -29,7 +29,7 @@ function judgeError(outcome: RenderOutcome, pattern: string | undefined): Judgem
   return fails(`the error does not match /${pattern}/:\n${outcome.message}`);
 }
 
-/** Assertions that fail if the render fails. */
+/** Evaluates an assertion that needs a successful render. */
 async function judgeRendered(
   assertion: Extract<Assertion, { readonly type: 'haproxy_valid' | 'deterministic' | 'routes' }>,
   outcome: RenderOutcome,
@@ -39,7 +39,7 @@ async function judgeRendered(
   if (assertion.type === 'deterministic') return await trials.deterministic();
   if (trials.noHaproxy !== undefined) return unjudged(trials.noHaproxy);
   if (assertion.type === 'routes') {
-    // The assertion `haproxy_valid` shows the reason.
+    // HAProxy's error is not repeated here: the assertion `haproxy_valid` shows it.
     if (isRefusedByHaproxy(outcome.verdict))
       return fails('HAProxy refuses the files, so requests get no answer');
     return await trials.route(assertion.request, assertion.expect);
@@ -67,7 +67,7 @@ async function judgementOf(assertion: Assertion, outcome: RenderOutcome, trials:
   }
 }
 
-/** Judges an assertion about the result of a test's render. */
+/** Evaluates an assertion against the result of a test's render. */
 export async function judgeAssertion(
   assertion: Assertion,
   outcome: RenderOutcome,

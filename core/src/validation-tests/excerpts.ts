@@ -15,7 +15,7 @@ export function lineAt(text: string, offset: number): number {
   return line;
 }
 
-/** The lines with most words of a pattern, which are likely meant. */
+/** The lines that share the most words with a pattern, shown as hints when it does not match. */
 export function similarLines(lines: readonly string[], pattern: string): readonly string[] {
   const words = new Set(pattern.match(/\w{3,}/g));
   const scored = lines

@@ -2,7 +2,7 @@ import { fixtureIdentity } from '../config/fixtures.ts';
 import type { Fixtures, MergedConfig, Origin, TemplateContent } from '../contract/config.ts';
 import type { PreparedTest } from './prepare-test.ts';
 
-/** Contents that a source can add to the configuration without another source naming them. */
+/** The configuration sections whose entries can take effect without another template referring to them by name. */
 const ADDABLE = ['templateSnippets', 'files', 'sslCertificates', 'k8sResources'] as const;
 
 interface Addition {
@@ -17,7 +17,7 @@ function positionOf({ sources }: MergedConfig, { kind, source }: Source): number
   return sources.findIndex((candidate) => candidate.kind === kind && candidate.name === source);
 }
 
-/** Contents that later sources add. Replacements of contents that the library knows do not count. */
+/** The entries that later libraries and the config add after `library`. Overrides of earlier entries do not count. */
 function additionsTo(config: MergedConfig, library: Source): readonly Addition[] {
   const own = positionOf(config, library);
   return ADDABLE.flatMap((kind) =>
@@ -30,12 +30,12 @@ function additionsTo(config: MergedConfig, library: Source): readonly Addition[]
   );
 }
 
-/** Additions whose names occur in no remaining template. A pattern such as `"frontend-before-*"` does not count as a name. */
+/** The added entries that no remaining template refers to by name. A glob such as `"frontend-before-*"` does not count. */
 function unnamed(config: MergedConfig, additions: readonly Addition[]): ReadonlySet<TemplateContent> {
   const left = new Set(additions.map(({ content }) => content));
   const contents = ADDABLE.flatMap((kind): readonly TemplateContent[] => Object.values(config[kind]));
   const texts = [config.haproxyConfig, ...contents.filter((content) => !left.has(content))];
-  // The list grows while it is walked: an addition that is named may name others.
+  // `texts` grows during the loop, because a referenced template may refer to further ones.
   for (const { template } of texts) {
     for (const { name, content } of additions) {
       if (!left.has(content) || !(template.includes(`"${name}"`) || template.includes(`'${name}'`))) continue;
@@ -47,8 +47,8 @@ function unnamed(config: MergedConfig, additions: readonly Addition[]): Readonly
 }
 
 /**
- * The configuration without the contents that sources after a library add. Contents of the library that they replace stay
- * replaced, and their settings apply. Returns the configuration itself if nothing was added.
+ * Removes the snippets and files that later libraries and the config add after `library`. Their overrides and settings
+ * still apply. Returns the configuration itself if nothing was added.
  */
 export function withoutAdditions(config: MergedConfig, library: Source): MergedConfig {
   const left = unnamed(config, additionsTo(config, library));

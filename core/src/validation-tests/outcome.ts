@@ -1,12 +1,12 @@
 import type { Verdict } from '../contract/finding.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 
-/** What the judges say about a test. */
+/** The validation result of a test's render. */
 export interface JudgedRender {
   readonly verdict: Verdict;
   /** The files that the judges validated. */
   readonly judged: Rendered;
-  /** Refusals that are not the fault of the configuration. */
+  /** Messages of an operator's rules that refused a library's fixtures. They do not fail the test. */
   readonly notes: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export interface AssertionResult {
   readonly target?: string;
   /** The problem with an excerpt. */
   readonly failure?: string;
-  /** Why the assertion was not judged. It holds if this and `failure` are absent. */
+  /** Why the assertion could not be evaluated. It passed if both this and `failure` are absent. */
   readonly unjudged?: string;
 }
 

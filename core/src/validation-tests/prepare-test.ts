@@ -20,7 +20,7 @@ export interface PreparedTest {
   readonly contents: Contents;
   /** The settings object of the configuration if no test changes it. */
   readonly settings: JsonObject;
-  /** Renders without the additions of sources after this library. If undefined, the whole configuration is rendered. */
+  /** Render without the snippets that later libraries and the config add to this library. Undefined: render everything. */
   readonly library?: Origin;
 }
 

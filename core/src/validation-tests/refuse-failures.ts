@@ -26,7 +26,7 @@ function failuresOf(test: TestResult): readonly Failure[] {
   return [...whole, ...single];
 }
 
-/** One mistake in a template can fail all assertions. It becomes one problem, at the first failure. */
+/** Reports failures with one cause as a single problem, since one template error can fail every assertion. */
 function problem([first, ...more]: readonly Failure[]): Problem {
   const { where, description, failure } = first!;
   return {

@@ -5,7 +5,7 @@ import type { ProbeAnswer } from '../contract/traffic-probe.ts';
 /** Default ports of requests without `bind`. */
 const USUAL = { plain: ':80', tls: ':443' } as const;
 
-/** The index of the address for a request, or the problem. */
+/** The index of the bind address to send a test request to, or an error message. */
 export function chooseBind(
   addresses: readonly string[],
   { bind, tls }: RouteRequest,
@@ -21,7 +21,7 @@ export function chooseBind(
   const usual = tls === undefined ? USUAL.plain : USUAL.tls;
   const found = addresses.flatMap((address, index) => (address.endsWith(usual) ? [index] : []));
   if (found.length === 1) return found[0]!;
-  // If several addresses have this port, IPv4 on all interfaces is the usual one.
+  // If several bind addresses have this port, prefer the IPv4 wildcard address.
   const usualOnes = found.filter((index) => [usual, `*${usual}`].includes(addresses[index]!));
   if (usualOnes.length === 1) return usualOnes[0]!;
   const some = found.length === 0 ? 'none of them ends' : `${found.length} of them end`;

@@ -8,7 +8,7 @@ import { fails, HOLDS, type Judgement } from './outcome.ts';
 import { answerFailure, chooseBind } from './route-answer.ts';
 import { isJsonObject } from '../contract/merge-json.ts';
 
-/** Changes to the render for a HAProxy of a test. */
+/** Overrides that make a render runnable in a local test HAProxy. */
 export interface ProbeRender {
   readonly settings: JsonObject;
   readonly workerSocket: string;
@@ -113,7 +113,7 @@ function replaced(value: Json, addresses: ReadonlyMap<string, string>): Json {
   return isJsonObject(value) ? atAddresses(value, addresses) : value;
 }
 
-/** Replaces listen addresses in the settings, where an address is the whole value. */
+/** Replaces each setting whose entire value is one of these listen addresses. */
 function atAddresses(settings: JsonObject, addresses: ReadonlyMap<string, string>): JsonObject {
   return Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [

@@ -153,7 +153,7 @@ function kindsFor(test: ValidationTest, { noHaproxy }: TestStage): readonly Judg
     : ['external', 'custom'];
 }
 
-/** Returns a refusal as a result of the test. The error of a render that did not finish is thrown. */
+/** Renders a test. A `Refused` error is returned, since a test may expect it; other errors are thrown. */
 async function renderOrRefusal(stage: TestStage, prepared: PreparedTest): Promise<Rendered | Refused> {
   try {
     return await stage.render({ prepared });

@@ -25,7 +25,7 @@ export function shownLines(rendered: Rendered, path: string): readonly string[] 
   return new TextDecoder().decode(rendered.files.read(path)).split('\n');
 }
 
-/** The plan contains the keywords of servers and the entries of maps, even secret ones. */
+/** Whether a plan must be hidden in reports: it holds the map entries and server options even of secret parts. */
 export function isSecretPlan({ maps, sections }: RenderPlan): boolean {
   return Object.values(maps).some(({ secret }) => secret) || sections.some(({ secret }) => secret === true);
 }

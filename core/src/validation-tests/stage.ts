@@ -8,14 +8,14 @@ import type { TrafficProbe } from '../contract/traffic-probe.ts';
 import type { PreparedTest } from './prepare-test.ts';
 import type { TestResult } from './outcome.ts';
 
-/** A render of a test, with changes. */
+/** The input for one render of a test, with optional overrides. */
 export interface TestRender {
   readonly prepared: PreparedTest;
   readonly fixtures?: Fixtures;
   readonly settings?: JsonObject;
-  /** Set for a HAProxy that answers requests. */
+  /** Set when the render is for a test HAProxy that receives real requests. */
   readonly probe?: { readonly workerSocket: string; readonly standIn: StandIn };
-  /** Compiles the templates again, so that they remember no other render. */
+  /** Recompiles the templates, so that no cached result of an earlier render is used. */
   readonly anew?: boolean;
 }
 
@@ -26,7 +26,6 @@ export interface TestObserver {
   readonly finished?: (result: TestResult, counts: { readonly done: number; readonly all: number }) => void;
 }
 
-/** What a run of tests needs. */
 export interface TestStage {
   /** The configuration after `resolveRequires`. */
   readonly config: MergedConfig;

@@ -23,7 +23,7 @@ export interface ConfigUnderTest {
   /** The result of `pipeline.prepare`, if the caller has it. */
   readonly config?: MergedConfig;
   readonly served: Served;
-  /** The version is that of the judge, because tests have no pods. */
+  /** The HAProxy version is that of the local binary, because tests have no pods. */
   readonly fleet: FleetFacts;
   /** Undefined if HAProxy is missing. Assertions that need it are then not judged. */
   readonly judge: JudgeBinary | undefined;
@@ -54,7 +54,7 @@ class Configurations {
     return known;
   }
 
-  /** Compiles the templates for a single render, so that they remember no other one. */
+  /** Compiles the templates afresh, so that the render uses no cached result. */
   anew({ library }: PreparedTest, settings: JsonObject): MergedConfig {
     return this.#prepare({ ...this.#whole(library), settings });
   }
@@ -108,7 +108,7 @@ function stageOf(under: ConfigUnderTest, context: HookContext): Omit<TestStage, 
 }
 
 /**
- * Runs the tests of a configuration through the pipeline, for the gates and `haptic validate`.
+ * Runs the tests of a configuration through the pipeline, for the controller and for `haptic validate`.
  *
  * @throws Refused for invalid templates; Cancelled
  */

@@ -13,7 +13,7 @@ import { shownLines } from './secrets.ts';
 import { isJsonObject } from '../contract/merge-json.ts';
 import type { KubeObject } from '../contract/object.ts';
 
-/** Judges the assertions of a test that need more renders or a HAProxy. */
+/** Evaluates the assertions of a test that need further renders or a running HAProxy. */
 export class Trial implements Trials, AsyncDisposable {
   readonly noHaproxy: string | undefined;
   readonly #stage: TestStage;
@@ -66,12 +66,12 @@ export class Trial implements Trials, AsyncDisposable {
   }
 }
 
-/** The lines of a file. The stamp is left out, because it contains a digest of the rest. */
+/** The lines of a file. The `stamp` section of haproxy.cfg is blanked, because it only holds a digest of the rest. */
 function linesOf({ plan, files }: Rendered, path: string): readonly string[] {
   const text = new TextDecoder().decode(files.read(path));
   const [first] = plan.sections;
   if (path !== MAIN_CONFIG || first?.kind !== 'stamp') return text.split('\n');
-  // The stamp is ASCII, so bytes and characters are the same.
+  // The `stamp` section is ASCII, so its length in bytes is also its length in characters.
   return [
     ...text.slice(0, first.length).split('\n').slice(0, -1).fill(''),
     ...text.slice(first.length).split('\n'),

@@ -143,7 +143,7 @@ export class AgentClient {
   }
 }
 
-/** A body that can be sent more than once. The types of undici lack the iterables that it documents. */
+/** A re-iterable request body, so that it can be retried. Cast because undici's types omit the iterables that it accepts. */
 function streamed({ prelude, rest }: TwoParts): Readable {
   const lines: AsyncIterable<string> = {
     async *[Symbol.asyncIterator]() {

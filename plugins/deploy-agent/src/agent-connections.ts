@@ -38,8 +38,8 @@ export class AgentConnections {
   }
 
   /**
-   * Repeats a request once if the connection was closed, which every server does with idle connections, and an agent after a change of its
-   * trusted authorities. All requests to an agent can be repeated safely.
+   * Repeats a request once if the connection was closed, which every server does with idle connections, and an agent
+   * after a change of its trusted CAs. All requests to an agent can be repeated safely.
    */
   async request(options: Dispatcher.RequestOptions): Promise<AgentResponse> {
     const pool = this.#pool;

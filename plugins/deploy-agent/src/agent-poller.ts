@@ -10,7 +10,7 @@ export interface PollerOptions extends Pick<PluginContext, 'clock' | 'log' | 'me
   readonly endpoint: AgentEndpoint;
   readonly settings: () => AgentSettings;
   readonly plans: KnownPlans;
-  /** Called when the pod changes without a write of this process. */
+  /** Called when the pod's state changes for a reason other than an apply by this controller. */
   readonly changed: () => void;
   /** Whether another controller leads. */
   readonly standsBy: () => boolean;
@@ -22,7 +22,7 @@ export interface PollerOptions extends Pick<PluginContext, 'clock' | 'log' | 'me
 export const PAUSES = { first: 100, most: 5_000 };
 /** Long-poll timeout while the agent is still identifying a new worker's config. Short, because finishing that does not wake the poll. */
 const UNSETTLED_MS = 1_000;
-/** Time limit for agents that other pods wait for, milliseconds. Longer than an agent waits for HAProxy. */
+/** Timeout for an agent that blocks the rollout to other pods, milliseconds. Exceeds the agent's own HAProxy timeout. */
 const BRIEF_MS = 10_000;
 
 export const DRIFT_REPAIRS = {
@@ -66,7 +66,7 @@ export class AgentPoller {
     return this.knowledge.state;
   }
 
-  /** Whether `learnPlan` was put off, and must be called before a deployment. */
+  /** True if fetching the pod's stored plan was postponed, so `learnPlan` must be called before a deployment. */
   get isPlanUnread(): boolean {
     return this.#isPlanUnread;
   }
@@ -243,7 +243,7 @@ export class DriftRepairs {
     if (drift.every((item) => now < (this.#repaired.get(item)?.notBefore ?? now))) return false;
     for (const item of drift) {
       const count = (this.#repaired.get(item)?.count ?? 0) + 1;
-      // Half an interval less than a whole number, since checks are not exactly periodic.
+      // Subtract half an interval, so that timer jitter does not postpone the repair by a whole check.
       const pause = Math.min(LONGEST_MS, interval * (2 ** (count - 1) - 1.5));
       this.#repaired.set(item, { count, notBefore: now + pause });
     }

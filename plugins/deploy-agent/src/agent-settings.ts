@@ -12,7 +12,7 @@ export interface AgentSettings {
   /** Time between two checks for drift, milliseconds. */
   readonly driftInterval: number;
   readonly waves: {
-    /** Duration of the health check of the first pod, milliseconds. */
+    /** How long the canary pod is observed before the other pods get a change, milliseconds. */
     readonly soak: number;
     /** How many pods may reload at the same time. With several pods it is always less than all. */
     readonly size: number;
@@ -48,7 +48,7 @@ export const agentSchema = z
 
 const PORT = 5_555;
 
-/** The settings under a configuration, or before the first one. */
+/** The effective settings: the plugin's options, overridden by the configuration once one is loaded. */
 export function agentSettings(
   options: Omit<AgentSettings, 'port'>,
   merged: Pick<MergedConfig, 'owned'> | undefined,

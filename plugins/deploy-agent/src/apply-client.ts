@@ -66,8 +66,9 @@ export class ApplyClient {
   }
 
   /**
-   * The same order without listeners that this pod could not bind a short while ago. Otherwise one such listener would hold back every
-   * later change. Returns the order itself where there is no such listener, or nothing can be left out.
+   * Removes from a deployment the listeners that this pod could not bind a short while ago. Otherwise one such listener
+   * would hold back every later change. Returns `order` itself where there is no such listener, or nothing can be left
+   * out.
    */
   bindable(order: Order): Order {
     const { clock, poller } = this.#options;
@@ -86,7 +87,7 @@ export class ApplyClient {
     return { ...order, rendered, plan: { ...plan, reasons }, variantOf: order.rendered.plan.id };
   }
 
-  /** Brings the pod to the plan of the order. */
+  /** Deploys a plan to the pod. */
   async apply(order: Order, signal: AbortSignal): Promise<Result> {
     const { reasons } = order.plan;
     const known = this.#knownBad.outcome(order.rendered.plan.id);
@@ -102,7 +103,7 @@ export class ApplyClient {
       const message = (): ApplyMessage => this.#message(attempt, state, token);
       const sent = prelude ? { prelude, rest: () => JSON.stringify(message()) } : encoded(message());
       if ('tooLarge' in sent) return this.#tooLarge(sent.tooLarge, attempt, state);
-      // Before the request: the agent may report the plan in its state before it answers.
+      // Register the plan before sending it: a long poll may report it before the apply returns.
       plans.sent(order.rendered.plan);
       const reply = await poller.client.apply('text' in sent ? sent.text : sent, signal);
       if (reply.kind === 'conflict') return await this.#settle(reply.conflict, attempt, signal);
@@ -124,8 +125,8 @@ export class ApplyClient {
   }
 
   /**
-   * Takes a plan back: the pod returns to its last known good files. Undefined when the pod has another plan, or its HAProxy has loaded this
-   * one.
+   * Rolls a plan back: the pod returns to its last known good files. Undefined when the pod has another plan, or its
+   * HAProxy has loaded this one.
    */
   async revert(plan: string, signal: AbortSignal): Promise<Result | undefined> {
     const { poller, tokens } = this.#options;
@@ -143,7 +144,7 @@ export class ApplyClient {
       const reply = await poller.client.apply(JSON.stringify(revertMessage(plan, token)), signal);
       if (reply.kind === 'answer') return await this.#reverted(reply.answer, reasons, signal);
       if (reply.kind !== 'conflict') return overLimits(reply.message, reasons);
-      // Another write was faster, so the next attempt begins with the new state.
+      // A concurrent write won, so the next attempt starts from the new state.
       if (reply.conflict.reason === 'stale_epoch') {
         if (outbid || !(await tokens.outbid(reply.conflict.token, signal))) return { ...TAKEN_OVER, reasons };
         outbid = true;
@@ -154,7 +155,7 @@ export class ApplyClient {
     return isCarried ? result : undefined;
   }
 
-  /** Repeats a request without an answer. With the same token the agent returns the answer to the first one. */
+  /** Retries a request until the agent responds. Safe because the agent deduplicates requests by fencing token. */
   async #untilAnswered(
     reasons: readonly string[],
     signal: AbortSignal,
@@ -187,7 +188,7 @@ export class ApplyClient {
     if (attempt.token === undefined) {
       attempt.token = tokens.next(state.token);
       attempt.expect = state.applied;
-      // The pod has another baseline than the plan was made for.
+      // Fall back to a full reload if the operations were computed against a plan that the pod does not run.
       attempt.full ||= order.plan.mode !== 'reload' && order.plan.from !== state.applied;
     }
     return attempt.token;
@@ -236,7 +237,7 @@ export class ApplyClient {
     const { reasons, mode } = attempt.order.plan;
     if (conflict.reason === 'missing') {
       for (const name of [...(conflict.paths ?? []), ...(conflict.chunks ?? [])]) attempt.missing.add(name);
-      // Nothing was written, so the token is still unused.
+      // The agent wrote nothing, so the retry can use the same fencing token.
       return conflict;
     }
     if (conflict.reason === 'stale_epoch') {
@@ -246,7 +247,7 @@ export class ApplyClient {
     await poller.ask(signal);
     // This apply only confirmed a validation, which is obsolete because the pod has another plan by now.
     if (mode === 'noop' && conflict.reason !== 'stale_epoch') return { result: 'noop', reasons };
-    // The plan was made for other files, so everything is sent and loaded.
+    // The agent has other files than expected, so fall back to sending all files and reloading.
     attempt.full = mode !== 'noop';
     attempt.sendAll = conflict.reason === 'unknown_baseline';
     attempt.token = undefined;
@@ -293,7 +294,7 @@ export class ApplyClient {
     tokens.accepted();
     this.#scheduled = undefined;
     await poller.ask(signal);
-    // The next plan starts from the last known good.
+    // Fetch the last known good plan that the pod reverted to: the next deployment is computed against it.
     await poller.learnPlan(signal);
     return resultOf(answer, reasons);
   }

@@ -2,7 +2,7 @@ import { backoff } from '@haptic/core/tools';
 import { MAIN_CONFIG, type Rendered } from '@haptic/core/contract';
 import type { ApplyAnswer } from '@haptic/agent/protocol';
 
-/** First and longest pause before an address is tried again, milliseconds. The agent tests it, which disturbs nothing. */
+/** Back-off before a failed bind address is retried, milliseconds. The agent's test bind does not affect traffic. */
 const FIRST_MS = 10_000;
 const LONGEST_MS = 5 * 60_000;
 /** Backoff multiplier for addresses that the agent cannot test first: a failed bind stops HAProxy accepting connections for two seconds. */

@@ -1,7 +1,7 @@
 import type { Clock } from '@haptic/core/contract';
 import type { Order } from './order.ts';
 
-/** Shortest time between two confirmations to a pod, milliseconds. */
+/** Minimum interval between two "plan is validated" messages to a pod, milliseconds. */
 const PACE_MS = 1_000;
 
 export interface ConfirmationOptions {
@@ -27,7 +27,7 @@ export class Confirmations {
     this.#options = options;
   }
 
-  /** The plan of the confirmation that the pod may not have yet. */
+  /** Id of the validated plan that the pod may not have been told about yet. */
   get planId(): string | undefined {
     return this.#pending?.signal.aborted === false ? this.#pending.order.rendered.plan.id : undefined;
   }

@@ -15,7 +15,7 @@ export interface PodEndpoint extends AgentEndpoint {
   readonly stops?: boolean;
 }
 
-/** The agents in the options. All agents at https:// share the certificate of the controller. */
+/** The statically configured agents. All https:// connections use the same client certificate. */
 export function staticEndpoints(options: StaticOptions, context: PluginContext): PodEndpoint[] {
   const tls = options.tls && agentTls(options.tls, context);
   return options.pods.map((pod) => ({ ...pod, id: pod.name, ...(isSecure(pod) && { tls }) }));

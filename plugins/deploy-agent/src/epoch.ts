@@ -1,14 +1,14 @@
 import { Cancelled, type Terms } from '@haptic/core/contract';
 import { LIMITS, type Token } from '@haptic/agent/protocol';
 
-/** Whether an agent accepts a higher epoch than this one. A reported epoch above that is wrong. */
+/** Whether an epoch is below the agents' limit, so that it can still be exceeded. A higher reported epoch is bogus. */
 export function isPlausible(epoch: number): boolean {
   return epoch < LIMITS.epoch;
 }
 
 /**
- * The epoch in the tokens of this process. It is the epoch of the term. Without leader election it is higher than every epoch that an
- * agent has seen before the first write of this process.
+ * The epoch in this controller's fencing tokens, normally that of its leader term. Without leader election it is higher
+ * than every epoch that an agent has seen before the first write of this process.
  */
 export class Epoch {
   readonly #terms: () => Terms | undefined;
@@ -24,7 +24,7 @@ export class Epoch {
     return this.#terms() !== undefined;
   }
 
-  /** A token higher than all earlier ones. @throws Cancelled when this process does not lead. */
+  /** A fencing token higher than all earlier ones. @throws Cancelled when this process does not lead. */
   next(): Token {
     this.#last = { epoch: this.#value(), seq: this.#last.seq + 1 };
     return this.#last;
@@ -58,7 +58,7 @@ export class Epoch {
   }
 }
 
-/** Creates the tokens of all writes to one pod. */
+/** Creates the fencing tokens of all writes to one pod. */
 export class Tokens {
   readonly #epoch: Epoch;
   /** The epochs of the last token and of the last accepted token. */
@@ -81,7 +81,7 @@ export class Tokens {
     this.#acceptedIn = this.#lastEpoch;
   }
 
-  /** Raises the epoch above a token for which the pod refused ours. False: another controller writes to the pod. */
+  /** Raises our epoch after the pod refused our fencing token as stale. Returns false if another controller owns the pod. */
   async outbid(seen: Token | null, signal: AbortSignal): Promise<boolean> {
     const token = seen ?? { epoch: 0, seq: 0 };
     if (this.#epoch.hasTerms) return await this.#epoch.outbid(token, signal);

@@ -33,7 +33,7 @@ export function fileDelta(next: RenderPlan, before: RenderPlan): FileDelta {
   };
 }
 
-/** Both lists are sorted by path. By default only identical entries count as unchanged. */
+/** Diffs two file lists that are sorted by path. By default entries are compared by identity. */
 export function replacedFiles(
   next: readonly FileEntry[],
   before: readonly FileEntry[],

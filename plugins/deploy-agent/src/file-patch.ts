@@ -43,7 +43,7 @@ function rangeOf(pieces: Pieces, from: number, length: number): Buffer {
   return Buffer.concat(found, length);
 }
 
-/** Keeps the common beginning and end. */
+/** A patch that copies the common prefix and suffix from the old file and sends only the bytes between them. */
 function middlePart(next: Pieces, before: Pieces): FilePatch['parts'] {
   const pieces = commonEnds(next, before);
   const between = (all: Pieces): Buffer => Buffer.concat(all.slice(pieces.start, all.length - pieces.end));
@@ -61,7 +61,7 @@ function middlePart(next: Pieces, before: Pieces): FilePatch['parts'] {
   ];
 }
 
-/** Keeps equal sections of the main configuration, wherever they are. */
+/** A patch for haproxy.cfg that copies unchanged sections from the old file, even if they moved. */
 function sectionParts(
   bytes: Pieces,
   next: readonly Section[],

@@ -69,7 +69,7 @@ const deployAgent = definePlugin({
         Promise.all(registry.sessions.filter(({ stops }) => !stops).map((pod) => pod.read(query, limit))),
     });
     context.health('agents', () => fleetProblem(registry));
-    // Each session limits its own attempts. A deadline of the host would abort an apply that goes on in the agent.
+    // No hook deadline: each pod session has its own timeouts, and aborting here would not stop the agent's apply.
     const tap = { name: context.name, deadlineMs: Infinity };
     context.hooks.deploy.tapPromise(tap, async (deployment, outcomes, call) => {
       await rollout.deploy(deployment, outcomes, AbortSignal.any([signal, call.signal]));
@@ -102,10 +102,10 @@ function followConfig({ name, hooks }: PluginContext, use: (merged: MergedConfig
   hooks.configAccepted.tap(name, use);
 }
 
-/** Shorter than the time limit of the host for a setup. */
+/** How long `setup` waits for the agents to respond. Must be below the plugin host's time limit for `setup`. */
 const FIRST_ANSWER_MS = 8_000;
 
-/** Waits a limited time for the first answers. Deployments report pods that do not start. */
+/** Waits a limited time for the agents' first responses. A pod that stays silent is reported when a deployment fails. */
 async function firstAnswer(
   { sessions }: PodRegistry,
   { clock, signal }: Pick<PluginContext, 'clock' | 'signal'>,

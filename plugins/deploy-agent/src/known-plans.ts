@@ -3,7 +3,7 @@ import { sha256 } from '@haptic/core/tools';
 import type { StoredPlan } from '@haptic/agent/protocol';
 import { readStoredPlan } from './plan-schema.ts';
 
-/** Oldest plans are forgotten first. */
+/** Maximum number of cached plans; the oldest is evicted first. */
 const MOST = 8;
 /** How many agents may send a complete plan at the same time. */
 const READERS = 4;

@@ -25,7 +25,7 @@ const common = {
   driftInterval: positiveMilliseconds.default(60_000),
   waves: z
     .strictObject({
-      /** Duration of the health check of the first pod, before the others follow. */
+      /** How long the canary pod is observed before the other pods get a change. */
       soak: milliseconds.default(1_000),
       /** How many pods may reload at the same time. With several pods it is always less than all. */
       size: z.int().positive().default(1),
@@ -81,7 +81,7 @@ const localSchema = z.strictObject({
   /** The `haptic` program. `agent …` or `haproxy …` is appended to `args`. */
   spawn: z.strictObject({ command: z.string().min(1), args: z.array(z.string()).default([]) }),
   reloadIntervalMin: milliseconds.default(0),
-  /** How long running requests may take at the end. */
+  /** How long running requests may take to finish at shutdown. */
   drain: milliseconds.default(1_000),
   ...common,
 });
@@ -99,7 +99,7 @@ const discoverSchema = z.strictObject({
   /** For agents that require a token in addition to the certificate. */
   tokenFile: z.string().min(1).optional(),
   ...common,
-  // An agent limits a reload to 60 s.
+  // Longer than the agent's own reload timeout of 60 s.
   applyTimeout: common.applyTimeout.unwrap().default(75_000),
 });
 export type StaticOptions = z.output<typeof staticSchema>;

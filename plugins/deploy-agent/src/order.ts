@@ -8,11 +8,11 @@ export interface Order {
   readonly validated: boolean;
   /** Id of an earlier plan that has passed validation since its deployment. */
   readonly confirms?: string | undefined;
-  /** Id of the plan that the core deploys, where the pod gets a variant of it. */
+  /** Id of the original plan, if this pod gets a variant without the listeners that it cannot bind. */
   readonly variantOf?: string;
 }
 
-/** Id of the plan that the core deploys. */
+/** Id of the original plan, even if this pod gets a variant of it. */
 export function deployedId({ rendered, variantOf }: Order): string {
   return variantOf ?? rendered.plan.id;
 }

@@ -46,7 +46,7 @@ export class PlanChunks {
   }
 }
 
-/** Follows the former chunks in their order, and searches them only where rows differ. */
+/** Splits a list into chunks, reusing the previous plan's chunks where their rows are unchanged. */
 function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
   const { rows, keyOf } = part;
   const chunks: CutChunk[] = [];
@@ -88,7 +88,7 @@ function sameRow(a: Row, b: Row): boolean {
 function isStart(key: string): boolean {
   let sum = 0;
   for (let at = 0; at < key.length; at += 1) sum = (Math.imul(sum, 31) + key.charCodeAt(at)) | 0;
-  // The lowest bits alone are not random enough.
+  // Mix in higher bits, because the low bits of this hash are poorly distributed.
   return ((sum ^ (sum >>> 11)) & (ROWS - 1)) === 0;
 }
 

@@ -20,7 +20,7 @@ const keyOfEntry = (row: Row): string => (row as readonly [string, unknown])[0];
 /** The parts of a plan. Each can be split at any row. */
 export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
   const { schema, id, releaseId, textId, binds, sections, profiles, maps, crtLists, files } = plan;
-  // A stored plan is only the baseline of the next deployment, which needs nothing that is published in the cluster.
+  // Omit Kubernetes resources, statuses and Events: a stored plan is only used to compute the next deployment.
   const head = { schema, id, releaseId, textId, binds, k8sResources: [], statuses: [], events: [] };
   const tables = { maps: without(maps, 'entries'), crtLists: without(crtLists, 'lines') };
   yield { name: 'head', rows: [{ ...head, ...tables }], keyOf: () => '' };
@@ -47,7 +47,7 @@ export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
   }
 }
 
-/** A backend may come from thousands of routes, and no diff reads them. */
+/** Drops a backend's references to Kubernetes objects. There may be thousands, and the plan diff does not read them. */
 function withoutObjects(row: Row): Row {
   const section = row as RenderPlan['sections'][number];
   return { ...section, provenance: { ...section.provenance, objects: [] } };

@@ -4,7 +4,7 @@ import { objectRefSchema, type RenderPlan } from '@haptic/core/contract';
 import { digestSchema, LIMITS, type StoredPlan } from '@haptic/agent/protocol';
 import { joinParts } from './plan-parts.ts';
 
-/** Not strict, like all objects of the plan: a later release may have stored it. */
+/** Unknown fields are allowed throughout, because a newer controller may have stored the plan. */
 const objectRef = z.object(objectRefSchema.shape);
 
 const section = z.object({

@@ -92,7 +92,7 @@ export class PodKnowledge {
     };
   }
 
-  /** Changes whenever the core should plan the pod again. */
+  /** A fingerprint of the pod's state. When it changes, the pod's deployment must be planned again. */
   signature(): string {
     const state = this.#state;
     if (state === undefined) return 'unreachable';
@@ -101,7 +101,7 @@ export class PodKnowledge {
     return JSON.stringify([applied, worker, haproxyVersion, pendingReload !== null, known]);
   }
 
-  /** The plan that the pod runs. Undefined unless its worker is in step with the files, or about to reload. */
+  /** The plan that the pod runs. Undefined unless its worker matches the files, or is about to reload. */
   #baseline(): RenderPlan | undefined {
     const state = this.#state;
     if (state === undefined || state.applied === null) return undefined;

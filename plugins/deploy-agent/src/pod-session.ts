@@ -32,7 +32,7 @@ export class PodSession {
   stops = false;
   /** The plan that a terminating pod does not get, since it needs a reload. */
   skippedPlan: string | undefined;
-  /** The last write: each write depends on the result of the one before. */
+  /** Serialises writes to the pod, since each depends on the result of the previous one. */
   #lastWrite: Promise<unknown> = Promise.resolve();
   #lastRead: Promise<unknown> = Promise.resolve();
   #hasAnswered = false;
@@ -169,17 +169,17 @@ export class PodSession {
     this.#confirmations.add(order, signal, this.state?.prelude === true);
   }
 
-  /** The order without the listeners that this pod recently failed to bind. */
+  /** Removes from a deployment the listeners that this pod recently failed to bind. */
   bindable(order: Order): Order {
     return this.#client.bindable(order);
   }
 
   async deploy(order: Order, signal: AbortSignal): Promise<Outcome> {
-    // The plan is deployed again on purpose.
+    // A deliberate redeployment of a plan cancels its pending rollback.
     this.#rolledBack.delete(order.rendered.plan.id);
     return await this.#write(signal, async (bounded) => {
       const result = await this.#client.apply({ ...order, confirms: this.#confirmations.planId }, bounded);
-      // From now on the agent refuses older requests that are still on their way.
+      // Pending rollbacks are obsolete: the agent has seen a newer fencing token and refuses older requests in flight.
       if (result.result !== 'unreachable') this.#rolledBack.clear();
       return result;
     });
@@ -195,7 +195,7 @@ export class PodSession {
     this.#rolledBack.clear();
   }
 
-  /** Whether the pod has this plan without its HAProxy having loaded it. Waits for running writes. */
+  /** Whether the pod got this plan without a reload, so that its HAProxy never parsed it. Waits for running writes. */
   async carries(plan: string, signal: AbortSignal): Promise<boolean> {
     return await this.#serially(async () => {
       const { applied, running } = await this.#poller.askBriefly(this.#bounded(signal));
@@ -229,7 +229,7 @@ export class PodSession {
     return { pod: this.name, durationMs: clock.now() - startedAt, ...result };
   }
 
-  /** False, or an exception, when the agent does not answer. */
+  /** Tells the agent that its plan passed validation. Returns false, or throws, if the agent does not respond. */
   async #confirm(order: Order, signal: AbortSignal): Promise<boolean> {
     const { id } = order.rendered.plan;
     const { result } = await this.#serially(async (): Promise<Pick<Result, 'result'>> => {

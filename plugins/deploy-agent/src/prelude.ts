@@ -3,7 +3,7 @@ import type { Prelude, Token } from '@haptic/agent/protocol';
 import { LIMITS } from '@haptic/agent/protocol';
 import { replacedFiles } from './file-delta.ts';
 
-/** Larger changes get no prelude: their apply might exceed the limit of the agent after the operations ran. Bytes. */
+/** Maximum size in bytes of a change whose operations are sent ahead. A larger request might be refused after they ran. */
 const LARGEST = LIMITS.body / 4;
 
 interface PreludeOptions {

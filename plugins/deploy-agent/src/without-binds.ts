@@ -6,7 +6,7 @@ interface Piece {
   readonly text: string;
 }
 
-/** One byte is one character, so that lengths of sections fit. */
+/** Latin-1 maps each byte to one character, so that section lengths in bytes work as string offsets. */
 const ENCODING = 'latin1';
 
 function piecesOf({ plan, files }: Rendered): Piece[] {
@@ -71,7 +71,7 @@ export function withoutBinds(
   return replaced.size === 0 ? next : rebuilt(next, pieces, replaced, [...binds]);
 }
 
-/** Keeps the number of lines, so that errors of HAProxy can be located. */
+/** Rebuilds the render from the edited sections. Line numbers are preserved, so HAProxy's errors can still be located. */
 function rebuilt(
   next: Rendered,
   pieces: readonly Piece[],

@@ -39,7 +39,7 @@ export class Destinations {
       );
     }
     const portName = portNameOf(wanted.port);
-    // Services of this type need not list their ports.
+    // ExternalName Services need not list their ports.
     const isFree = isExternal && portName !== undefined && 'number' in portName;
     const port = isFree ? portName.number : portName && servicePort(service, portName);
     if (port === undefined) {

@@ -28,9 +28,9 @@ export default definePlugin({
     controllerName: z.string().min(1).default('haproxy-haptic.org/ingress-controller'),
     /** Serve Ingresses without a class where there is no IngressClass at all: for folders, which often have none. */
     serveWithoutClasses: z.boolean().default(false),
-    /** Classes of other controllers to serve beside them, without status and admission. `''` stands for no class. */
+    /** Classes to serve in parallel with their own controller, without writing status or validating. `''` means no class. */
     shadowClasses: z.array(z.string()).default([]),
-    /** Classes of other controllers to serve in their place. Wins over `shadowClasses`. */
+    /** Classes to take over from their own controller. Wins over `shadowClasses`. */
     adoptClasses: z.array(z.string()).default([]),
   }),
   after: ['routing'],

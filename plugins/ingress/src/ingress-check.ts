@@ -1,7 +1,7 @@
 import { expected, isAbsent, objectCheck, oneOf, parseHost } from '@haptic/routing';
 import { z } from 'zod';
 
-/** A text with a custom check. */
+/** A string schema with a custom format check. */
 function formed(what: string, isValid: (text: string) => boolean) {
   return z.string(expected(what)).refine(isValid, expected(what));
 }

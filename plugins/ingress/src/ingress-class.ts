@@ -39,7 +39,7 @@ export class IngressClasses {
   readonly #controllers: ReadonlyMap<string, string>;
   /** Controllers of default classes. */
   readonly #defaults: readonly string[];
-  /** By the name of the class; by the empty name for Ingresses without one. */
+  /** The shadowed and adopted classes by name. The empty name stands for Ingresses without a class. */
   readonly #takeovers = new Map<unknown, Takeover>();
 
   constructor(objects: readonly KubeObject[], options: ClassOptions) {
@@ -82,7 +82,7 @@ export class IngressClasses {
     return classOf(ingress) ?? (isServed ? name : undefined);
   }
 
-  /** By `spec.ingressClassName`, else by the annotation that preceded it, else by the default class. */
+  /** Whether the Ingress has one of our classes: by `spec.ingressClassName`, the legacy annotation, or the default class. */
   #hasOwnClass(ingress: KubeObject): boolean {
     const name = this.#classOf(ingress);
     return name === undefined
@@ -91,8 +91,9 @@ export class IngressClasses {
   }
 
   /**
-   * Whether the Ingress was probably meant for this controller, but no controller serves it: its class is nearly one of ours, or it
-   * has none and there is no other controller. In doubt it belongs to a controller that does without IngressClasses.
+   * Whether the Ingress was probably meant for this controller, but no controller serves it: its class looks like a
+   * misspelling of ours, or it has none and there is no other controller. Otherwise it is assumed to belong to a
+   * controller that does not use IngressClasses.
    */
   isLost(ingress: KubeObject): boolean {
     const name = classOf(ingress);
@@ -130,8 +131,8 @@ export class IngressClasses {
 }
 
 /**
- * Drops Ingresses of other controllers on arrival, which is logged once for each class. Lost ones are kept, so that they get a
- * warning.
+ * Drops Ingresses of other controllers on arrival, which is logged once for each class. Those probably meant for this
+ * controller (see `isLost`) are kept, so that they get a warning.
  */
 export function ingressInterest(options: ClassOptions, log: Pick<Log, 'info'>): ObjectInterest {
   const apiVersion = 'networking.k8s.io/v1';
@@ -207,7 +208,7 @@ function controllerOf(ingressClass: KubeObject): string {
   return typeof controller === 'string' ? controller : '';
 }
 
-/** A member of an unchecked object; undefined for null, too. */
+/** Reads a property of an unvalidated value. Returns undefined for null too. */
 function memberOf(value: unknown, key: string): unknown {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key)) return undefined;
   return (value as Readonly<Record<string, unknown>>)[key] ?? undefined;

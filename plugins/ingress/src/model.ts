@@ -53,7 +53,7 @@ export class IngressReader {
   }
 }
 
-/** The Ingresses of one store. */
+/** The incrementally updated lists derived from the Ingresses of one object store. */
 class IngressLists {
   readonly #options: ClassOptions;
   readonly #objects = new ListInput<KubeObject>();

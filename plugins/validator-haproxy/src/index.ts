@@ -5,7 +5,7 @@ import { options } from './options.ts';
 import { HaproxyProbe } from './probe/haproxy-probe.ts';
 import { removeAbandoned } from './work-folder.ts';
 
-/** Gives no verdict, because HAProxy is missing. Also provides neither version nor probe. */
+/** Used when the HAProxy binary is missing: every validation is inconclusive. */
 function judgeNothing({ name, hooks, log }: PluginContext, reason: string): void {
   log.warn({}, reason);
   hooks.validate.tap(name, (_candidate, findings) => findings.unanswered(name, reason));
@@ -31,7 +31,7 @@ export default definePlugin({
     const probe = new HaproxyProbe({ binary, maxOutput: limits.maxOutput });
     context.onDispose(() => probe.dispose());
     context.provide(JUDGE_BINARY, { version: () => judge.version(), probe });
-    // A check may wait for another one with the longest timeout.
+    // Twice the timeout, because a check may first wait in the queue for another one.
     const deadlineMs = 2 * limits.timeout + 5000;
     context.hooks.validate.tapPromise(
       { name: context.name, deadlineMs },

@@ -18,7 +18,7 @@ import { parseMessages, type Message, placeOf } from './messages.ts';
 /** `binary` is an absolute path. */
 export type JudgeOptions = Omit<Options, 'optional'>;
 
-/** Signals of a crash. The same configuration would crash HAProxy again, so these refuse it. */
+/** Signals that indicate a crash of HAProxy. A crash is reproducible, so it counts as an invalid configuration. */
 const CRASHES: ReadonlySet<NodeJS.Signals> = new Set(['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']);
 
 /** Checks file sets with `haproxy -c`. */
@@ -43,7 +43,7 @@ export class Judge {
   /** @throws Error if the program is not HAProxy */
   version(): Promise<string> {
     this.#version ??= this.#readVersion().catch((error: unknown) => {
-      // Another try may succeed, for example after the file was replaced.
+      // Do not cache the failure: a retry may succeed, for example after the binary was replaced.
       this.#version = undefined;
       throw error;
     });

@@ -10,7 +10,7 @@ const HEAD = /^\[(?<level>[A-Z]+)\s*\]\s*\(\d+\) : (?:config : )?(?<text>.*)$/;
 /** Summaries, which repeat other messages. */
 const SUMMARY = /^(?:Error\(s\) found in configuration file|Fatal errors found in configuration)/;
 
-/** The head of several messages about arguments, each with its position on a line of its own. */
+/** The heading of HAProxy's list of argument errors. Each error follows on its own line, with its position. */
 const ARGUMENTS = /^multiple argument resolution errors:\n/;
 
 /** Splits the output of `haproxy -c` into messages. Text before the first message becomes a message, too. */
@@ -66,8 +66,8 @@ const LINE_OF_MAIN = /^(?:[Pp]arsing )?\[(?<path>[^\]\n]+):(?<line>[1-9]\d{0,8})
 const COLUMN = /^[^\n]{0,60} at position (?<column>\d+)\b/;
 
 /**
- * Positions in files that the line refers to. Messages quote values of tenants. So a position only counts where nothing but
- * HAProxy's own text can precede it, or at the very end after text that only HAProxy writes.
+ * Patterns for positions inside referenced files, such as maps. Messages may quote tenants' values, so each pattern is
+ * anchored to text that only HAProxy writes. A tenant thus cannot forge a position.
  */
 const DEEPER: readonly RegExp[] = [
   /^'bind [^'\n]*' in section '[^'\n]*' :\s+'crt-list' : parsing \[(?<path>[^\]\n]+):(?<line>[1-9]\d{0,8})\]: /,

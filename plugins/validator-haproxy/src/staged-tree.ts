@@ -14,7 +14,7 @@ interface Written {
   readonly ctimeMs: number;
 }
 
-/** A private folder that holds one file set after the other. Only the files that differ are written. */
+/** A private folder that is reused for successive file sets. Only the files that differ are written. */
 export class StagedTree {
   readonly path: string;
   readonly #written = new Map<string, Written>();

@@ -8,7 +8,7 @@ import { WorkFolder } from './work-folder.ts';
 /** Writes file sets to disk. Each running check has a tree of its own, which a later check takes over. */
 export class Staging {
   readonly #folder: WorkFolder;
-  /** The last used tree is last. */
+  /** Folders that no check is using, the most recently used one last. */
   #idle: StagedTree[] = [];
 
   constructor(folder = new WorkFolder()) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const PREFIX = 'haptic-judge-';
 
-/** Processes of other containers are not visible. Their folders are removed when they are this old. */
+/** Age at which a work folder of another container is removed, since its process cannot be checked from here. */
 const ABANDONED_MS = 3_600_000;
 
 /** A private folder of this process (mode 0700). Created at the first use, and again if it was deleted. */

@@ -22,7 +22,7 @@ export function yamlMessage({ code, message }: { readonly code: string; readonly
   return hint === undefined ? message : `${message}: ${hint}`;
 }
 
-/** What JSON cannot have: other keys than texts, such as an unquoted `{{ … }}` of a template, and values that contain themselves. */
+/** Finds YAML that JSON cannot represent: non-string keys, such as an unquoted `{{ … }}`, and circular values. */
 function dataFaults(document: Document): readonly Fault[] {
   const faults: Fault[] = [];
   visit(document, {

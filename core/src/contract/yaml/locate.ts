@@ -20,7 +20,7 @@ export type Path = readonly (string | number)[];
 interface Found {
   readonly key: Node | undefined;
   readonly value: Node | undefined;
-  /** False if the document lacks the end of the path. */
+  /** False if only a prefix of the path exists in the document. */
   readonly whole: boolean;
 }
 

@@ -57,7 +57,7 @@ function readDocument(part: Part, document: Document): YamlDocument | undefined 
   try {
     value = document.toJS();
   } catch (error) {
-    // For unknown aliases, and for a few aliases that stand for millions of values.
+    // The parser throws for unknown aliases and for excessive alias expansion ("billion laughs").
     throw new Refused([problemAt(part, start, (error as Error).message)]);
   }
   if (value === undefined || value === null) return undefined;

@@ -58,7 +58,7 @@ function copyFields(fields: readonly (readonly [string, unknown])[], parents: re
   );
 }
 
-/** Flags and numbers are shown under a secret name, too: `secret: true` marks a file whose content is hidden. */
+/** Whether to redact a field. Booleans and numbers never are, whatever their name: `secret: true` is only a flag. */
 function holdsSecret(name: string, value: unknown): boolean {
   if (value === null || value === undefined || typeof value === 'boolean' || typeof value === 'number')
     return false;

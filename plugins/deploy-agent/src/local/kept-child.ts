@@ -78,7 +78,8 @@ type Level = 'debug' | 'info' | 'warn' | 'error';
 
 const levels: ReadonlyMap<string, Level> = new Map<string, Level>(
   Object.entries({
-    // HAProxy. It warns at every start and stop; errors in a configuration are reported by the validation.
+    // HAProxy's log levels. Warnings are downgraded: it warns at every start and stop, and validation reports config
+    // problems.
     ALERT: 'error',
     WARNING: 'info',
     NOTICE: 'debug',

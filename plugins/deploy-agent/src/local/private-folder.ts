@@ -41,10 +41,10 @@ export interface PrivateFolder extends Layout {
 const PREFIX = 'haptic-up-';
 
 /**
- * Creates a folder that only this user can read, with a new token, and cleans up after killed runs. Kept files contain the paths of their
- * sockets, so a kept folder always gets the same private folder.
+ * Creates a folder that only this user can read, with a new token, and cleans up after killed runs. Files persisted in
+ * `keptDir` contain socket paths, so the same `keptDir` always maps to the same private folder.
  *
- * @throws Refused when another run uses the kept folder.
+ * @throws Refused when another run uses `keptDir`.
  */
 export function makePrivateFolder(keptDir: string | undefined): PrivateFolder {
   // A short path: sockets allow 107 bytes, and TMPDIR of macOS is long.
@@ -82,7 +82,7 @@ function makeFolderOf(keptDir: string, parent: string): string {
   return dir;
 }
 
-/** Runs the guard script for runs that were killed together with their guard. */
+/** Cleans up after earlier runs that were killed together with their clean-up shell (`GUARD_SCRIPT`). */
 function sweep(parent: string): void {
   for (const name of readdirSync(parent)) {
     const dir = join(parent, name);

@@ -1,4 +1,4 @@
-/** The worker of a pod at one moment. */
+/** A sample of the identity and request counters of a pod's HAProxy worker. */
 export interface Sample {
   /** Null while no worker answers. */
   readonly worker: { readonly pid: number; readonly startedAt: number } | null;
@@ -6,9 +6,9 @@ export interface Sample {
   readonly health?: { readonly requests: number; readonly serverErrors: number } | null | undefined;
 }
 
-/** Fewer errors are ignored. */
+/** The minimum number of 5xx responses that can fail the health check. */
 const FEW_ERRORS = 10;
-/** The share of errors may rise to `MOST_TIMES` of the former share plus `MOST_MORE`. */
+/** The error rate may rise to `MOST_TIMES` times the previous rate, plus `MOST_MORE`. */
 const MOST_TIMES = 2;
 const MOST_MORE = 0.05;
 

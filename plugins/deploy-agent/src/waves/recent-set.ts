@@ -1,4 +1,4 @@
-/** A set of at most `most` words. The least recently used word is removed first. */
+/** An LRU set of at most `most` strings. */
 export class RecentSet {
   readonly #most: number;
   /** In the order of their last use. */

@@ -1,4 +1,4 @@
-/** How long a reload slot stays reserved for a pod, which must be planned again first, milliseconds. */
+/** How long a reload slot stays reserved while the pod's deployment is planned again, milliseconds. */
 export const SLOT_MS = 5_000;
 
 /** Limits how many pods reload at the same time. */

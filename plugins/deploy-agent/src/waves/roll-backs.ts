@@ -7,7 +7,7 @@ export function unreachable(pod: string, reasons: readonly string[], error: unkn
   return { pod, result: 'unreachable', reasons, message, durationMs: 0 };
 }
 
-/** The pod gets its plan later. */
+/** The outcome for a pod whose deployment is postponed. */
 export function queued(pod: string, reasons: readonly string[], message?: string): Outcome {
   return { pod, result: 'held', reasons, ...(message !== undefined && { message }), durationMs: 0 };
 }

@@ -40,17 +40,17 @@ const FIRST_ANSWERS_MS = 2_000;
 /** Time between two checks of a scheduled reload, milliseconds. */
 const PENDING_MS = 100;
 
-/** Variants of older plans are forgotten. */
+/** For how many plans `#variants` is remembered. */
 const MOST_VARIANTS = 16;
 
-/** Deploys to the pods, in waves where something is new. */
+/** Deploys to the pods. A risky change goes to one canary pod first. */
 export class Rollout {
   readonly #options: RolloutOptions;
   readonly #waves: Waves;
   readonly #rollBacks: RollBacks;
   #term: object | undefined;
   #hasMetPods = false;
-  /** By the id of a deployed plan, the variants without some listeners that pods got instead. */
+  /** By plan id, the variants that pods got instead because they could not bind some listeners. */
   readonly #variants = new Map<string, ReadonlySet<string>>();
 
   constructor(options: RolloutOptions) {
@@ -68,7 +68,7 @@ export class Rollout {
     this.#rollBacks = new RollBacks(this.#waves, log);
   }
 
-  /** The plan that a pod must not get now. */
+  /** Id of the plan that is withheld from a pod, because the pod is terminating or waits for its turn. */
   heldPlan({ id, stops, skippedPlan }: PodSession): string | undefined {
     return stops ? skippedPlan : this.#waves.queuedPlan(id);
   }
@@ -119,7 +119,7 @@ export class Rollout {
     for (const session of this.#options.registry.sessions) session.forgetRolledBack();
   }
 
-  /** Waits until every pod was asked, so that a fast pod is not mistaken for the only one. */
+  /** Waits for the first poll of every pod, so that the fastest pod is not mistaken for the only one. */
   async #firstAnswers(signal: AbortSignal): Promise<void> {
     if (this.#hasMetPods) return;
     const { registry, clock } = this.#options;
@@ -146,7 +146,8 @@ export class Rollout {
         if (order.validated) session.confirm(order.rendered, this.#options.term().signal);
         return { pod, result: 'noop', reasons, durationMs: 0 };
       }
-      // No `await` for a pod that answers: the decision about one pod affects the next one.
+      // Stay synchronous for reachable pods, so that they enter the rollout in order: each decision affects the next
+      // pod.
       if (session.state === undefined) await session.reach(signal);
       const { isPlanUnread } = session;
       if (isPlanUnread) await session.readPlan(signal);
@@ -181,7 +182,7 @@ export class Rollout {
     return { ...failure, message: `${failure.message}; everything else is deployed` };
   }
 
-  /** A roll back of a plan must reach the pods that run a variant of it. */
+  /** Remembers that a pod got a variant of a plan, so that a rollback of the plan includes the variant. */
   #noteVariant({ rendered, variantOf }: Order): void {
     if (variantOf === undefined) return;
     this.#variants.set(variantOf, new Set([...(this.#variants.get(variantOf) ?? []), rendered.plan.id]));
@@ -205,7 +206,7 @@ export class Rollout {
       if (leads || entry.order.loads) await session.answersNow(signal);
       if (leads) before = await session.health(signal);
       outcome = await session.deploy(order, signal);
-      // The pod goes on with its former plan, whose endpoints may be outdated.
+      // The pod rejected the plan and keeps its previous one, so send at least the endpoint changes.
       if (outcome.result === 'rejected' && outcome.stage !== 'bind')
         await this.#sendEndpoints(session, order, signal);
       return outcome;
@@ -258,7 +259,7 @@ export class Rollout {
     this.#ended(session, entry, ended, before);
   }
 
-  /** Checks the health of the first pod of a wave for the soak time. */
+  /** Observes the health of the canary pod for the soak time. */
   async #watch(
     session: PodSession,
     { version }: WaveOrder,
@@ -297,7 +298,7 @@ export class Rollout {
     return after === undefined || later === undefined ? 'unknown' : healthProblem(before, after, later);
   }
 
-  /** The core plans the released pods again. A pod that does not use its reload slot loses it. */
+  /** Asks the core to replan pods whose turn has come. A reserved reload slot expires if its pod does not use it. */
   #released(): void {
     const { changed, clock, term } = this.#options;
     changed();

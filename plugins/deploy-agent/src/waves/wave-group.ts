@@ -9,7 +9,7 @@ export interface Member {
   readonly runs: string | undefined;
 }
 
-/** A deployment to one pod, as waves see it. */
+/** The properties of a deployment to one pod that decide its place in the rollout. */
 export interface WaveOrder {
   readonly pod: string;
   readonly version: string | undefined;
@@ -20,20 +20,20 @@ export interface WaveOrder {
 }
 
 /**
- * `plain`: nothing is new. `follow`: another pod runs the plan and is healthy. `alone`: new, and there is no other pod. `lead`: new, and the
- * other pods follow when this one is healthy. `wait`: another pod goes first.
+ * A pod's role in a rollout. `plain`: the change needs no canary. `follow`: a healthy pod already runs the plan.
+ * `alone`: there is no other pod. `lead`: this pod is the canary. `wait`: another pod is the canary.
  */
 export type Place =
   | { readonly kind: 'plain' | 'follow' | 'alone' | 'lead' }
   | { readonly kind: 'wait'; readonly on: string; readonly halted?: string };
 
-/** The first pod of a wave. */
+/** A canary trial: one pod gets a change while the others wait. */
 export interface Trial {
   /** Id of the pod. */
   readonly pod: string;
   readonly planId: string;
   readonly kinds: readonly string[];
-  /** Start of the first trial in an uninterrupted series. */
+  /** When the other pods began to wait: the start of the first of back-to-back canary trials. */
   readonly since: number;
 }
 
@@ -48,9 +48,9 @@ interface Halt {
 /** Stages that reject the plan itself. Other stages fail because of the pod: a full disk, an address in use. */
 const VERDICT_STAGES: ReadonlySet<string> = new Set(['reload', 'verify']);
 
-/** The pods of one HAProxy version: which pod goes first with something new, and whether that succeeded. */
+/** The canary state for the pods of one HAProxy version: which pod gets a risky change first, and the result. */
 export class WaveGroup {
-  /** Kinds of changes that succeeded in this term. */
+  /** Kinds of changes (see `kindsOf`) that succeeded in this leader term and need no further canary. */
   readonly #seen = new RecentSet(4_096);
   /** The last plan that each pod accepted. */
   readonly #taken = new Map<string, string>();
@@ -90,7 +90,7 @@ export class WaveGroup {
     this.#trial = { pod, planId, kinds, since: this.#trial?.since ?? now };
   }
 
-  /** The deployment ended. Returns the trial whose health check begins now, if this was the first pod of a wave. */
+  /** Records the end of a deployment. If the pod is the canary, returns the trial whose health check begins now. */
   ended(
     order: WaveOrder,
     { kind }: Place,
@@ -124,7 +124,7 @@ export class WaveGroup {
     this.#halt = { pod, planId, message, isUnhealthy: true };
   }
 
-  /** A later health check succeeded. */
+  /** Resumes a halted rollout after the unhealthy pod has passed a later health check. */
   recovered(pod: string): void {
     if (this.#halt?.pod === pod) this.#halt = undefined;
   }

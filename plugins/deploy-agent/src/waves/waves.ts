@@ -23,18 +23,18 @@ interface Queued {
   readonly reason: string;
 }
 
-/** A first pod that keeps getting new plans holds back the others for at most this many soak times. */
+/** A canary pod that keeps getting new plans delays the other pods by at most this multiple of the soak time. */
 const PATIENCE = 5;
 
 /**
- * Orders deployments: something new goes to one pod of each HAProxy version first, and never do all pods reload at once. A queued pod is
- * planned again when it may go, so that it gets the newest plan.
+ * Orders deployments: a risky change goes to one canary pod of each HAProxy version first, and the pods never all
+ * reload at once. A queued pod is planned again when it may go, so that it gets the newest plan.
  */
 export class Waves {
   readonly lane: ReloadLane;
   readonly #options: WavesOptions;
   readonly #groups = new Map<string, WaveGroup>();
-  /** By pod, in order of arrival. */
+  /** The waiting deployments by pod, in order of arrival. */
   readonly #queued = new Map<string, Queued>();
 
   constructor(options: WavesOptions) {
@@ -60,7 +60,7 @@ export class Waves {
     return { kind: 'go', order, place };
   }
 
-  /** A deployment ended. Returns the trial whose health check begins now, if this was the first pod of a wave. */
+  /** Records the end of a deployment. If the pod is the canary, returns the trial whose health check begins now. */
   ended(
     { order, place }: Extract<Entry, { kind: 'go' }>,
     outcome: Pick<Outcome, 'result' | 'stage' | 'message'>,
@@ -82,7 +82,7 @@ export class Waves {
     return Math.min(soak, Math.max(0, since + PATIENCE * soak - now()));
   }
 
-  /** The health check of the first pod ended, with its problem. False when the pod has started another trial meanwhile. */
+  /** Records the result of the canary's health check. Returns false if the pod has begun another trial meanwhile. */
   checked(version: string | undefined, trial: Trial, problem?: string): boolean {
     const group = this.#group(version);
     if (group.trial !== trial) return false;
@@ -108,7 +108,7 @@ export class Waves {
     this.recheck();
   }
 
-  /** No pod may get this plan any more. */
+  /** Withdraws a plan, so that no further pod gets it. */
   rollBack(planId: string): void {
     for (const group of this.#groups.values()) {
       if (group.trial?.planId === planId) group.abandon(group.trial);

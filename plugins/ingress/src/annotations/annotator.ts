@@ -22,7 +22,7 @@ import { AnnotationTables } from './tables.ts';
 /** An Ingress after applying its own annotations and those of other Ingresses on the same hosts. */
 export interface Annotated {
   readonly plain: PlainIngress;
-  /** `plain.routes` itself if no annotation affects the Ingress. */
+  /** The same array as the routes of the spec (`plain.routes`) if no annotation affects the Ingress. */
   readonly routes: readonly Route[];
   readonly hostTls: readonly HostTls[];
   readonly warnings: readonly RouteWarning[];

@@ -14,11 +14,14 @@ export interface Subject {
   readonly find: (kind: NamedKind, namespace: string, name: string) => KubeObject | undefined;
 }
 
-/** Gives syntaxes and readers access to objects. */
+/** Gives annotation parsers access to Kubernetes objects. */
 export class Context {
   readonly settings: AnnotationSettings;
   readonly #subject: Subject;
-  /** Which Ingresses with equal annotations may share the result. It narrows when a reader uses the namespace or the object. */
+  /**
+   * Which Ingresses with equal annotations may share the cached result. Narrows when a parser reads the namespace or
+   * object.
+   */
   scope: 'all' | 'namespace' | 'none' = 'all';
 
   constructor(subject: Subject, settings: AnnotationSettings) {

@@ -4,8 +4,8 @@ import { AnnotationTables } from './tables.ts';
 import { valueTypes } from './value-types.ts';
 
 /**
- * Collects the names of annotations that refer to Secrets, for the source of objects, and of those that control access, for the
- * quarantine.
+ * Collects the names of annotations that refer to Secrets, which must be watched, and of those that control access,
+ * which the quarantine treats specially.
  */
 export class DeclaredNames {
   /** Names are never removed, because the former configuration serves until the next one is accepted. */

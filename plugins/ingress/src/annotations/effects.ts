@@ -17,14 +17,14 @@ function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
   };
 }
 
-/** Size limit of the cache of shared readings: the total length of its keys. */
+/** Size limit of the cache of parsed annotations, as the total length of its keys. */
 const SHARED_SIZE = 1_000_000;
 
 /** Ingresses with equal annotations share one model, which the route compiler then checks and encodes once. */
 export class Effects {
   readonly #tables: AnnotationTables;
   readonly #shared = new Map<string, { readonly effect: Effect; readonly lookups: readonly Lookup[] }>();
-  /** Short names of the declared annotations. */
+  /** A short id for each declared annotation, to keep cache keys small. */
   readonly #ids: ReadonlyMap<string, string>;
   #sharedSize = 0;
 

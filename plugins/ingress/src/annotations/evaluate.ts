@@ -56,7 +56,7 @@ class Evaluation<T> {
   run(defaults: readonly Row[]): readonly Evaluated<T>[] {
     for (const name of this.#texts.keys()) this.#valueOf(name);
     for (const row of defaults) this.#visit(row);
-    // The loop also reaches the entries that it adds.
+    // `#entries` grows during the loop, and the new entries are visited too.
     for (const { row, value } of this.#entries)
       if (isOn(value)) for (const follower of this.#tables.followers(row.name)) this.#visit(follower);
     return this.#entries

@@ -13,7 +13,7 @@ export interface Model {
 /** Options that change which routes a rule has, or whose effect depends on its host or path. */
 export interface RuleOptions {
   readonly pathType?: 'prefix' | 'exact' | 'begin' | 'regex' | 'host-regex';
-  /** For all routes of the host. */
+  /** Request rules that apply to all routes of the host. */
   readonly hostRules?: Features['rules'];
   readonly conditions?: readonly Condition[];
   /** The new path. It may refer to capture groups of the rule's path. */
@@ -31,7 +31,7 @@ export interface RuleOptions {
   readonly openRules?: readonly string[];
   /** The path of the rule whose Service gets the auth requests. */
   readonly authRule?: string;
-  /** The port of the Service for plain requests to a host that is passed through. */
+  /** The Service port for plain HTTP requests to a host with TLS passthrough. */
   readonly plainPort?: number;
   readonly tlsForHttpsOnly?: boolean;
   readonly canary?: Canary;

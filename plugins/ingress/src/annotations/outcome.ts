@@ -1,6 +1,6 @@
 import type { SnippetLine } from '../nginx-snippets/line.ts';
 
-/** Annotations of HAPTIC by their names without the prefix. */
+/** A set of HAPTIC's own annotations: values by name, without the prefix. */
 export type Spelling = Readonly<Record<string, string>>;
 
 export type OutcomeKind =
@@ -13,7 +13,7 @@ export type OutcomeKind =
   | 'invalid'
   /** The annotation names a Secret, ConfigMap or Service that does not exist or cannot be used. */
   | 'missing'
-  /** The annotation lacks one that it depends on, or is overridden by another. */
+  /** The annotation has no effect: another annotation that it needs is missing, or overrides it. */
   | 'inactive'
   /** The annotation has a known prefix but an unknown name, or its library is disabled. */
   | 'unknown';

@@ -11,11 +11,11 @@ import { choose, writtenOn, type Written } from './written.ts';
 
 /** What the annotations of an Ingress and of one of its Services mean. */
 export interface Reading {
-  /** The controller whose defaults apply. */
+  /** The ingress controller, such as ingress-nginx, whose defaults are emulated. */
   readonly dialect: string | undefined;
-  /** One for each annotation that concerns HAPTIC, and for each default with a problem; by name. */
+  /** One outcome for each annotation that HAPTIC reads, and for each invalid default, sorted by name. */
   readonly outcomes: readonly Outcome[];
-  /** Annotations of HAPTIC with the same effect as all valid ones together, with the defaults of the dialect. */
+  /** The equivalent HAPTIC annotations for all valid annotations, including the emulated controller's defaults. */
   readonly spelling: Spelling;
   readonly model: Model;
   /** Whether the routes answer 503, because an annotation that protects them has a problem. */
@@ -73,7 +73,8 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
     const respelt = own.get(entry.row.name);
     if (chosen.has(entry.row.name)) inheritMissing(entry, evaluated);
     if (entry.problem) blame(tables, entry, respelt, revised);
-    // `haptic migrate` prints `spelling`. It keeps valid annotations, invalid access checks, and those that name an unread Secret.
+    // `haptic migrate` keeps an annotation if it is valid, controls access, or refers to a Secret that could not be
+    // read.
     const stays =
       !entry.problem ||
       entry.problem.kind === 'missing' ||
@@ -90,7 +91,7 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
 }
 
-/** A protection that depends on an annotation whose Secret is missing is not invalid: admission must allow the Secret to come later. */
+/** Reports an access check as "missing" rather than invalid if it only lacks a Secret, so that admission allows it. */
 function inheritMissing(entry: Evaluated<unknown>, all: readonly Evaluated<unknown>[]): void {
   if (entry.problem?.kind !== 'inactive' || !entry.row.content.security) return;
   const need = all.find(
@@ -103,7 +104,7 @@ export function isProblem({ kind }: Outcome): boolean {
   return kind !== 'exact' && kind !== 'differs' && kind !== 'unneeded';
 }
 
-/** Reports the problem of an annotation of HAPTIC for the annotations that it was translated from. */
+/** Attributes an error in a translated HAPTIC annotation to the annotations that the user actually wrote. */
 function blame(
   tables: AnnotationTables,
   { row, problem }: Evaluated<unknown>,

@@ -75,7 +75,7 @@ export function respell(
     const result = new Translated({ [name.slice(OWN_PREFIX.length)]: written.value });
     const outcome = outcomeOf({ row: tables.rows.get(name)!, result }, written);
     outcomes.push(outcome);
-    // Rules of a snippet may be access checks, so they are not replaced.
+    // Append rules instead of replacing them: those translated from an nginx snippet may be access checks.
     const before = tables.rows.get(name)!.content.syntax === 'rules' ? own.get(name) : undefined;
     own.set(name, appended(before, written.value, outcome));
   }
@@ -101,7 +101,10 @@ function spell({ content }: Row, value: Value, sibling: Sibling, context: Contex
 const NOTHING = {};
 const PLACEHOLDER = /\$\(([\w.-]+)\)/g;
 
-/** Fills `$(value)` and `$(NAME)` into a spelling. Most values are defaults, which come again with every Ingress. */
+/**
+ * Substitutes `$(value)` and `$(NAME)` in a translation. Cached, since most values are defaults that every Ingress
+ * repeats.
+ */
 const filler = perObject((templates: Spelling) => {
   const entries = Object.entries(templates);
   const namesOthers = entries.some(([, template]) => template.replaceAll('$(value)', '').includes('$('));

@@ -11,12 +11,12 @@ export interface Row {
   /** Includes the trailing slash. */
   readonly prefix: string;
   readonly content: AnnotationContent;
-  /** The parts of `feature`. */
+  /** The declaration's `feature` path, split into segments. */
   readonly field: readonly string[];
-  /** Full names. */
+  /** The annotations that this one depends on, with their prefixes. */
   readonly needs: readonly string[];
   readonly unless: readonly string[];
-  /** From the settings, else from the declaration. */
+  /** The default value: from the settings, else from the declaration. */
   readonly default: Value | undefined;
   /** @throws BadValue */
   readonly parse: (text: string) => Value;
@@ -35,7 +35,7 @@ export function rowOf(
 ): Row {
   const prefix = prefixOf(name);
   const full = (names: readonly string[] = []): string[] => names.map((short) => prefix + short);
-  // Templates may read annotations themselves, with defaults of any form and strings of several lines.
+  // Strict checks apply only to annotations that this plugin reads. Those that only templates read may have any form.
   const isRead = content.feature ?? content.means ?? content.values ?? content.syntax ?? content.needs;
   const parse = valueParser(
     isRead === undefined && content.type === 'string' ? { ...content, type: 'text' } : content,
@@ -56,7 +56,7 @@ export function rowOf(
   };
 }
 
-/** The annotations of HAPTIC that a declaration names, without the prefix. */
+/** The HAPTIC annotations that a declaration translates to, without the prefix. */
 export function targetsOf({ means, values = {} }: AnnotationContent): readonly string[] {
   return [...new Set([means ?? {}, ...Object.values(values)].flatMap(Object.keys))];
 }

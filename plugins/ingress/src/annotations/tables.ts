@@ -8,7 +8,7 @@ import { syntaxes } from './syntaxes/index.ts';
 /** The annotations of another controller. */
 export interface Dialect {
   readonly name: string;
-  /** Declarations use the first one. */
+  /** The controller's annotation prefixes. Declarations are written with the first one. */
   readonly prefixes: readonly string[];
   readonly classes: readonly string[];
   /** Annotations of HAPTIC that reproduce that controller's defaults for every Ingress. */
@@ -20,11 +20,11 @@ const FEATURE = /^(?:route|backend|tls|rules)(?:\.[A-Za-z0-9]+)+$/;
 /** The declared annotations of a configuration, indexed. */
 export class AnnotationTables {
   readonly settings: AnnotationSettings;
-  /** By name and by alias. */
+  /** The annotation declarations by name and by alias. */
   readonly rows = new Map<string, Row>();
-  /** Dialects whose library is on. */
+  /** The other controllers whose annotation library is enabled. */
   readonly dialects: readonly Dialect[];
-  /** As `rows`, by prefix and the rest of the name. */
+  /** The declarations of `rows`, indexed by prefix and then by the rest of the name. */
   readonly #byPrefix = new Map<string, Map<string, Row>>();
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
@@ -37,7 +37,7 @@ export class AnnotationTables {
     // Without the annotations library, `settings.annotations` may belong to an operator's templates and is not parsed.
     const isRequired = (settings['annotations'] as JsonObject | undefined)?.['required'] !== undefined;
     this.settings = annotationSettings(hasLibrary || isRequired ? settings : {});
-    // An API server sorts the keys of a library, a file does not.
+    // Sort the names, so that the result is the same whether the library came from the API server or from a file.
     for (const [position, name] of Object.keys(annotations).toSorted().entries()) {
       refusing(`annotations.${name}`, () =>
         this.#add(rowOf(name, annotations[name]!, this.settings.defaults[name], position)),
@@ -64,12 +64,12 @@ export class AnnotationTables {
     this.#check(Object.keys(annotations));
   }
 
-  /** Whether an annotation is declared, or has the prefix of HAPTIC or of a dialect. */
+  /** Whether an annotation is declared, or has the prefix of HAPTIC or of an emulated controller. */
   concerns(name: string): boolean {
     return this.rows.has(name) || this.#prefixes.has(prefixOf(name));
   }
 
-  /** The dialect of an Ingress: among those whose prefixes it uses, or else among all, by its class, then by the setting. */
+  /** Picks the controller to emulate for an Ingress: by its annotation prefixes, then by its class, then by the setting. */
   dialectOf(names: readonly string[], className: unknown): Dialect | undefined {
     const uses = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
     const sure = this.dialects.filter(({ prefixes }) => uses(prefixes[0]!));
@@ -83,7 +83,7 @@ export class AnnotationTables {
     );
   }
 
-  /** The declaration of an annotation as written. A prefix that dialects share belongs to `dialect`. */
+  /** Finds an annotation's declaration. If several controllers share its prefix, `dialect` decides. */
   find(name: string, dialect?: Dialect): Row | undefined {
     if (this.rows.has(name)) return this.rows.get(name);
     const prefix = prefixOf(name);
@@ -91,12 +91,12 @@ export class AnnotationTables {
     return owner && this.rows.get(owner.prefixes[0] + name.slice(prefix.length));
   }
 
-  /** Whether any dialect with its prefix reads an annotation as a protection. */
+  /** Whether any emulated controller that uses this prefix treats the annotation as access control. */
   protectsElsewhere(name: string): boolean {
     return this.dialects.some((dialect) => this.find(name, dialect)?.content.security);
   }
 
-  /** The dialect that would read an annotation if its library were on. */
+  /** The controller that an annotation belongs to, if the library for that controller is disabled. */
   missingDialect(name: string): string | undefined {
     const reads = ({ prefixes }: Dialect): boolean => prefixes.includes(prefixOf(name));
     return this.dialects.some(reads) ? undefined : this.#known.find(reads)?.name;

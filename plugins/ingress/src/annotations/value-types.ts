@@ -3,7 +3,7 @@ import { parseDuration, parseSize, type Json } from '@haptic/core/contract';
 import { isWellFormedRegex, parseHost } from '@haptic/routing';
 
 export interface ValueType {
-  /** Follows "expected" in messages. */
+  /** Describes valid values, for error messages of the form "expected …". */
   readonly accepts: string;
   /** Returns undefined for text of another form. */
   readonly parse: (text: string) => Json | undefined;

@@ -5,15 +5,18 @@ import { valueTypes, type ValueType } from './value-types.ts';
 
 type Form = Pick<AnnotationContent, 'type' | 'enum' | 'min' | 'max' | 'list' | 'pattern' | 'accepts'>;
 
-/** A checked value. */
+/** A parsed and validated annotation value. */
 export interface Value {
   /** Durations in milliseconds, sizes in bytes. */
   readonly parsed: Json;
-  /** In HAPTIC's syntax: `true` for `T`, the declared case of a word, commas for blanks between items. */
+  /**
+   * The normalised text: `T` becomes `true`, enum values get their declared case, and list items are separated by
+   * commas.
+   */
   readonly text: string;
 }
 
-/** The text in effect of another annotation with the same prefix. */
+/** Looks up the effective value of another annotation with the same prefix. */
 export type Sibling = (name: string) => string | undefined;
 
 const LONGEST_VALUE = 65_536;
@@ -30,7 +33,7 @@ function typeOf({ type, enum: words }: Form): ValueType {
   };
 }
 
-/** The accepted forms in words. */
+/** Describes the valid values, for error messages. */
 export function acceptedForms(form: Form): string {
   const { accepts, pattern, min, max, list = LIST_TYPES[form.type] } = form;
   const item = accepts ?? (pattern === undefined ? typeOf(form).accepts : `text that matches ${pattern}`);

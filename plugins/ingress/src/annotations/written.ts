@@ -6,7 +6,7 @@ import type { AnnotationTables, Dialect } from './tables.ts';
 /** An annotation as it stands on an object. */
 export type Written = Pick<Outcome, 'name' | 'value' | 'on'>;
 
-/** A search for a similar name compares with all declarations, and an object may have thousands of annotations. */
+/** Limits "did you mean" hints for one object: each searches all declarations, and it may have thousands of annotations. */
 const MOST_SUGGESTIONS = 20;
 
 /** The annotations of an object that concern HAPTIC, by name. */

@@ -15,7 +15,7 @@ export const respond = (when: readonly Test[], status: number): Rule => ({
   action: { kind: 'respond', status },
 });
 
-/** nginx completes a path to a URL, which also keeps `//host` from leading elsewhere. */
+/** Like nginx, expands a path to an absolute URL. This also prevents an open redirect through `//host`. */
 function redirect(
   scope: Scope,
   status: number,
@@ -29,7 +29,7 @@ function redirect(
   };
 }
 
-/** Rules see the path as the client sent it, whereas nginx goes on with the rewritten one. */
+/** Adds a rule. HAPTIC's rules see the original request path, whereas nginx directives see the rewritten one. */
 function add({ phases }: Scope, rule: Rule): void {
   const isChained = phases.flow.some(({ action }) => action.kind === 'rewrite' && !action.last);
   if (isChained && JSON.stringify(rule).includes(JSON.stringify(PATH[0])))
@@ -94,7 +94,7 @@ function checkNetwork(network: string): void {
     throw new Untranslatable('needs an address, a network or "all"');
 }
 
-/** The first `allow` or `deny` that fits decides. */
+/** As in nginx, the first matching `allow` or `deny` decides. */
 const deny: Translator = (directive, { siblings, when, phases }) => {
   const [network] = argumentsOf(directive, 1);
   checkNetwork(network);

@@ -24,7 +24,7 @@ function editOf(scope: Scope, kind: 'set' | 'add', name: string, written: string
   return value === '' ? { kind: 'remove', name } : { kind, name, value };
 }
 
-/** A request header that is left out could be forged by the client, so only response headers are dispensable. */
+/** Translates a header directive. Only response headers may be skipped: a client could forge a skipped request header. */
 function edit(
   scope: Scope,
   side: Side,
@@ -78,7 +78,7 @@ const setForPod: Translator = (directive, scope) => {
   return undefined;
 };
 
-/** In nginx, the `add_header` of a block replace those around it. */
+/** Whether an enclosing block adds this header. In nginx, a block's own `add_header` directives replace inherited ones. */
 function isAddedOutside(name: string, { parent }: Scope): boolean {
   if (parent === undefined) return false;
   const added = parent.siblings.filter((other) => other.name === 'add_header');

@@ -60,7 +60,7 @@ export class HaproxyProbe implements TrafficProbe {
   }
 }
 
-/** Accepts every request that HAProxy forwards. */
+/** HTTP server options that accept every request that HAProxy forwards, even a malformed one. */
 const LENIENT = { requireHostHeader: false, insecureHTTPParser: true, maxHeaderSize: 1024 * 1024 };
 
 /** Replaces all servers of a test and answers 200 to every request. */

@@ -5,10 +5,7 @@ import type { Writable } from 'node:stream';
 import { ENVIRONMENT, killGroup } from '../process/run-process.ts';
 import { CappedText } from '../process/capped-text.ts';
 
-/**
- * Ends HAProxy with this process, even after a crash, because the pipe closes then. The second shell is in HAProxy's process
- * group.
- */
+/** A shell wrapper that kills HAProxy when this process exits or crashes, which closes the pipe on descriptor 3. */
 const GUARDED = '(read -r _ <&3; kill -9 "$$") >/dev/null 2>&1 & exec "$@" 3<&-';
 
 const SHELL = '/bin/sh';
@@ -38,7 +35,7 @@ export class HaproxyProcess {
     return this.#running;
   }
 
-  /** What it has printed. */
+  /** HAProxy's output so far. */
   output(): string {
     return this.#output.text();
   }
@@ -60,7 +57,7 @@ export interface HaproxyCommand {
 
 /** @throws Error if it cannot be started */
 export async function startProcess({ binary, args, maxOutput }: HaproxyCommand): Promise<HaproxyProcess> {
-  // An image without a shell needs no guard, since all processes of a container end with the first.
+  // Without a shell, skip the `GUARDED` wrapper: that happens in containers, whose processes all end with PID 1.
   const [program, ...rest] = existsSync(SHELL)
     ? [SHELL, '-c', GUARDED, 'sh', binary, ...args]
     : [binary, ...args];

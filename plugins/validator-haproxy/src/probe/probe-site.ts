@@ -40,7 +40,7 @@ export interface SiteParts {
   readonly disposed: () => void;
 }
 
-/** A HAProxy that runs the files of one render until the site is disposed. */
+/** A test HAProxy that runs the files of one render until it is disposed. */
 export class HaproxySite implements ProbeSite {
   readonly binds: readonly string[];
   readonly workerSocket: string;
@@ -239,7 +239,7 @@ function isElsewhere(address: string): boolean {
   return family !== 0 && !loopback.check(address, family === 4 ? 'ipv4' : 'ipv6');
 }
 
-/** Puts all servers on other machines into maintenance. Servers that templates write as text are not replaced by the stand-in. */
+/** Puts all remote servers into maintenance. Literal `server` lines in templates are not redirected to the stub server. */
 async function disableServersElsewhere(socket: string): Promise<void> {
   const table = rows(await runtimeCommand(socket, 'show servers state'), ' ');
   const commands = table
@@ -248,7 +248,7 @@ async function disableServersElsewhere(socket: string): Promise<void> {
   for (const command of commands) await runtimeCommand(socket, command);
 }
 
-/** The commands of the probe never take longer. */
+/** Timeout of a command on the test HAProxy's stats socket. */
 const TIMEOUT_MS = 10_000;
 
 /** Sends a command to a stats socket and returns the whole answer. @throws Error */

@@ -1,6 +1,6 @@
 import type { ProcessResult } from './run-process.ts';
 
-/** Messages to the launcher process. Both ends are of the same release. */
+/** Messages to the launcher process. They need no version, since both processes run the same code. */
 export type LauncherRequest =
   | {
       readonly kind: 'run';

@@ -24,5 +24,5 @@ process.on('message', (request: LauncherRequest) => {
 process.on('disconnect', () => {
   for (const calledOff of running.values()) calledOff.abort();
 });
-// Only the end of the parent ends this process.
+// Ignore termination signals: the launcher exits only when its parent does.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);

@@ -15,10 +15,7 @@ const EXTENSION = extname(import.meta.filename);
 const PROGRAM = join(import.meta.dirname, `launcher-program${EXTENSION}`);
 const NODE_FLAGS = EXTENSION === '.ts' ? ['--conditions=source'] : [];
 
-/**
- * Starts programs. A small process does not block for long, so it starts them itself. A large one asks a small launcher
- * process.
- */
+/** Spawns programs. Forking blocks longer the more memory a process has, so a large process delegates to a small helper. */
 export class Launcher {
   readonly #largeBytes: number;
   readonly #waiting = new Map<number, PromiseWithResolvers<ProcessResult>>();

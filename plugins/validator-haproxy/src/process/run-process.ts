@@ -12,7 +12,7 @@ interface Output {
   readonly stderr: string;
 }
 
-/** Output and end of a program. */
+/** A program's output, and how it exited. */
 export type ProcessResult = Output &
   (
     | { readonly kind: 'ended'; readonly code: number }
@@ -35,7 +35,7 @@ export function describeEnd(result: ProcessResult): string {
   }
 }
 
-/** A process that left the group may keep the pipes open. HAProxy's own output has arrived by then. */
+/** How long to wait for the output pipes to close after the exit. A detached child process may keep them open. */
 const DRAIN_MS = 1000;
 
 /** The environment of HAProxy. It has no tokens or proxies, and messages are in English. */

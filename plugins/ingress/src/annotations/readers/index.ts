@@ -8,9 +8,9 @@ import type { Reader } from './reader.ts';
 import { readRules } from './rules.ts';
 import { withVariables } from './variables.ts';
 
-/** Each further host repeats all routes of an Ingress. */
+/** Limits host aliases, because each one duplicates all routes of the Ingress. */
 const MOST_HOSTS = 100;
-/** A route has a limited number of targets. */
+/** Limits the pod groups of a traffic split, because a route has a limited number of targets. */
 const MOST_GROUPS = 16;
 
 const words = (text: string): string[] => text.split(/ +/);
@@ -21,7 +21,7 @@ function headerEdits(kind: 'set' | 'add'): Reader {
     headersOf(headers).map(({ name, value }) => ({ kind, name, value: withVariables(value, context) }));
 }
 
-/** An optional status line, headers, an empty line and the body; or only a body. */
+/** Parses an error page: an optional status line, headers, an empty line and the body; or only a body. */
 function page(text: string): ErrorPage {
   const lines = text.split(/\r?\n/);
   const status = /^(?:HTTP\/1\.[01] )?([2-5]\d\d)(?: |$)/.exec(lines[0]!)?.[1];
@@ -35,7 +35,7 @@ function page(text: string): ErrorPage {
   return { ...(status && { status: Number(status) }), headers, body: lines.slice(end + 1).join('\n') };
 }
 
-/** The values of `syntax` in declarations with a `feature`. The declaration has checked the form of the value. */
+/** Parsers of HAPTIC's own annotations, by the `syntax` of their declaration. The value's type is already checked. */
 export const readers: Readonly<Record<string, Reader>> = {
   ...objectReaders,
   ...permittedReaders,
@@ -43,7 +43,7 @@ export const readers: Readonly<Record<string, Reader>> = {
   /** Switches on a feature whose fields come from other annotations. */
   switch: ({ parsed }) => (parsed === true ? {} : undefined),
   'switch-or-false': ({ parsed }) => parsed === true && {},
-  /** The reader of another annotation uses the value. */
+  /** Sets nothing: the parser of another annotation reads this value. */
   none: () => undefined,
   number: ({ text }) => numberOrWord(text),
   numbers: (value) => itemsOf(value).map(numberOrWord),

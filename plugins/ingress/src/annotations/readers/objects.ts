@@ -67,7 +67,8 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
   'client-authorities'({ text }, { context }) {
     const secret = context.named('Secret', text);
     const data = dataOf(secret);
-    // The chain in "tls.crt" may hold a public authority, which would admit all of its customers.
+    // Do not fall back to "tls.crt": its chain may hold a public CA, which would admit every certificate that CA
+    // issued.
     if (!data.has('ca.crt')) throw unusable(secret, 'it has no "ca.crt"');
     return { ca: authorities(secret), ...(data.has('ca.crl') && { crl: data.get('ca.crl') }) };
   },

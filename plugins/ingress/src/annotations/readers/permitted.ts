@@ -6,7 +6,7 @@ function needs(isSet: boolean, setting: string): void {
   if (!isSet) throw new BadValue(`it needs ${setting}`, 'unsupported');
 }
 
-/** Readers of annotations that work only with a setting of the operator. */
+/** Parsers of annotations that the operator must permit in the settings. */
 export const permittedReaders: Readonly<Record<string, Reader>> = {
   snippet({ text }, { context }) {
     needs(context.settings.has.snippets, 'settings.features.snippets');
@@ -40,7 +40,7 @@ export const permittedReaders: Readonly<Record<string, Reader>> = {
     );
     return parsed;
   },
-  // Otherwise a tenant could use checks to send text to any server that HAProxy reaches.
+  // Needs permission, since a tenant could use health checks to send data to any server that HAProxy reaches.
   'outside-address'({ text }, { context }) {
     needs(context.settings.has.externalNames, 'settings.externalNames');
     return text;

@@ -3,7 +3,7 @@ import { quoted, type Text, type Variable } from '@haptic/routing';
 import { servicePortOf, type Context } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 
-/** The names are those of nginx, which most users know. */
+/** The variables allowed in annotation values. They have nginx's names, which most users know. */
 const VARIABLES = new Map<string, Variable | ((context: Context) => string)>([
   ['scheme', { from: 'scheme' }],
   ['pass_access_scheme', { from: 'scheme' }],
@@ -50,7 +50,7 @@ function variable(word: string, context: Context): string | Variable {
   );
 }
 
-/** The part of a request that a name without its `$` stands for. */
+/** Resolves a variable name, given without `$`, to the part of the request that it reads. */
 export function requestVariable(word: string): Variable | undefined {
   const known = VARIABLES.get(word);
   if (typeof known === 'object') return known;

@@ -14,7 +14,7 @@ import type { Work } from './work.ts';
 const EVERY_PATH = { kind: 'prefix', value: '/' } as const;
 const EVERY_REQUEST: Condition = { kind: 'header', name: 'host', match: 'regex', value: '.*' };
 
-/** Routes for hosts and paths that the spec does not name. */
+/** The extra routes that annotations add for hosts and paths that the Ingress spec does not list. */
 export function furtherRoutes(
   routes: readonly Route[],
   model: Model,
@@ -105,7 +105,7 @@ function redirectRoutes(route: Route, isFirst: boolean, { rules }: Model, work: 
   ];
 }
 
-/** A route whose features answer every request. */
+/** A route on which HAProxy itself answers every request, e.g. with a redirect. */
 function answering(beside: Route, path: Route['path'], features: Features): Route {
   return {
     ...beside,
@@ -123,7 +123,7 @@ function isFree(name: string, { ask, warn }: Work): boolean {
   return !isTaken;
 }
 
-/** A regular expression becomes a condition of a rule without a host, so hosts with rules of their own come first. */
+/** Copies a route to an alias. A regex alias becomes a condition on a hostless route, so explicit hosts take precedence. */
 function onHost(route: Route, name: string): Route {
   if (!name.startsWith('~'))
     return { ...route, host: parseHost(name, 'one-label') ?? { kind: 'exact', name } };

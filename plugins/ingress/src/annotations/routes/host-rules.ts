@@ -3,7 +3,7 @@ import type { ReadRule } from '../readings.ts';
 import { hostRulesOf } from './hosts.ts';
 import type { Work } from './work.ts';
 
-/** Puts the host's rules before the route's own. As in nginx, those of the oldest Ingress hold for the host. */
+/** Prepends the `host-rules` to a route's own rules. As in ingress-nginx, the oldest Ingress of the host defines them. */
 export function withHostRules(
   features: Features | undefined,
   rule: ReadRule,

@@ -42,7 +42,7 @@ export function hostTlsOf(
   });
 }
 
-/** The routes of a host that is passed through get only plain requests, for which `ssl-passthrough-http-port` names another port. */
+/** Sends plain HTTP requests for a TLS passthrough host to the port in `ssl-passthrough-http-port`. */
 export function onPlainPort(route: Route, port: number): Route {
   const targets = route.targets.map(({ to, weight }): Target => {
     if (to.kind !== 'backend') return { to, weight };

@@ -16,7 +16,7 @@ const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGE
 
 const CLOSED: readonly Rule[] = [{ when: [], action: { kind: 'respond', status: 503 } }];
 
-/** The `host-rules` of a rule. Invalid ones become a rule that answers 503. */
+/** The `host-rules` annotation that applies to an Ingress rule. If it is invalid, a single "respond 503" rule. */
 export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly Rule[] | undefined {
   const areInvalid =
     closed && outcomes.some(({ closes, name }) => closes && /\/(host-rules|server-snippet)$/.test(name));
@@ -30,15 +30,15 @@ export interface HostOptions {
 }
 
 interface Host {
-  /** By path as written. */
+  /** The host's Ingress rules, by their path as written. */
   readonly rules: Map<string, ReadRule[]>;
   /** Namespaces with a rule that turns all paths into regular expressions. */
   regexes?: Set<string>;
   /** The oldest rule with `host-rules`, by the namespace that it affects. The empty key stands for all namespaces. */
   ruling?: Map<string, ReadRule>;
-  /** The oldest rule with aliases, by the same keys. */
+  /** The oldest rule with host aliases, keyed like `ruling`. */
   aliasing?: Map<string, ReadRule>;
-  /** By the same keys; filled on demand. */
+  /** The host's access checks, keyed like `ruling`. Filled on demand. */
   protections?: Map<string, Protections>;
 }
 

@@ -4,9 +4,12 @@ import type { ReadRule } from '../readings.ts';
 
 /** The access checks of a host, which aliases and regex paths must not bypass. */
 export interface Protections {
-  /** Also true if the annotations for client certificates have a mistake. */
+  /** True if the host requires client certificates, or if its annotations for them are invalid. */
   readonly checksClients: boolean;
-  /** Prefixes that are closed or have an access rule, without a last slash. `folded` is in lower case. */
+  /**
+   * Path prefixes that have an access check or fail closed with 503, without a trailing slash. `folded` is in lower
+   * case.
+   */
   readonly prefixes: readonly { readonly ingress: string; readonly path: string; readonly folded: string }[];
 }
 

@@ -14,8 +14,8 @@ export function withPlainBackends(route: Route): Route {
 }
 
 /**
- * Moves a route to a listener that no request reaches. The route compiler still decides which Ingress gets the port, reports the others,
- * and resolves the backend, of which the library `annotations` makes a TCP proxy.
+ * Turns a route into a TCP proxy by moving it to a pseudo listener that gets no HTTP requests. The route compiler still
+ * resolves port conflicts and the backend; the `annotations` library renders the TCP proxy.
  */
 export function onTcpPort(route: Route, { backend: features, route: { allow, deny } = {} }: Model): Route {
   const tcp = { ...features!.tcp!, ...(allow && { allow }), ...(deny && { deny }) };

@@ -15,7 +15,7 @@ import type { ReadRule } from '../readings.ts';
 import { escapeRegex } from '../value.ts';
 import type { Work } from './work.ts';
 
-/** The features of a route. Without options that depend on the rule, all routes share the object of the model. */
+/** The features of a route. Routes share one object unless an annotation depends on the rule's host or path. */
 export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Features | undefined {
   const { openRules, authRule } = rule.effect.model.rules ?? {};
   const features = rewriting(rule, path);
@@ -63,7 +63,7 @@ function regexOf({ kind, value }: PathPattern): string {
   return `^(?:${kind === 'regex' ? value : escapeRegex(value)})`;
 }
 
-/** The query of the request follows that of the URL. */
+/** Rules that redirect to a URL. The request's query string is appended to that of the URL. */
 function redirectsTo(url: Text, path: PathPattern): readonly Rule[] {
   const parts = [url].flat();
   const redirect = (location: Text, ...tests: Rule['when']): Rule => ({
@@ -98,7 +98,7 @@ function rewritesOf(model: Model, written: string, path: PathPattern): readonly 
       ...others,
     ];
   }
-  // A rewrite by segments needs a route with segments, and would drop a slash at the end of the target.
+  // A prefix rewrite works only on a prefix route, and would drop a trailing slash of the target.
   if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || /.\/$/.test(one.path))))
     return undefined;
   const start = escapeRegex(written.replace(/\/$/, ''));

@@ -14,7 +14,7 @@ const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, w
 /** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
 export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
   const { model, closed } = rule.effect;
-  // A closed rule keeps its TCP port, which would otherwise go to a younger Ingress.
+  // A rule with invalid access annotations still claims its TCP port, which would otherwise go to a newer Ingress.
   if (model.backend?.tcp && !isCanary(rule))
     return [onTcpPort(closed ? { ...rule.route, targets: UNAVAILABLE } : rule.route, model)];
   const wanted = wantedRoutes(rule, isAffected, work);
@@ -23,7 +23,7 @@ export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): rea
   if (routes.length <= 1 && path === rule.route.path && conditions.length === 0) return routes;
   const refused = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
   if (refused === undefined || 'problem' in prepareRoute(rule.route)) return routes;
-  // The compiler would drop the route, and its requests would reach a wider rule without its protections.
+  // Fail closed: the route compiler would drop this route, and its requests would match a broader, unprotected rule.
   work.warn(ANNOTATION_INVALID, `path ${quoted(rule.route.path.value)} answers 503: ${refused.problem}`);
   return [{ ...rule.route, targets: UNAVAILABLE, security: true }];
 }
@@ -44,7 +44,7 @@ function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly
   const targets = backend
     ? plain.targets.map((target) => withBackendFeatures(target, backend))
     : plain.targets;
-  // V8 is slow to copy a frozen object, and to add a field to a copy.
+  // List the fields instead of spreading: V8 is slow to copy a frozen object and to add a field to the copy.
   const { origin, host, listener, age } = plain;
   const route: Route = {
     origin,

@@ -18,7 +18,7 @@ function cookie(name: string, value: string): Condition {
   };
 }
 
-/** Routes of one origin with equally many conditions are tried in the order of this list. */
+/** Creates one route for each choice. Order matters: routes with equally many conditions are tried in this order. */
 function split(route: Route, choices: readonly Choice[], targets: readonly Target[]): readonly Route[] {
   const chosen = choices.map(([condition, target]) => ({
     ...route,
@@ -28,7 +28,7 @@ function split(route: Route, choices: readonly Choice[], targets: readonly Targe
   return [...chosen, { ...route, targets }];
 }
 
-/** Divides the requests of a route between its target and a canary: by header, by cookie, by an earlier choice, by weight. */
+/** Divides the requests of a route between its target and a canary: by header, by cookie, by session affinity, by weight. */
 export function withCanary(route: Route, target: Target, canary: Canary): readonly Route[] {
   const main = route.targets[0]!;
   const backend = main.to.kind === 'backend' ? main.to.backend : undefined;
@@ -41,7 +41,7 @@ export function withCanary(route: Route, target: Target, canary: Canary): readon
     { ...other, weight },
   ];
   const affinity = backend?.features?.cookie;
-  // With all or none of the weight, earlier choices end: a rollback reaches every client.
+  // Ignore session affinity at 0 % and 100 %, so that a rollback or a promotion reaches every client.
   if (affinity !== undefined && sticky && weight > 0 && weight < total) {
     const name = `${affinity.name}-canary`;
     choices.push([cookie(name, '0'), main], [cookie(name, '1'), other]);

@@ -6,7 +6,7 @@ import type { Syntax } from './syntax.ts';
 
 const VERSIONS = ['TLSv1.0', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
 
-/** The lowest and highest version that options of a `bind` or `server` line leave. */
+/** Translates the options of a `bind` or `server` line into the lowest and highest TLS version that they allow. */
 function tlsVersions(prefix: string): Syntax {
   return ({ text }) => {
     let left = VERSIONS;

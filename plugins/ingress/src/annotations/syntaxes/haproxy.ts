@@ -34,7 +34,7 @@ const NAMED_SAMPLES = [
   [/^(?:urlp|url_param)\(([\w.-]+)\)$/, 'arg'],
 ] as const;
 
-/** The variable for a sample expression of HAProxy. Other expressions could read the memory or the environment of the proxy. */
+/** Maps a HAProxy sample fetch to a variable. Only known fetches are allowed: others could read the proxy's secrets. */
 function variableOf(sample: string): string {
   if (SAMPLES.has(sample)) return `\${${SAMPLES.get(sample)}}`;
   for (const [pattern, kind] of NAMED_SAMPLES) {
@@ -47,7 +47,7 @@ function variableOf(sample: string): string {
   );
 }
 
-/** Text in HAProxy's log format as text with variables. */
+/** Translates a HAProxy log-format string into HAPTIC's `$variable` syntax. */
 export function fromLogFormat(text: string): string {
   return text.replace(
     /\$|%%|%\[([^\]]{0,200})\]|%(ci|fp|HM|ID)\b/g,
@@ -63,7 +63,7 @@ export function fromReplacement(text: string): string {
   return fromLogFormat(text).replace(/\\(\d)/g, '$$$1');
 }
 
-/** A number without a unit counts milliseconds. */
+/** Converts a HAProxy time value, in which a number without a unit means milliseconds. */
 export function fromTime(text: string): string {
   return parseAs('duration', /^\d+$/.test(text) ? `${text}ms` : text).text;
 }

@@ -5,7 +5,7 @@ import { snippetSyntaxes } from './nginx-snippets.ts';
 import { nginxSyntaxes } from './nginx.ts';
 import type { Syntax } from './syntax.ts';
 
-/** The values of `syntax` in declarations without a `feature`. */
+/** Translators for other controllers' annotations, by the `syntax` of their declaration. */
 export const syntaxes: Readonly<Record<string, Syntax>> = {
   ...nginxSyntaxes,
   ...snippetSyntaxes,

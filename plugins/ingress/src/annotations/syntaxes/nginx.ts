@@ -16,7 +16,10 @@ const ENGINE_MODES = new Map([
   ['secruleengine off', 'off'],
 ]);
 
-/** The last SecRuleEngine, and the other lines without comments and settings of logs. */
+/**
+ * Parses a ModSecurity snippet into its last `SecRuleEngine` mode and its other lines, without comments and log
+ * settings.
+ */
 function readSecLang(text: string): { readonly mode: string | undefined; readonly rules: string } {
   const modeOf = (line: string) => ENGINE_MODES.get(line.toLowerCase().replace(/\s+/, ' '));
   const lines = text
@@ -60,7 +63,7 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
     if (text.includes(`?${name}=`) || text.includes(`&${name}=`)) return text;
     return `${text}${text.includes('?') ? '&' : '?'}${name}=$scheme://$http_host$escaped_request_uri`;
   },
-  /** `$remote_user` is a part of the header Authorization, so the whole header separates at least as many clients. */
+  /** Use the whole Authorization header for `$remote_user`: as a cache key it is at least as specific. */
   'nginx-cache-key': ({ text }) =>
     text.replace(/\$remote_user\b|\$\{remote_user\}/g, () => '${http_authorization}'),
   'nginx-cache-duration': ({ text }) =>
@@ -69,7 +72,7 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
       (_, count: string, unit: string) =>
         `${Math.min(LONGEST_SECONDS, Number(count) * DAYS[unit]! * 86_400)}s`,
     ),
-  /** False ends the external authentication of `settings.annotations.defaults`, not the Ingress's own. */
+  /** `false` disables only the external authentication from `settings.annotations.defaults`, not the Ingress's own. */
   'nginx-global-auth'({ parsed }, _, { subject }) {
     const own = Object.entries(subject.ingress.metadata.annotations ?? {}).some(
       ([name, text]) => name.endsWith('/auth-url') && text.trim() !== '',

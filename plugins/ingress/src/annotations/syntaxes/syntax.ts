@@ -8,7 +8,7 @@ import type { Sibling, Value } from '../value.ts';
  */
 export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling | Translated;
 
-/** The annotations of HAPTIC that a value translates to. Has a verdict if that depends on the value rather than on the declaration. */
+/** The HAPTIC annotations that a value translates to, and how faithfully, if that depends on the value. */
 export class Translated {
   readonly spelling: Spelling;
   readonly verdict: Verdict | undefined;
