@@ -23,7 +23,7 @@ export interface ServedIngress {
   readonly warnings: readonly RouteWarning[];
 }
 
-/** An Ingress that no annotation affects stays the same object when the configuration changes. */
+/** Caches the result for Ingresses that no annotation affects, so that it survives configuration changes. */
 const known = new WeakMap<PlainIngress, ServedIngress>();
 
 /** Combines the translation of a spec with the effect of annotations. */
@@ -44,7 +44,7 @@ function combine({ plain, routes, warnings }: Annotated): ServedIngress {
     hosts: hosts ?? [],
     secretName: secretName ?? '',
   }));
-  // A canary has no routes of its own, and its paths are those of its main Ingress.
+  // Whether the paths are matched literally. False for a canary, which has no routes and follows its main Ingress.
   const isLiteral =
     routes === plain.routes || (routes.length > 0 && routes.every(({ path }) => path.kind !== 'regex'));
   return {
@@ -57,7 +57,7 @@ function combine({ plain, routes, warnings }: Annotated): ServedIngress {
   };
 }
 
-/** Certificates are also for the hosts that annotations add. */
+/** The certificates that an Ingress requests, including for hosts that its annotations add. */
 function claimsOf(
   { object, spec }: PlainIngress,
   routes: readonly Route[],

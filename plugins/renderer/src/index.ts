@@ -16,5 +16,5 @@ function shippedEngine(): TemplateEngine {
   };
 }
 
-/** The template language, the render plan and its differences. */
+/** The renderer plugin: runs the templates, builds the render plan, and diffs it against what each pod runs. */
 export default rendererPlugin(shippedEngine);

@@ -10,9 +10,9 @@ import {
 import { KeptDocument, sha256 } from '@haptic/core/tools';
 import { NOTHING_RETAINED, retainProfiles, type ProfileRetention } from './plan/index.ts';
 
-/** Limit for all kept texts together, in characters. The most recently used profiles are kept first. */
+/** Size limit of all persisted profiles (shared `defaults` sections), in characters. Recently used ones have priority. */
 const BUDGET = 512 * 1024;
-/** Delay before a write, because backends change more often than a restart needs to know. */
+/** Debounce time for persisting the profiles. They change often and are read only after a restart. */
 const QUIET_MS = 30_000;
 
 const Document = z.strictObject({
@@ -29,7 +29,7 @@ const Document = z.strictObject({
   ),
 });
 
-/** Secret profiles are not stored. After a restart each of them costs one reload. */
+/** Serialises the retained profiles. Secret ones are left out, so each costs one reload after a restart. */
 function describeRetention({ profiles, lastUse }: ProfileRetention): string {
   const newest = profiles
     .filter(({ secret }) => !secret)

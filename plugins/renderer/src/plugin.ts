@@ -36,7 +36,7 @@ export function rendererPlugin(createEngine: () => TemplateEngine): PluginDefini
       provide(RENDERER, {
         prepare: (config, dropped) => renderer.prepare(config, dropped),
         withEndpoints: (before, next) => withEndpoints(before, next, memo),
-        // The plugin that provides the store is set up later.
+        // Lazy, because the plugin that provides the state store is set up after this one.
         get profiles() {
           profiles ??= new KeptProfiles({
             clock,

@@ -12,7 +12,7 @@ function treatsPathsAlike({
   route: { host, declaredHost, path, security },
   features,
 }: PreparedRoute): boolean {
-  // Require an exact host: under a wildcard, more specific hosts may have rules for single paths.
+  // Only a catch-all route of an exact host qualifies: under a wildcard, more specific hosts may have per-path rules.
   if (
     security ||
     features?.isClosed ||

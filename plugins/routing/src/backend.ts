@@ -15,8 +15,8 @@ export function backendProblem({ namespace, service, port }: BackendRef): string
 }
 
 /**
- * The name of the HAProxy backend. It is unique: Kubernetes names hold no `_`, and a digest follows the port where more than
- * namespace, Service and port tell references apart.
+ * The unique name of the HAProxy backend: namespace, Service and port joined by `_`, which Kubernetes names cannot
+ * contain. A digest is appended if the reference has further options.
  */
 export function backendName(ref: BackendRef): string {
   const name = `${ref.namespace}_${ref.service}_${ref.port}`;
@@ -30,7 +30,7 @@ export function backendName(ref: BackendRef): string {
 /** Cached per features object, which many backends share. */
 const digestWith = perObject((features: BackendFeatures) =>
   lastResult((profile: string, keywords: readonly string[]) => {
-    // A renewed client certificate keeps its backend.
+    // Leave the PEM text out of the digest, so that renewing a client certificate does not rename the backend.
     const text = JSON.stringify([profile, keywords, features], (key, value: unknown) =>
       key === 'pem' ? '' : value,
     );

@@ -27,7 +27,7 @@ export interface RoutedBackend {
   readonly sticky: boolean;
   readonly features?: ProfileFeatures;
   readonly servers: readonly Server[];
-  /** By the topology hints of the endpoints: a backend with the servers for each zone. */
+  /** For topology-aware routing: one extra backend for each zone, with the servers hinted for that zone. */
   readonly zones?: readonly { readonly name: string; readonly servers: readonly Server[] }[];
   /** The server of a Service of type ExternalName. HAProxy resolves its host name. */
   readonly external?: { readonly host: string; readonly keywords: readonly string[] };
@@ -37,7 +37,7 @@ export interface RoutedBackend {
 
 export interface ResolvedBackends {
   readonly backends: readonly RoutedBackend[];
-  /** One for each Service without a server. */
+  /** One warning for each Service without usable endpoints. */
   readonly warnings: readonly RouteWarning[];
 }
 
@@ -95,10 +95,10 @@ function resolve(
   if (service === undefined) return {};
   const { type, externalName } = service.spec;
   const isExternal = type === 'ExternalName';
-  // A Service of this type need not list its ports.
+  // An ExternalName Service need not list its ports.
   const port = portOf(service, ref.port) ?? (isExternal ? { port: ref.port } : undefined);
   if (port === undefined) return {};
-  // Keywords of the route replace those of the Service.
+  // Server options set by the route replace those derived from the Service.
   const wanted = ref.serverKeywords ?? trafficKeywords(service, port);
   const { features } = ref;
   const own = features ? shared(features).keywords(keywords, wanted) : joined([keywords, wanted]);
@@ -130,7 +130,7 @@ function resolve(
     (features?.clusterIp ? clusterIpSlices(service, port) : undefined) ??
     slices.flatMap((slice) => readEndpointSlice(slice) ?? []);
   const servers = featuredServers(serversOf(name, service, port, endpoints, own), features);
-  // With affinity, all HAProxy pods must choose among the same servers.
+  // Skip per-zone backends with session affinity: all HAProxy pods must choose among the same servers.
   const zones = [...(sticky || features ? [] : slicesByZone(endpoints))].map(([zone, near]) => {
     return { name: `${name}:${zone}`, servers: serversOf(`${name}:${zone}`, service, port, near, own) };
   });

@@ -6,7 +6,7 @@ import { ruleOf, type PreparedRoute } from './prepared-route.ts';
 import type { Route } from './route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
 
-/** What a route takes of each budget of its namespace, the keys of `controller.budgets`. */
+/** How much a route counts towards each per-namespace quota in `controller.budgets`. */
 interface Uses {
   readonly routes: number;
   readonly regexes: number;
@@ -39,7 +39,7 @@ function usesOf(prepared: PreparedRoute): Uses {
   };
 }
 
-/** The namespace's counter that a use adds to: lists are counted for each host and path. */
+/** The key of the quota counter that a route adds to: per namespace, and for rule lists also per host and path. */
 function counterOf(key: keyof Uses, { route, table, pathKey }: PreparedRoute): string {
   if (key !== 'listLength') return key;
   return `${table} ${route.path.kind === 'regex' ? '' : pathKey}`;

@@ -32,7 +32,7 @@ export interface CompiledRoutes {
   readonly backends: readonly UsedBackend[];
   readonly shadowed: readonly Shadowed[];
   readonly tables: readonly Table[];
-  /** The routes in force that have features. */
+  /** The served routes that have features, such as authentication or rewrites. */
   readonly featured: readonly PreparedRoute[];
 }
 
@@ -126,7 +126,7 @@ function hostTable(routes: readonly PreparedRoute[], tenancy: Tenancy['hosts']):
   return owned.shadowed.length === 0 ? table : { ...table, shadowed: [...owned.shadowed, ...table.shadowed] };
 }
 
-/** False for most tables, whose paths lead straight to backends. */
+/** Whether a host's table has rule lists, weights, redirects or shadowed routes. Most map paths straight to backends. */
 function isElaborate({ lists, weights, redirects, shadowed }: Table): boolean {
   return lists.length + weights.length + redirects.length + shadowed.length > 0;
 }

@@ -4,7 +4,7 @@ import type { Condition } from './route.ts';
 const token = /^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$/;
 const longestValue = 4096;
 
-/** Ends catastrophic backtracking early. As a first verb, it also keeps users from setting limits of their own. */
+/** A PCRE prefix that ends catastrophic backtracking early. It also keeps users from setting a limit of their own. */
 const matchLimit = '(*LIMIT_MATCH=5000)';
 
 /** Why a condition is invalid, or undefined. */
@@ -42,8 +42,8 @@ function oneConditionText(condition: Condition): string {
 }
 
 /**
- * The condition of a regex path, anchored at its start only. It meets paths with printable characters decoded, so `%7C` of the
- * pattern has to match `|`.
+ * Encodes a regex path as a condition, anchored only at its start. Request paths are percent-decoded before matching,
+ * so escapes in the pattern are converted too: `%7C` matches `|`.
  */
 export function pathRegexText(pattern: string): string {
   const decoded = pattern.replace(

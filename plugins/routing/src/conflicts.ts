@@ -5,7 +5,7 @@ import type { Shadowed } from './shadow.ts';
 
 const MOST_NAMED = 3;
 
-/** Warnings for routes without traffic, and for the objects that get this traffic instead. */
+/** Warnings about route conflicts, for both the losing and the winning objects. */
 export function conflictWarnings(shadowed: readonly Shadowed[]): readonly RouteWarning[] {
   const conflicts = shadowed.filter(({ origin, by }) => by && nameOf(by.object) !== nameOf(origin.object));
   const byWinner = Map.groupBy(conflicts, ({ by }) => `${nameOf(by!.object)} rule ${by!.rule}`);
@@ -15,7 +15,7 @@ export function conflictWarnings(shadowed: readonly Shadowed[]): readonly RouteW
   ];
 }
 
-/** One warning for a rule, however many compete with it: a tenant must not be able to flood the Events of another one. */
+/** A single warning for the winning rule, however many conflict with it, so that a tenant cannot flood another's Events. */
 function contested(rule: string, losers: readonly Shadowed[]): RouteWarning {
   const names = [...new Set(losers.map(({ origin }) => nameOf(origin.object)))].toSorted(compareText);
   const others = names.slice(0, MOST_NAMED).join(', ') + (names.length > MOST_NAMED ? ' and others' : '');

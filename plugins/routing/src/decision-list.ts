@@ -7,7 +7,7 @@ const longestPart = 12_000;
 
 export interface DecisionList {
   readonly id: string;
-  /** The list and the parts that it refers to. */
+  /** The map entries of the rule list and of the parts that it was split into. */
   readonly entries: readonly MapEntry[];
 }
 

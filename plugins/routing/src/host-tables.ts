@@ -5,9 +5,9 @@ import { sameItems } from './same-items.ts';
 import { TableCache } from './table-cache.ts';
 import { objectsOf, type Table } from './table.ts';
 
-/** The TLS context of hosts whose listener has none of its own. */
+/** Placeholder in the TLS context field of `hosts.map` for listeners that use the shared TLS settings. */
 const sharedContext = '-';
-/** Follows the TLS context of hosts that refuse ambiguous paths. */
+/** Flag in a `hosts.map` value, after the TLS context: the host refuses ambiguous paths such as those with `%2F`. */
 const securityMark = '!';
 
 /** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
@@ -21,7 +21,7 @@ interface HostLine {
 
 /** Builds the entries of `hosts.map`: one for each host with routes, and one for the host of each listener. */
 export class HostTables {
-  /** The parts of tables that entries refer to. Read it after `update`. */
+  /** The filtered copies of wildcard tables that `hosts.map` entries refer to. Valid after `update`. */
   readonly partial: List<Table>;
   readonly #entries: List<MapEntry>;
   readonly #listeners: Input<Listeners>;
@@ -63,7 +63,7 @@ export class HostTables {
     return { tables, context, partial, entry: before?.entry.value === entry.value ? before.entry : entry };
   }
 
-  /** The host's own table, then the less specific tables of its listener with rules that tenancy lets the host fall to. */
+  /** The routing tables to search for a host: its own, then the listener's wildcard tables as far as tenancy allows. */
   #tablesOf(covering: readonly string[], mine: Table | undefined): readonly Table[] {
     const tables = mine === undefined ? [] : [mine];
     const owner = this.#hasWide.value ? this.#listeners.value.ownerOf(covering) : undefined;

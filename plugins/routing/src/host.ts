@@ -51,7 +51,7 @@ export function coveringKeys(pattern: HostPattern): readonly string[] {
   return keys;
 }
 
-/** The keys of `coveringKeys` as names of tables. */
+/** The names of the routing tables for a host pattern and for all wider patterns, most specific first. */
 export function coveringTables(portKey: string, pattern: HostPattern): readonly string[] {
   return coveringKeys(pattern).map((key) => `${portKey}/${key}`);
 }

@@ -69,7 +69,7 @@ export const readService = perObject(
 const parseSlice = (object: KubeObject) => fastSchema(endpointSliceSchema).safeParse(object).data;
 const parseOnce = perObject(parseSlice);
 
-/** As `readService`. Most slices are small and read once, and their copies would only take memory. */
+/** Like `readService`, but small slices are not cached: most are read only once. */
 export function readEndpointSlice(object: KubeObject): EndpointSlice | undefined {
   const { endpoints } = object;
   return Array.isArray(endpoints) && endpoints.length > 10 ? parseOnce(object) : parseSlice(object);

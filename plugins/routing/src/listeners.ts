@@ -4,9 +4,9 @@ import type { Listener } from './route.ts';
 /** Finds the listener of a host: the one of its port with the most specific host. */
 export class Listeners {
   readonly all: readonly (readonly [key: string, covering: readonly string[]])[];
-  /** Keys of listeners, with the tables of `coveringTables` for their hosts. */
+  /** By listener key, the routing table names for the listener's host pattern and all wider ones. */
   readonly #covering = new Map<string, readonly string[]>();
-  /** Whether any listener has a host. If none has, each port has one listener, found by the last covering table. */
+  /** Whether any listener has a hostname. If not, each port has a single catch-all listener. */
   #specific = false;
   readonly #owningConnections = new Set<string>();
 
@@ -21,13 +21,13 @@ export class Listeners {
     this.all = [...this.#covering];
   }
 
-  /** The TLS context of the hosts with these covering tables, if their listener has its own. */
+  /** The TLS context of a host's listener, if it has its own. `covering` is the host's `coveringTables`. */
   contextOf(covering: readonly string[]): string | undefined {
     const owner = this.#owningConnections.size > 0 ? this.ownerOf(covering) : undefined;
     return owner !== undefined && this.#owningConnections.has(owner) ? owner : undefined;
   }
 
-  /** Key of the listener that serves the hosts with these covering tables; undefined if there is none. */
+  /** Key of the listener that serves a host, if any. `covering` is the host's `coveringTables`. */
   ownerOf(covering: readonly string[]): string | undefined {
     if (this.#specific) return covering.find((key) => this.#covering.has(key));
     const last = covering.at(-1);

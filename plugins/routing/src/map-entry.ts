@@ -1,7 +1,7 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { joined, orBefore } from './incremental/index.ts';
 
-/** An entry of a map, and the objects that it comes from. The renderer does not read a frozen entry again. */
+/** A map entry and the Kubernetes objects that it comes from. Freeze it, so that the renderer can cache it. */
 export interface MapEntry {
   readonly key: string;
   readonly value: string;

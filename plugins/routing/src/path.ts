@@ -22,7 +22,7 @@ export function normalPath(path: string): string {
   return mergeSlashes(forwardedPath(path));
 }
 
-/** `normalPath` with its repeated slashes, which servers and redirects get. */
+/** Like `normalPath`, but keeps repeated slashes. Servers and redirects get the path in this form. */
 export function forwardedPath(path: string): string {
   // A request cannot hold a space, "?", "#" or non-ASCII character in its path other than escaped.
   const sendable = path.replace(/[ ?#]|[^\x00-\x7f]/gu, encodeURIComponent);

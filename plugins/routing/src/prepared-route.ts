@@ -27,7 +27,7 @@ export interface PreparedRoute {
   readonly name: string;
   /** The route id in map values: `=` and a digest. */
   readonly id: string;
-  /** `<port key>/<host key>`, and `^<host key>` of a declared host. */
+  /** Name of the route's routing table: `<port key>/<host key>`, followed by `^<host key>` if it has a `declaredHost`. */
   readonly table: string;
   /** Its own table, then the tables of all wider host patterns, from most to least specific. */
   readonly covering: readonly string[];
@@ -37,12 +37,12 @@ export interface PreparedRoute {
   readonly counts: { readonly method: number; readonly header: number; readonly query: number };
   /** The value in `paths.map` if no other route and no condition is involved. */
   readonly value: string;
-  /** The value with the route id. */
+  /** `value` with the route id added. */
   readonly tagged: string;
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
   readonly backends: readonly UsedBackend[];
-  /** The object of the route. */
+  /** The Kubernetes object that defines the route, as a list of one. */
   readonly objects: readonly ObjectRef[];
   /** Undefined for a route without features. */
   readonly features: RouteFeatures | undefined;
@@ -68,7 +68,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   const redirects = route.targets.flatMap(({ to }) => {
     return to.kind === 'redirect' ? [redirectText(to.redirect, path)] : [];
   });
-  // The id includes the redirects, which are looked up by it: entries of redirects.map never change.
+  // Include the redirects in the id, which is their key in redirects.map, so that an entry there never changes its value.
   const id = `=${digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]))}`;
   const features = routeFeatures(route);
   const target = targetValue(route, id, features);
@@ -99,7 +99,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   return result;
 }
 
-/** Each redirect of a route has its own id. `ids.map` matches beginnings, so logs find the route for all of them. */
+/** The id of one redirect of a route. It starts with the route id, so the prefix lookup in `ids.map` still finds the route. */
 function redirectId(id: string, index: number): string {
   return index <= 0 ? id : `${id}.${index}`;
 }
@@ -164,7 +164,7 @@ function countsOf({ conditions }: Route): PreparedRoute['counts'] {
   return counts;
 }
 
-/** The value of the route without and with its id, and its entries of `weights.map`. */
+/** A route's map value, both without and with the route id, and its entries for `weights.map`. */
 function targetValue(
   route: Route,
   id: string,

@@ -25,7 +25,7 @@ export function redirectText({ code, scheme, host, port, path }: Redirect, rule:
     port === undefined ? '' : `:${port}`,
     path?.kind ?? '',
     isPrefix ? segmentCount(rule.value) : '',
-    // The rest of the request's path begins with the slash.
+    // Strip a prefix's trailing slash, because the rest of the request path starts with one.
     isPrefix ? replacement.replace(/\/$/, '') : replacement,
   ].join('|');
 }

@@ -1,4 +1,4 @@
-/** JavaScript checks the structure, after the constructs that only PCRE has are replaced by similar ones. */
+/** Checks PCRE syntax with JavaScript's RegExp, after replacing PCRE-only constructs by similar ones. */
 export function isWellFormedRegex(text: string): boolean {
   const similar = text.replace(/\(\?-?[imsx]+\)|(?<=[*+?}])\+|(?<=\(\?)P(?=<)/g, '').replaceAll('(?>', '(?:');
   try {

@@ -1,6 +1,7 @@
 import type { MergedConfig } from '@haptic/core/contract';
 
-// Operators replace snippets of the libraries, often by the copy of an older release. These functions find what such a config lacks.
+// Operators may override library snippets, often with a copy from an older release. These functions detect which
+// features such overrides break.
 
 /** Whether a template includes snippets that begin with the prefix. */
 export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, prefix: string): boolean {
@@ -10,7 +11,7 @@ export function isIncluded({ haproxyConfig, templateSnippets }: MergedConfig, pr
 
 const OWN_PROFILE = /^profile-(?!(?:base-body-limit|000-features|features|features-timeouts)$)/;
 const RULE = /\b(?:(?:http|tcp)-request|use-server|redirect|stick)\s/;
-/** Rules may also come from another snippet or from a setting. */
+/** Matches template tags that pull in other text, which could contain further HAProxy rules. */
 const OTHER_TEXT = /\b(?:include|import|raw)\b/;
 
 /**

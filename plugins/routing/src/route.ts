@@ -29,7 +29,7 @@ export interface PathPattern {
   readonly kind: 'exact' | 'prefix' | 'regex';
   /** As the user wrote it. A regex is anchored at the start. */
   readonly value: string;
-  /** The length by which a regex is ordered, if its source has added to the user's text. */
+  /** The length of the regex as the user wrote it, if `value` was extended. Longer regexes take precedence. */
   readonly writtenLength?: number;
 }
 
@@ -85,7 +85,7 @@ export interface Route {
   readonly features?: Features;
   /** Whether the route has an access rule. Its host then answers 400 to ambiguous paths, which could bypass the rule. */
   readonly security?: boolean;
-  /** Requests for more specific hosts with rules of their own never fall to this route. */
+  /** If true, requests for a more specific host that has its own rules never fall through to this route. */
   readonly ownHostOnly?: boolean;
   /** Creation time of the object in milliseconds since 1970. Absent for a proposed object, which counts as the youngest. */
   readonly age?: number;

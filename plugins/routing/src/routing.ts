@@ -35,7 +35,7 @@ export class RoutingBuilder {
   readonly #tenancy = lastResult((setting: unknown) => tenancySchema.parse(setting).hosts);
   readonly #conflicts = lastResult(conflictWarnings);
   readonly #warnings = new ListInput<RouteWarning>();
-  // The renderer does not read a frozen item again.
+  // Frozen, so that the renderer can cache them by identity.
   readonly #frozenWarnings = this.#warnings.map((warning) => Object.freeze(warning));
   readonly #withCopies = listCopier();
   #fallback: DefaultBackend | undefined;

@@ -6,7 +6,7 @@ const INDEX = String.raw`metadata.namespace,metadata.labels.kubernetes\.io/servi
 
 type SlicesOf = (namespace: string, service: string) => readonly KubeObject[];
 
-/** Finds the EndpointSlices of Services. With the index of the library `base`, slices of other Services cause no render. */
+/** Finds the EndpointSlices of a Service. Uses the watch's index if it has one, so unrelated slices trigger no render. */
 function sliceFinder(slices: WatchView): SlicesOf {
   try {
     slices.by(INDEX, '', '');

@@ -20,10 +20,10 @@ export function isSticky({ spec }: Service): boolean {
   return spec.sessionAffinity === 'ClientIP';
 }
 
-/** The keywords of all servers of a port that its Service asks for. */
+/** The `server` options that follow from a Service's `appProtocol` and session affinity. */
 export function trafficKeywords(service: Service, { appProtocol }: ServicePort): readonly string[] {
   const protocol = (appProtocol ?? '').toLowerCase();
   const keywords = Object.hasOwn(keywordsOf, protocol) ? keywordsOf[protocol]! : [];
-  // All HAProxy pods choose the same server for a client.
+  // Hash servers by address, so that all HAProxy pods choose the same one for a client.
   return isSticky(service) ? [...keywords, 'hash-key', 'addr-port'] : keywords;
 }

@@ -11,12 +11,12 @@ export type ShadowReason =
   | 'OtherListener'
   /** Its host, path, conditions or targets are invalid. */
   | 'RouteInvalid'
-  /** The host and path have as many older rules as HAProxy may search for one request. */
+  /** Older rules for the same host and path already reach the limit of rules that HAProxy searches per request. */
   | 'TooManyRules'
   /** The namespace has more than `controller.budgets` allows. */
   | 'BudgetExceeded';
 
-/** A route without traffic, the reason, and the route that gets the traffic instead. */
+/** A route that gets no traffic, the reason, and the route that wins instead. */
 export interface Shadowed {
   readonly origin: RouteOrigin;
   readonly reason: ShadowReason;

@@ -2,7 +2,7 @@ import type { ObjectRef } from '@haptic/core/contract';
 import type { HostPattern } from './host.ts';
 import type { BackendRef } from './route.ts';
 
-/** A port that a source of routes opens besides those of the settings. It describes the port for `haptic why`, and renders nothing. */
+/** A port that a route source, such as a Gateway, opens. Used only by `haptic why`, not for rendering. */
 export interface SourcePort {
   readonly portKey: string;
   /** The number that clients use, and the one that HAProxy binds. */
@@ -15,7 +15,7 @@ export interface SourcePort {
   readonly streams: readonly StreamRoute[];
 }
 
-/** A route for whole connections. */
+/** A layer 4 route, which forwards connections rather than HTTP requests. */
 export interface StreamRoute {
   readonly host: HostPattern;
   readonly object: ObjectRef;

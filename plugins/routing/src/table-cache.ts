@@ -3,11 +3,11 @@ import { sameItems } from './same-items.ts';
 import { compileTable, type Table } from './table.ts';
 import { visibleRoutes } from './tenancy.ts';
 
-/** Compiles parts of tables, and reuses those whose routes did not change. */
+/** Compiles and caches copies of routing tables that are filtered by namespace. */
 export class TableCache {
   readonly #known = new Map<string, { readonly routes: readonly PreparedRoute[]; readonly table: Table }>();
 
-  /** The part of a table that requests for a host of these namespaces may fall to; undefined if it is empty. */
+  /** The routes of a wildcard table that a host of these namespaces may fall through to; undefined if there are none. */
   visible(table: Table, namespaces: ReadonlySet<string>): Table | undefined {
     const { name, routes } = visibleRoutes(table, namespaces);
     if (routes.length === 0) return undefined;

@@ -38,7 +38,7 @@ interface Keyed {
   readonly regexes: readonly PreparedRoute[];
 }
 
-/** Compiles the routes of one host, or the part of them that requests for another host may fall to. */
+/** Compiles the routes of one host, or the subset that requests for a more specific host may fall through to. */
 export function compileTable(name: string, routes: readonly PreparedRoute[]): Table {
   const { kept, shadowed } = withoutDuplicates(routes);
   const keyed = keyedRoutes(kept, shadowed);
@@ -83,7 +83,7 @@ function shadowedBy({ route }: PreparedRoute, winner: PreparedRoute): Shadowed {
   return { origin: route.origin, reason: 'RouteShadowed', message, by };
 }
 
-/** Groups routes by path key. Of too many routes the youngest are added to `shadowed`. */
+/** Groups routes by path key. Beyond the limit of rules, the newest routes are added to `shadowed`. */
 function keyedRoutes(byAge: readonly PreparedRoute[], shadowed: Shadowed[]): Keyed {
   const paths = new Map<string, PreparedRoute[]>();
   const regexes: PreparedRoute[] = [];
@@ -167,7 +167,7 @@ function isUnconditional(candidate: Candidate): boolean {
   return candidate !== 'regexes' && candidate.conditions === '';
 }
 
-/** One list for the regular expressions of a table. The lists of all its keys refer to it. */
+/** Builds one rule list for all regex routes of a host. The rule lists of its paths refer to it. */
 function sharedRegexes(regexes: readonly PreparedRoute[]): DecisionList | undefined {
   if (regexes.length === 0) return undefined;
   return decisionList(regexes.map(ruleOf), objectsOf(regexes));

@@ -46,7 +46,7 @@ function hostOwned({ route }: PreparedRoute, owner: PreparedRoute): Shadowed {
   return { origin: route.origin, reason: 'HostOwned', message, by: owner.route.origin };
 }
 
-/** The name and routes of a less specific table for requests whose own host has rules of `namespaces`. */
+/** Filters a wildcard table to the routes that a host with rules from `namespaces` may fall through to, and names the result. */
 export function visibleRoutes(
   table: Table,
   namespaces: ReadonlySet<string>,

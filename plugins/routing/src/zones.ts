@@ -1,6 +1,6 @@
 import type { Endpoint, EndpointSlice } from './kube-objects.ts';
 
-/** Each zone costs a backend, and tenants can write EndpointSlices. */
+/** Limits the zones of a Service: each needs its own backend, and tenants can write arbitrary EndpointSlices. */
 const MOST_ZONES = 16;
 const labelValue = /^[A-Za-z0-9][\w.-]{0,62}$/;
 

@@ -31,7 +31,7 @@ const flattened = (directives: readonly Directive[]): Directive[] =>
   directives.flatMap((one) => [one, ...flattened(one.block ?? [])]);
 
 /**
- * Translates lines of nginx's configuration. Pure, and it throws for no text.
+ * Translates lines of nginx's configuration. Pure, and never throws, whatever the input.
  * @param constants Values of nginx variables that follow from the Ingress, such as `namespace`.
  */
 export function translateSnippet(
@@ -71,7 +71,7 @@ export function translateSnippet(
   }
 }
 
-/** Each header repeats the conditions around it, so a short snippet could become huge. */
+/** Limits the size of the translation. Each rule repeats its enclosing conditions, so a short snippet could become huge. */
 function checkSize(rules: readonly Rule[]): void {
   let size = 0;
   for (const { when, action } of rules) {
@@ -118,7 +118,7 @@ class Walk {
     return translator(directive, scope);
   }
 
-  /** A request gets the rules of one location only. */
+  /** Translates `location` blocks. As in nginx, only one of them applies to a request. */
   #locations(locations: readonly Directive[], scope: Scope): Rule[] {
     const rules: Rule[] = [];
     const passing: Test[] = [];
@@ -134,7 +134,7 @@ class Walk {
         const isAnswered = found.some(
           ({ when, action }) => when.length === own.when.length && action.kind !== 'headers',
         );
-        // A location that neither answers nor passes the request on looks for a file, and finds none.
+        // In nginx, a location with neither `return` nor `*_pass` serves static files, which here means 404.
         if (!isAnswered && !own.siblings.some(({ name }) => name.endsWith('_pass')))
           rules.push(respond(own.when, 404));
         else if (!isAnswered && longer.length === 0) passing.push(test);

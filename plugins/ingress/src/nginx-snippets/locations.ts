@@ -32,7 +32,7 @@ export function byPrecedence(locations: readonly Directive[]): Directive[] {
   return locations.toSorted((a, b) => rank(a)[0] - rank(b)[0] || rank(b)[1] - rank(a)[1]);
 }
 
-/** Tests that a location with `^~` must fail: a longer plain prefix wins over it. */
+/** Conditions that exclude the longer plain prefixes from a `^~` location, since nginx prefers those. */
 export function longerPrefixes(location: Directive, all: readonly Directive[]): Test[] {
   const own = split(location);
   if (own.modifier !== '^~') return [];

@@ -73,7 +73,7 @@ export function whyUnneeded(name: string): string | undefined {
   return lookUp(UNNEEDED, name);
 }
 
-/** A directive that is not known to be harmless closes the routes. */
+/** The error for an untranslatable directive. Unless the directive is known to be harmless, the routes answer 503. */
 export function needOf(name: string): Untranslatable {
   const harmless = lookUp(HARMLESS, name);
   const need =

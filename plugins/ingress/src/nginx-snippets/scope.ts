@@ -17,7 +17,7 @@ export interface Phases {
 /** The block in which a directive stands. */
 export interface Scope {
   readonly place: SnippetPlace;
-  /** The names of the blocks around it. */
+  /** The names of the enclosing blocks. */
   readonly within: readonly string[];
   readonly siblings: readonly Directive[];
   readonly parent?: Scope;
@@ -30,7 +30,7 @@ export interface Scope {
 
 export type Remark = { readonly differs: string } | { readonly unneeded: string };
 
-/** Adds the effect of a directive to the scope. Returns nothing if the effect is equal. @throws Untranslatable */
+/** Translates a directive into the scope. Returns a remark unless it behaves exactly as in nginx. @throws Untranslatable */
 export type Translator = (directive: Directive, scope: Scope) => Remark | void;
 
 /**

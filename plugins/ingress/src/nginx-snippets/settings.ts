@@ -5,7 +5,7 @@ const TRUSTED = { differs: 'the header counts for the networks in settings.trust
 const OFF = { unneeded: 'it is the default' };
 
 /**
- * A directive that equals an annotation of HAPTIC.
+ * Creates the translator for a directive that maps directly to one HAPTIC annotation.
  * @param form The arguments that have a translation.
  */
 function setting(annotation: string, form: RegExp, convert: (value: string) => string = String): Translator {

@@ -15,7 +15,7 @@ export const negated = ({ not, ...test }: Test): Test => (not ? test : { ...test
 export const hasGroup = (text: Text): boolean =>
   typeof text !== 'string' && text.some((part) => typeof part !== 'string' && part.from === 'group');
 
-/** A variable with one constant if a test holds and another if it does not: nginx's way to remember a condition. */
+/** A variable that is `set` to one constant by default and to another inside an `if`: nginx's idiom for storing a condition. */
 interface Flag {
   readonly test: Test;
   readonly holds: string;

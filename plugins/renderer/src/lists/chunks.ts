@@ -1,9 +1,9 @@
 import type { Splice } from './splices.ts';
 
-/** A result for consecutive items of a list. */
+/** The cached result for a run of consecutive list items. */
 export interface Chunk<V> {
   readonly count: number;
-  /** False if the chunk ends only because the list does. */
+  /** True if the chunk ends at a boundary chosen by `Chunking.ends`; false if the list just ran out. */
   readonly isClosed: boolean;
   readonly value: V;
 }
@@ -14,7 +14,7 @@ export interface Chunking<T, V> {
   build(items: readonly T[]): V;
 }
 
-/** True for about one key of `count`, for `Chunking.ends`. */
+/** True for about one in `count` keys, by hash. Used to choose chunk boundaries. */
 export function isOneIn(count: number, key: string): boolean {
   let hash = 0;
   for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e3779b1);

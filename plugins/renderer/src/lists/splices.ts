@@ -14,7 +14,7 @@ export interface Equality<T> {
 
 const IDENTITY: Equality<unknown> = { keyOf: (item) => item, same: Object.is };
 
-/** Unlike `===`, `Object.is` does not read identical objects, which are scattered in memory. */
+/** Counts identical items from these indexes on. `Object.is` is faster than `===`, which dereferences the objects in V8. */
 function identicalRun<T>(before: readonly T[], at: number, next: readonly T[], to: number): number {
   const most = Math.min(before.length - at, next.length - to);
   let length = 0;
@@ -58,7 +58,7 @@ export function splices<T>(
 ): readonly Splice<T>[] {
   const found: Splice<T>[] = [];
   if (before === next) return found;
-  // Once V8 has seen a frozen list in `identicalRun`, that loop is five times slower for all lists.
+  // Copy frozen arrays: once V8 has seen one in `identicalRun`, that loop is five times slower for all arrays.
   if (!Object.isExtensible(before) || !Object.isExtensible(next))
     return splices([...before], [...next], equality);
   for (let at = 0, to = 0; at < before.length || to < next.length; at++, to++) {
@@ -95,7 +95,7 @@ export function joined<T>(lists: readonly (readonly T[])[]): readonly T[] {
   return lists.length > MOST_ARGUMENTS ? lists.flat() : ([] as T[]).concat(...lists);
 }
 
-/** The list after the splices; the identical list without any. */
+/** Applies splices to a copy of the list. Returns the list itself if there are none. */
 export function spliced<T>(list: readonly T[], all: readonly Splice<T>[]): readonly T[] {
   const [only] = all;
   if (only === undefined) return list;
@@ -110,7 +110,7 @@ export function spliced<T>(list: readonly T[], all: readonly Splice<T>[]): reado
   return joined([...parts, list.slice(from)]);
 }
 
-/** The same splices for a list that has one result for each item. Only added items are built. */
+/** Translates splices of a list into splices of its mapped counterpart. Only added items are mapped. */
 export function mapSplices<T, U>(
   all: readonly Splice<T>[],
   results: readonly U[],

@@ -4,7 +4,7 @@ import { spliced, type Changes, type Splice } from './splices.ts';
 export class Table<T> {
   readonly items: readonly T[];
   readonly #keyOf: (item: T) => string;
-  /** Counts above 1. */
+  /** The reference counts of keys that were added more than once. */
   readonly #repeats: ReadonlyMap<string, number>;
 
   constructor(

@@ -56,7 +56,7 @@ export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current
   readonly spareBackends?: number;
 }
 
-/** The steps that can find problems. @throws Refused with all of them. */
+/** Runs the assembly steps that validate the templates' output. @throws Refused with all problems. */
 function buildParts(
   output: RenderOutput,
   config: Pick<MergedConfig, 'maps'>,

@@ -6,7 +6,7 @@ import { sectionKeywords } from '../templates/text/directives.ts';
  * not listed stay in the backend's own body.
  */
 
-/** Inherited and effective with any arguments. */
+/** Directives that a backend added at run time can inherit from `defaults`, with any arguments. */
 const inherited: ReadonlySet<string> = new Set([
   'acl',
   'cookie',
@@ -72,7 +72,7 @@ const harmful: Readonly<Record<string, string>> = {
   errorfiles: 'crashes the worker if a backend inherits it',
 };
 
-/** Written by the plan itself from the keys of the `{% backend %}` tag. */
+/** Directives that templates must not write, because they are generated from the `{% backend %}` tag's options. */
 const reserved: ReadonlySet<string> = new Set(['guid', 'mode', 'server']);
 
 export type DirectiveVerdict =

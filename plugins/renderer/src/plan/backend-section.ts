@@ -28,7 +28,7 @@ export interface BuiltBackend extends BuiltSection {
   readonly record: Backend;
   /** Undefined for a static backend, which keeps its directives in its own section. */
   readonly profile: SharedProfile | undefined;
-  /** Limits that the backend inherits from its `defaults` section. */
+  /** Restrictions on runtime changes that the backend inherits from its `defaults` section. */
   readonly base: BaseHarm;
 }
 
@@ -39,7 +39,7 @@ export function isBackend(built: BuiltSection | undefined): built is BuiltBacken
 /** HAProxy's limit for the length of a guid. */
 const LONGEST_GUID = 127;
 
-/** Results that backends share; see `PlanMemo`. */
+/** Caches shared by all backends; see `PlanMemo`. */
 export interface BackendMemo {
   readonly bodies: Recent<Body>;
   readonly profiles: Recent<SharedProfile>;
@@ -104,10 +104,10 @@ function buildProfile(piece: BackendPiece, body: string, memo: BackendMemo): Sha
 }
 
 /**
- * Builds a backend and its profile. A `static` backend keeps its whole body, because moving a part into a profile would change
- * the order of its rules.
+ * Builds a backend and its profile. A `static` backend keeps its whole body, because moving a part into a profile would
+ * change the order of its rules.
  *
- * @param base Limits that the backend inherits from its `defaults` section.
+ * @param base Restrictions on runtime changes that the backend inherits from its `defaults` section.
  */
 export function buildBackend(
   piece: BackendPiece,

@@ -8,7 +8,7 @@ export interface BuiltCore extends BuiltSection {
   readonly proxies: readonly ProxyLine[];
 }
 
-/** A section with the text that its template wrote. */
+/** Builds a `core` section: one whose text comes unchanged from a `{% section %}` tag. */
 export function buildCore(piece: SectionPiece, problems: Problems): BuiltCore {
   const { name, text, provenance } = piece;
   const secret = piece.secret ? { secret: true } : {};

@@ -12,7 +12,7 @@ export function sameLine(a: CrtListLine, b: CrtListLine): boolean {
 
 export const CRT_LINES: Equality<CrtListLine> = { keyOf: keyOfLine, same: sameLine };
 
-/** What the lines of a crt-list mention. */
+/** An index of the certificates, option words and SNI filters in a crt-list. */
 export interface CrtIndex {
   readonly certificates: Table<string>;
   /** Words of the options, among them the paths of CA files. */
@@ -32,7 +32,10 @@ function filtersOf({ sni }: CrtListLine): readonly string[] {
 const NONE = new Table<string>((text) => text);
 const indexes = new WeakMap<readonly CrtListLine[], CrtIndex>();
 
-/** @param similar Other lines. If they have an index, only the difference is read. */
+/**
+ * Indexes crt-list lines.
+ * @param similar Another version of the list. If it is indexed already, only the difference is processed.
+ */
 export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtListLine[] = []): CrtIndex {
   const found = indexes.get(lines);
   if (found !== undefined) return found;
@@ -49,7 +52,7 @@ export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtLis
   return index;
 }
 
-/** Whether no two lines can have a filter in common. The first line counts as `*`. */
+/** Whether no server name can match the SNI filters of two lines equally. The first line, the default, counts as `*`. */
 export function hasDistinctFilters(lines: readonly CrtListLine[]): boolean {
   const { filters } = crtIndex(lines);
   return !filters.hasRepeats && !filters.has(UNCLEAR) && (!filters.has('*') || lines[0]!.sni.includes('*'));

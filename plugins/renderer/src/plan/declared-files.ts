@@ -17,11 +17,11 @@ type DigestRows = Table<PlanRows['certificates'][number]>;
 
 /** Certificates, CA files and plain files. */
 export interface DeclaredFiles extends Pick<RenderOutput, 'files' | 'certificates'> {
-  /** Parallel to `files`, as `builtCertificates` is to `certificates`. */
+  /** The built form of each item of `files`, at the same index. `builtCertificates` does the same for `certificates`. */
   readonly builtFiles: readonly Declared[];
   readonly builtCertificates: readonly Declared[];
   readonly byPath: Table<Declared>;
-  /** In the order of `byPath`. */
+  /** Sorted by path. */
   readonly entries: readonly FileEntry[];
   readonly certificateRows: DigestRows;
   readonly caRows: DigestRows;

@@ -33,7 +33,7 @@ export function filesDigest(entries: readonly FileEntry[], known: FilesDigest): 
   return { entries, chunks, digest: digestOfAll(chunks.map(({ value }) => value)) };
 }
 
-/** An unchanged list of a plan is the identical object. */
+/** Caches digests by array identity: successive plans share their unchanged arrays. */
 const listDigests = new WeakMap<readonly unknown[], Digest>();
 
 /** @param texts The canonical JSON of each item, if it is at hand. */

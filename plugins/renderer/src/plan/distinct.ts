@@ -11,7 +11,7 @@ export class Distinct<T> {
   #table = new Table<readonly [string, T]>(keyOfRow);
   #values: readonly T[] = Object.freeze([]);
 
-  /** The identical list while the values are equal. */
+  /** Returns the previous array if the values are unchanged. */
   of(declared: readonly T[]): readonly T[] {
     const changed = splices(this.#declared, declared);
     const edits = mapSplices(changed, this.#rows, (value) => [canonicalJson(value), value] as const);

@@ -48,7 +48,7 @@ export interface Contents {
 
 const CONTENTS = Symbol('contents');
 
-/** Undefined for a set that a plugin has made. */
+/** The internal contents of a file set; undefined if another plugin built the set. */
 export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }): Contents | undefined {
   return files[CONTENTS];
 }

@@ -13,7 +13,7 @@ export interface Frame {
   /** Names of the proxies that the core sections declare. */
   readonly names: readonly string[];
   readonly digest: Digest;
-  /** Sections `named defaults …`, and the piece before which they are written. */
+  /** The `named defaults …` sections, which are hoisted, and the position that they move to. */
   readonly moved: readonly Piece[];
   readonly movedBefore: Piece | undefined;
 }
@@ -22,8 +22,8 @@ const isSection = (piece: Piece, prefix: string): boolean =>
   piece.kind === 'section' && piece.name.startsWith(prefix);
 
 /**
- * The sections `named defaults …` stand before all other defaults and the profiles, which may inherit from them. So a library can
- * add one although the operator has replaced the main template.
+ * Hoists `named defaults …` sections above all other `defaults` sections, which may inherit from them. This lets a
+ * library add one even if the operator has replaced the main template.
  */
 function inOrder(
   pieces: readonly Piece[],

@@ -6,7 +6,7 @@ import { encoded, factsOf, type TextFacts } from './text-facts.ts';
 /** The bytes of a file with one line for each item, such as a map. */
 export interface LineText extends TextFacts {
   readonly chunks: readonly Chunk<Uint8Array>[];
-  /** States of the hash along the file. Hashing resumes at the last one before a change. */
+  /** Checkpoints of the hash state along the file. Rehashing resumes at the last checkpoint before a change. */
   readonly hashes: readonly ReturnType<typeof startSha256>[];
 }
 
@@ -19,7 +19,7 @@ export function lineFormat<T>(
   return { ends: (item) => isOneIn(64, keyOf(item)), build: (items) => encoded(items.map(lineOf).join('')) };
 }
 
-/** A copy of a hash costs as much as hashing some kilobytes. */
+/** Chunks between two hash checkpoints. Taking one costs as much as hashing a few kilobytes. */
 const CHUNKS_PER_HASH = 24;
 
 export function lineText<T>(

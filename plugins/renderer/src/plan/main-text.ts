@@ -12,7 +12,7 @@ interface Written {
   readonly digest: Digest;
   readonly length: number;
   readonly built: readonly BuiltSection[];
-  /** Encoded on first use: operations for a running worker do not wait for it. */
+  /** The chunk as UTF-8. Encoded lazily, so that runtime operations can be sent first. */
   bytes: Uint8Array | undefined;
 }
 
@@ -22,13 +22,13 @@ export interface MainText {
   readonly built: readonly BuiltSection[];
   readonly chunks: readonly Chunk<Written>[];
   readonly textId: Digest;
-  /** All sections, including the stamp. */
+  /** All sections, including the leading `stamp` section with the config digest. */
   readonly sections: readonly Section[];
   readonly pieces: () => readonly Uint8Array[];
   readonly entry: FileEntry;
 }
 
-/** Average number of sections in a chunk. The stamp depends on it. */
+/** Average number of sections in a chunk. Changing it changes the config digest (`textId`). */
 const MEAN_LENGTH = 64;
 
 const SECTIONS: Chunking<BuiltSection, Written> = {
@@ -45,7 +45,7 @@ function bytesOf({ value }: Chunk<Written>): Uint8Array {
   return (value.bytes ??= encoded(value.built.map(({ text }) => text).join('')));
 }
 
-/** The stamp at the top changes with every section, so the digest takes a pass over the whole file. It is computed on first use. */
+/** Builds the haproxy.cfg file. Its digest is computed lazily: the first section always changes, so all of it must be rehashed. */
 function fileOf(stamp: string, chunks: MainText['chunks']): Pick<MainText, 'pieces' | 'entry'> {
   let known: readonly Uint8Array[] | undefined;
   let digest: Digest | undefined;

@@ -12,8 +12,8 @@ import type { BuiltResources } from './resources.ts';
 import type { LaidOut } from './sections.ts';
 
 /**
- * The last result without problems of each step of the assembly. A step compares its input with that of this result, and builds
- * only the difference. The memo never changes a plan: an assembly with an empty memo gives an equal plan, or equal problems.
+ * Caches the last successful result of each step of plan assembly, so that the step rebuilds only what changed. The
+ * cache never affects the outcome: an empty one gives the same plan or the same errors.
  */
 export class PlanMemo implements BackendMemo {
   readonly bodies = new Recent<Body>();
@@ -30,7 +30,7 @@ export class PlanMemo implements BackendMemo {
   readonly statuses = new Distinct<JsonObject>();
   readonly events = new Distinct<PlannedEvent>();
 
-  /** Called once a render. */
+  /** Evicts unused cache entries. Called once per render. */
   turn(): void {
     this.bodies.turn();
     this.profiles.turn();

@@ -42,7 +42,7 @@ export function firstUsers(
   return removed.some(wasFirst) || firstUsersIn(added).values().some(isFirst) ? firstUsersIn(built) : known;
 }
 
-/** Keeps the section of a profile the identical object. */
+/** Caches each profile by the first backend that uses it, so that its section keeps its identity across renders. */
 const byFirstUser = new WeakMap<BuiltBackend, BuiltProfile>();
 
 function profileOf(user: BuiltBackend): BuiltProfile {

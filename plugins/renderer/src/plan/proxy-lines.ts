@@ -10,7 +10,7 @@ export interface ProxyLine {
   readonly name: string;
   readonly from?: string;
   readonly provenance: Provenance;
-  /** Limits for backends that inherit from it; only for `defaults`. */
+  /** For a `defaults` section: why backends that inherit from it cannot change at run time. */
   readonly harm: BaseHarm;
 }
 
@@ -75,7 +75,7 @@ export function proxyLines({ text, provenance }: SectionPiece, problems: Problem
   return found;
 }
 
-/** The `defaults` sections by name, with the limits that backends inherit. */
+/** The `defaults` sections by name, with the restrictions on runtime changes that backends inherit. */
 export class DefaultsByName {
   readonly #lines = new Map<string, ProxyLine>();
   readonly #harms = new Map<string, BaseHarm>();

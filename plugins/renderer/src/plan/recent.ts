@@ -1,4 +1,4 @@
-/** A cache of results by text. It keeps the texts of the last two renders, so its size follows the use. */
+/** A cache with string keys that keeps only the entries used in the last two renders. */
 export class Recent<V> {
   #current = new Map<string, V>();
   #previous = new Map<string, V>();

@@ -36,7 +36,7 @@ export function coreDigest(sections: readonly Section[]): Digest {
   );
 }
 
-/** Facts about a plan that take a pass over all of it. */
+/** Which profiles a plan uses. Cached, because computing it scans the whole plan. */
 export interface ProfileUse {
   readonly core: Digest;
   /** Names of the profiles that backends inherit from. */
@@ -86,8 +86,8 @@ function kept(
 }
 
 /**
- * Updates the retained profiles after a release. The clock is used only here. So time changes the input of the next render, never
- * its result for equal input.
+ * Updates the retained profiles after a render is accepted. The clock is used only here. So time changes the input of
+ * the next render, never its result for equal input.
  *
  * @param now Milliseconds since the epoch.
  */

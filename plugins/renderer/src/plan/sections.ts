@@ -16,22 +16,22 @@ import { firstUsers, profilesOf, type BuiltProfiles, type FirstUsers } from './p
 import { keptProfiles, type Keeping } from './retained-profiles.ts';
 import { PIECES, samePiece } from './same-declaration.ts';
 
-/** All sections of `haproxy.cfg` in order, except the stamp. */
+/** All sections of `haproxy.cfg` in order, except the leading `stamp` section with the config digest. */
 export interface Layout {
   readonly sections: readonly BuiltSection[];
   readonly rows: PlanRows['backends'];
 }
 
-/** The result for a piece; undefined for `{% profiles %}`. */
+/** The section built from one template declaration; undefined for the `{% profiles %}` placeholder. */
 type Built = BuiltCore | BuiltBackend | undefined;
 
-/** A layout with its sources. */
+/** The sections of `haproxy.cfg` together with the declarations that they were built from. */
 export interface LaidOut extends Layout {
   readonly pieces: readonly Piece[];
   /** The built section for each item of `pieces`, at the same index. */
   readonly built: readonly Built[];
   readonly frame: Frame;
-  /** In the order of `rows`. */
+  /** The built backends, sorted by name. */
   readonly backends: Table<BuiltBackend>;
   readonly users: FirstUsers;
   readonly profiles: BuiltProfiles;
@@ -50,7 +50,10 @@ const NOTHING: Omit<LaidOut, 'frame' | 'sections' | 'profiles'> = {
   users: new Map(),
 };
 
-/** Builds the changed pieces. After a change of the frame every backend is checked again, because it inherits from the frame. */
+/**
+ * Builds the changed sections. If a non-backend section changed, all backends are checked again, since they may inherit
+ * from it.
+ */
 function buildPieces(
   pieces: readonly Piece[],
   memo: LayoutMemo,

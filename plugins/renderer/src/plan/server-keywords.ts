@@ -51,7 +51,7 @@ const addable: Readonly<Record<string, number>> = {
   verifyhost: 1,
 };
 
-/** Built-in files, and files whose names promise that the configuration loads them whether or not a server uses them. */
+/** Matches files that a worker always has loaded: built-in ones such as `@system-ca`, and those named `preloaded-…`. */
 const PRELOADED = /^@|\/preloaded-/;
 
 /** Why a server with these keywords cannot be added at run time; undefined if it can. */

@@ -8,19 +8,19 @@ import { byteLength } from './text-facts.ts';
 import { profileUse } from './retained-profiles.ts';
 import type { LaidOut, Layout } from './sections.ts';
 
-/** Maps names of backends to the spare backends that serve for them. */
+/** The map from a backend's name to the pre-declared spare backend that stands in for it. */
 export const SPARES_MAP = 'spares';
 
 export interface SpareOptions {
   readonly count: number;
-  /** The running plan. Slots are assigned so that no reload is necessary. */
+  /** The running plan, whose free spare backends can be assigned without a reload. */
   readonly current: RenderPlan | undefined;
 }
 
 /** Assigned spare backends by the name of the backend that they serve for. */
 type Slots = ReadonlyMap<string, string>;
 
-/** Keeps sections identical objects while their backend does not change. */
+/** Caches backends that were renamed to a spare, so that their sections keep their identity across renders. */
 const assignedBackends = new WeakMap<BuiltBackend, BuiltBackend>();
 
 /** The backend written under the name of its spare backend. */
@@ -76,10 +76,7 @@ function empty(profile: BuiltProfile, spare: string): Spare {
   return fresh;
 }
 
-/**
- * Assigned and free slots of a plan. A slot that was released in this plan is not free yet, because it may still have
- * connections.
- */
+/** The assigned and free spare backends of a plan. One released in this plan is not free yet: it may still have connections. */
 function slotsOf(
   plan: RenderPlan,
   spares: ReadonlySet<string>,
@@ -119,8 +116,8 @@ function namesOfSpares(profiles: Iterable<string>, count: number): ReadonlySet<s
 }
 
 /**
- * Assigns new backends to slots if that avoids a reload. If a reload is necessary anyway, no slot is used, because the reload
- * creates all backends under their own names.
+ * Assigns new backends to pre-declared spare backends if that avoids a reload. If a reload is necessary anyway, no
+ * spare is used, because the reload creates all backends under their own names.
  */
 function findSlots(laidOut: LaidOut, { count, current }: SpareOptions): Slots {
   const { built, frame, profiles, backends } = laidOut;

@@ -29,7 +29,7 @@ function differsInServers(next: Backend, before: Backend): boolean {
   return !isFixed && isMoved && rest(next) === rest(before) && areUsual(next, before);
 }
 
-/** Reads the text again if a plugin has made or changed the render. */
+/** The file contents of a render. They are rebuilt from its text if another plugin created or changed the render. */
 function contentsIn({ plan, files }: Rendered): Contents {
   const known = contentsOf(files);
   if (known?.main.sections === plan.sections) return known;
@@ -69,7 +69,7 @@ const SECTIONS: Equality<BuiltSection> = {
   same: (a, b) => a.section.digest === b.section.digest,
 };
 
-/** The result is never validated, so no finding asks for its lines. */
+/** An endpoints-only render is never validated, so no line needs to be traced to a template. */
 const locate = (): undefined => undefined;
 
 /**

@@ -23,7 +23,7 @@ export interface Program {
 interface Compiled {
   readonly program: Program;
   readonly lines: TemplateLines;
-  /** One for each configuration, so that the tests of a proposed one do not displace the results of the serving one. */
+  /** A cache for each configuration, so that testing a new one does not evict the results of the serving one. */
   readonly memo: PlanMemo;
 }
 

@@ -12,7 +12,7 @@ interface TemplateLine {
   readonly snippet: string;
   readonly line: number;
   readonly parts: readonly string[];
-  /** Characters outside of tags. */
+  /** The number of literal characters in the line, outside of template tags. */
   readonly weight: number;
 }
 
@@ -24,18 +24,18 @@ interface Snippet {
 
 const TAG = /\{\{[\s\S]*?\}\}|\{%[\s\S]*?%\}|\{#[\s\S]*?#\}/g;
 const INCLUDE = /\{%-?\s*(?:include|import)\s+"([^"]+)"/g;
-/** Stands for text that is not known. */
+/** A wildcard for text that is known only at render time. */
 const ANY = '\0';
 const STATEMENT = '\x01';
 
 function readSnippet(snippet: string, template: string): Snippet {
-  // The replacement of a tag has as many line ends as the tag.
+  // Replace each tag by a placeholder with the same number of newlines, to keep line numbers.
   const text = template.replaceAll(
     TAG,
     (tag) => (tag.startsWith('{%') ? STATEMENT : ANY) + tag.replaceAll(/[^\n]/g, ''),
   );
   const lines = text.split('\n').map((line, index): TemplateLine => {
-    // Text between two statements of a line depends on a condition or is repeated.
+    // Treat text between two `{% %}` tags on one line as unknown, since it may be conditional or repeated.
     const known = line.replace(/\x01(?:.*\x01)?/, ANY).replaceAll(/\s*\0\s*/g, ANY);
     const parts = known.trim().split(ANY);
     return { snippet, line: index + 1, parts, weight: parts.join('').length };

@@ -1,4 +1,4 @@
-/** What authors write out of a habit from Helm, Jinja or JavaScript, and how it is written here. */
+/** Hints for syntax that authors carry over from Helm, Jinja or JavaScript, with the equivalent in this template language. */
 
 const ITERATE = 'write {% for key, value in object %}';
 const ESCAPED = 'values are quoted and escaped without a filter';
@@ -31,12 +31,12 @@ const syntax: readonly (readonly [RegExp, string])[] = [
   [/\|\s*\w+\s+["'\d]/, 'arguments stand in parentheses: value | name(argument)'],
 ];
 
-/** The end of a message about an unknown variable, function or method. */
+/** A hint to append to the error about an unknown variable, function or method. */
 export function nameHint(name: string): string | undefined {
   return names.has(name) ? `: ${names.get(name)}` : undefined;
 }
 
-/** Advice for a text that is no expression. */
+/** A hint for an expression that does not parse. */
 export function syntaxHint(text: string): string | undefined {
   return syntax.find(([pattern]) => pattern.test(text))?.[1];
 }

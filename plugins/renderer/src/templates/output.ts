@@ -18,7 +18,7 @@ export interface RenderOutput {
   }[];
   readonly statuses: readonly JsonObject[];
   readonly events: readonly PlannedEvent[];
-  /** Contents that templates requested; absent if there are none. */
+  /** The URLs that the templates asked to fetch; absent if there are none. */
   readonly requests?: readonly ContentRequest[];
 }
 

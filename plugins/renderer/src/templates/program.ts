@@ -28,7 +28,7 @@ export interface RenderOptions {
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
   readonly clock: Clock;
-  /** Limit of loop turns and calls. */
+  /** Limit of loop iterations and calls. */
   readonly steps?: number;
 }
 
@@ -41,7 +41,7 @@ interface FileRoot {
   readonly source: TemplateSource;
 }
 
-/** The roots of a compiled configuration, files in order of their names. */
+/** The entry points of a compiled configuration: the main template and those of files, sorted by name. */
 export interface Roots {
   readonly main: UnitFunction;
   readonly files: readonly FileRoot[];
@@ -58,7 +58,7 @@ export class Program {
   readonly #roots: Roots;
   readonly #pool: Pool;
   readonly #warnings: readonly PlannedEvent[];
-  /** The memo of the last complete render. */
+  /** The cached `{% memo %}` results of the last complete render. */
   #memo: MemoResults | undefined;
 
   /** @param warnings About the configuration itself; part of every render. */
@@ -71,7 +71,7 @@ export class Program {
 
   /**
    * @throws RenderError for a mistake in a template or in its data, with the place and, if known, the objects.
-   * @throws RenderAwaitsContent if the render needs a content that is not available yet.
+   * @throws RenderAwaitsContent if the render needs a URL body that has not been fetched yet.
    * @throws RenderTimeout at the deadline; Cancelled when the signal aborts.
    */
   async render(input: RenderInput, options: RenderOptions): Promise<RenderOutput> {
@@ -134,7 +134,7 @@ export class Program {
     rt.log.add('certificates', { name, pem: text, provenance: startOf(source) });
   }
 
-  /** Translates an error at a site into a message for authors of templates. */
+  /** Turns a runtime error into a message with the position in the template. */
   #translated(
     error: unknown,
     rt: Runtime,

@@ -25,7 +25,7 @@ interface Parsed {
   readonly macros: Map<string, Macro>;
 }
 
-/** Validation tests compile the same templates many times in a row. Afterwards the syntax trees may be collected. */
+/** Caches syntax trees weakly, because validation tests compile the same templates many times in a row. */
 const bodies = new WeakMap<TemplateContent, WeakRef<Body>>();
 
 function bodyOf(content: TemplateContent, source: TemplateSource, problems: Problems): Body {

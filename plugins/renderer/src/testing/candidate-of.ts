@@ -19,7 +19,7 @@ export interface CandidateParts {
   readonly settings?: JsonObject;
 }
 
-/** Watches of the shipped libraries: a judge may look at them whatever a test gives. */
+/** Empty defaults for the watches of the shipped libraries, which a validator may read even if the test omits them. */
 const NO_OBJECTS: Fixtures = { ingresses: [], ingressclasses: [], services: [], endpointslices: [] };
 
 function renderedFiles(files: Readonly<Record<string, string>>): Rendered {

@@ -9,7 +9,7 @@ import type { CertificateClaim, SecureHost } from './claim.ts';
 import { covers, readKeyPair, type KeyPair } from './key-pair.ts';
 import type { LastGood } from './last-good.ts';
 
-/** A claim with a valid certificate. It stays the same object when the certificate is renewed. */
+/** A requested certificate whose Secret is valid. The object keeps its identity when the certificate is renewed. */
 export interface Candidate {
   readonly claim: CertificateClaim;
   /** Identifies the Secret, and names its file. */
@@ -29,10 +29,10 @@ export interface Judged {
   readonly warning?: RouteWarning;
 }
 
-/** Files have names of at most 200 characters, and some get a suffix. */
+/** Leaves room for a suffix within the limit of 200 characters for file names. */
 const LONGEST_NAME = 195;
 
-/** Checks the certificate of a claim. @param before The result for the former revision of the Secret. */
+/** Validates the certificate Secret that an object refers to. @param before The result for the former revision of the Secret. */
 export function judgeClaim(
   claim: CertificateClaim,
   secret: KubeObject | undefined,
@@ -66,7 +66,7 @@ export function judgeClaim(
   return { valid, ...warned(claim, 'CertificateMismatch', message) };
 }
 
-/** Names of Kubernetes objects hold no `_`, so different Secrets have different files. Folders may hold any name. */
+/** A unique file name for a Secret. Kubernetes names cannot contain `_`, but names in local manifests are not validated. */
 function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
   const full = `${namespace}_${name}`;
   return full.length <= LONGEST_NAME && /^[a-z\d][a-z\d-]*_[a-z\d.-]+$/i.test(full)
@@ -74,7 +74,7 @@ function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
     : `_${digest(JSON.stringify([namespace, name]))}`;
 }
 
-/** A warning about the Secret of a claim. */
+/** Builds a warning about the certificate Secret that an object refers to. */
 export function warned(
   { object, secret }: CertificateClaim,
   reason: string,
@@ -96,7 +96,7 @@ function hostList(hosts: readonly SecureHost[]): string {
   return others.length === 0 ? `${first.name} is` : `${first.name} and ${others.length} more are`;
 }
 
-/** Orders claims like their routes: the oldest object first. */
+/** Orders competing certificates like routes: that of the oldest object comes first. */
 export function compareClaims(a: Candidate, b: Candidate): number {
   const [left, right] = [a.claim, b.claim];
   return compareObjects(left.object, left.age, right.object, right.age) || left.index - right.index;

@@ -40,7 +40,7 @@ export interface CertificatesToServe {
 
 export interface ServedCertificates {
   readonly certificates: readonly ServedCertificate[];
-  /** Hosts with options that get the default certificate. */
+  /** The crt-list lines for hosts that have TLS options but use the default certificate. */
   readonly defaultLines: CrtLines;
   /** Whether a host has a certificate of its own: `yes` or `no`. */
   readonly secureHosts: readonly MapEntry[];
@@ -135,7 +135,7 @@ export class CertificateTable {
     const { secret, pair } = this.#byName.get(certificate)[0]!.valid!;
     const ocsp = isStapled(pair.responder, this.#ocsp.value);
     if (before?.secret === secret && before.ocsp === ocsp) return before;
-    // HAProxy cannot turn OCSP on or off for a loaded certificate, so such a renewal is another file.
+    // HAProxy cannot toggle OCSP for a loaded certificate, so the file name changes when OCSP is turned on or off.
     return Object.freeze({ name: ocsp ? `${certificate}_ocsp` : certificate, secret, ocsp, lines, options });
   }
 }

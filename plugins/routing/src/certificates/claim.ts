@@ -4,19 +4,19 @@ import type { ObjectRef } from '@haptic/core/contract';
 export interface SecureHost {
   /** `shop.test`, or `*.shop.test` for one label below it. */
   readonly name: string;
-  /** Hosts of the object's rules that the name covers, in the same form. */
+  /** The hosts in the object's rules that `name` covers, written like `name`. */
   readonly rules: readonly string[];
 }
 
 /** A certificate that an object names for its hosts. Frozen; sources should return the same object for an unchanged claim. */
 export interface CertificateClaim {
   readonly object: ObjectRef;
-  /** Position in the object. */
+  /** Index among the object's certificates, e.g. in `spec.tls`. */
   readonly index: number;
   /** Creation time of the object, as in `Route`. Of two claims for one host, the older object's is served. */
   readonly age?: number;
   /** Absent: the hosts use the default certificate. */
   readonly secret?: { readonly namespace: string; readonly name: string };
-  /** Empty: the names in the certificate. */
+  /** The hosts to serve the certificate for. If empty, the names in the certificate are used. */
   readonly hosts: readonly SecureHost[];
 }

@@ -17,13 +17,13 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** The lines of one certificate in the crt-list. */
 export interface CrtLines {
-  /** Its hosts, by line. `!a.shop.test` excepts a host from the wildcard of the same line. */
+  /** The SNI filters of each line. `!a.shop.test` excludes a host from the wildcard on the same line. */
   readonly lines: readonly (readonly string[])[];
   /** The TLS options for each item of `lines`. */
   readonly options: readonly HandshakeOptions[];
 }
 
-/** The name of the default certificate. Those of Secrets hold a `_`. */
+/** The name of the default certificate. It cannot collide with names derived from Secrets, which contain `_`. */
 export const DEFAULT = 'default';
 
 /** HAProxy refuses lines above 64 KiB. */
@@ -50,7 +50,7 @@ export class CrtList {
   readonly #entriesOf = lastResult((options: ReadonlyMap<string, HandshakeOptions>) => [...options]);
   readonly #hasOptions = new Input<boolean>();
   readonly #options: Groups<string, HostOptions>;
-  /** All hosts with lines, by their wildcard. */
+  /** All hosts in the crt-list, grouped by the wildcard that covers them. */
   readonly #below: Groups<string, Use>;
 
   constructor({ assigned, winners }: Assignment, exceptionsOf: ExceptionsOf, ruleHosts: HostsBelow) {
@@ -114,8 +114,8 @@ export class CrtList {
   }
 
   /**
-   * The hosts with lines of their own below a wildcard. A client can choose the wildcard's line by the key types that it offers, and
-   * would be checked against the wrong authorities. So hosts that check clients are never left out.
+   * The hosts to exclude from a wildcard's crt-list line because they have their own. The list is capped, except for
+   * hosts that verify clients: by its choice of key types a client could select the wildcard's line, and so another CA.
    */
   #hostsBelow(wildcard: string): readonly string[] {
     return [...new Set(this.#below.get(wildcard).map(({ host }) => host))]
@@ -125,7 +125,7 @@ export class CrtList {
   }
 }
 
-/** A host with options but no certificate of its own repeats those of its wildcard, or the default certificate. */
+/** The certificates for a host that has TLS options but no certificate: those of its wildcard, or else the default one. */
 function borrowed(host: string, ofWildcard: readonly Use[]): readonly Use[] {
   const wide = ofWildcard.filter(({ exceptions }) => !exceptions.includes(host));
   const names = wide.length > 0 ? wide.map(({ certificate }) => certificate) : [DEFAULT];

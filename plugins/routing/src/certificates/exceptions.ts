@@ -4,7 +4,7 @@ import type { Assignment, MayServe } from './hosts.ts';
 import type { HostsBelow } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
 
-/** HAProxy prefers a certificate of an earlier key type, even if only the later one is for the exact host. */
+/** Key types in HAProxy's order of preference. It picks an EC wildcard certificate even over an exact RSA one. */
 const PREFERRED = ['ec', 'rsa'];
 /** HAProxy refuses a line with more than 2048 words. */
 export const MOST_EXCEPTIONS = 1000;
@@ -12,13 +12,13 @@ export const MOST_EXCEPTIONS = 1000;
 /** Finds the hosts below a wildcard that must not get its certificate. */
 export type ExceptionsOf = (wildcard: string, candidate: Candidate) => readonly string[];
 
-/** Excepts hosts whose own certificates have a less preferred key type, and hosts for which tenancy forbids the certificate. */
+/** Excludes hosts from a wildcard certificate if their own has a less preferred key type, or if tenancy forbids it. */
 export function exceptionsIn(
   { winners }: Assignment,
   tenancy: Input<MayServe | undefined>,
   ruleHosts: HostsBelow,
 ): ExceptionsOf {
-  /** By wildcard: the hosts below it, with the best rank of their own certificates. */
+  /** For each wildcard, the hosts that it covers, each with the most preferred key type among its own certificates. */
   const ranked = winners
     .map((offers) => ({
       host: offers[0]!.host,

@@ -6,7 +6,7 @@ import type { RouteWarning } from '../service.ts';
 import { readAuthorities, readRevocations } from './authorities.ts';
 import type { ClientCertificates, HostTls } from './host-tls.ts';
 
-/** A file that is named after its content. A change is a new line of the crt-list, which every HAProxy takes at run time. */
+/** A PEM file named after its content. A change thus becomes a new crt-list line, which needs no reload. */
 interface PemFile {
   readonly name: string;
   readonly pem: string;
@@ -21,13 +21,13 @@ export interface HandshakeOptions {
 }
 
 export interface ClientCheck extends Pick<HandshakeOptions, 'ca' | 'crl'> {
-  /** `closed`: the authorities are unusable, so no client is admitted. */
+  /** How client certificates are verified. `closed`: the CA bundle is unusable, so all clients are refused. */
   readonly verify: ClientCertificates['verify'] | 'closed';
-  /** Words that the snippet `ssl-client-check` reads. */
+  /** Options of the client certificate check, read by the snippet `ssl-client-check`. */
   readonly flags?: readonly string[];
   readonly subject?: string;
   readonly errorPage?: string;
-  /** `<status>|<headers in base64>|<body in base64>`, by the status that they replace. */
+  /** Error pages by the status that they replace, each as `<status>|<headers in base64>|<body in base64>`. */
   readonly pages?: readonly (readonly [string, string])[];
 }
 
@@ -75,7 +75,7 @@ type Warn = (reason: string, message: string) => void;
 
 const checked = new WeakMap<HostTls, CheckedHostTls>();
 
-/** Leaves out what HAProxy would refuse, or returns the result of the last call for the same object. */
+/** Validates a host's TLS options and drops those that HAProxy would refuse. Cached per object. */
 export function checkHostTls(wanted: HostTls): CheckedHostTls {
   if (!checked.has(wanted)) checked.set(wanted, check(wanted));
   return checked.get(wanted)!;

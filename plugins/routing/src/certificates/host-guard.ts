@@ -9,7 +9,7 @@ import type { HostTls } from './host-tls.ts';
 import { hostName } from './rule-hosts.ts';
 import { tlsSettings } from './settings.ts';
 
-/** A map of the library `ssl`. */
+/** The map with each host's TLS policy, declared by the template library `ssl`. */
 const POLICY_MAP = 'tls-hosts';
 const NO_POLICIES: HostPolicies = new Map();
 
@@ -19,7 +19,7 @@ interface Guarded {
   readonly warnings: readonly RouteWarning[];
 }
 
-/** Decides the policies of hosts, and closes routes that would lack their client check. Runs before the routes are compiled. */
+/** Decides each host's TLS policy, and blocks routes whose client certificate check cannot be enforced. Runs before compilation. */
 export class HostGuard {
   readonly #wanted = new ListInput<HostTls>();
   readonly #routes = new ListInput<Route>();

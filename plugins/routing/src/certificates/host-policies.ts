@@ -21,8 +21,8 @@ export interface HostPolicy {
 export type HostPolicies = ReadonlyMap<string, Readonly<HostPolicy>>;
 
 /**
- * Merges what objects ask for their hosts. A handshake is for the whole host, so only the namespace with its oldest rule decides,
- * whatever the tenancy: another one could take all connections by passthrough.
+ * Merges the TLS options that objects request for each host. They affect the whole host, so only the namespace with the
+ * host's oldest rule may set them. Otherwise another namespace could hijack all connections through passthrough.
  */
 export function hostPolicies(
   wanted: readonly HostTls[],
@@ -71,7 +71,7 @@ function oldestRoutes(
   return oldest;
 }
 
-/** Adds the options that no older object has set. Returns the names of those that have another value. */
+/** Adds the TLS options that no older object has set. Returns the names of the options that conflict. */
 function merge(policy: HostPolicy, wanted: HostTls): readonly string[] {
   const { keywords, clients } = checkHostTls(wanted);
   const lost: string[] = [];
@@ -96,7 +96,7 @@ function passthroughBackend(wanted: HostTls): UsedBackend | undefined {
   const backend = wanted.passthrough?.backend;
   if (backend === undefined || backendProblem(backend) !== undefined) return undefined;
   if (!backends.has(wanted)) {
-    // Without the keywords of the Service: `appProtocol: https` would encrypt a second time.
+    // Ignore server options derived from the Service: `appProtocol: https` would encrypt passthrough traffic twice.
     const { namespace, service, port, serverKeywords = [] } = backend;
     const ref = { namespace, service, port, serverKeywords, profile: 'passthrough' };
     backends.set(wanted, { name: backendName(ref), ref, objects: [wanted.object] });

@@ -30,8 +30,8 @@ export interface ClientCertificates {
 export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 
 /**
- * What an object asks of the handshakes for its hosts on `settings.ssl.listeners`. For each field, the oldest object that sets it
- * decides. Frozen; sources should return the same object while it is unchanged.
+ * The TLS options that an object requests for its hosts on `settings.ssl.listeners`. For each field, the oldest object
+ * that sets it decides. Frozen; sources should return the same object while it is unchanged.
  */
 export interface HostTls {
   readonly object: ObjectRef;
@@ -42,7 +42,7 @@ export interface HostTls {
   readonly clientCertificates?: ClientCertificates;
   /** Connections go to this backend without being decrypted. Without a backend they are closed. `servesPlain` routes plain requests. */
   readonly passthrough?: { readonly backend?: BackendRef; readonly servesPlain?: boolean };
-  /** As the settings with these names under `settings.ssl`. */
+  /** This and the following fields override the settings of the same names in `settings.ssl`. */
   readonly ciphers?: string;
   readonly cipherSuites?: string;
   readonly minVersion?: TlsVersion;

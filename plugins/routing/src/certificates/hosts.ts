@@ -9,9 +9,9 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;
-  /** The hosts for which this claim's certificate was chosen. */
+  /** The hosts for which this certificate was chosen. */
   readonly hosts: readonly SecureHost[];
-  /** All hosts of the claim that are served its certificate, even through another claim on the same Secret. */
+  /** The requested hosts that are served this certificate, even if through another object that names the same Secret. */
   readonly secured: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -93,7 +93,7 @@ function contested(
   return [warned(winner.claim, 'CertificateContested', message).warning];
 }
 
-/** The hosts of rules that have a certificate, with the value `yes`. Hosts without one below such a wildcard have the value `no`. */
+/** Map entries that say which hosts have a certificate (`yes`). A host without one under a `yes` wildcard gets `no`. */
 export function secureHosts(assigned: List<Assigned>, ruleHosts: HostsBelow): List<MapEntry> {
   const byHost = assigned.flatMap(entriesOf).groupBy(({ key }) => key);
   const secure = byHost.map((entries) => entries[0]);

@@ -4,7 +4,7 @@ import type { Listener, Route } from '../route.ts';
 import type { Table } from '../table.ts';
 import { wildcardOf } from './wildcard.ts';
 
-/** Whether `settings.ssl` is for this route. Listeners of Gateways bring their own certificates. */
+/** Whether `settings.ssl` applies to this route. Gateway listeners have their own TLS settings. */
 export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boolean {
   return listener.fallThrough === 'namespace';
 }
@@ -34,7 +34,7 @@ export class RuleHosts {
 
   readonly below: HostsBelow = (wildcard) => this.#byWildcard.get(wildcard);
 
-  /** With `strict` tenancy, a host's table has only routes of the namespace that owns it. */
+  /** With `strict` tenancy a host has routes of only one namespace, which is its owner. */
   readonly isOpenTo = (host: string, namespace: string): boolean =>
     this.#byHost.get(host).at(-1)?.namespaces.includes(namespace) !== false;
 

@@ -26,7 +26,7 @@ export function selfSignedCertificate(name: string, now: number): string {
   const subject = der(SEQUENCE, der(SET, der(SEQUENCE, ...commonName)));
   const content = der(
     SEQUENCE,
-    // A leading 1 keeps the number positive, and without a leading zero.
+    // The serial number. A first byte of 1 keeps it positive and free of leading zeros, as DER requires.
     der(INTEGER, Buffer.from([1]), randomBytes(15)),
     algorithm,
     subject,

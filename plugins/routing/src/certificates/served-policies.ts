@@ -3,7 +3,7 @@ import { mergedUses, type UsedBackend } from '../used-backend.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { HostPolicies, HostPolicy } from './host-policies.ts';
 
-/** The policies of hosts as HAProxy needs them. */
+/** The per-host TLS policies in the form that templates render. */
 export interface ServedPolicies {
   /** Entries of `tls-hosts.map`. */
   readonly entries: readonly MapEntry[];
@@ -43,7 +43,7 @@ export function servedPolicies(
   };
 }
 
-/** HAProxy refuses the whole configuration for an empty range of versions. The minimum prevails. */
+/** Formats crt-list options. If the TLS version range is empty, which HAProxy would refuse, the minimum version wins. */
 function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: string): string {
   const least = keywords.get('ssl-min-ver') ?? minVersion;
   return [...keywords]

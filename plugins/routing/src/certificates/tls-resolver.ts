@@ -19,9 +19,9 @@ import { selfSignedCertificate } from './self-signed.ts';
 import { servedPolicies } from './served-policies.ts';
 import { tlsSettings } from './settings.ts';
 
-/** The watch of the library `ssl`. */
+/** Name of the watch for TLS Secrets, declared by the template library `ssl`. */
 const WATCH = 'certificates';
-/** For installations that may not read all Secrets of their own namespace. */
+/** Name of a separate watch for `settings.ssl.sharedSecret`, for installations that may not list their own Secrets. */
 const SHARED_WATCH = 'sharedsecret';
 
 /** The members of the template global `routing` for TLS. */
@@ -53,7 +53,7 @@ export interface TlsInput extends Pick<GlobalInput, 'view' | 'config' | 'setting
   readonly claims: readonly CertificateClaim[];
   readonly policies: HostPolicies;
   readonly listeners: readonly Listener[];
-  /** The compiled hosts. */
+  /** The compiled routing table of each host. */
   readonly tables: readonly Table[];
   readonly isStrict: boolean;
 }
@@ -94,7 +94,7 @@ export class TlsResolver {
   readonly #settings = lastResult(tlsSettings);
   readonly #policies = lastResult(servedPolicies);
   readonly #policyHosts = new ListInput<string>();
-  // Requests for a host without a rule in force go to the rules of a wildcard, whose policy must apply.
+  // Ignore TLS policies of hosts without served routes: their requests fall through to a wildcard, whose policy must apply.
   readonly #servedHosts = this.#policyHosts.filter((host) => this.#ruleHosts.has(host));
   readonly #claims = new ListInput<CertificateClaim>();
   readonly #offWarnings = this.#claims.map(tlsIsOff);

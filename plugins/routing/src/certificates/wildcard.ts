@@ -1,4 +1,4 @@
-/** The wildcard that covers a host. That of a wildcard is the wildcard itself. */
+/** The wildcard that covers a host: `*.shop.test` for `a.shop.test`. A wildcard is returned unchanged. */
 export function wildcardOf(host: string): string {
   return `*${host.slice(host.indexOf('.'))}`;
 }

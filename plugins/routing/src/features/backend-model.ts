@@ -6,10 +6,10 @@ export interface BackendFeatures {
   readonly protocol?: 'http1' | 'http2' | 'fastcgi';
   readonly tls?: BackendTls;
   readonly fastcgi?: { readonly index?: string; readonly parameters?: Readonly<Record<string, Text>> };
-  /** The operator's section `fcgi-app`, in place of `fastcgi`. */
+  /** Name of an `fcgi-app` section that the operator defined, used instead of the `fastcgi` options. */
   readonly fastcgiSection?: string;
   readonly proxyProtocol?: 'v1' | 'v2' | 'v2-ssl' | 'v2-ssl-cn';
-  /** `hash` is consistent, and equal in all HAProxy pods. */
+  /** The load balancing algorithm. `hash` uses consistent hashing, so all HAProxy pods pick the same server. */
   readonly balance?:
     'roundrobin' | 'leastconn' | 'random' | 'first' | `uri ${string}` | { readonly hash: Text };
   readonly cookie?: AffinityCookie;
@@ -28,7 +28,7 @@ export interface BackendFeatures {
     readonly check?: number;
     readonly serverFin?: number;
   };
-  /** For each server in each HAProxy pod. Further requests wait. */
+  /** Connection limit per server and HAProxy pod. Further requests are queued. */
   readonly maxConnections?: number;
   readonly maxQueue?: number;
   /** The weight of each server, 0 to 256. */
@@ -37,7 +37,7 @@ export interface BackendFeatures {
   readonly clusterIp?: boolean;
   /** Only pods with these labels are servers. Needs the watch `pods`. */
   readonly podLabels?: Readonly<Record<string, string>>;
-  /** A pod has the weight of the first label that it has, or gets no requests. Needs the watch `pods`. */
+  /** Weights by pod label. The first matching entry applies; a pod without one gets no requests. Needs the watch `pods`. */
   readonly podWeights?: readonly {
     readonly label: string;
     readonly value: string;
@@ -58,14 +58,14 @@ export interface BackendFeatures {
   readonly snippet?: string;
 }
 
-/** The servers get all connections of a port of `settings.annotations.tcpPorts`. */
+/** Exposes the backend as a plain TCP proxy on one of the ports in `settings.annotations.tcpPorts`. */
 export interface TcpService {
   readonly port: number;
   /** Clients begin with the PROXY protocol. */
   readonly acceptsProxy?: boolean;
   readonly allow?: readonly string[];
   readonly deny?: readonly string[];
-  /** Lines for the frontend. */
+  /** Raw HAProxy configuration lines for the TCP frontend. */
   readonly snippet?: string;
 }
 
@@ -78,7 +78,7 @@ export interface BackendTls {
   readonly sni?: string | { readonly from: 'host' };
   /** The name to verify if there is no `sni`. */
   readonly verifyHost?: string;
-  /** The certificate must have one of these, or the client gets 502. */
+  /** The server's certificate must have one of these subjectAltNames, or the client gets 502. */
   readonly subjectAltNames?: readonly { readonly kind: 'dns' | 'uri'; readonly value: string }[];
   /** `secret` is `namespace/name`; `pem` has the chain and the key, and is secret. */
   readonly clientCertificate?: { readonly secret: string; readonly pem: string };
@@ -97,18 +97,18 @@ export interface AffinityCookie {
   readonly asHeader?: boolean;
   /** The default is `insert`; the others change a cookie of the application. */
   readonly mode?: 'insert' | 'prefix' | 'rewrite';
-  /** A hash of the server's address, the default, or the name of its pod. */
+  /** The cookie's value: a hash of the server's address (default), or the name of its pod. */
   readonly value?: 'hash' | 'name';
   readonly path?: string;
   readonly domains?: readonly string[];
   readonly maxAgeSeconds?: number;
   readonly sameSite?: 'None' | 'Lax' | 'Strict';
   readonly httpOnly?: boolean;
-  /** `tls`: in responses over TLS only. */
+  /** The cookie's `Secure` attribute. `tls` sets it only in responses over TLS. */
   readonly secure?: boolean | 'tls';
   /** Options of HAProxy's `cookie`. The default for `insert` is `indirect` and `nocache`. */
   readonly options?: readonly ('indirect' | 'nocache' | 'postonly' | 'preserve')[];
-  /** HAProxy ignores a cookie that was unused for so long, or is so old. */
+  /** HAProxy's `maxidle` and `maxlife`: the cookie is ignored after this idle time, or at this age. */
   readonly maxIdle?: number;
   readonly maxLife?: number;
   /** False keeps a client on a server that refuses connections, until checks take it out. */
@@ -122,7 +122,7 @@ export interface HealthCheck {
   readonly fall?: number;
   readonly port?: number;
   readonly address?: string;
-  /** Without it, a check opens a connection. */
+  /** Enables HTTP health checks. By default a check only opens a connection. */
   readonly http?: { readonly uri: string; readonly method?: string; readonly host?: string };
 }
 
@@ -131,6 +131,6 @@ export interface Retry {
   readonly retries?: number;
   /** The default is `connect`. Statuses: 401, 403, 404, 408, 425, 429 and 500 to 504. */
   readonly on?: readonly ('connect' | 'reset' | 'timeout' | 'invalid' | number)[];
-  /** Also repeats POST, PATCH and LOCK requests that a server has got. */
+  /** Also retries POST, PATCH and LOCK requests that already reached a server. */
   readonly nonIdempotent?: boolean;
 }

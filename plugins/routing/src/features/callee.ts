@@ -13,7 +13,7 @@ export interface Call {
 }
 
 const requestHost: Exclude<Text, string> = [{ from: 'host' }];
-/** Stand for variables while a URL is parsed. Texts hold no control characters. */
+/** Placeholders for variables while a URL is parsed. Users' text cannot contain these control characters. */
 const marks = { scheme: '\x01', host: '\x02', path: '\x03', other: '\x04' };
 const origin =
   /^(https?|\x01):\/\/([a-z0-9.-]{1,253}|\[[0-9a-f:]+\]|\x02)(?::([1-9]\d{0,4}))?(?=[/?\x03]|$)/i;

@@ -4,11 +4,11 @@ import type { Text } from './text.ts';
 export type * from './text.ts';
 
 /**
- * What HAProxy does to the requests of a route besides routing them, in the order of the fields. All values travel in maps.
- * Durations are milliseconds and sizes bytes. docs/features.md describes the behaviour.
+ * Request processing for a route besides routing, applied in the order of the fields. All values reach HAProxy through
+ * maps. Durations are milliseconds and sizes bytes. docs/features.md describes the behaviour.
  */
 export interface Features {
-  /** Why the route answers 503: a feature that protects it is invalid or lacks its Secret. The source reports it. */
+  /** If set, the route answers 503 for this reason: an access check is invalid or lacks its Secret. */
   readonly closed?: string;
   /** Requests over TLS get 404. */
   readonly plainOnly?: boolean;
@@ -19,9 +19,9 @@ export interface Features {
   /** Larger bodies get 413. A body of unknown length is counted, except with `declaredOnly`. */
   readonly maxBody?: { readonly bytes: number; readonly declaredOnly?: boolean };
   readonly cors?: Cors;
-  /** Tried in order. The first one that answers ends the request. */
+  /** Conditional actions, tried in order. The first one that sends a response ends the request. */
   readonly rules?: readonly Rule[];
-  /** Answers every request. The status is 300 to 308. */
+  /** Redirects every request. The status is 300 to 308. */
   readonly redirect?: { readonly status: number; readonly location: Text };
   /** Replaces `settings.ssl.redirect`. */
   readonly httpsRedirect?: HttpsRedirect;
@@ -32,11 +32,11 @@ export interface Features {
   readonly limits?: Limits;
   /** Asks the firewall agent of `settings.features.waf`. With `deny`, a blocked request gets 403; without an agent or an answer, 503. */
   readonly waf?: 'deny' | 'detect';
-  /** The agent's rule set. Replaces `settings.features.waf.application`. */
+  /** The rule set of the WAF agent. Overrides `settings.features.waf.application`. */
   readonly wafApplication?: string;
   /** These clients get 403. */
   readonly deny?: Networks;
-  /** All other clients get 403. */
+  /** An allowlist: clients outside these networks get 403. */
   readonly allow?: Networks;
   readonly externalAuth?: ExternalAuth;
   readonly basicAuth?: BasicAuth;
@@ -88,7 +88,7 @@ export type Test = { readonly not?: boolean } & (
 );
 
 export interface Rule {
-  /** All must hold. */
+  /** The rule applies if all of these conditions hold. */
   readonly when: readonly Test[];
   readonly action:
     | {
@@ -112,7 +112,10 @@ export interface HttpsRedirect {
   readonly when: 'always' | 'certificate' | 'never';
   /** The default is 308. */
   readonly status?: number;
-  /** Written even if it is 443. `request` keeps the port of the header Host. The default is that of `settings.ssl.redirect`. */
+  /**
+   * The port in the redirect URL, included even if 443. `request` keeps the Host header's port. Default:
+   * `settings.ssl.redirect`.
+   */
   readonly port?: number | 'request';
   /** Drops a slash at the end of the location. */
   readonly dropSlash?: boolean;
@@ -142,11 +145,11 @@ export interface Cors {
   readonly withoutOrigin?: boolean;
 }
 
-/** Counted in each HAProxy pod, by the route's object and the client's address. */
+/** Rate and concurrency limits. Each HAProxy pod counts separately, per Kubernetes object and client address. */
 export interface Limits {
   /** One or two leaky buckets. A client may send `burst` + 1 requests at once, then `requests` in each `period`. */
   readonly rates?: readonly { readonly requests: number; readonly period: number; readonly burst: number }[];
-  /** Requests in progress. */
+  /** The maximum number of concurrent requests. */
   readonly concurrent?: number;
   readonly exempt?: Networks;
   /** The default is 429. */
@@ -179,23 +182,26 @@ export interface ExternalAuth {
   /** Headers of the client that the service gets; all by default. X-Original-URL and the like are always set. */
   readonly sendHeaders?: readonly string[];
   readonly setHeaders?: readonly HeaderEdit[];
-  /** Sends the body too. Larger ones get 413. */
+  /** Also sends the request body, up to this size, to the auth service. Larger bodies get 413. */
   readonly maxBody?: number;
-  /** Headers of a 2xx that the server gets. The client's own headers of these names are removed, except for `*` alone. */
+  /** Headers to copy from a 2xx auth response to the request. The client's own values are removed, unless the name is just `*`. */
   readonly copyHeaders?: readonly string[];
   /** Like `copyHeaders`, but each header is passed on under another name. */
   readonly renameHeaders?: readonly { readonly from: string; readonly to: string }[];
-  /** If set, the client gets every refusal with its status, body and these headers; if empty, a plain 403. Otherwise only 401 and 403 are refusals. */
+  /**
+   * If set, the client gets any denial of the auth service with its status, body and these headers; an empty list means
+   * a plain 403. If unset, only 401 and 403 count as denials.
+   */
   readonly refusalHeaders?: readonly string[];
   /** Status for the client if the auth service gives an unexpected response (default 500) or none (default 503). */
   readonly errorStatus?: number;
-  /** The location of a 302 that replaces 401, or with `refusalHeaders` every refusal. */
+  /** The sign-in URL. Clients are redirected there (302) on a 401, or on any denial if `refusalHeaders` is set. */
   readonly signIn?: Text;
   /** Which responses carry the service's Set-Cookie: those below 400, or all. None by default. */
   readonly cookies?: 'success' | 'always';
   /** Path prefixes, in whole segments, that need no auth request. */
   readonly exceptPaths?: readonly string[];
-  /** Remembers answers by this key, for a duration by status. */
+  /** Caches auth responses under this key, with a TTL for each status. */
   readonly cache?: { readonly key: Text; readonly durations: Readonly<Record<string, number>> };
 }
 
@@ -215,7 +221,7 @@ export type HeaderEdit =
 /** Gets copies of requests. Its answers are dropped. */
 export interface Mirror {
   readonly to: Callee;
-  /** The part of the requests, 0 to 1; all by default. */
+  /** The fraction of requests to mirror, 0 to 1; all by default. */
   readonly share?: number;
   /** False leaves the body out. Otherwise a request whose body exceeds one buffer is not copied. */
   readonly body?: boolean;
@@ -231,13 +237,13 @@ export interface Backoff {
   readonly afterTimeout?: boolean;
 }
 
-/** 0 is no limit. */
+/** Timeouts of a route in milliseconds; 0 means no limit. */
 export interface Timeouts {
-  /** The longest silence of the server in one attempt. */
+  /** The server inactivity timeout of one attempt. */
   readonly server?: number;
   /** Like `server`, for all attempts together. */
   readonly request?: number;
-  /** The longest silence of a WebSocket. */
+  /** The inactivity timeout of a WebSocket. */
   readonly tunnel?: number;
 }
 

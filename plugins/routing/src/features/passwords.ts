@@ -9,7 +9,7 @@ const checkedByLua =
 /** bcrypt and DES. Only HAProxy's userlists check them, so a new one needs a reload. */
 const checkedByUserlist = /^(?:\$2[aby]\$(?:0[4-9]|[1-3]\d)\$[A-Za-z0-9./]{53}|[A-Za-z0-9./]{13})$/;
 
-/** A check blocks a thread of HAProxy, and HAProxy computes each hash of a userlist when it starts. */
+/** Limits hash cost: a password check blocks a HAProxy thread, and HAProxy computes every userlist hash at start. */
 const mostShaRounds = 20_000;
 const mostBcryptRounds = 2 ** 12;
 const mostBcryptRoundsTogether = 2 ** 15;
@@ -31,7 +31,7 @@ export function usersProblem(users: BasicAuth['users']): string | undefined {
   return 'the bcrypt hashes are too slow together, expected at most 32 of cost 10 or 1024 of cost 5';
 }
 
-/** Names a list of users in `features-users.map`. The name is public, so it leaves out hashes that could be guessed from it. */
+/** The id of a user list in `features-users.map`. It is not secret, so unsalted password hashes are left out of it. */
 export const usersId = perObject((users: BasicAuth['users']): string =>
   digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(0, 16),
 );

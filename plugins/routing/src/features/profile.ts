@@ -3,7 +3,7 @@ import { digest } from '../digest.ts';
 import type { BackendFeatures } from './backend-model.ts';
 import type { RequestPart, Text, Variable } from './model.ts';
 
-/** `backend.features` in templates: without keys, and with the texts that a template cannot compute. */
+/** `backend.features` in templates: without private keys, and with precomputed strings that a template cannot build. */
 export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   /** The log-format of `balance.hash`. */
   readonly hashFormat?: string;
@@ -17,7 +17,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
 export interface FastcgiApplication {
   readonly name: string;
   readonly index: string;
-  /** Log-formats by name. */
+  /** FastCGI parameters by name, as HAProxy log-format strings. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 

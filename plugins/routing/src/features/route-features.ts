@@ -29,7 +29,7 @@ export function featuresOf({ features: shared }: Route, target: Target | undefin
   return { ...shared, ...own, ...Object.fromEntries(joined) };
 }
 
-/** Undefined for a route without features. A route with invalid ones keeps its place, so that its requests reach no other route. */
+/** Compiles a route's features, if any. A route with invalid ones still matches, so its requests cannot fall through. */
 export function routeFeatures(route: Route): RouteFeatures | undefined {
   if (route.features === undefined && route.targets.every(isPlain)) return undefined;
   const compiled: (CompiledFeatures | undefined)[] = [];
@@ -76,9 +76,10 @@ function replacesPrefix({ rewrites = [] }: Features): boolean {
 }
 
 /**
- * The value of a target with features:
+ * The map value of a target with features:
  * `_503|route id|flags|backend|program|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object`.
- * The last rule of the library replaces `_503` by the backend, so a request that misses a rule reaches no server.
+ * The last rule of the library replaces `_503` by the backend, so a request that skips the feature rules reaches no
+ * server.
  */
 export function featuredValue(
   route: Route,
@@ -105,7 +106,7 @@ function timeText(milliseconds: number | undefined): number | '' {
   return milliseconds === undefined ? '' : timeout(milliseconds);
 }
 
-/** Rules of one object with different rates must not share their buckets. */
+/** A key for the rate limit buckets, so that rules of one object with different rates do not share them. */
 function ratesKey({ limits }: Features): string {
   return (limits?.rates ?? [])
     .map(({ requests, period, burst }) => `/${requests}-${period}-${burst}`)

@@ -89,7 +89,7 @@ export function tlsKeywords(tls: BackendTls): Words {
 }
 
 function sniExpression(sni: BackendTls['sni']): string {
-  // Without an expression, HAProxy 3.4 sends the host of the request and verifies that.
+  // Use an unset variable to send no SNI. By default HAProxy 3.4 would send the request's host and verify against it.
   if (sni === undefined) return 'var(txn.no_sni)';
   return typeof sni === 'string' ? `str(${sni})` : 'req.hdr(host),host_only';
 }

@@ -16,7 +16,7 @@ type Files = readonly { readonly key: string; readonly value: string }[];
 
 const known = new WeakMap<BackendTls, Record<'authorities' | 'certificates', Files>>();
 
-/** Names and PEM texts of the files that the keywords of servers name. */
+/** Names and PEM texts of the CA and client certificate files that `server` lines refer to. */
 export function tlsFiles(tls: BackendTls): Record<'authorities' | 'certificates', Files> {
   let files = known.get(tls);
   if (files === undefined) {

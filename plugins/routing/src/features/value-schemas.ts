@@ -58,7 +58,7 @@ const variable = z.discriminatedUnion('from', [
 export const textOf = (literal: z.ZodString) => z.union([literal, list(z.union([literal, variable]))]);
 export const text = textOf(line);
 
-/** Turns a function that names a problem into a refinement. */
+/** Turns a function that returns an error message into a zod refinement. */
 export function without(
   problemOf: (value: never) => string | undefined,
 ): (value: unknown, context: z.RefinementCtx) => void {
@@ -74,7 +74,7 @@ function problemOf(schema: z.ZodType, value: unknown): string | undefined {
   return issue && [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
 }
 
-/** As `problemOf`, once for each object. Of the many optional fields of the schema, it visits only those that the object has. */
+/** Like `problemOf`, but cached per object, and faster because it checks only the fields that are present. */
 export function fieldsCheck(schema: z.ZodObject): (value: object) => string | undefined {
   const fields = new Map<string, z.ZodType>(Object.entries(schema.shape));
   return perObject((value) => {

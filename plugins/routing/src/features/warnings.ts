@@ -13,7 +13,7 @@ export type Permissions = Readonly<
 
 type Services = Pick<WatchView, 'get'>;
 
-/** False for most routes, whose features depend on no setting and no further object. */
+/** A fast pre-check: false for most routes, whose features depend on no setting or other object and so cannot cause warnings. */
 export function mayWarn({ features, backends }: PreparedRoute): boolean {
   return (
     features?.problem !== undefined ||
@@ -22,7 +22,7 @@ export function mayWarn({ features, backends }: PreparedRoute): boolean {
   );
 }
 
-/** @param permissions Undefined without the library. */
+/** The warnings about a route's features. @param permissions Undefined if the template library `features` is disabled. */
 export function warningsOf(
   { route, features, backends }: PreparedRoute,
   permissions: Permissions | undefined,

@@ -54,13 +54,13 @@ export function finder<T>(items: readonly T[]): (item: T) => number {
   };
 }
 
-/** `before` if it has the same items, so that later steps see no change. */
+/** Returns `before` if it has the same items as `items`, so that identity checks downstream see no change. */
 export function orBefore<T>(items: readonly T[], before: readonly T[] = NONE): readonly T[] {
   if (items.length === 0) return NONE;
   return sameItems(items, before) ? before : items;
 }
 
-/** As `flat`, which is a hundred times slower. The only list with items is returned as it is. */
+/** Like `Array.flat`, but a hundred times faster. If only one list has items, it is returned without a copy. */
 export function joined<T>(lists: readonly (readonly T[])[]): readonly T[] {
   if (lists.length === 1) return lists[0]!;
   const filled = lists.filter(({ length }) => length > 0);

@@ -91,7 +91,7 @@ function piecesOf<K, T>(part: Grouped<K, T>, groups: readonly Group<K, T>[]): Ma
   for (const group of groups) pieces.set(group, []);
   part.groups.forEach((group, index) => {
     const piece = pieces.get(group);
-    // The first `push` would reserve room for 17 items.
+    // Create a one-item array instead of pushing: V8's first `push` would allocate room for 17 items.
     if (piece?.length === 0) pieces.set(group, [part.items[index]!]);
     else piece?.push(part.items[index]!);
   });

@@ -1,6 +1,6 @@
-/** Finds the parts that have read a key. A part counts as often as it was added. The key `undefined` is left out. */
+/** Maps each lookup key to the list chunks that depend on it, with reference counts. The key `undefined` is ignored. */
 export class KeyIndex<P extends object> {
-  /** Most keys are read once, and need no map. */
+  /** Most keys have a single dependent, which is stored directly instead of in a Map. */
   readonly #byKey = new Map<unknown, P | Map<P, number>>();
 
   add(key: unknown, part: P): void {

@@ -12,14 +12,14 @@ import { KeyIndex } from './key-index.ts';
 import { NOWHERE, Parts, type Change, type Part } from './parts.ts';
 import { Reader, type Read } from './reads.ts';
 
-/** Lists of equal length: the items of a chunk, their values, and what was read for each. */
+/** Parallel arrays for one chunk: its items, their computed values, and the dependencies of each. */
 interface Results<T, V> extends Part {
   items: readonly T[];
   values: readonly V[];
   reads: readonly (readonly Read[])[];
 }
 
-/** The items of a part that are replaced or checked. */
+/** The range of a chunk's items whose values must be recomputed or revalidated. */
 interface Edit<T, V> extends Change<T, Results<T, V>> {
   readonly range: Difference<T>;
 }

@@ -6,10 +6,10 @@ export interface Part {
   position: number;
 }
 
-/** The position of a part that is new or has ended. */
+/** The position of a chunk's state before it is inserted or after it is removed. */
 export const NOWHERE = -1;
 
-/** The new items of a part; empty if the part is removed. */
+/** The new items of one chunk; empty if the chunk is removed. */
 export interface Change<T, P> {
   readonly part: P;
   readonly items: readonly T[];
@@ -31,7 +31,7 @@ export class Parts<T, P extends Part, U> {
     return input === this.#input;
   }
 
-  /** Finds the changes for another input. Nothing changes before `commit`. */
+  /** Computes the changes from the previous input to this one. They take effect at `commit`. */
   plan(input: Chunks<T>): { readonly changes: Change<T, P>[]; readonly commit: () => void } {
     const { start, removed, added } = difference(this.#input, input);
     const former = this.all.slice(start, start + removed.length);
@@ -39,7 +39,7 @@ export class Parts<T, P extends Part, U> {
     const indexOf = finder(removed);
     const parts: P[] = [];
     let next = 0;
-    /** Pairs the chunks and the parts that lie between two unchanged chunks. */
+    /** Between two unchanged chunks, match each new chunk with the state of an old one. */
     const pairUpTo = (chunkEnd: number, partEnd: number): void => {
       while (parts.length < chunkEnd) {
         const part = next < partEnd ? former[next++]! : this.#create();

@@ -20,7 +20,7 @@ let active: Reader | undefined;
 /** Records the dependencies of one list's callback, and collects the keys that have changed since. */
 export class Reader {
   readonly sources = new Set<Source<unknown>>();
-  /** Undefined: any key may have changed. */
+  /** The keys that changed since the last update; undefined if any key may have. */
   changed: Set<unknown> | undefined = new Set();
   #reads: Read[] = [];
   #last: readonly Read[] = NONE;
@@ -40,11 +40,11 @@ export class Reader {
     if (this.#reads.at(-1) !== read) this.#reads.push(read);
   }
 
-  /** The reads since the last call. Items with the same reads share one array. */
+  /** Returns the dependencies recorded since the last call. Items with the same dependencies share one array. */
   take(): readonly Read[] {
     if (this.#reads.length === 0) return NONE;
     if (!sameItems(this.#reads, this.#last)) this.#last = this.#reads.slice();
-    // Setting the length would give up the array's memory.
+    // Pop instead of setting `length = 0`, which would make V8 free the array's storage.
     while (this.#reads.length > 0) this.#reads.pop();
     return this.#last;
   }
@@ -65,7 +65,7 @@ export function isSameAnswer(a: unknown, b: unknown): boolean {
 
 /** State that `List` callbacks can depend on. It notifies their readers of changes. */
 export class Source<S> {
-  /** The state, brought up to date. The call is not recorded. */
+  /** Returns the up-to-date state without recording a dependency. */
   readonly current: () => S;
   readonly #readers = new Set<Reader>();
   #last: Read | undefined;

@@ -23,14 +23,14 @@ export function perObject<K extends object, V>(compute: (key: K) => V): (key: K)
   };
 }
 
-/** `before` if it is equal, so that later steps see no change. */
+/** Returns `before` if it deeply equals `value`, so that identity checks downstream see no change. */
 export function orEqual<T>(value: T, before: T | undefined): T {
   return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
 }
 
 /**
- * Returns a function that copies the lists of a template global. A plugin's helper may sort its argument in place, and `toArray`
- * builds the next array from the last one. A copy stays the same array while it equals its list.
+ * Returns a function that makes defensive copies of a template global's arrays. A plugin's helper may sort one in
+ * place, which would corrupt the `List` behind it. A copy is reused while its items are unchanged.
  */
 export function listCopier(): <T extends object>(members: T) => T {
   const copies: Record<string, unknown> = {};

@@ -3,7 +3,7 @@ import { changesIn, splices } from '../../lists/splices.ts';
 import { CRT_LINES, hasDistinctFilters, keyOfLine, sameLine } from '../crt-index.ts';
 import type { Steps } from './steps.ts';
 
-/** Lines whose filters depend on the lines before them. */
+/** Collects the SNI filters of the crt-list lines that follow a given position. */
 class LinesBehind {
   readonly #filters = new Set<string>();
   #count = 0;
@@ -11,13 +11,13 @@ class LinesBehind {
 
   add({ sni }: CrtListLine): void {
     this.#count++;
-    // A line without filters answers for the names in its certificate, which are not known here. Negative filters refer to other
-    // lines.
+    // Assume an overlap if a line has a negative filter, or has no filter and so matches its certificate's unknown
+    // names.
     this.#isUnclear ||= sni.length === 0 || sni.some((filter) => filter.startsWith('!'));
     for (const filter of sni) this.#filters.add(filter.toLowerCase());
   }
 
-  /** Whether the line would have another effect at the end of the list. */
+  /** Whether a line's SNI filters may overlap those of later lines, so that moving it to the end would change its effect. */
   overlaps({ sni }: CrtListLine): boolean {
     if (this.#count === 0) return false;
     if (this.#isUnclear || sni.length === 0) return true;

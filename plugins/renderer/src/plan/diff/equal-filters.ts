@@ -3,10 +3,10 @@ import { hasDistinctFilters } from '../crt-index.ts';
 
 type CrtLists = RenderPlan['crtLists'];
 
-/** The certificate of later lines; null if they have several. */
+/** The certificate that later crt-list lines use for a server name; null if they use several. */
 type Owner = string | null;
 
-/** The later lines of the same list. */
+/** Tracks which certificates the later lines of a crt-list use for each SNI filter. */
 class Behind {
   readonly #byFilter = new Map<string, Owner>();
   /** Certificate of any later line. */
@@ -34,7 +34,7 @@ function joined(owner: Owner | undefined, certificate: string): Owner {
   return owner === undefined || owner === certificate ? certificate : null;
 }
 
-/** Negative filters affect only their own line. The first line answers for all names without another line. */
+/** The names that a crt-list line matches, ignoring negative filters. The first line is also the default for all names. */
 function filtersOf({ sni }: CrtListLine, isFirst: boolean): readonly string[] {
   const names = sni.filter((filter) => !filter.startsWith('!')).map((filter) => filter.toLowerCase());
   return isFirst ? [...names, '*'] : names;
@@ -48,8 +48,8 @@ export interface LineBeforeEqual {
 }
 
 /**
- * Among equal filters the line wins that HAProxy loaded first. Replacing a certificate or CA file loads its lines again, after
- * all others. The other lines would then answer, unlike after a restart.
+ * Finds crt-list lines that take precedence over a later line with the same SNI filter. Updating their certificate or
+ * CA at run time moves them to the end, so the other line would win, unlike after a reload.
  */
 export function linesBeforeEquals(lists: CrtLists): readonly LineBeforeEqual[] {
   return Object.values(lists).flatMap(({ lines }) => {

@@ -85,12 +85,12 @@ function differingEntries(next: MapFile, before: MapFile): Changes<Entry> {
   return changesIn(splices<Entry>(before.entries, next.entries, { keyOf: keyOfRow, same: sameEntry }));
 }
 
-/** Entries are removed late, because requests in flight may have read an entry that refers to them. */
+/** Whether deletions from this map must be deferred, because running requests may hold a reference to its entries. */
 function isReadLater({ layer }: MapFile): boolean {
   return layer === 'leaf' || layer === 'list';
 }
 
-/** Changes each key by itself. The longest matching prefix decides, so longer prefixes are added first and removed last. */
+/** Updates a map entry by entry. The longest matching prefix decides, so longer prefixes are added first and removed last. */
 function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps): void {
   const { layer, match } = next;
   const reason = `map_changed:${map}`;

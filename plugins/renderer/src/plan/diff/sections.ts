@@ -9,7 +9,7 @@ const SECTIONS: Equality<Section> = {
   same: (a, b) => a.kind === b.kind && (a.kind === 'stamp' || (a.digest === b.digest && a.name === b.name)),
 };
 
-/** Key by name and number, because core sections need not have distinct names. */
+/** Indexes sections by name and occurrence, because templates may give several sections the same name. */
 function byName(sections: readonly Section[], kind: Section['kind']): ReadonlyMap<string, Section> {
   const found = new Map<string, Section>();
   for (const section of sections) {
@@ -38,7 +38,7 @@ function sameOrder(next: ReadonlyMap<string, Section>, before: ReadonlyMap<strin
   return [...next.keys()].every((name, index) => name === names[index]);
 }
 
-/** Compares the sections of both plans, except the stamp, which depends on the others. */
+/** Compares the sections of both plans, except the `stamp` section, which is only a digest of the others. */
 export function compareSections(next: RenderPlan, before: RenderPlan, worker: Worker): void {
   const { steps, isLoaded } = worker;
   const changes = changesIn(splices(before.sections, next.sections, SECTIONS));
@@ -76,7 +76,7 @@ function added(name: string, backend: Backend, { steps, isLoaded }: Worker): voi
 
 function removed(name: string, { shape, servers, spareFor }: Backend, { steps }: Worker): void {
   const reason = `backend_removed:${name}`;
-  // No map entry leads to the backend, so it may stay until the next reload.
+  // An unused spare backend gets no traffic, so it may stay in the worker until the next reload.
   if (spareFor === '') return steps.note(reason);
   if (shape === 'static' || !steps.supports('backend.del')) return steps.reload(reason);
   steps.run('backends-gone', reason, {
@@ -98,7 +98,7 @@ function isKept(next: Backend, before: Backend): boolean {
   );
 }
 
-/** Whether a spare backend passed directly from standing in for one backend to another. */
+/** Whether a pre-declared spare backend was reassigned directly from one backend to another. */
 function isHandedOver({ spareFor: next = '' }: Backend, { spareFor: before = '' }: Backend): boolean {
   return next !== before && next !== '' && before !== '';
 }
@@ -111,12 +111,12 @@ function compareBackend(
 ): void {
   if (next === undefined) return before && removed(name, before, worker);
   if (before === undefined) return added(name, next, worker);
-  // Requests for both names would reach the servers of both backends for a moment.
+  // Reassigning a spare backend at run time would briefly send each backend's requests to the other's servers.
   if (isHandedOver(next, before)) {
     return worker.steps.reload(`spare_reused:${name}`);
   }
   const kept = isKept(next, before);
-  // HAProxy allows one backend for each name, and removes the old one only after its connections have ended.
+  // Replacing a backend needs a reload: its name stays taken until the old backend's connections have ended.
   if (!kept) worker.steps.reload(`backend_changed:${name}`);
   compareServers(next, before, { steps: worker.steps, backend: name, kept });
 }

@@ -35,7 +35,7 @@ interface Step {
   readonly rank: number;
   readonly reason: string;
   readonly op: Operation;
-  /** Only used if a reload is necessary anyway. */
+  /** True for an operation that is sent only along with a reload, to take effect while that reload is delayed. */
   readonly stopgap: boolean;
 }
 
@@ -64,23 +64,23 @@ export class Steps {
     this.#known = new Set(pod.ops);
   }
 
-  /** Whether the pod's HAProxy supports the operation. `run` checks the agent. */
+  /** Whether the pod's HAProxy version supports the operation. Support by the agent is checked separately. */
   supports(op: OperationName): boolean {
     const { haproxyVersion } = this.#pod;
     return haproxyVersion !== undefined && isSupportedBy(haproxyVersion, op);
   }
 
-  /** A change that needs a reload. */
+  /** Records a change that needs a reload. */
   reload(reason: string): void {
     this.#reload.add(reason);
   }
 
-  /** A change of files that the worker does not read before its next start. */
+  /** Records a change that only updates files and needs neither an operation nor a reload. */
   note(reason: string): void {
     this.#notes.add(reason);
   }
 
-  /** An operation on the running worker. */
+  /** Records a runtime API operation. */
   run(phase: Phase, reason: string, op: Operation, rank = 0): void {
     this.#steps.push({ phase: phaseNumbers[phase]!, rank, reason, op, stopgap: false });
   }
@@ -127,7 +127,7 @@ export class Steps {
       const isKnown = this.#known.has(op.op);
       if (isKnown && this.supports(op.op)) continue;
       this.reload(reason);
-      // If HAProxy is too old for the operation, the reason for the change is enough.
+      // Report the operation as missing in the agent only if HAProxy itself would support it.
       if (!isKnown && this.supports(op.op)) missing.add(op.op);
     }
     for (const op of missing) this.reload(`op_missing:${op}`);

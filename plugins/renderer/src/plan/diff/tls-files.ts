@@ -54,7 +54,7 @@ export class TlsFiles {
     const reason = `certificate_${changeOf(now, old)}:${path}`;
     const [named, namedBefore] = [names(this.#next, path), names(this.#before, path)];
     if (now === undefined || old === undefined) {
-      // `mentions` handles files that crt-lists name.
+      // Files that a crt-list refers to are handled by `mentions()`.
       if (!(now === undefined ? namedBefore : named)) this.#steps.reload(reason);
     } else if (now.digest === old.digest) {
       return;

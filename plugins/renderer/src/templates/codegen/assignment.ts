@@ -40,7 +40,7 @@ export function assign(
 
 function takenName({ names, macros }: UnitContext, name: string): string | undefined {
   if (name === 'loop') return 'name that {% for %} sets';
-  // A template cannot know the plugins of an installation, so its variables may hide their names.
+  // Variables may shadow names that plugins add, since a template's author cannot know which plugins are installed.
   if (names.ofPlugins?.has(name) === true || YIELDING_NAMES.has(name)) return undefined;
   if (names.globals.has(name)) return 'global';
   if (names.helpers.has(name)) return 'helper';

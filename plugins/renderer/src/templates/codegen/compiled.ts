@@ -22,7 +22,7 @@ export interface Arity {
   readonly functions?: boolean;
 }
 
-/** The part of the expression compiler that compilers of single kinds of expressions use. */
+/** The interface through which the compilers of calls and operators compile their operands. */
 export interface OperandCompiler {
   readonly context: UnitContext;
   value(expression: Expression, scope: Scope): string;

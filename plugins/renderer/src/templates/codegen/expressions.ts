@@ -32,7 +32,7 @@ export class ExpressionCompiler implements OperandCompiler {
     this.context = context;
   }
 
-  /** The code of a value. Text made by templates is not a value, so it is refused here. */
+  /** Compiles an expression that must yield plain data. The already escaped output of a macro or `set` block is refused. */
   value(expression: Expression, scope: Scope): string {
     const { code, type } = this.compile(expression, scope);
     if (!isText(type)) return code;
@@ -283,7 +283,7 @@ export class ExpressionCompiler implements OperandCompiler {
   }
 }
 
-/** New values take memory. Their size is counted here and checked at the next step. */
+/** Wraps code so that the size of the value it creates counts towards the render's step limit. */
 function paid(cost: number, code: string): string {
   return `(rt.steps += ${cost}, ${code})`;
 }

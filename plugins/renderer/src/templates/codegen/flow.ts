@@ -6,7 +6,7 @@ interface Exits {
   readonly continues: TextState[];
 }
 
-/** The text states in which the bodies of loops can begin. Each pass over a unit can add states. */
+/** The escaping states in which each loop body can begin. Compilation is repeated until no pass adds a state. */
 export class Flow {
   readonly #starts = new Map<ForNode, TextState>();
   #exits = new Map<ForNode, Exits>();
@@ -20,7 +20,7 @@ export class Flow {
     return again;
   }
 
-  /** The known state at the beginning of the loop body. */
+  /** The escaping state at the beginning of a loop body, as far as earlier passes have found. */
   enter(node: ForNode, before: TextState, mode: TextMode): TextState {
     this.#exits.set(node, { breaks: [], continues: [] });
     const known = this.#starts.get(node);
@@ -36,7 +36,7 @@ export class Flow {
     return this.#exits.get(node)!;
   }
 
-  /** Adds a state in which the body can begin. */
+  /** Adds an escaping state in which the loop body can begin. */
   repeat(node: ForNode, state: TextState, mode: TextMode): void {
     const known = this.#starts.get(node);
     if (known !== undefined && mode.isSame(known, state)) return;

@@ -28,18 +28,18 @@ interface Unit {
   readonly parameters: IncludeTarget['parameters'];
   /** The macro, whose default values are compiled with its body. */
   readonly macro: Macro | undefined;
-  /** Whether only the render itself calls the unit. */
+  /** True for an entry point, such as the main template, which no other template calls. */
   readonly isRoot: boolean;
   /** Whether no template includes the snippet, so its parameters are unknown. */
   readonly mayBeHanded?: true;
 }
 
-/** Limit of passes over a unit. The merging of states ends earlier, so reaching the limit is a bug. */
+/** Limit of compiler passes over one template. The escaping states converge sooner, so reaching it is a bug. */
 const PASSES = 50;
 
 /**
- * Compiles all units (templates and macros, each for the places it is used in) and joins them to one program. A unit is
- * compiled once for every combination of mode, place, shape and names that are handed to it.
+ * Compiles templates and macros into functions ("units") and links them into one program. A template gets one unit for
+ * each combination of escaping mode, `UnitPlace`, `TextShape` and parameters that it is used with.
  */
 export class Linker implements UnitLinker {
   readonly pool = new Pool();
@@ -69,7 +69,7 @@ export class Linker implements UnitLinker {
     this.#dropped = parts.dropped;
   }
 
-  /** The function of a template that the render itself calls. */
+  /** Compiles an entry point, such as the main template, and returns its function. */
   root(template: Template, mode: TextMode, place: 'main' | 'file'): string {
     const from: UnitSource = { body: template.body, place, shape: 'lines' };
     return this.#unit(`root ${template.source.name}`, {

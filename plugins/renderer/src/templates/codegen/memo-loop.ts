@@ -17,7 +17,7 @@ export function addTurn(id: string, kept: string): string {
 interface Loop {
   /** Suffix of the loop's variables: `l` is the list, `n` its length, `i` the index. */
   readonly id: string;
-  /** Code for the key of the memo without the item. */
+  /** Generated code for the `{% memo %}` block's cache key, without the loop item. */
   readonly key: string;
   readonly site: number;
   readonly isText: boolean;

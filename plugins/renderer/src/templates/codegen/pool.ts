@@ -37,7 +37,7 @@ export class Pool {
     return known === -1 ? this.globals.push(global) - 1 : known;
   }
 
-  /** Returns the provenance of a tag, without objects. */
+  /** Generates code for a tag's provenance: its snippet and line, without Kubernetes objects. */
   provenance(source: TemplateSource, offset: number): string {
     const { line } = source.place(offset);
     const provenance: Provenance = { snippet: source.name, source: source.owner, line, objects: [] };

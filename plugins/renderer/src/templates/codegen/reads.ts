@@ -5,13 +5,13 @@ import type { MemoNode } from '../syntax/nodes.ts';
 
 /** The names that a part of a template reads. */
 export interface Reads {
-  /** Variables from outside of it. */
+  /** Variables that this part of the template reads but does not declare. */
   readonly variables: Set<string>;
   /** Globals with the place of their first use. */
   readonly globals: Map<string, string>;
-  /** Called units by their names in the compiled code. */
+  /** The generated function names of the macros and includes that are called. */
   readonly units: Set<string>;
-  /** Whether a unit calls a helper of a plugin, which may have state. */
+  /** Whether the template calls a plugin's helper, which may have state. */
   callsPlugin?: boolean;
 }
 
@@ -61,7 +61,7 @@ function missingKey(node: MemoNode, name: string): string {
   return `write {% memo ${[...names, name].join(', ')} %}${didYouMean(name, names)}`;
 }
 
-/** A part and all units that it calls, at any depth. */
+/** The reads of a template part and of all macros and includes that it calls, transitively. */
 function withCalled(
   part: Reads,
   units: ReadonlyMap<string, Reads>,
@@ -75,7 +75,7 @@ function withCalled(
   return seen;
 }
 
-/** All globals that are read, also by called units. */
+/** All globals that are read, including through macros and includes. */
 function globalsOf(reads: Reads, units: ReadonlyMap<string, Reads>): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const { globals } of withCalled(reads, units))
@@ -83,7 +83,7 @@ function globalsOf(reads: Reads, units: ReadonlyMap<string, Reads>): ReadonlyMap
   return found;
 }
 
-/** Whether a unit without parameters has the same result in all renders for one fleet. */
+/** Whether a snippet without parameters reads only constants, such as the settings and the HAProxy version. */
 export function isConstant(unit: string, units: ReadonlyMap<string, Reads>): boolean {
   return withCalled(units.get(unit)!, units)
     .values()

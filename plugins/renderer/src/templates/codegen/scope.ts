@@ -1,9 +1,7 @@
 import type { Reads } from './reads.ts';
 import type { TextShape } from '../text/text-mode.ts';
 
-/**
- * The static type of an expression. `path` is a result of `path(…)`; a shape is text made by templates, which is already escaped.
- */
+/** The static type of an expression: plain data, a result of `path(…)`, or already escaped template output (`TextShape`). */
 export type StaticType = 'value' | 'path' | TextShape;
 
 export function isText(type: StaticType): type is TextShape {
@@ -38,7 +36,7 @@ export class Scope {
     return outer;
   }
 
-  /** The variable is declared outside of the memo around this block. */
+  /** Whether the variable is declared outside of the enclosing `{% memo %}` block. */
   isBeyondMemo(name: string): boolean {
     if (this.#variables.has(name)) return false;
     if (this.#memo !== undefined) return this.#parent?.find(name) !== undefined;

@@ -14,7 +14,7 @@ export function checkOutput(site: number): string {
   return `if (o.length > ${limits.output}) rt.checkOutput(o.length, ${site});`;
 }
 
-/** Compiles text and outputs, and tracks the state of the text. Each unit and captured body has its own writer. */
+/** Compiles literal text and `{{ }}` outputs, and tracks the escaping state. One for each template, macro and `set` block. */
 export class TextWriter {
   state: TextState;
   readonly #context: UnitContext;

@@ -18,8 +18,8 @@ export interface Macro {
 }
 
 /**
- * The place of a unit's text. `main`: between sections, so the unit may only declare. `body`: in a section or backend. `file`: a
- * separate file.
+ * Where a template's output goes. `main`: between sections, where only declarations are allowed. `body`: into a section
+ * or backend. `file`: into a separate file.
  */
 export type UnitPlace = 'main' | 'body' | 'file';
 
@@ -29,7 +29,7 @@ export interface IncludeTarget {
   readonly parameters: readonly { readonly name: string; readonly type: StaticType }[];
 }
 
-/** The part of the linker that units use. */
+/** The linker functions that are needed while compiling one template or macro. */
 export interface UnitLinker {
   /** The compiled function of a macro for this mode. */
   macroUnit(macro: Macro, mode: TextMode): { readonly js: string; readonly shape: TextShape };
@@ -42,7 +42,7 @@ export interface UnitLinker {
   ): readonly string[];
 }
 
-/** Shared state of the parts that compile one unit. */
+/** The state shared while compiling one template or macro (a "unit"). */
 export class UnitContext {
   readonly source: TemplateSource;
   readonly config: MergedConfig;
@@ -50,11 +50,11 @@ export class UnitContext {
   readonly macros: ReadonlyMap<string, Macro>;
   readonly mode: TextMode;
   readonly pool: Pool;
-  /** No template includes this one, so an unknown name may be a parameter of a later include. */
+  /** True if no template includes this snippet, so an unknown name may be a parameter that an include would pass. */
   readonly mayBeHanded: boolean;
   readonly #linker: UnitLinker;
   readonly #problems: Problems;
-  /** Reads of the unit, followed by reads of the open memo bodies, outermost first. */
+  /** The names that the template reads, then those of each open `{% memo %}` block, outermost first. */
   readonly #reads: Reads[] = [noReads()];
   readonly memos: MemoBody[] = [];
   #counter = 0;
@@ -99,7 +99,7 @@ export class UnitContext {
     for (const { globals } of this.#reads) if (!globals.has(name)) globals.set(name, where);
   }
 
-  /** The code for a helper. */
+  /** Generates the code that refers to a helper function. */
   helper(helper: KnownHelper): string {
     if (this.names.ofPlugins?.has(helper.name) !== false) this.reads.callsPlugin = true;
     return this.pool.helper(helper);

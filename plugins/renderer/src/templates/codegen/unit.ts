@@ -27,8 +27,8 @@ export interface UnitSource {
 }
 
 /**
- * Compiles a template or a macro in one pass. The text state at the beginning of a loop body depends on the state at its end. So
- * the caller repeats the pass with the same `flow` until no state is new.
+ * Compiles a template or a macro in one pass. The escaping state at the beginning of a loop body depends on the state
+ * at its end. So the caller repeats the pass with the same `flow` until no state is new.
  */
 export class UnitCompiler {
   readonly #context: UnitContext;
@@ -163,7 +163,7 @@ export class UnitCompiler {
     if (this.#writer !== undefined) this.#writer.state = state;
   }
 
-  /** Merges the text states of all branches that reach the end of a block. */
+  /** Merges the escaping states of all branches that reach the end of a block. */
   #join(node: { readonly start: number }, states: readonly TextState[]): void {
     if (this.#writer === undefined) return;
     let [joined] = states;
@@ -298,7 +298,7 @@ let ${binding}; ${body} }`;
       .join('\n');
   }
 
-  /** The text of a memo consists of whole lines, so that it does not depend on the text before it. */
+  /** Compiles a `{% memo %}` block. It must output whole lines, so that its escaping does not depend on the preceding text. */
   #memo(node: MemoNode, scope: Scope, use?: (kept: string) => string): string {
     const keyCode = this.#memoKey(node.keys, scope);
     const [known, key, begun] = [0, 1, 2].map(() => this.#context.variable());

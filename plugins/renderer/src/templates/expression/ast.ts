@@ -9,7 +9,7 @@ export type BinaryOperator =
   '+' | '-' | '*' | '/' | '%' | '**' | '<' | '<=' | '>' | '>=' | '===' | '!==' | 'in';
 export type LogicalOperator = '&&' | '||' | '??';
 
-/** Checked expressions. Templates can contain no others. */
+/** The syntax tree of the expressions that templates support. */
 export type Expression = Span &
   (
     | { readonly kind: 'literal'; readonly value: string | number | boolean | null | undefined }

@@ -13,7 +13,7 @@ export interface LintProblem extends Problem {
 }
 
 /**
- * Finds what is valid and probably wrong. It reads the templates, so it covers all branches and needs no objects.
+ * Finds likely mistakes in valid templates. The analysis is static, so it covers all branches and needs no objects.
  *
  * @param skipped Libraries whose own problems are not reported.
  * @throws Refused for errors of syntax
@@ -38,7 +38,7 @@ export function lintTemplates(
       source: source.owner,
       ...source.problem(offset, message),
     }));
-  // A snippet may be a part of several sections.
+  // Deduplicate, because a snippet may be included in several sections.
   return [...Map.groupBy(problems, ({ rule, where }) => `${rule} ${where}`).values()].map(
     ([first]) => first!,
   );

@@ -10,7 +10,7 @@ export interface RequestRule extends Spot {
   readonly action: string;
   /** The rest of the line, with its tags. */
   readonly rest: string;
-  /** For each `if` and `for` around the line, the body that holds it. */
+  /** For each enclosing `if` and `for`, the branch that contains the line. */
   readonly branches: ReadonlyMap<Node, Body>;
 }
 

@@ -5,7 +5,7 @@ const PROTECTING: ReadonlySet<string> = new Set(['auth', 'deny', 'reject', 'sile
 /** Actions that serve a request and end the rules of their section. */
 const FINAL: ReadonlySet<string> = new Set(['allow', 'redirect', 'return', 'use-service']);
 
-/** Rules of one section that are meant to refuse requests and cannot, because of their place. */
+/** Finds access rules in a section that are ineffective because of their position. */
 export function misplacedRules(
   rules: readonly RequestRule[],
   isOwn: (spot: Spot) => boolean,
@@ -34,14 +34,14 @@ function variableSetBy({ action, rest }: RequestRule): string | undefined {
   return action.startsWith('set-var') ? /^\(([\w.]+)/.exec(rest)?.[1] : undefined;
 }
 
-/** Whether requests leave at one rule that a later one was probably meant for. */
+/** Whether the rule at `from` ends rule processing for requests that the rule at `to` was probably meant to check. */
 function skips(rules: readonly RequestRule[], from: number, to: number): boolean {
   const [exit, rule] = [rules[from]!, rules[to]!];
   const branches = [...exit.branches];
   if (branches.some(([tag, body]) => (rule.branches.get(tag) ?? body) !== body)) return false;
   const isCertain = !/\s(?:if|unless)\s/.test(exit.rest) && branches.every(([tag]) => rule.branches.has(tag));
   if (isCertain || exit.action !== 'allow') return isCertain;
-  // An unbroken list of "allow" and "deny" in one snippet states exceptions on purpose.
+  // Consecutive "allow" and "deny" rules in one snippet are a deliberate list of exceptions, so do not report them.
   return rules
     .slice(from, to)
     .some((other) => other.source !== rule.source || !(other.action === 'allow' || protects(other)));

@@ -1,7 +1,7 @@
 import type { TemplateHelper } from '@haptic/core/contract';
 import { parseSignature } from './helper.ts';
 
-/** Helpers that the compiler handles itself, because they need the render, the place of the call, or their argument at load. */
+/** Helpers built into the compiler, because they need the render's state, the call's position, or an argument at compile time. */
 export interface EffectHelper extends Omit<TemplateHelper, 'call'> {
   readonly name: 'fail' | 'warn' | 'path' | 'matches';
   readonly compiled: true;

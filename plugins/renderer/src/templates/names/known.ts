@@ -5,7 +5,7 @@ import type { EffectHelper } from './effects.ts';
 export interface KnownGlobal {
   readonly name: string;
   readonly doc: string;
-  /** Known names, as `a` or `a.b`. If a name has members, the list of its members is complete. */
+  /** The known member paths, as `a` or `a.b`. If any member of `a` is listed, all of them are. */
   members(config: MergedConfig): readonly MemberDoc[];
   build(input: GlobalInput, current: RenderPlan | undefined): unknown;
 }

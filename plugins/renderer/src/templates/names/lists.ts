@@ -2,7 +2,7 @@ import type { TemplateHelper } from '@haptic/core/contract';
 import { asFunction, asList, asNumber, asObject, asText } from './arguments.ts';
 import { helper } from './helper.ts';
 
-/** Lists are limited to this length anyway. */
+/** Maximum length of a `range`, equal to the general limit for lists. */
 const LONGEST_RANGE = 1_000_000;
 
 function keyOf(value: unknown): string | number {

@@ -5,8 +5,8 @@ import { helper } from './helper.ts';
 const haproxyTerm = /^\d+(?:us|ms|[smhd])$/;
 
 /**
- * A duration as HAProxy reads it. A number without a unit is milliseconds to HAProxy, but 30 or 3600 almost always means seconds:
- * only whole and half seconds such as 1500 and 5000 are taken.
+ * A duration as HAProxy reads it. A number without a unit is milliseconds to HAProxy, but 30 or 3600 almost always
+ * means seconds: only multiples of 500, such as 1500 and 5000, are accepted.
  */
 function haproxyTime(value: unknown): string {
   const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
@@ -20,7 +20,7 @@ function haproxyTime(value: unknown): string {
   return haproxyTerm.test(value as string) ? (value as string) : `${ms}ms`;
 }
 
-/** Whole megabytes, in which HAProxy counts its memory limits; a number without a unit is already one. */
+/** Converts a size to whole megabytes, the unit of HAProxy's memory limits. A plain number already means megabytes. */
 function megabytes(value: unknown): number {
   const bytes = parseSize(/^\d+$/.test(String(value)) ? `${String(value)}m` : value);
   const count = bytes / 1024 ** 2;

@@ -19,7 +19,7 @@ import { textHelpers, versionHelpers } from './texts.ts';
 export interface NameDoc {
   readonly kind: 'global' | 'helper';
   readonly name: string;
-  /** `name(a, b?) → type`; of a global its name. */
+  /** For a helper `name(a, b?) → type`; for a global just its name. */
   readonly signature: string;
   readonly doc: string;
   readonly members: readonly MemberDoc[];
@@ -62,7 +62,7 @@ export function createNames(sha256: Sha256): NameRegistry {
   return names;
 }
 
-/** False for the names of another template engine. */
+/** Whether this is the shipped template engine's registry rather than that of a replacement engine. */
 export function isNameRegistry(names: TemplateNames): names is NameRegistry {
   return names instanceof Names;
 }

@@ -36,7 +36,7 @@ function yaml(value: unknown): string {
     defaultKeyType: 'PLAIN',
     // Keys such as "on" need quotes, or Kubernetes reads them as true.
     version: '1.1',
-    // A list that appears twice is written twice.
+    // Write repeated values out instead of using YAML anchors.
     aliasDuplicateObjects: false,
   }).trimEnd();
 }

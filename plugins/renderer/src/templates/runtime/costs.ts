@@ -1,4 +1,4 @@
-/** Costs of expressions in steps, by the memory that they may take: about four bytes for each step. */
+/** How many steps of the render's budget a value costs. One step stands for about four bytes of memory. */
 export const costs = {
   /** Fixed cost of a text, besides its characters. */
   text: 8,

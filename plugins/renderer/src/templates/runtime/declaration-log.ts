@@ -4,18 +4,18 @@ import { limits } from './limits.ts';
 import { SiteError } from './site-error.ts';
 import type { StepCounter } from './step-counter.ts';
 
-/** Fixed cost of a declaration in characters of output and in steps, besides its text. */
+/** Overhead that each declaration adds to the render's output and step limits, besides its text. */
 const DECLARATION = 64;
 const DECLARATION_STEPS = 16;
 
-/** A point in a render. */
+/** A checkpoint in the declaration log, used to capture what a part of a template declares. */
 export interface Mark {
   readonly runs: number;
   readonly written: number;
   readonly steps: number;
 }
 
-/** The result of a part of a render. Reusing it costs as much as running that part, so that limits do not depend on memos. */
+/** The cached result of a part of a render. Reuse is charged like running it, so that limits do not depend on caching. */
 export interface Kept {
   readonly text: string;
   readonly runs: readonly Run[];
@@ -53,7 +53,7 @@ export class DeclarationLog {
     else if (items.length > 1) this.#addRuns(lists.map((name) => ({ list: name, items })));
   }
 
-  /** Counts declarations whose texts have this length together. */
+  /** Charges declarations, whose texts total `length` characters, to the render's limits. */
   count(length: number, site: number, declarations = 1): void {
     this.#charge(DECLARATION_STEPS * declarations, length + DECLARATION * declarations, site);
   }
@@ -80,7 +80,7 @@ export class DeclarationLog {
     };
   }
 
-  /** Replaces all declarations after the mark. The replacement must cost at least as much. */
+  /** Replaces all declarations since the checkpoint. `kept` must count at least as much towards the limits as they did. */
   replace({ runs, written, steps }: Mark, kept: Kept, site: number): void {
     this.runs.length = runs;
     this.#written = written;

@@ -154,7 +154,7 @@ export class Declarations {
     this.#log.add('events', event);
   }
 
-  /** `files.put(kind, name, text)`: its path. */
+  /** Implements `files.put(kind, name, text)`. Returns the file's path. */
   put(kind: unknown, name: unknown, content: unknown, provenance: Provenance, site: number): string {
     if (kind !== 'file' && kind !== 'ca' && kind !== 'ticket-keys')
       throw new SiteError(site, 'files.put makes files of kind "file", "ca" or "ticket-keys"');

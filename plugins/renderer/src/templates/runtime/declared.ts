@@ -3,9 +3,9 @@ import type { CrtLineDeclaration, EntryDeclaration, RenderOutput } from '../outp
 
 export type ListName = Exclude<keyof RenderOutput, 'requests'>;
 
-/** Consecutive declarations for a list of the output. A reused run is not copied, however long it is. */
+/** A batch of consecutive declarations for one list of the render output. Cached batches are reused without copying. */
 export interface Run {
-  /** Entries and lines of crt-lists are declared twice: in the list of all, and in that of their file. */
+  /** The target list. Map entries and crt-list lines go into two: the overall list and that of their file. */
   readonly list: ListName | `entries ${string}` | `crtLines ${string}`;
   readonly items: readonly unknown[];
 }
@@ -18,7 +18,7 @@ function byList(runs: readonly Run[]): ReadonlyMap<Run['list'], readonly Run[]> 
   return Map.groupBy(runs, ({ list }) => list);
 }
 
-/** The same declarations with one run for each list. */
+/** Merges the batches of declarations into one for each output list. */
 export function merged(runs: readonly Run[]): readonly Run[] {
   return Array.from(byList(runs), ([list, parts]) => ({ list, items: itemsOf(parts) }));
 }
@@ -58,7 +58,7 @@ export function outputOf(
   return Object.defineProperties(output, { ...LAZY, [RUNS]: { value: lists } }) as RenderOutput;
 }
 
-/** Undefined for the output of another template engine. */
+/** The declarations grouped by file; undefined if another template engine produced the output. */
 function byFile({ [RUNS]: lists }: WithRuns, prefix: string): Map<string, readonly never[]> | undefined {
   if (lists === undefined) return undefined;
   const files = new Map<string, readonly never[]>();

@@ -10,7 +10,7 @@ import { kindOf, text } from './values.ts';
 
 /** The result of an `{% entries %}` tag. */
 export interface EntryList {
-  /** The list itself, if neither it nor its items can change. */
+  /** The input array if it and its items are frozen, so that an identity check shows that nothing changed. */
   readonly frozen?: unknown;
   /** `MUTABLE` stands for an item that is not frozen, which is read again in each render. */
   readonly items: readonly unknown[];
@@ -47,7 +47,7 @@ export class EntryTag {
     this.#log.addToFile('entries', this.#map, [this.#checked(key, value, provenance)]);
   }
 
-  /** Reads only the items that the known list lacks. */
+  /** Declares a list of map entries. Only items that are not in the previous result `known` are validated. */
   all(list: unknown, provenance: Provenance, known = NO_ENTRIES): EntryList {
     if (!Array.isArray(list)) {
       throw new SiteError(

@@ -80,7 +80,7 @@ export function percent(value: string): string {
   return value.replaceAll('%', '%%');
 }
 
-/** For places where it is unknown whether HAProxy reads a log-format. */
+/** Refuses a value with `%`. Used where it is unknown whether HAProxy parses the argument as a log-format. */
 export function noPercent(value: string, site: number): string {
   if (!value.includes('%')) return value;
   throw new SiteError(

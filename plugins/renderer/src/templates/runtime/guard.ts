@@ -4,7 +4,7 @@ import { shown } from './escape.ts';
 import type { StepCounter } from './step-counter.ts';
 import { SiteError } from './site-error.ts';
 
-/** Words that a value must not become, as bits. */
+/** Bit flags for the kinds of HAProxy syntax that an interpolated value must not turn into. */
 export const guards = {
   /** A word that begins another section, or a condition of the configuration itself (`.if`). */
   section: 1,
@@ -18,7 +18,7 @@ export const guards = {
   keyword: 16,
   /** An address that names a file. Checked for single values only. */
   address: 32,
-  /** A word after a `!` of the template. */
+  /** A word that follows a literal `!` in the template. */
   negated: 64,
 } as const;
 
@@ -53,7 +53,7 @@ export function guard(value: string, bits: number, site: number): string {
 /** Checks the last word of `output`, which consists of values and template text. @throws SiteError */
 export function guardWord(output: string, bits: number, rt: StepCounter, site: number): void {
   const line = output.slice(output.lastIndexOf('\n') + 1);
-  // The engine copies a concatenated text when its end is read, so the length is charged.
+  // Charge for the output's length too: V8 flattens a concatenated string when its end is read.
   rt.charge(line.length + (output.length >> 8), site);
   const { word } = readText(LINE_START, line, { mistake: () => undefined, wordEnds: () => undefined });
   const why = word.exact ? refusal(word.text, bits) : undefined;

@@ -21,7 +21,7 @@ import { kindOf } from './values.ts';
 function matches(pattern: RE2JS, value: unknown, rt: Runtime, site: number): boolean {
   if (typeof value !== 'string')
     throw new SiteError(site, `"matches" looks at a text, not at ${kindOf(value)}`);
-  // The matcher may visit each character in every state of the pattern.
+  // Charge the worst case of RE2: the text's length times the pattern's size.
   rt.charge(1 + ((value.length * pattern.programSize()) >> 4), site);
   return pattern.matcher(value).find();
 }

@@ -50,7 +50,7 @@ export function mapEntryRefusal(
   const why = keyRefusal(key) ?? valueRefusal(value) ?? typeRefusal(map.value, value);
   if (why !== undefined) return why;
   const length = key.length + value.length + 1;
-  // At most three bytes a UTF-16 unit.
+  // Fast path: a UTF-16 code unit takes at most three bytes in UTF-8.
   if (length * 3 <= LONGEST_LINE || byteLength(key) + byteLength(value) + 1 <= LONGEST_LINE) return undefined;
   return `the entry is longer than ${LONGEST_LINE} bytes, more than HAProxy reads as one line`;
 }

@@ -12,7 +12,7 @@ function noMember(object: unknown, key: string, site: number): undefined {
   return undefined;
 }
 
-/** `object.key`: own members only, functions are no values. @throws SiteError where there is no object. */
+/** Evaluates `object.key`. Only own properties that are not functions are visible. @throws SiteError if there is no object. */
 export function get(object: unknown, key: string, site: number): unknown {
   if (typeof object === 'object' && object !== null) {
     if (!Object.hasOwn(object, key)) return noMember(object, key, site);

@@ -34,12 +34,12 @@ const NO_RESULTS: LoopResults = { items: [], turns: [], chunks: [], all: sum([])
 
 const NEGATIVE_ZERO = Symbol('-0');
 
-/** A `Map` treats 0 and -0 as equal. */
+/** Converts a value to a cache key that tells 0 from -0, which a `Map` treats as equal. */
 export function asKey(value: unknown): unknown {
   return Object.is(value, -0) ? NEGATIVE_ZERO : value;
 }
 
-/** A loop whose whole body is a memo of its item. The body runs for the `missing` items, and the others are not visited. */
+/** Runs a loop whose whole body is a `{% memo %}` keyed by the item. Only uncached items (`missing`) are executed. */
 export class MemoLoop {
   readonly missing: readonly unknown[];
   readonly #known: LoopResults;

@@ -3,10 +3,10 @@ import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
 import type { EntryList } from './entries.ts';
 import { asKey, MemoLoop, type LoopResults } from './memo-loop.ts';
 
-/** Identifies a result: its tag and the values of its keys. */
+/** The cache key of a `{% memo %}` block: the tag and the values of its keys. */
 export type MemoKey = readonly unknown[];
 
-/** Results by keys: a tree of maps, one level a key. */
+/** A cache with composite keys, stored as nested maps with one level for each key. */
 class Results<V> {
   readonly #root = new Map<unknown, unknown>();
 
@@ -61,12 +61,12 @@ export class Memo {
     this.#log = log;
   }
 
-  /** The objects of the section around the tag are part of the key, because declarations name them. */
+  /** Builds a cache key. It includes the enclosing section's Kubernetes objects, because cached declarations refer to them. */
   key(tag: unknown, values: readonly unknown[], objects: readonly ObjectRef[]): MemoKey {
     return [tag, objects.length, ...objects, ...values.map(asKey)];
   }
 
-  /** Returns a known result and repeats its declarations. */
+  /** Returns a cached result, if any, and replays its declarations. */
   find(key: MemoKey, site: number): Kept | undefined {
     let kept = this.results.bodies.get(key);
     if (kept === undefined) {
@@ -84,7 +84,7 @@ export class Memo {
     return kept;
   }
 
-  /** A loop that runs several times in a render is remembered for its first list. The items of other lists are looked up one by one. */
+  /** Starts a memoised loop. If it runs several times in a render, only the first run is diffed against the previous render. */
   loop(key: MemoKey, list: readonly unknown[]): MemoLoop {
     const isFirst = this.results.loops.get(key) === undefined;
     return new MemoLoop(list, this.#log, isFirst ? this.#before?.loops.get(key) : undefined);

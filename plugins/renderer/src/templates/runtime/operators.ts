@@ -3,7 +3,7 @@ import { costs, makingCost } from './costs.ts';
 import type { StepCounter } from './step-counter.ts';
 import { bounded, boundedList, kindOf, text } from './values.ts';
 
-/** Operators of expressions. The last argument is the site for error messages; `rt` counts the size of results. */
+/** Operators of expressions. The last argument is the template position for error messages; `rt` counts the size of results. */
 
 function numbers(operator: string, a: unknown, b: unknown, site: number): void {
   if (typeof a === 'number' && typeof b === 'number') return;

@@ -35,7 +35,7 @@ export interface RuntimeOptions {
   readonly globals: readonly KnownGlobal[];
   /** Memos of the previous render. */
   readonly memo: MemoResults | undefined;
-  /** `snippet:line:column` of a site. */
+  /** Formats a template position, given by its index, as `snippet:line:column`. */
   readonly where: (site: number) => string;
 }
 
@@ -90,7 +90,7 @@ export class Runtime implements StepCounter {
 
   charge(size: number, site: number): void {
     this.steps += size;
-    // The render pauses at the next loop turn or call instead.
+    // If a pause is due, defer it to the next loop iteration or call.
     if (this.steps >= this.check && this.tick(site)) this.check = this.steps;
   }
 
@@ -208,9 +208,9 @@ interface Asked {
   readonly site: number;
 }
 
-/** Gives a render access to contents and records its requests. */
+/** Gives a render access to fetched URL bodies and records which URLs it asks for. */
 class ContentRequests implements ContentReader {
-  /** Site of the running expression. */
+  /** Index of the template position of the running expression. */
   site = 0;
   readonly #contents: Contents;
   readonly #where: (site: number) => string;

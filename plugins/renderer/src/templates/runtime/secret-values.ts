@@ -7,7 +7,7 @@ const SHORTEST_QUOTE = 4;
 const SHORTEST_WORD = 6;
 const HIDDEN = '"[secret]"';
 const QUOTED = /"(?:[^"\\]|\\.)*"/g;
-/** The placeholder for the expression. Text of templates is not secret. */
+/** Stands for the expression's source text in a message. It is not redacted, since templates are not secret. */
 const EXPRESSION = '"{}"';
 
 function secretsOf(view: StoreView): readonly KubeObject[] {

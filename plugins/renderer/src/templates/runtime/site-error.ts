@@ -1,4 +1,4 @@
-/** An error at a site of a template. `{}` in the message stands for the text of the expression. Becomes a `RenderError`. */
+/** An error at a position in a template. `{}` in the message stands for the text of the expression. Becomes a `RenderError`. */
 export class SiteError extends Error {
   override readonly name = 'SiteError';
   readonly site: number;
@@ -9,7 +9,7 @@ export class SiteError extends Error {
   }
 }
 
-/** A template refuses data by `fail`. */
+/** Thrown when a template rejects its input by calling `fail`. */
 export class RuleError extends SiteError {}
 
 /** The deadline passed while the expression or tag of `site` ran. Becomes a `RenderTimeout`. */

@@ -57,7 +57,7 @@ export function grow(length: number, value: string): number {
   return length < 0 ? value.length : length + value.length;
 }
 
-/** The state after text made by templates, which may contain complete words. */
+/** Updates the length of the current word after macro output was inserted, which may contain several words. */
 export function lastWord(length: number, text: string): number {
   const end = Math.max(text.lastIndexOf(' '), text.lastIndexOf('\t'), text.lastIndexOf('\n'));
   if (end === -1) return grow(length, text);
@@ -84,6 +84,6 @@ export function raw(value: unknown, alone: boolean, site: number): string {
   if (isOpen || (end.quote === 'comment' && !alone)) {
     throw new SiteError(site, '"{}" ends inside quotes, a comment or an escape');
   }
-  // The output writes the line end of a text that is alone on its line.
+  // Drop a trailing newline if the `{{ }}` is alone on its line, since the generated code adds one.
   return alone && result.endsWith('\n') ? result.slice(0, -1) : result;
 }

@@ -13,7 +13,7 @@ export type Token =
       readonly inner: { readonly start: number; readonly end: number };
       /** Whether nothing else is on its lines. Set by `settleLines`. */
       alone?: boolean;
-      /** For an output alone on its line: the output writes the line end. */
+      /** True for a `{{ }}` that is alone on its line and emits the line's newline itself. */
       lineEnd?: boolean;
     };
 

@@ -68,7 +68,7 @@ function settle(text: string, whole: Line): void {
   const [only] = spoken;
   if (spoken.length !== 1 || only?.kind !== 'output') return;
   only.alone = true;
-  // Keeps the indentation. The output writes the line end.
+  // Keep the indentation, but remove the newline: the `{{ }}` emits it.
   for (const part of line.parts) {
     if (part.start < only.end) continue;
     only.lineEnd ||= text[part.end - 1] === '\n';

@@ -5,7 +5,7 @@ export interface Name extends Span {
   readonly name: string;
 }
 
-/** A text literal of a tag, known at load. */
+/** A string literal in a tag, known at compile time. */
 export interface Quoted extends Span {
   readonly value: string;
 }
@@ -24,7 +24,7 @@ export interface OutputNode extends Span {
   readonly expression: Expression;
   /** Whether nothing else is on its line. */
   readonly alone: boolean;
-  /** Whether the output writes the line end. */
+  /** Whether this `{{ }}` emits the newline that ends its line. */
   readonly lineEnd: boolean;
 }
 
@@ -67,7 +67,7 @@ export interface Branch extends Span {
 
 export interface ForNode extends Tag {
   readonly kind: 'for';
-  /** One name, or key and value. */
+  /** The loop variables: one for the item, or two for key and value. */
   readonly names: readonly Name[];
   readonly list: Expression;
   readonly body: Body;

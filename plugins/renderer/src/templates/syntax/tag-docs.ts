@@ -1,6 +1,9 @@
 import type { TagName } from './tags.ts';
 
-/** The type makes a tag without documentation an error. The lexer reads `verbatim`. */
+/**
+ * The documentation of each tag; the type ensures that none is missing. `verbatim` is listed apart because the lexer
+ * handles it.
+ */
 export const tagDocs: Readonly<Record<TagName | 'verbatim', readonly [signature: string, doc: string]>> = {
   if: ['{% if a %} … {% elif b %} … {% else %} … {% endif %}', 'The first branch whose condition holds.'],
   for: [

@@ -1,10 +1,10 @@
 import { directives, families, fileKeywords, type Argument, type Directive } from './directives.ts';
 
-/** One word, or `many`: an unknown number of unknown words. */
+/** What is known at compile time about a word of a HAProxy line. `many` stands for any number of unknown words. */
 export interface Word {
   /** The known beginning of the word, decoded. */
   readonly text: string;
-  /** Nothing follows `text`. */
+  /** True if `text` is the whole word. */
   readonly exact: boolean;
   readonly many?: true;
   /** Whether the next word may be the name of a file. */
@@ -21,7 +21,7 @@ export interface ArgumentRole {
    * Values that HAProxy would read as part of a condition: `}` in an anonymous ACL, elsewhere also `or`, `!x` and similar words.
    */
   readonly operator: 'none' | 'brace' | 'any';
-  /** A value may be a keyword here, and what comes after it the name of a file. */
+  /** True if an interpolated value here could be a keyword that makes the next word a file name. */
   readonly keyword: boolean;
 }
 
@@ -92,7 +92,7 @@ export function roleOf(words: readonly Word[]): ArgumentRole {
   return { ...safe, operator: isRule ? 'any' : 'none', ...byKeyword(directive, rest) };
 }
 
-/** Arguments after the positional ones: each keyword takes its own. */
+/** The role of a word after the positional arguments, where each keyword is followed by its own arguments. */
 function byKeyword(
   directive: Directive,
   rest: readonly Word[],
@@ -101,7 +101,7 @@ function byKeyword(
   let at = directive.positional.length;
   while (at < rest.length) {
     const keyword = exact(rest[at]);
-    // A value may be the keyword, so the meaning of the next word is unknown.
+    // An interpolated value could be any keyword, so the role of the next word is unknown.
     if (keyword === undefined && hasKeywords) return unsure;
     if (isMany(rest[at])) return { ...unsure, kind: 'plain' };
     const args = directive.keywords[keyword ?? ''] ?? [];

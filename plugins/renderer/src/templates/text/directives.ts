@@ -1,7 +1,8 @@
 /**
  * The kinds of arguments of HAProxy's directives, for escaping. test/templates compares them with HAProxy. `format`: a
- * log-format, in which `%` begins an expression. `file`: the name of a file that HAProxy opens. `address`: an address to listen
- * on or connect to; `unix@…` and `/…` name files. `unknown`: not probed; a value with `%` needs a filter in the template.
+ * log-format, in which `%` begins an expression. `file`: the name of a file that HAProxy opens. `address`: an address
+ * to listen on or connect to; `unix@…` and `/…` name files. `unknown`: not tested against HAProxy; a value with `%`
+ * needs a filter in the template.
  */
 export type Argument = 'plain' | 'format' | 'file' | 'address' | 'unknown';
 
@@ -92,7 +93,7 @@ const tcpChecks: Readonly<Record<string, Directive>> = {
   'set-var-fmt': FORMAT,
 };
 
-/** Number of words before the action, for directives whose action is not the second word. */
+/** Directives that take an action, such as `http-request`, with their actions and the number of words before the action. */
 export const families: Readonly<
   Record<
     string,
@@ -168,7 +169,7 @@ export const directives: Readonly<Record<string, Directive>> = {
   chroot: FILE,
   pidfile: FILE,
   command: FILE,
-  // Log profiles and filters have not been probed.
+  // The arguments of log profiles and filters have not been tested against HAProxy.
   on: positional('unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown'),
   filter: positional('unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'unknown'),
 };
@@ -185,7 +186,7 @@ export const fileKeywords: ReadonlySet<string> = new Set(
  */
 export const fileArgument = /(?:map(?:_[a-z]+)*|-acl)\([^,)]*$|jwt_[a-z_]+\([^)]*$/;
 
-/** Matches the beginning of an argument of a converter or action whose name is a value. */
+/** Matches the start of an argument of a converter or action whose name is interpolated, and so unknown. */
 export const namedByValue = /^[\w-]*\([^)]*$/;
 
 /** Whether a word may be followed by the name of a file: a keyword, or a directive that takes one anywhere. */

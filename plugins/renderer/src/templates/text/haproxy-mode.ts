@@ -22,7 +22,7 @@ import {
 } from './word-state.ts';
 import { guards, operators } from '../runtime/guard.ts';
 
-/** The mode for HAProxy's configuration. Every value stays one word or part of one word. */
+/** The escaping mode for haproxy.cfg. An interpolated value never spans more than one word. */
 export const haproxyMode: TextMode = {
   name: 'haproxy',
   start: (shape) => (shape === 'lines' ? LINE_START : SOMEWHERE),
@@ -33,7 +33,7 @@ export const haproxyMode: TextMode = {
       mistake: ({ at, message }) => report.problem(message, at),
       wordEnds(ended, at) {
         if (guardsAtEnd(ended) !== 0) {
-          // The guard checks the written text.
+          // Flush the literal text first, because the runtime check reads the word from the output.
           code += append(text.slice(written, at));
           written = at;
         }
@@ -58,14 +58,14 @@ export const haproxyMode: TextMode = {
   },
 };
 
-/** A word that consists only of values must not be empty, because HAProxy would skip it. */
+/** Generates the check that a fully interpolated word is not empty, since HAProxy would skip it and shift the arguments. */
 function endOfWord(state: WordState): string {
   const guards = guardsAtEnd(state);
   const check = guards === 0 ? '' : `guardWord(o, ${guards}, rt, s);`;
   return check + (state.word.literal ? 'w = -1;' : 'w = endWord(w, s);');
 }
 
-/** Text within a line must end outside of quotes, as it began. */
+/** Why a template's output may not end in this state, e.g. inside open quotes. */
 function endRefusal({ quote, pending, word }: WordState, shape: TextShape): string | undefined {
   if (quote === 'double' || quote === 'single') return `the text ends inside ${quote} quotes`;
   if (shape === 'lines') return undefined;
@@ -119,7 +119,7 @@ function print(state: WordState, value: PrintedValue, report: TextReport) {
 /** An address that is the name of a file. */
 const socketPath = /(?:^|,)(?:\/|(?:unix|uxst|uxdg|uxseq)@)/;
 
-/** Steps that do not change letters, digits and `. : / _ -`, nor blanks in quotes. */
+/** Escaping functions that leave letters, digits, `. : / _ -` and quoted blanks unchanged, so that the fast path may skip them. */
 const ignoresHarmless: ReadonlySet<string> = new Set(['percent', 'noPercent']);
 
 function printRaw(state: WordState, value: PrintedValue, report: TextReport) {
@@ -136,7 +136,7 @@ function quoting({ quote }: WordState, filters: ReadonlySet<EscapeFilter>): stri
   return quote === 'double' ? 'double' : 'single';
 }
 
-/** Steps applied to a value before the word is escaped, in order. */
+/** The checks and conversions to apply to an interpolated value before it is escaped, in order. */
 function checks({ word }: WordState, role: ArgumentRole, filters: ReadonlySet<EscapeFilter>) {
   const steps: { name: string; hasSite: boolean }[] = [];
   const step = (name: string, hasSite = false) => steps.push({ name, hasSite });
@@ -195,7 +195,7 @@ function expressionRefusal({ word }: WordState, role: ArgumentRole, filters: Rea
   return undefined;
 }
 
-/** The `guards` for a word that consists of values, by its meaning for HAProxy. */
+/** The injection checks (`guards` flags) for an interpolated word, by its role in the HAProxy directive. */
 function guardsOfRole({ kind, dash, operator, keyword }: ArgumentRole): number {
   return (
     (kind === 'first' ? guards.section : 0) +
@@ -205,13 +205,13 @@ function guardsOfRole({ kind, dash, operator, keyword }: ArgumentRole): number {
   );
 }
 
-/** The guards for a single value at the beginning of a word. */
+/** The injection checks for a value that is interpolated at the beginning of a word. */
 function guardsOf({ word }: WordState, role: ArgumentRole, isPath: boolean): number {
   const address = role.kind === 'address' && !isPath ? guards.address : 0;
   return address + (word.literal ? 0 : guardsOfRole(role));
 }
 
-/** The guards for a word of several parts. Together the parts may form a word that none of them is. */
+/** The injection checks for a word built from several parts, which may be harmless alone but form a keyword together. */
 function guardsAtEnd({ word, words }: WordState): number {
   if (!word.mixed) return 0;
   const all = guardsOfRole(roleOf(words));

@@ -1,14 +1,14 @@
-/** The state of a text. Only its mode knows the content. */
+/** The escaping state at a point in the output, such as "inside quotes". Opaque outside its `TextMode`. */
 export type TextState = object;
 
-/** The shape of text made by templates, which is already escaped. `lines` consists of whole lines. */
+/** Whether the already escaped output of a macro or `set` block is whole lines or a part of a line. */
 export type TextShape = 'lines' | 'inline';
 
 /** The last filters of an output, which say how a value is written. */
 export type EscapeFilter = 'arg' | 'word' | 'fmt' | 'expr' | 'q' | 'raw';
 
 export interface PrintedValue {
-  /** JavaScript of the value. */
+  /** The generated JavaScript that computes the value. */
   readonly code: string;
   /** Whether the value is a path from `path(…)` or a similar function. */
   readonly isPath: boolean;
@@ -17,7 +17,7 @@ export interface PrintedValue {
   readonly filters: ReadonlySet<EscapeFilter>;
   /** Whether nothing else is on its line. */
   readonly alone: boolean;
-  /** A line end is written behind it. */
+  /** Whether a newline is written after the value. */
   readonly lineEnd: boolean;
   readonly site: number;
 }
@@ -33,23 +33,23 @@ export interface Printed {
   readonly state: TextState;
 }
 
-/** How values are written into one kind of text. */
+/** The escaping rules for one output format, such as haproxy.cfg or YAML. */
 export interface TextMode {
   readonly name: 'haproxy' | 'plain' | 'pem' | 'yaml';
   start(shape: TextShape): TextState;
-  /** Reads the template's own text, and writes it. */
+  /** Compiles literal template text and advances the escaping state over it. */
   read(state: TextState, text: string, report: TextReport): Printed;
   print(state: TextState, value: PrintedValue, report: TextReport): Printed;
-  /** Called for made text within a line. The returned code runs after the text was written; `x` holds the text. */
+  /** Called where macro output is inserted within a line. The returned code runs afterwards, with that output in `x`. */
   insert(state: TextState, report: TextReport): Printed;
   /** Merges two states; undefined if a value would need different escaping in each. */
   merge(a: TextState, b: TextState): TextState | undefined;
   isSame(a: TextState, b: TextState): boolean;
-  /** The text ends here. */
+  /** Called at the end of the output, to check the final escaping state. */
   end(state: TextState, shape: TextShape, report: TextReport): string;
 }
 
-/** The code that writes text, which is always a JSON string. */
+/** Generates code that appends literal text to the output. The text is embedded as a JSON string, never as code. */
 export function append(text: string): string {
   return text === '' ? '' : `o += ${JSON.stringify(text)};`;
 }

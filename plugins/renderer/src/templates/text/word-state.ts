@@ -10,7 +10,7 @@ export interface WordState {
   /** Complete words of this line. */
   readonly words: readonly Word[];
   readonly word: OpenWord;
-  /** The end of the text, if no value may follow it: a backslash, a dollar and similar characters. */
+  /** A trailing character, such as `\` or `$`, after which no value may be interpolated. */
   readonly pending: Pending;
 }
 
@@ -21,11 +21,11 @@ export interface OpenWord {
   readonly begun: 'no' | 'yes' | 'maybe';
   readonly text: string;
   readonly exact: boolean;
-  /** Whether the word may contain a value. */
+  /** Whether the word may contain an interpolated value. */
   readonly valued: boolean;
-  /** Whether the word may contain a value and other text. */
+  /** Whether the word may combine an interpolated value with other text. */
   readonly mixed: boolean;
-  /** Whether the word before may be followed by the name of a file, in one of the merged branches. */
+  /** Whether, in any template branch, the previous word is a keyword that takes a file name. */
   readonly file: boolean;
   /** Whether the word certainly contains text of the template. */
   readonly literal: boolean;
@@ -34,7 +34,7 @@ export interface OpenWord {
   readonly nesting: Nesting;
 }
 
-/** Parentheses of sample expressions and quotes inside them (level 2), and `%[ … ]`. */
+/** Nesting within a word: the parentheses of a sample expression, quotes inside them, and `%[ … ]`. */
 export interface Nesting {
   readonly parens: number;
   readonly quote: '' | '"' | "'";
@@ -59,7 +59,7 @@ const MANY_WORDS: Word = { text: '', exact: false, many: true };
 
 /** At the beginning of a line. */
 export const LINE_START: WordState = { quote: 'bare', words: [], word: noWord, pending: '' };
-/** An unknown place on a line, outside of quotes: the start state of text that is printed elsewhere. */
+/** The start state for inline macro output: at an unknown position on a line, outside of quotes. */
 export const SOMEWHERE: WordState = {
   quote: 'bare',
   words: [MANY_WORDS],
@@ -67,10 +67,10 @@ export const SOMEWHERE: WordState = {
   pending: '',
 };
 
-/** Limit of the known text of a word. It is longer than all keywords. */
+/** How many characters of a word are tracked; more than the longest keyword. */
 const KEPT = 200;
 
-/** HAProxy reads no more words of a line. */
+/** HAProxy's limit of words on one configuration line. */
 const MOST_WORDS = 64;
 
 /** An odd number of "%" at the end. */
@@ -122,7 +122,7 @@ function withChar(word: OpenWord, char: string, words: readonly Word[]): OpenWor
 function endWord(state: WordState): WordState {
   const { word, words } = state;
   if (word.begun === 'no') return state;
-  // Deeper nesting is refused anyway.
+  // Stop tracking words beyond HAProxy's limit for a line.
   if (words.length > MOST_WORDS) return { ...state, word: noWord };
   const kind = word.begun === 'maybe' ? MANY_WORDS : { text: word.text, exact: word.exact };
   const ended: Word = word.file ? { ...kind, file: true } : kind;
@@ -135,7 +135,7 @@ export function afterValue(state: WordState): WordState {
   return { ...state, word: { ...state.word, begun: 'yes', exact: false, valued: true, mixed, tail: '' } };
 }
 
-/** The state after made text within a line: any number of words, outside of quotes. */
+/** The state after macro output was inserted within a line: any number of words, outside of quotes. */
 export function afterText(state: WordState): WordState {
   return {
     ...state,
@@ -197,7 +197,7 @@ function append(state: WordState, char: string, pending: Pending = ''): WordStat
   return { ...state, pending, word: withChar(state.word, char, state.words) };
 }
 
-/** Quotes begin a word and add nothing to it. */
+/** Opens or closes a quote. A quote character starts a word but is not part of its text. */
 function turn(state: WordState, quote: Quote): WordState {
   const { word } = state;
   return { ...state, quote, pending: '', word: { ...word, begun: word.begun === 'no' ? 'yes' : word.begun } };
@@ -240,7 +240,7 @@ function escaped(state: WordState, char: string): WordState {
 /** A lone "%" or a `%alias` that a value would continue. */
 export const openPercent = /(?:^|[^%])(?:%%)*%(?:[-+]*[a-zA-Z]*|\{[^}]*\}?[a-zA-Z]*)$/;
 
-/** Ranks states by the number of meanings that a following value could have. */
+/** Counts the ways in which a value after this text could be misread, e.g. as a log-format alias or a file name. */
 function dangersOf(tail: string): number {
   return [openPercent, fileArgument, namedByValue].filter((danger) => danger.test(tail)).length;
 }
@@ -285,7 +285,7 @@ function mergeLists(a: readonly Word[], b: readonly Word[]): readonly Word[] {
       ? a.slice(common).map((word, i) => mergeWord(word, b[common + i]!))
       : [mergeWord(a.at(-1) ?? MANY_WORDS, b.at(-1) ?? MANY_WORDS, true)];
   const merged = [...a.slice(0, common), ...rest];
-  // Merges repeated `many` words, because otherwise the states of a loop would grow without end.
+  // Collapse consecutive "any number of words" entries, so that the states of a loop converge.
   const isRepeated = (word: Word, before: Word | undefined): boolean =>
     word.many === true && before?.many === true && (word.file !== true || before.file === true);
   return merged.filter((word, i) => !isRepeated(word, merged[i - 1]));

@@ -15,7 +15,7 @@ interface YamlState {
   readonly escaped: boolean;
 }
 
-/** Limit of the kept end of a line. It is longer than all indicators. */
+/** How many trailing characters of a line are tracked; enough to recognise any YAML indicator. */
 const KEPT = 100;
 
 const lineStart: YamlState = {
@@ -75,7 +75,7 @@ function step(state: YamlState, char: string, report: TextReport, at: number): Y
   return afterScalar(next, char, isBlank, report, at);
 }
 
-/** Where a scalar may begin. */
+/** Advances the state by one character at a position where a YAML scalar may begin. */
 function afterStart(next: YamlState, char: string, isBlank: boolean): YamlState {
   const known = { ...next, block: isBlank ? next.block : undefined };
   if (isBlank || '[{,'.includes(char)) return known;
