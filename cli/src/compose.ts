@@ -19,7 +19,7 @@ export interface Composition {
 export async function compose({ preset, hostConfig, builtIn = [], log }: Composition): Promise<Controller> {
   const where = hostConfig === undefined ? { folder: process.cwd() } : { file: resolve(hostConfig) };
   const plugins = withOwnGateway(await enabledPlugins(preset, await readHostConfig(where)));
-  // Configs for a cluster are also validated and rendered without its plugins, so their keys must be known.
+  // Accept the config keys of cluster-only plugins, so that a cluster's config can also be rendered and validated locally.
   const foreignKeys = ownedKeys(clusterPreset({}, {}));
   return await startController({ plugins: [...plugins, ...builtIn], log, foreignKeys });
 }

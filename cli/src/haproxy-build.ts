@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
-/** What a HAProxy can do besides HTTP/1 and HTTP/2. Builds of the same version differ in it. */
+/** The optional features of a HAProxy binary, which differ between builds of the same version. */
 export interface HaproxyBuild {
   readonly version: string;
   readonly features: Readonly<Record<'lua' | 'tls' | 'http3' | 'prometheus', boolean>>;

@@ -28,7 +28,7 @@ import { packageVersion } from './version.ts';
 
 type Entries = readonly PresetEntry<Hooks>[];
 
-/** Loaded after the state store, where it keeps accepted contents. */
+/** The plugin for `http.fetch`. Loaded after the state store, in which it persists fetched bodies. */
 const contents: PresetEntry<Hooks> = { use: '@haptic/http-store', plugin: httpStore };
 
 /** A free port of the loopback interface. The log names it. */
@@ -87,7 +87,7 @@ function common(
 ): Entries {
   const adoptClasses = dialects.flatMap((name) => [name, name === 'ingress-nginx' ? 'nginx' : 'haproxy']);
   return [
-    // Before the plugins that add names for templates.
+    // The renderer must precede the plugins that register template helpers and globals.
     { use: '@haptic/renderer', plugin: renderer },
     { use: '@haptic/routing', plugin: routing },
     {
@@ -109,7 +109,7 @@ function common(
   ];
 }
 
-/** A config with `libraryRefs` chooses its libraries itself. `required` refuses one that would leave a dialect out. */
+/** Options that enable these annotation libraries. `required` rejects a config whose own `libraryRefs` omit one of them. */
 function libraryOptions(dialects: readonly string[] = [], settings: object = {}): Record<string, unknown> {
   const required = dialects.length === 0 ? {} : { annotations: { required: dialects } };
   return { libraries: librariesWith(dialects), settings: mergeJson(settings as JsonObject, required) };
@@ -157,14 +157,14 @@ export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset
     plugins: [
       measuring({}),
       { use: '@haptic/kube-connection', plugin: kubeConnection, options: connection },
-      // Before the Lease and the state, which are named after the config.
+      // Must precede the leader and state plugins, whose Lease and Secret are named after the config.
       { use: '@haptic/source-crd', plugin: sourceCrd, options: config },
       { use: '@haptic/leader', plugin: leader },
       { use: '@haptic/state-kube', plugin: stateKube },
-      // Disabled by default. Before the plugins that read its files.
+      // Disabled by default. Must precede the plugins that read the certificate files that it writes.
       { use: '@haptic/certificates', plugin: certificates, enabled: false },
       { use: '@haptic/pod-discovery', plugin: podDiscovery },
-      // Before the plugins that register kinds with it, such as Ingress, to get addresses into their status.
+      // Must precede the plugins, such as `ingress`, that register with it to get addresses into their objects' status.
       { use: '@haptic/publish', plugin: publish },
       ...common(judge, false),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'discover' } },
@@ -206,7 +206,7 @@ export function localPreset(judge: JudgeChoice, choice: FolderChoice): Preset<Ho
         plugin: deployAgent,
         options: { mode: 'local', spawn: ownCommand(), ...haproxy },
       },
-      // After the agent, which knows whether there is a permanent folder.
+      // Must follow `deploy-agent`, which provides the persistent folder if there is one.
       { use: '@haptic/state-file', plugin: stateFile },
       contents,
       ...answering(onFreePort),

@@ -19,7 +19,7 @@ export const shippedLibraries: readonly string[] = [
 /** Other controllers whose annotations have a library, which is off by default. */
 export const DIALECTS: readonly string[] = ['ingress-nginx', 'haproxy-ingress', 'haproxytech'];
 
-/** The shipped libraries, and those of these dialects. */
+/** The shipped libraries, plus the annotation libraries for these ingress controllers. */
 export function librariesWith(dialects: readonly string[]): readonly string[] {
   return [...shippedLibraries, ...[...new Set(dialects)].map((name) => pathOf(`annotations-${name}`))];
 }

@@ -7,8 +7,9 @@ interface Memory {
 }
 
 /**
- * One agent runs beside each HAProxy, so memory matters more than speed: no compiled code and little garbage. Large messages
- * arrive in pieces of 64 KiB. These are mapped one by one, because in the heap they would leave holes that are never returned.
+ * One agent runs beside each HAProxy, so memory matters more than speed: no compiled code and little garbage. Large
+ * messages arrive in pieces of 64 KiB. malloc is told to mmap each of these, because in the heap they would leave holes
+ * that are never returned.
  */
 const AGENT: Memory = {
   flags: ['--lite-mode', '--max-semi-space-size=1', '--expose-gc'],
@@ -19,8 +20,8 @@ const AGENT: Memory = {
 const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=96'];
 
 /**
- * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds garbage. The fixed
- * threshold returns large buffers and the compiler's work space to the system.
+ * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds
+ * garbage. malloc's fixed mmap threshold returns large buffers and the compiler's work space to the system.
  */
 const CONTROLLER: Memory = {
   flags: ['--max-semi-space-size=8', ...OLD_GENERATION],
@@ -39,7 +40,7 @@ export function missingFlags(
   { execArgv, nodeOptions }: { readonly execArgv: readonly string[]; readonly nodeOptions: string },
 ): readonly string[] {
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
-  // Node.js parses TypeScript with WebAssembly, which needs compiled code.
+  // Skip `--lite-mode` when running from source: it disables WebAssembly, which Node.js needs to strip types.
   if (main.endsWith('.ts')) given.add('--lite-mode');
   // An operator's heap size disables our heap flags, because NODE_OPTIONS cannot override them directly.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
@@ -57,7 +58,7 @@ function nameOf(flag: string): string {
  */
 export function becomeSmall(main: string, args: readonly string[]): void {
   const [command] = args;
-  // Renders keep small buffers for long, and each would hold its whole pool of 64 KiB.
+  // Disable Buffer pooling: each small, long-lived buffer of a render would pin a whole 64 KiB pool.
   if (command === 'run') Buffer.poolSize = 0;
   const flags = missingFlags(command, main, {
     execArgv: process.execArgv,

@@ -87,7 +87,8 @@ export class KubeApi {
     try {
       return await forwardedConnection(`${this.server}${path}?ports=${port}`, credentials, deadline.signal);
     } catch (error) {
-      // A WebSocket hides why it was refused. Plain requests meet the same refusal, or 400 where they are allowed.
+      // A failed WebSocket handshake hides the reason. Repeat it as plain HTTP to get the error; a 400 means that
+      // access is allowed.
       for (const method of ['GET', 'POST'] as const) {
         await this.json({ method, path }).catch((refusal: unknown) => {
           if (!isApiError(refusal, 400)) throw refusal;

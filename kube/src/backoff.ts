@@ -5,7 +5,7 @@ export interface BackoffOptions {
   /** Milliseconds. */
   readonly first: number;
   readonly most: number;
-  /** 0 ≤ x < 1. */
+  /** Returns a random number in [0, 1), for jitter. */
   readonly random: () => number;
 }
 

@@ -9,7 +9,7 @@ export interface KubeConnection {
   readonly api: KubeApi;
   /** Namespace of the installation: of its configuration, its Lease and its pods. */
   readonly namespace: string;
-  /** Kinds that the server serves, updated from the start on. Before `known` resolves, a missing kind may only be unknown. */
+  /** The kinds that the API server serves, kept up to date. Incomplete until `discovery.known` resolves. */
   readonly discovery: Discovery;
   /** Calls the listener when the served kinds change. Returns a function that removes it. */
   onKindsChanged(listener: () => void): () => void;

@@ -41,7 +41,7 @@ export interface DiscoveryOptions {
   readonly log: Log;
   /** Interval of `follow` in milliseconds. An unchanged answer is a 304 without a body. */
   readonly interval?: number;
-  /** 0 ≤ x < 1. */
+  /** Returns a random number in [0, 1), for jitter. */
   readonly random?: () => number;
 }
 
@@ -138,7 +138,7 @@ export class Discovery {
     }
   }
 
-  /** Single failures are normal and only logged for debugging. The first refresh is different: nothing starts without it. */
+  /** Logs a failed refresh. Isolated failures go to the debug log, except at start-up, which waits for discovery. */
   #report(error: unknown, failures: number, wait: number): void {
     const { log } = this.#options;
     const figures = { failures, waitMs: Math.round(wait) };

@@ -64,7 +64,7 @@ export async function createObject(
 ): Promise<KubeObject> {
   const { namespace } = object.metadata;
   const path = collectionPath(resource, resource.namespaced ? namespace : undefined);
-  // Custom resources need both fields; for other kinds the server takes them from the path.
+  // Custom resources need `apiVersion` and `kind` in the body; for built-in kinds the server infers them.
   const { apiVersion, kind } = resource;
   return asObject(
     await api.json({ ...options, method: 'POST', path, body: { apiVersion, kind, ...object } }),

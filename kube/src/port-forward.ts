@@ -13,7 +13,7 @@ export function forwardedConnection(
   { headers, dispatcher }: Credentials,
   signal: AbortSignal,
 ): Promise<Duplex> {
-  // The option `headers` would join repeated ones, such as the groups of an impersonated user.
+  // Add headers in an interceptor: the `headers` option would merge repeated ones, such as `Impersonate-Group`.
   const authenticated = dispatcher.compose(
     (dispatch) => (request, handler) =>
       dispatch({ ...request, headers: { ...(request.headers as object), ...headers } }, handler),

@@ -10,22 +10,22 @@ export function refusalOf(error: unknown): ApiError | undefined {
   return answer?.code === 403 && !endsItsNamespace(answer) ? answer : undefined;
 }
 
-/** Only the message tells this refusal from that of a missing right. */
+/** Whether a 403 is due to a terminating namespace. Only its message distinguishes it from an RBAC error. */
 export function endsItsNamespace(error: unknown): boolean {
   return isApiError(error, 403) && error.message.includes('is being terminated');
 }
 
-/** What a user can do about a refusal, to be added to its message. Quotas and admission plugins answer 403 too, in their own words. */
+/** Advice to append to a 401 or 403 error. Quotas and admission plugins also answer 403, so the message is checked. */
 export function remedyOf({ code, message }: ApiError, server: string): string {
   if (code === 401) return `; renew the credentials for ${server}`;
   const isMissingRight = code === 403 && /cannot \w+ (?:resource|path) /.test(message);
   return isMissingRight ? `; grant this right on ${server} with a Role or ClusterRole` : '';
 }
 
-/** A missing right mostly causes several refusals, so the first ones suffice. */
+/** How many authorisation errors are shown. One missing permission usually causes several. */
 const MAX_SHOWN = 5;
 
-/** All refusals as one text of bounded length; undefined if there are none. */
+/** Joins authorisation errors into one message of bounded length; undefined if there are none. */
 export function refusalProblem(refusals: readonly string[]): string | undefined {
   const different = [...new Set(refusals)];
   if (different.length === 0) return undefined;

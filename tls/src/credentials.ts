@@ -125,7 +125,7 @@ function privateKey(
   }
 }
 
-/** OpenSSL checks more, such as the size of keys. */
+/** Loads the files into OpenSSL, which finds further problems such as keys that are too short. */
 function tryOut(files: CredentialFiles, texts: CredentialTexts, note: Note): void {
   try {
     const { cert, key, ca } = texts as { cert: string; key: string; ca: string | undefined };

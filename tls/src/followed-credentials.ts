@@ -15,7 +15,7 @@ export interface FollowedOptions {
   readonly clock: Clock;
   /** Time between two reads of the files, milliseconds. */
   readonly interval?: number;
-  /** Called for each new content that is invalid. */
+  /** Called once for each new version of the files that is invalid. */
   readonly refused?: () => void;
 }
 

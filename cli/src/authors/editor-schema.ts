@@ -60,7 +60,7 @@ function specSchema(schema: z.ZodType, name: string): object {
     target: 'draft-7',
     unrepresentable: 'any',
   });
-  // References of recursive types start at the root of the file.
+  // Rewrite the `$ref`s of recursive types, which are relative to the root of the schema file.
   const moved = JSON.parse(
     JSON.stringify(json).replaceAll('"$ref":"#', `"$ref":"#/definitions/${name}`),
   ) as typeof json;

@@ -11,14 +11,14 @@ export interface AuthorFlags {
 
 export interface LoadedTemplates {
   readonly config: MergedConfig;
-  /** With the globals and helpers of all plugins. */
+  /** The names available to templates, including the globals and helpers of all plugins. */
   readonly names: NameRegistry;
 }
 
 /** Merges a configuration without compiling or rendering it. Needs no HAProxy. @throws Refused */
 export async function loadTemplates(flags: AuthorFlags): Promise<LoadedTemplates> {
   using stop = stopSignal();
-  // Problems of the configuration are thrown, so the log would repeat them.
+  // Discard the log: configuration problems are thrown and would otherwise be printed twice.
   const log = createLogger({ destination: { write: () => undefined } });
   const preset = onceOnlyPreset({ haproxyOptional: true }, flags);
   await using controller = await compose({ preset, hostConfig: flags.hostConfig, log });

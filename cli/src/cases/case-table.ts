@@ -1,6 +1,6 @@
 import { Refused, z } from '@haptic/core/contract';
 
-/** The prefix that a case leaves out of its annotations, by controller. */
+/** The annotation prefix of each ingress controller. Test cases omit it. */
 export const PREFIXES = {
   'ingress-nginx': 'nginx.ingress.kubernetes.io/',
   'haproxy-ingress': 'haproxy-ingress.github.io/',

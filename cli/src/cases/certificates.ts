@@ -2,7 +2,7 @@ import { createAuthority, createCertificate } from '@haptic/certificates/issue';
 
 export type KeyPair = Awaited<ReturnType<typeof createAuthority>>;
 
-/** The authority of one run. It signs the certificates of hosts, pods and clients. */
+/** The CA of one test run. It signs the certificates of hosts, pods and clients. */
 export interface Authority {
   readonly cert: string;
   /** The first name is the common name. */

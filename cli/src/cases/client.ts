@@ -13,7 +13,7 @@ export interface Answer {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
   readonly body: string;
-  /** Undefined if HAProxy itself answered. */
+  /** The request as the pod received it; undefined if HAProxy itself answered. */
   readonly arrival: Arrival | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { Arrival } from './pods.ts';
 /** The responses, requests at pods and Events that one request of a case caused. */
 export interface Observation {
   readonly answers: readonly Answer[];
-  /** Requests at all pods since the row began. */
+  /** The requests that all pods received since this test request was sent. */
   readonly arrivals: readonly Arrival[];
   /** Events on the Ingresses of the case. */
   readonly events: readonly string[];

@@ -14,7 +14,7 @@ export async function startNameServer(address: () => string): Promise<Socket> {
     const exists = !query.includes('\x07invalid\0');
     const isAnswered = exists && query.readUInt16BE(end - 4) === A;
     const header = Buffer.from([0x81, exists ? 0x80 : 0x83, 0, 1, 0, Number(isAnswered), 0, 0, 0, 0]);
-    // The name of the question, type A, class IN, one second to live.
+    // The answer record: a pointer to the question's name, type A, class IN, TTL 1 s.
     const record = Buffer.from([0xc0, HEADER_BYTES, 0, A, 0, 1, 0, 0, 0, 1, 0, 4]);
     const answer = isAnswered ? [record, Buffer.from(address().split('.').map(Number))] : [];
     const id = query.subarray(0, 2);

@@ -1,6 +1,6 @@
 import type { CaseRequest, Expectation } from './case-table.ts';
 
-/** An answer of HAPTIC that differs from the other controller's on purpose. */
+/** A response in which HAPTIC deliberately differs from the ingress controller that it emulates. */
 export interface OwnAnswer {
   readonly expect: Expectation;
   /** True if only HAPTIC's answer passes, because that of the other controller is unsafe or hides a mistake. */
@@ -33,7 +33,7 @@ const FORMS: readonly (readonly [RegExp, Reading])[] = [
   ],
 ];
 
-/** Reads the field `ours`. Undefined if it is absent or a sentence of an unknown form. */
+/** Parses a test case's `ours` field, which describes HAPTIC's deliberate difference. Undefined if absent or unrecognised. */
 export function ownAnswer(request: CaseRequest): OwnAnswer | undefined {
   const { ours } = request;
   if (typeof ours !== 'string') return ours && { expect: ours, isRequired: true };

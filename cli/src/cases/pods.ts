@@ -26,7 +26,10 @@ export class Pods implements Disposable {
     this.#certificate = certificate;
   }
 
-  /** Starts the server of a name, unless it runs. The start of the name decides the protocol: `tls-`, `grpc-`, `h2-`. */
+  /**
+   * Starts the mock server with this name if needed, and returns its port. A prefix selects the protocol: `tls-`,
+   * `grpc-`, `h2-`.
+   */
   port(name: string, tls = name.startsWith('tls-')): Promise<number> {
     const key = `${name} ${tls}`;
     if (!this.#ports.has(key)) this.#ports.set(key, this.#listen(this.#server(name, tls)));

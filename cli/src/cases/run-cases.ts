@@ -11,7 +11,7 @@ import { openSite, type Site, type SiteOptions } from './site.ts';
 export interface Row {
   readonly id: string;
   readonly request: string;
-  /** `same` as the other controller, HAPTIC's own answer (`ours`), or neither. */
+  /** `same`: as the emulated controller responds. `ours`: HAPTIC's documented difference. `failed`: neither. */
   readonly outcome: 'same' | 'ours' | 'failed';
   readonly expected: string;
   readonly answer: string;

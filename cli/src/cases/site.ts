@@ -25,7 +25,7 @@ import { Pods } from './pods.ts';
 export interface SiteContent {
   readonly objects: readonly object[];
   readonly settings: JsonObject;
-  /** Dialects whose libraries are on. */
+  /** The ingress controllers whose annotation libraries are enabled. */
   readonly annotations: readonly string[];
 }
 
@@ -34,9 +34,9 @@ export interface SiteOptions {
   readonly haproxy?: string | undefined;
   readonly log: Log;
   readonly signal: AbortSignal;
-  /** Changes what is served, to test a translation of the objects. */
+  /** Transforms the objects before they are served, e.g. to test the output of a migration. */
   readonly translate?: (content: SiteContent, ports: Site['ports']) => Promise<SiteContent>;
-  /** Gets the files before HAProxy does. */
+  /** Called with the rendered files before HAProxy starts on them. */
   readonly onRendered?: (rendered: Rendered, cases: readonly Case[]) => void;
 }
 
@@ -48,7 +48,10 @@ export interface Site extends AsyncDisposable {
   readonly events: Rendered['plan']['events'];
 }
 
-/** @param cases Of one controller, with equal settings. @throws Refused if they do not render or HAProxy does not start */
+/**
+ * Starts HAProxy for test cases that share one emulated controller and the same settings.
+ * @throws Refused if they do not render or HAProxy does not start
+ */
 export async function openSite(cases: readonly Case[], options: SiteOptions): Promise<Site> {
   await using stack = new AsyncDisposableStack();
   const authority = await temporaryAuthority();
@@ -101,7 +104,7 @@ function configOf(settings: JsonObject, namePort: number): object {
       settings,
       templateSnippets: {
         'section-resolvers': { template },
-        // The HAProxy of tests disables servers whose address is not a loopback address.
+        // Use a loopback placeholder address, because the test HAProxy disables all other servers.
         'features-external-address': { template: '127.0.0.1' },
       },
     },
@@ -140,7 +143,7 @@ async function controllerOf(
   return startController({ plugins: [...plugins, ...more], log });
 }
 
-/** A fleet without pods, which tells the renderer where this HAProxy has its socket. */
+/** A stub `Fleet` plugin that only tells the renderer the path of the test HAProxy's socket. */
 function pathsOf({ workerSocket }: ProbeSite): EnabledPlugin<Hooks> {
   const plugin = definePlugin({
     name: 'case-site',

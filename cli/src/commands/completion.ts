@@ -52,7 +52,7 @@ function candidates(command: Command, before: readonly string[], typed: string):
   const nested = command.commands.find((child) => child.name() === before[0]);
   if (nested !== undefined) return candidates(nested, before.slice(1), typed);
   const options = command.createHelp().visibleOptions(command);
-  // Bash makes a word of the `=` in `--output=json`.
+  // Bash splits `--output=json` into three words, so skip the `=`.
   const last = before.findLast((word) => word !== '=') ?? '';
   const open = options.find(({ long, short, required }) => required && [long, short].includes(last));
   if (open !== undefined) return open.argChoices ?? [];

@@ -50,7 +50,7 @@ interface WhyFlags extends TargetFlags {
   readonly listener?: string;
 }
 
-/** All words from `curl` on belong to curl. */
+/** A command that treats all arguments from `curl` onwards as a curl command line, not as its own options. */
 class CommandWithCurl extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
     const at = args.indexOf('curl');

@@ -14,13 +14,13 @@ export const definitionResource: Resource = {
   namespaced: false,
 };
 
-/** The version of the program that applied a definition. */
+/** Annotation on a CRD: the HAPTIC version that applied it. */
 const APPLIED_BY = 'haproxy-haptic.org/version';
 const POLL_MS = 200;
 
 export interface AppliedDefinition {
   readonly name: string;
-  /** `kept`: a newer release has applied it. */
+  /** `kept`: the CRD was left alone because a newer release had applied it. */
   readonly outcome: 'created' | 'updated' | 'unchanged' | 'kept';
   readonly version: string;
 }

@@ -14,7 +14,7 @@ const ENUM: CelRule = {
   message: 'enum lists the values of an annotation of type "enum", and only of one',
 };
 
-/** `_global` holds fixtures and settings of all tests. */
+/** Every validation test needs assertions, except `_global`, which only holds shared fixtures and settings. */
 const TESTS: CelRule = {
   rule: "self.all(name, (name == '_global') != has(self[name].assertions))",
   message: 'every validation test needs assertions, and _global, which all tests share, takes none',

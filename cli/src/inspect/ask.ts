@@ -18,7 +18,7 @@ export function ask<Name extends keyof Questions>(
 ): Promise<Answers[Name]> {
   return withTimeout(flags.timeout, async (signal) => {
     if (flags.resources !== undefined) {
-      // Rendering needs all plugins, which take longer to load than a controller takes to answer.
+      // Imported lazily: loading all plugins takes longer than querying a running controller.
       const { askFolders } = await import('./folders.ts');
       return (await askFolders(name, question, { flags, terminal, signal })) as Answers[Name];
     }

@@ -115,7 +115,7 @@ export async function findControllers(
   const list = async (within: string | undefined): Promise<readonly ControllerPod[]> => {
     const path = `/api/v1/${within ? `namespaces/${encodeURIComponent(within)}/` : ''}pods`;
     try {
-      // From the cache of the API server, which spares etcd a scan of all pods.
+      // List from the API server's cache, which spares etcd a scan of all pods.
       const { items } = (await api.json({
         path,
         query: { labelSelector: SELECTOR, resourceVersion: '0' },

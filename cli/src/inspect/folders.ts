@@ -54,7 +54,7 @@ export function openFolders(
   });
 }
 
-/** A configuration without a listener for TLS gets one, as from `haptic up` and from the chart. */
+/** Loads the configuration, and adds a TLS listener if it has none, as `haptic up` and the chart do. */
 async function configOf({ pipeline }: Controller, { signal }: Run): Promise<ConfigSet> {
   const set = await pipeline.load({ signal, caller: 'validate' });
   const { ssl } = pipeline.merge(set).settings;

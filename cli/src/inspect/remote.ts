@@ -6,7 +6,7 @@ import { json } from 'node:stream/consumers';
 import { Refused, type MergedConfig } from '@haptic/core/contract';
 import { API_PATH, printable } from '@haptic/inspect/client';
 
-/** The answer to the question `status`. */
+/** A controller's response to the `status` query. */
 export interface RemoteStatus {
   readonly isLeader: boolean;
   readonly watches: MergedConfig['watchedResources'];
@@ -51,7 +51,7 @@ export class Remote implements AsyncDisposable {
 async function post(socket: Duplex, path: string, question: object, signal: AbortSignal) {
   const headers = { host: 'localhost', 'content-type': 'application/json' };
   const sent = request({ method: 'POST', path, headers, signal, createConnection: () => socket });
-  // Later errors also end the reading of the body.
+  // Ignore request errors here: they also surface when the response body is read.
   sent.on('error', () => {}).end(JSON.stringify(question));
   const [response] = (await once(sent, 'response')) as [IncomingMessage];
   if (!response.headers['content-type']?.includes('json'))
@@ -59,7 +59,7 @@ async function post(socket: Duplex, path: string, question: object, signal: Abor
   return { status: response.statusCode, body: await json(response) };
 }
 
-/** A controller answers only on its loopback interface. */
+/** A client for the controller at a URL. It must be a loopback URL, since the inspection API answers nowhere else. */
 export function atUrl(text: string): Remote {
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
   if (url?.protocol !== 'http:' || !['localhost', '127.0.0.1', '[::1]'].includes(url.hostname)) {

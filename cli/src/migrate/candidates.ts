@@ -61,7 +61,7 @@ export function candidatesOf(
   return { candidates, skipped };
 }
 
-/** `spec.controller` by the name of the class; that of the default class also by the empty name. */
+/** Maps each IngressClass name to its `spec.controller`. The empty name stands for the default class. */
 function ownersOf(inventory: Inventory): ReadonlyMap<string, string | undefined> {
   const owners = new Map<string, string | undefined>();
   for (const { metadata, spec } of inventory.list('IngressClass')) {

@@ -38,7 +38,7 @@ type Fetch = (kind: Kind, namespace: string, name: string) => Promise<KubeObject
 
 /** The Kubernetes objects of a migration report. Secrets and ConfigMaps of a cluster are fetched only on demand. */
 export class Inventory {
-  /** What could not be read. */
+  /** Notes about objects that could not be read, for the report. */
   readonly gaps = new Set<string>();
   readonly #objects = new Map<string, KubeObject | undefined>();
   readonly #wanted: Parameters<Fetch>[] = [];

@@ -21,7 +21,7 @@ import { respell } from './respell.ts';
 import { controllersOf, sideBySideValues } from './values.ts';
 
 export interface MigrationOptions extends Selection {
-  /** Without folders, the cluster is read. */
+  /** Folders of manifests to read. If absent, the cluster is read. */
   readonly resources?: readonly string[];
   readonly kubeconfig?: string;
   readonly context?: string;
@@ -121,7 +121,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
 /** The shipped plugins with the libraries of all controllers. */
 async function configured(stack: AsyncDisposableStack, options: MigrationOptions, more: JsonObject) {
   const { config: folder, resources, log, signal } = options;
-  // Nothing listens: the render only has to know that there is TLS.
+  // Declare a TLS listener so that the render includes TLS. No port is actually opened.
   const settings = mergeJson(more, {
     annotations: { assume: '' },
     ssl: { listeners: { 'i80-tls': { bind: ':443' } } },

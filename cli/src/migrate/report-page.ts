@@ -43,7 +43,7 @@ const OUTCOMES = {
   same: ['equal', 'same'],
 } as const;
 
-/** One file without scripts, which loads nothing. */
+/** The report as one self-contained HTML file without scripts. */
 export function reportPage(report: Report): string {
   const { ingresses, features, configMaps, requests, skipped, notes, summary, values } = report;
   const title = `Move to ${report.to === 'gateway' ? 'Gateway API' : 'HAPTIC'}`;

@@ -45,7 +45,7 @@ export interface Report {
   readonly configMaps: readonly ObjectReport[];
   readonly skipped: readonly (Named & { readonly reason: string })[];
   readonly requests: readonly Row[];
-  /** Values of the chart for the next step. */
+  /** Suggested Helm values for the next step of the migration. */
   readonly values: object;
   /** What the report could not check. */
   readonly notes: readonly string[];

@@ -11,7 +11,7 @@ export function derivedName(name: string, part: string): string {
   return `${name.slice(0, 240).replace(/\W+$/, '')}-${sha256(`${name}/${part}`).slice(0, 6)}`;
 }
 
-/** The Ingress with the annotations of HAPTIC. It becomes several if annotations of its Services differ. */
+/** Rewrites an Ingress with HAPTIC's annotations. It is split into several if its Services have different annotations. */
 export function respell(
   { object, namespace, name }: Candidate,
   { spellings }: IngressReport,
@@ -50,7 +50,7 @@ function onlyFor(services: readonly string[], { rules, defaultBackend, ...spec }
   const own = (rules ?? []).flatMap(({ host, http }) => {
     const paths = (http?.paths ?? []).filter(({ backend }) => isOwn(backend));
     if (paths.length > 0) return [{ host, http: { paths } }];
-    // The default backend answers for the hosts that its Ingress names.
+    // Keep a rule without paths for this host, because a default backend only serves the hosts that its Ingress lists.
     return isOwn(defaultBackend) &&
       !http?.paths.some(({ path, pathType }) => path === '/' && pathType !== 'Exact')
       ? [{ host }]

@@ -40,7 +40,7 @@ export async function clusterCapabilities(
   };
 }
 
-/** Groups of Kubernetes itself. Other groups below `k8s.io`, such as that of the Gateway API, have one more label. */
+/** Matches built-in API groups. CRD groups under `k8s.io`, such as `gateway.networking.k8s.io`, have one more DNS label. */
 const BUILT_IN = /^(?:v1$|[a-z]+\/|(?:[a-z]+|rbac\.authorization|flowcontrol\.apiserver)\.k8s\.io\/)/;
 
 /** A cluster with the kinds of Kubernetes and those of a folder, which has CustomResourceDefinitions and OpenAPI documents. */
@@ -52,7 +52,7 @@ export async function folderCapabilities(folder: string, kubeVersion: string): P
     const file = join(folder, name);
     for (const object of await readObjects(file)) {
       if (isDefinition(object)) definitions.push(object);
-      // Projects publish their definitions together with other objects.
+      // Skip other kinds: CRD bundles often include further objects.
       else if (object.kind === '') schemas.push(...openApiKinds(object, file));
     }
   }
@@ -77,7 +77,7 @@ async function readObjects(file: string): Promise<readonly KubeObject[]> {
 
 export const isDefinition = ({ kind }: KubeObject): boolean => kind === 'CustomResourceDefinition';
 
-/** The cluster after these definitions were applied. They replace all schemas of their versions. */
+/** The cluster's capabilities after applying these CRDs, which replace all known schemas of their API versions. */
 export function withDefinitions(cluster: Capabilities, definitions: readonly KubeObject[]): Capabilities {
   const kinds = definitions.flatMap(definedKinds);
   const byVersion = Map.groupBy(kinds, ({ apiVersion }) => apiVersion);

@@ -76,7 +76,7 @@ export async function readInstallation(deployment: Workload, lookup: Lookup): Pr
   return { configName, config, libraries: libraries.filter((found) => found !== undefined), host };
 }
 
-/** The config set, assembled as the controller does. @throws Refused; Held if it is incomplete */
+/** The config and its libraries, assembled as the controller does. @throws Refused; Held if a library is missing or outdated */
 export function sourcesOf({ configName, config, libraries }: Installation): readonly ConfigSource[] {
   if (config === undefined) throw new Refused(`there is no HAProxyTemplateConfig "${configName}"`);
   return configSet(config, new Map(libraries.map((library) => [library.metadata.name, library])));

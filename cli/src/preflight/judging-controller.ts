@@ -24,7 +24,7 @@ export interface JudgingOptions {
 }
 
 const HOST_CONFIG = 'haptic.config.yaml';
-/** Where controllers have the files of the host ConfigMap. */
+/** The mount path of the plugin ConfigMap in controller pods. */
 const MOUNT = '/etc/haptic';
 
 /**
@@ -66,7 +66,7 @@ function failsEverywhere(error: unknown, folder: string): boolean {
   return ['PLUGIN_API', 'PLUGIN_OPTIONS', 'PLUGIN_ORDER', 'PLUGIN_SET'].includes(error.code);
 }
 
-/** The plugins of `haptic run`. Of those that elect, listen, deploy or write, only the options are checked. */
+/** The plugins of `haptic run` for a dry run. Those with side effects are not started; only their options are checked. */
 export function judgingPreset(
   sources: readonly ConfigSource[] | undefined,
   { haproxy, haproxyOptional = false, connection }: JudgingOptions,

@@ -48,7 +48,7 @@ const POLL_MS = 250;
 /**
  * Validates an installation as a starting controller does, with fixtures in place of live objects.
  *
- * @throws Refused if it is invalid. Every other error is no verdict.
+ * @throws Refused if it is invalid. Every other error means that validation was inconclusive.
  */
 export async function passLoadGate(installation: Installation, options: GateOptions): Promise<GatePassed> {
   const { cluster, signal } = options;

@@ -105,7 +105,7 @@ async function chartStep(
   return { objects, deployment, installation };
 }
 
-/** Returns the cluster with the definitions that the release brings. */
+/** Checks the release's objects against their schemas. Returns the cluster's capabilities including the release's CRDs. */
 async function schemasStep(
   { report }: Run,
   { objects }: Incoming,
@@ -121,7 +121,7 @@ async function schemasStep(
   return cluster;
 }
 
-/** Returns the version of the judging HAProxy. */
+/** Validates the release's configuration. Returns the version of the HAProxy that checked it. */
 async function configurationStep(
   { report }: Run,
   { installation, deployment }: Incoming,

@@ -5,7 +5,7 @@ type StepName = 'version' | 'cluster' | 'chart' | 'schemas' | 'configuration' | 
 
 interface Step {
   readonly name: StepName;
-  /** `refused`: the release is at fault. `failed`: the step came to no verdict. */
+  /** `refused`: the Helm release is invalid. `failed`: the check itself could not be completed. */
   readonly status: 'passed' | 'refused' | 'failed';
   readonly summary?: string;
   readonly problems?: readonly Problem[];

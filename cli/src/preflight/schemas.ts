@@ -61,7 +61,7 @@ export function definedKinds(
     }));
 }
 
-/** Definitions need not declare these fields of an object. */
+/** Fields that every object may have even if its CRD does not declare them. */
 const IMPLICIT = { apiVersion: {}, kind: {}, metadata: {} };
 
 /** Unknown fields and wrong types, for which the API server would refuse the object in the middle of a release. */

@@ -6,7 +6,7 @@ import type { ControllerPod } from './controller-pods.ts';
 
 const Build = z.object({ version: z.string(), sourceHash: z.string(), haproxyVersion: z.string() });
 
-/** Identifies a program on every architecture, which the digest of an image does not. */
+/** Identifies a HAPTIC build. Unlike an image digest, it is the same on every CPU architecture. */
 export type Build = z.output<typeof Build>;
 
 const LARGEST_ANSWER = 64 * 1024;
@@ -47,7 +47,7 @@ async function fetchBuild(address: NonNullable<ControllerPod['address']>, stop: 
     agent: new Agent(),
     signal: AbortSignal.any([stop, timeout]),
   });
-  // Errors after the head of the answer also end its body.
+  // Ignore request errors here: they also surface when the response body is read.
   request.on('error', () => undefined);
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];

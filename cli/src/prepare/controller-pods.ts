@@ -41,7 +41,7 @@ function ownerOf({ metadata }: KubeObject): string | undefined {
   return ownerReferences.find(({ controller }) => controller)?.uid;
 }
 
-/** The pods that belong to the Deployment by their ReplicaSets. Terminating ones count; ended ones, which an eviction leaves, do not. */
+/** The pods of the Deployment's ReplicaSets. Includes terminating pods, but not finished ones such as evicted pods. */
 export async function controllerPods(
   api: KubeApi,
   deployment: Workload,
@@ -59,7 +59,7 @@ export async function controllerPods(
   return found.flatMap((pod) => {
     const set = sets.find(({ metadata }) => metadata.uid === ownerOf(pod));
     if (set === undefined || ['Failed', 'Succeeded'].includes(pod.status.phase)) return [];
-    // An admission webhook may rewrite the image of the pod itself.
+    // Compare the ReplicaSet's image, because a mutating webhook may rewrite that of the pod.
     return [{ ...describe(pod), isOld: imageOf(set) !== imageOf(deployment) }];
   });
 }

@@ -117,7 +117,7 @@ function awaitedOf(
   const { replicas = 1 } = spec;
   const { observedGeneration, updatedReplicas = 0, availableReplicas = 0 } = status;
   if (observedGeneration !== metadata.generation) return 'Kubernetes to see the change';
-  // The number of available replicas includes old ones, until the status counts none of them.
+  // `availableReplicas` includes old pods, so subtract the replicas that are not updated yet.
   const available = Math.max(0, availableReplicas - ((status.replicas ?? 0) - updatedReplicas));
   if (available < replicas) {
     const reasons = pods.flatMap(({ name, waiting }) => (waiting ? [`; ${name}: ${waiting}`] : []));

@@ -20,7 +20,7 @@ export function readLive(deployment: Workload, { api, signal }: DeploymentOption
   );
 }
 
-/** Why controllers of this program cannot start on the live installation; undefined if they can. @throws Error without a verdict */
+/** Why this version's controllers could not start on the live configuration, if so. @throws Error if the check is inconclusive */
 export async function liveProblem(
   live: Installation,
   { gate, progress, signal }: LiveOptions,

@@ -16,8 +16,8 @@ export interface Preparation {
 }
 
 /**
- * Moves the controllers to the image of the incoming Deployment while they still have their old templates, so that no old controller
- * meets a template that it cannot know.
+ * Moves the controllers to the image of the incoming Deployment while they still have their old templates, so that no
+ * old controller loads templates that need the new version.
  *
  * @throws Error if the release must not be applied
  */
@@ -28,7 +28,7 @@ export async function prepare(incoming: Workload, options: PrepareOptions): Prom
   const deployment = await getDeployment(incoming, options);
   if (deployment === undefined)
     return { outcome: 'first-install', summary: `nothing to prepare: there is no Deployment ${name}` };
-  // An earlier run may have been killed right after its patch.
+  // Release field ownership first, in case an earlier run was killed right after patching the image.
   await releaseFields(deployment, options);
   const hasImage = imageOf(deployment) === container.image;
   if (hasImage && (await isCurrent(deployment, options)))

@@ -30,7 +30,7 @@ export function textReporter(terminal: Terminal): Reporter {
       for (const line of hints(url, routes)) out(line);
     },
     secured: (urls) => out(`${style('good', 'https'.padEnd(COLUMN))} ${listed(urls)}`),
-    // The log has the reason.
+    // A failed apply is not printed here, because the log already reports it.
     applied: (change) => (tookIt(change) ? out(appliedLine(change, terminal)) : undefined),
     refused: (change) => refusedLines(change, terminal).forEach((line) => out(line)),
     held: (held) => heldLines(held, terminal).forEach((line) => out(line)),

@@ -64,8 +64,8 @@ function convert(schema: JsonSchema): Structural {
 }
 
 /**
- * Properties with fixed names, with free names, or both. A structural schema allows only one of them. With both, a fixed name is validated
- * like a free one, without its required fields.
+ * Converts `properties` and `additionalProperties`. A structural schema allows only one of the two, so if both are
+ * present, the named properties are validated like additional ones, without their required fields.
  */
 function members({ properties = {}, additionalProperties, required = [] }: JsonSchema): Structural {
   const known = Object.entries(properties).map(([name, value]) => [name, convert(value)] as const);
@@ -106,7 +106,7 @@ function withoutSafeInteger(keywords: Record<string, unknown>): Record<string, u
   return Object.fromEntries(unbounded);
 }
 
-/** Go's regular expressions have no look-around; zod checks those names when the object is read. */
+/** Omits a pattern with look-around, which Go does not support. zod still checks it when the controller reads the object. */
 function pattern(text: string | undefined): { readonly pattern?: string } {
   return text === undefined || text.includes('(?!') || text.includes('(?=') ? {} : { pattern: text };
 }

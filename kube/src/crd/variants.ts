@@ -35,7 +35,7 @@ export function mergeVariants(variants: readonly Structural[]): Structural {
   };
 }
 
-/** For members that are not objects, only their common part is declared; zod tells them apart when the object is read. */
+/** Merges a union of non-object types into what they have in common. zod checks the rest when the object is read. */
 function mergePlain(variants: readonly Structural[]): Structural {
   const types = new Set(variants.map(({ type }) => type));
   if (types.size === 1 && types.has('string')) return { type: 'string' };

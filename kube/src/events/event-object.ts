@@ -24,7 +24,7 @@ export interface Occurrence {
 export interface Reporter {
   /** `haproxy-haptic.org/controller`. */
   readonly controller: string;
-  /** Unique to this process. */
+  /** The Event's `reportingInstance`, unique to this process. */
   readonly instance: string;
 }
 

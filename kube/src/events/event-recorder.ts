@@ -39,7 +39,7 @@ export interface EventRecorderOptions {
 
 /** Repetitions within this time become one Event with a count. Milliseconds. */
 const SERIES_LENGTH = 600_000;
-/** Shortest time between two updates of such an Event. Milliseconds. */
+/** Minimum interval between two updates of a repeated Event. Milliseconds. */
 const SERIES_PAUSE = 60_000;
 /** Bound for the Events in memory. */
 const MAX_SERIES = 1_000;
@@ -98,7 +98,7 @@ export class EventRecorder {
     } else if (this.#mayBegin(occurrence.regarding)) {
       const series = { occurrence, eventTime: time, lastTime: time, count: 1 };
       const now = clock.now();
-      // An earlier series that could not be written is reported together with this one.
+      // Carry over the callbacks of an earlier, still unwritten series of the same Event.
       const all = known?.settled ?? [];
       if (settled !== undefined) all.push(settled);
       this.#entries.delete(key);
@@ -182,7 +182,7 @@ export class EventRecorder {
       return;
     }
     this.#entries.delete(key);
-    // An Event with a callback is not lost: its caller may record it again.
+    // Count the Event as dropped only if it has no callback, through which its caller could retry.
     if (entry.settled.length === 0) countDropped(this.#options.meter, 'refused');
     this.#logRefusal(eventNamespace(entry.series.occurrence), error);
     for (const tell of entry.settled.splice(0)) tell(false);
@@ -223,7 +223,7 @@ class TokenBucket {
     return true;
   }
 
-  /** A full bucket can be forgotten without effect. */
+  /** Whether the token bucket is full. It then equals a new one and can be evicted. */
   get full(): boolean {
     this.#fill();
     return this.#tokens >= this.#rate.burst;

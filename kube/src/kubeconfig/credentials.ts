@@ -92,12 +92,12 @@ function connectionPool(proxy: URL | undefined, tls: TlsOptions): Dispatcher {
     allowH2: false,
     uri: proxy.href,
     requestTls: tls,
-    // undici speaks TLS with a SOCKS proxy, too, where it gets options for it.
+    // Pass TLS options only for an https proxy: with them, undici would also use TLS to a SOCKS proxy.
     ...(proxy.protocol === 'https:' && { proxyTls: tls }),
   });
 }
 
-/** The file comes first, because its token is renewed there. */
+/** The bearer token. `tokenFile` takes precedence, because rotated tokens are written there. */
 function bearerToken({ token, tokenFile }: User): string | undefined {
   if (tokenFile === undefined) return token;
   try {

@@ -84,7 +84,7 @@ export class ExecPluginRunner {
       plugin.on('exit', (_, signal) => {
         if (signal === null) return;
         reject(new Error(`exec plugin ${command} ended with ${signal}`));
-        // Programs that a script started may live on and keep the output open.
+        // Close the pipe: child processes of the plugin may outlive it and keep it open.
         plugin.stdout.destroy();
       });
       plugin.on('close', (code) => {

@@ -40,7 +40,7 @@ export function loadKubeConfig(options: KubeConfigOptions = {}): KubeConfig {
   const files = options.file === undefined ? defaultFiles(environment) : [options.file];
   const source = options.text === undefined ? files.join(', ') : 'the given text';
   const folder = options.serviceAccount ?? SERVICE_ACCOUNT;
-  // A pod may run with the home folder of another user.
+  // In a pod, tolerate an unreadable ~/.kube/config: the home folder may belong to another user.
   const mayBeClosed = !environment['KUBECONFIG'] && existsSync(join(folder, 'token'));
   const skipped = options.file === undefined ? ['ENOENT', ...(mayBeClosed ? ['EACCES', 'ENOTDIR'] : [])] : [];
   try {
@@ -121,7 +121,7 @@ function listed(entries: ReadonlyMap<string, unknown>): string {
   return [...entries.keys()].join(', ') || 'none';
 }
 
-/** A server without a scheme is one of plain http. */
+/** Normalises the server's URL. Without a scheme, plain http is assumed. */
 function serverUrl(server: string): string {
   const url = new URL(/^https?:\/\//i.test(server) ? server : `http://${server}`);
   // Strips credentials, because logs show this URL.

@@ -6,7 +6,7 @@ import { isUnused, type LeaseRecord } from './lease-record.ts';
 import { LeaseTerm, checkTiming, defaultLeaseTiming, patience, type LeaseTiming } from './term.ts';
 
 export interface ElectorOptions extends LeasePlace {
-  /** Does the work of a term. The hand-over waits for it, so it must end soon after the term's signal aborts. */
+  /** Runs while this process leads. The Lease is released only after it returns, so it must end soon after the signal aborts. */
   readonly lead: (term: LeaseTerm) => void | Promise<void>;
   /** Highest epoch that any reachable agent has seen. Asked before this process takes the Lease. */
   readonly floor?: (signal: AbortSignal) => Promise<number>;
@@ -36,7 +36,7 @@ export class Elector {
   #office: Office | undefined;
   /** Highest epoch reported by an agent; the term's own epoch must exceed it. */
   #outdated = 0;
-  /** Work of an ended term that is still running. */
+  /** The `lead` callback of an ended term, if it is still running. */
   #leftover: Promise<void> | undefined;
   #wake = new AbortController();
   /** Resolves when the term was renewed or has ended, and is then replaced. */
@@ -154,9 +154,10 @@ export class Elector {
   }
 
   /**
-   * Handles a missing Lease, or one that the chart made and nobody has held. In a new installation the first process takes office at once. Otherwise the Lease was deleted and its holder
-   * may still act. A Lease without a holder is created, which the old holder may claim back and which other candidates watch until it
-   * expires. A missing Lease could not be watched: one that is created and deleted between two reads leaves no trace.
+   * Handles a Lease that is missing or was never held. In a new installation the first process leads at once. Otherwise
+   * the Lease was deleted and its holder may still be active. It is then recreated without a holder, so that the old
+   * leader can reclaim it while the others wait for it to expire. Just waiting would be unsafe: a Lease that is created
+   * and deleted between two reads leaves no trace.
    */
   async #found(unused: LeaseRecord | undefined, signal: AbortSignal): Promise<LeaseRecord | undefined> {
     const epoch = await this.#nextEpoch(signal);
@@ -196,7 +197,7 @@ export class Elector {
     const term = new LeaseTerm(epoch, sentAt, timing, clock);
     if (!term.leader) return;
     this.#outdated = 0;
-    // The process was stopped during the write: the term has no work, but the Lease must be handed over.
+    // If the process was stopped while acquiring the Lease, skip `lead` but record the term, so that the Lease is released.
     this.#office = { term, work: signal.aborted ? Promise.resolve() : this.#lead(term) };
     log.info({ lease: name, epoch }, 'this process leads');
   }
@@ -208,7 +209,7 @@ export class Elector {
     } catch (error) {
       if (term.signal.aborted) return;
       this.#options.log.error({ lease: this.#options.name, error }, 'the work of a term failed');
-      // A leader that does not work would block the others, so the term ends.
+      // Give up leadership if `lead` fails, so that another replica can take over.
       if (this.#office?.term === term) this.#endTerm('its work failed');
     }
   }
@@ -217,7 +218,7 @@ export class Elector {
     await this.#renewWith(term.timing, term);
     const timing = this.#timing;
     if (timing === term.timing || !term.leader) return;
-    // The Lease was just renewed, so the term survives a much shorter deadline.
+    // Safe even if the new renew deadline is much shorter, because the Lease was just renewed.
     term.promises(timing);
     await this.#renewWith(timing, term);
   }
@@ -246,8 +247,8 @@ export class Elector {
   }
 
   /**
-   * Whether this process may continue its term with the record. A Lease without a holder still belongs to it: the candidate that created it
-   * waits for the leader to claim it back.
+   * Whether this process still leads. A Lease without a holder counts: another candidate recreated it for the leader to
+   * reclaim.
    */
   #stillOurs({ holder, epoch, released }: LeaseRecord, ours: number): boolean {
     return epoch <= ours && (holder === this.#options.identity || (holder === '' && !released));
@@ -266,7 +267,7 @@ export class Elector {
     this.#tellNews();
   }
 
-  /** This process takes no new term while work of the ended one is running. */
+  /** Waits for the work of an ended term. This process does not acquire the Lease again before that. */
   async #windUp(work: Promise<void>): Promise<void> {
     await work;
     this.#leftover = undefined;

@@ -92,7 +92,7 @@ export class LeaseAccess {
   }
 
   #remember({ version, epoch, duration, deadline }: LeaseRecord): void {
-    // The clock is read after the answer arrived, so the holder wrote the record earlier than this.
+    // Take the time after the response, so that the Lease's age is never overestimated.
     if (this.#seen?.version !== version) this.#seen = { version, at: this.#place.clock.now() };
     this.#highestEpoch = Math.max(this.#highestEpoch, epoch);
     this.#longest = {

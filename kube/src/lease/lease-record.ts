@@ -11,10 +11,10 @@ export const leaseResource: Resource = {
 };
 
 const EPOCH = 'haproxy-haptic.org/epoch';
-/** Epoch of the term that its holder handed over. A Lease whose holder was blanked by hand lacks it: that holder may still act. */
+/** Annotation with the epoch of a cleanly released term. Absent if the holder was cleared by hand and so may still be active. */
 const RELEASED = 'haproxy-haptic.org/released-epoch';
 
-/** When the holder ends its term without a renewal, in milliseconds. Earlier than the Lease expires. */
+/** Annotation with the holder's renew deadline in milliseconds, which is shorter than the Lease's duration. */
 const DEADLINE = 'haproxy-haptic.org/renew-deadline-ms';
 
 const LeaseFields = z.looseObject({

@@ -84,7 +84,7 @@ export class LeaseTerm {
     return this.left > 0;
   }
 
-  /** A renewal with another timing was sent. Until its answer arrives, the earlier of both deadlines counts. */
+  /** Called when a renewal with new timing is sent. Until it is confirmed, the earlier of the old and new deadlines applies. */
   promises({ renewDeadline }: LeaseTiming): void {
     this.#deadline = Math.min(this.#deadline, renewDeadline);
   }

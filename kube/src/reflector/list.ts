@@ -8,7 +8,7 @@ function hasName(item: unknown): boolean {
   return typeof name === 'string' && name !== '';
 }
 
-/** Items are not validated: their fields belong to the API. */
+/** One page of a list response. The items are not validated here. */
 const ListPage = z.object({
   metadata: z.object({ resourceVersion: z.string().min(1), continue: z.string().optional() }),
   items: z
@@ -31,7 +31,7 @@ export interface ListResult {
   readonly items: readonly KubeObject[];
 }
 
-/** Attempts with pages. A list that takes longer than the server's history is then requested in one piece. */
+/** How often a paginated list is tried. If its continue token keeps expiring, the list is requested without pagination. */
 const PAGED_ATTEMPTS = 2;
 
 /** Reads a complete list at one revision, page by page. `take` converts each item while its page is parsed. */

@@ -67,7 +67,7 @@ export interface ReflectorOptions {
   readonly observe?: (event: ReflectorEvent) => void;
   readonly clock: Clock;
   readonly log: Log;
-  /** 0 ≤ x < 1. */
+  /** Returns a random number in [0, 1), for jitter. */
   readonly random?: () => number;
   readonly timing?: Partial<ReflectorTiming>;
 }
@@ -118,7 +118,7 @@ export class Reflector {
     return this.#synced.promise;
   }
 
-  /** The server's refusal that a user must resolve; undefined if there is none. */
+  /** The current authentication or RBAC error, if any. */
   get refusal(): ApiError | undefined {
     return this.#outage.refusal;
   }

@@ -11,7 +11,7 @@ export interface WatchTroubleOptions {
   readonly log: Log;
 }
 
-/** Logs an outage of a watch once when it begins and once when it ends, and keeps the refusal for health checks. */
+/** Logs an outage of a watch once when it begins and once when it ends, and keeps any 401 or 403 for health checks. */
 export class WatchTrouble {
   readonly #options: WatchTroubleOptions;
   readonly #outage: Outage;
@@ -37,7 +37,7 @@ export class WatchTrouble {
       return;
     }
     const fields = { path, error: error.message, ...figures };
-    // Single broken connections are normal. A failure that a user must resolve repeats, and is logged the second time.
+    // Isolated connection failures are normal, so warn only from the second failure on.
     const isEveryday = figures.failures < 2 || isApiError(error, 404);
     if (isEveryday || !this.#outage.isNews(reasonOf(error))) log.debug(fields, 'the watch continues');
     else log.warn(fields, 'the watch fails repeatedly');

@@ -18,7 +18,7 @@ export interface WatchRequest {
   readonly seconds: number;
   /** A connection that is silent for this long may be dead, so the watch begins again. Milliseconds. */
   readonly inactivity: number;
-  /** Until the head of the answer. Milliseconds. */
+  /** Timeout for the response headers. Milliseconds. */
   readonly timeout: number;
   /** Called when the server accepted the watch. */
   readonly opened: () => void;
@@ -76,7 +76,7 @@ function failureOf(error: unknown, path: string, signal: AbortSignal): unknown {
   return new Retry(`watch of ${path}: ${error.message}`, { cause: error });
 }
 
-/** Ends a connection that stays silent, as one does that a firewall dropped or whose server stopped. */
+/** Closes a silent connection, such as one that a firewall dropped or whose server hangs. */
 class SilenceTimer {
   readonly #limit: number;
   readonly #clock: Clock;

@@ -64,7 +64,7 @@ export class ScriptedApi {
     this.#answers.push(...answers);
   }
 
-  /** The answer after all prepared ones. */
+  /** Sets the response to send once the scripted ones are used up. */
   otherwise(answer: Answer): void {
     this.#otherwise = answer;
   }

@@ -3,9 +3,9 @@ import type { Server } from 'node:https';
 import { Transform, type TransformCallback } from 'node:stream';
 
 const MAX_CONNECTIONS = 512;
-/** Complete requests that wait for their answer. */
+/** Maximum number of fully received requests that await a response. */
 const MAX_PENDING = 256;
-/** All bodies together. A parsed body takes several times its size. */
+/** Limit for the total size of all request bodies in flight. A parsed body takes several times its size. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Bounds the memory for requests, so that slow or large ones cannot block API servers. */

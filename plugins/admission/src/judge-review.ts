@@ -69,7 +69,7 @@ function watchesOf({ watchedResources }: MergedConfig, request: ReviewRequest): 
     .map(([name]) => name);
 }
 
-/** The proposal for one watch. An object that leaves its selection counts as deleted; one that was never selected is no change. */
+/** The change as one watch would see it. An object that stops matching the watch's selectors counts as deleted. */
 function proposal(
   watch: string,
   { namespace = '', name }: ReviewRequest,
@@ -97,7 +97,7 @@ async function judge(ask: () => Promise<ProposalAnswer>, signal: AbortSignal): P
   }
 }
 
-/** A change without a verdict is denied. */
+/** Denies a change because validation could not be completed. */
 function unanswered(why: string): ReviewAnswer {
   return { allowed: false, code: 503, message: `the change could not be validated: ${why}; try again` };
 }

@@ -38,7 +38,7 @@ export interface ReviewAnswer {
   readonly allowed: boolean;
   /** Reason of a denial. */
   readonly message?: string;
-  /** HTTP status: 403 for a verdict, 503 without one. */
+  /** HTTP status of a denial: 403 if the change is invalid, 503 if validation could not be completed. */
   readonly code?: number;
   readonly warnings?: readonly string[];
 }

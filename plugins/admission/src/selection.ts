@@ -81,7 +81,7 @@ function isSecrets({ apiVersions, resources }: Selection): boolean {
 
 function claim(object: string, { path, value, equal }: FieldRequirement): string {
   const field = `${object}${path.map((name) => `[?${celText(name)}]`).join('')}.orValue('')`;
-  // Equal to the text, or to the number or boolean that is written like it.
+  // Field selectors compare strings, so also match the number or boolean with the same spelling.
   const literals = [celText(value), ...(/^(?:true|false|-?\d{1,15})$/.test(value) ? [value] : [])];
   const equals = literals.map((literal) => `${field} == ${literal}`).join(' || ');
   return equal ? `(${equals})` : `!(${equals})`;

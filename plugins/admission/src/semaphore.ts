@@ -40,7 +40,7 @@ export class Semaphore {
     if (this.#queue.size >= waiting) throw new Retry(`${waiting} other changes wait to be validated`);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const giveUp = (): void => {
-      // A task that left the queue has its slot already and keeps it.
+      // Reject only a task that is still queued; one that was dequeued already holds a slot.
       if (this.#queue.delete(resolve)) reject(signal.reason as Error);
     };
     this.#queue.add(resolve);

@@ -49,7 +49,7 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
       ...demands(credentials.current),
     },
   });
-  // The default is 60 seconds, and it outweighs a shorter request timeout.
+  // Node.js defaults to 60 seconds here, which would override the shorter request timeout.
   server.server.headersTimeout = REQUEST_TIMEOUT_MS;
   boundRequests(server);
   followCredentials(server, credentials);
@@ -86,10 +86,7 @@ function announcedTimeout(query: unknown): number {
   return seconds === undefined ? Infinity : Math.max(500, Number(seconds) * 1_000 - 1_000);
 }
 
-/**
- * Ends connections that were trusted by former authorities: idle ones at once, others with their next answer. API servers keep connections
- * open for long.
- */
+/** After a CA change, closes the API servers' long-lived connections: idle ones at once, others after their next response. */
 function followCredentials(server: FastifyInstance<Server>, credentials: FollowedCredentials): void {
   const trustedBy = new WeakMap<Socket, Credentials>();
   server.server.on('secureConnection', (socket: Socket) => trustedBy.set(socket, credentials.current));

@@ -61,7 +61,7 @@ export interface WebhookRegistrationOptions {
 }
 
 const TIMEOUT_MS = 5_000;
-/** Pause between two comparisons. */
+/** Interval at which the ValidatingWebhookConfiguration is reconciled. */
 const INTERVAL_MS = 5_000;
 
 /**
@@ -128,7 +128,7 @@ export class WebhookRegistration {
     const { uid, resourceVersion } = live.metadata;
     const isCurrent = this.#written?.version === resourceVersion;
     if (isCurrent && isDeepStrictEqual(this.#written?.webhooks, webhooks)) return;
-    // With the `uid`, a deleted object is not created again.
+    // Include the `uid`, so that server-side apply does not recreate a deleted object.
     const fields = { metadata: { uid }, webhooks };
     const applied = await applyObject(api, key, fields, {
       ...options,
@@ -157,7 +157,7 @@ export class WebhookRegistration {
     return await mergeObject(this.#options.api, key, fields, { ...options, fieldManager: FIELD_MANAGER });
   }
 
-  /** API servers refuse a certificate for other names, so all changes would be denied. */
+  /** Checks that the certificate covers the webhook's host. Otherwise API servers would refuse it and deny all changes. */
   #checkCertificate(): void {
     const { credentials, place } = this.#options;
     const { leaf } = credentials();
@@ -185,7 +185,7 @@ export class WebhookRegistration {
   }
 }
 
-/** Whether an Ingress of this class belongs to the installation; without a class for the empty name. */
+/** Whether this installation serves an Ingress class. The empty name stands for Ingresses without a class. */
 function isOwnClass(name: string, interests: Pick<ObjectInterests, 'isWanted'> | undefined): boolean {
   const example: KubeObject = {
     apiVersion: 'networking.k8s.io/v1',

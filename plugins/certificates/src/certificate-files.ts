@@ -2,7 +2,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FILES, type Texts } from './side-certificate.ts';
 
-/** Authorities come first, so that a certificate is never presented before its authority is trusted. */
+/** Write the CA bundle first, so that a certificate is never presented before its CA is trusted. */
 const ORDER = [FILES.ca, FILES.key, FILES.cert];
 
 /** Writes the files of a Secret that changed. Plugins that read them wait until all of them fit together. */

@@ -44,7 +44,7 @@ export class CertificateKeeper {
   readonly #ready = Promise.withResolvers<void>();
   readonly #outage: Outage;
   readonly #backoff = new Backoff({ first: 500, most: 30_000, random: Math.random });
-  /** Certificates of users that were logged. */
+  /** User-supplied certificates that were already mentioned in the log. */
   readonly #noted = new Set<string>();
   #problem: string | undefined = 'the certificates have not been read yet';
 

@@ -13,7 +13,7 @@ const INTERVAL_MS = 30_000;
 const KEYS = 3;
 const KEY_BYTES = 80;
 
-/** What is due in the Secret that all HAProxy pods share: the self-signed default certificate, and keys of session tickets. */
+/** The pending updates to the Secret that all HAProxy pods share: the default certificate and the session ticket keys. */
 export async function httpsChanges(texts: Texts, now: number): Promise<Texts> {
   return { ...(await certificateChanges(texts, now)), ...ticketChanges(texts, now) };
 }

@@ -44,7 +44,7 @@ export default definePlugin({
     const rules: RenewalRules = {
       lifetimes: LIFETIMES,
       names: { agent: [AGENT], controller: [CONTROLLER, ...service, ...names] },
-      // The library is loaded only when a certificate is made.
+      // Import the X.509 library lazily, only when a certificate is issued.
       createAuthority: async (...args) => (await import('./issue.ts')).createAuthority(...args),
       createCertificate: async (...args) => (await import('./issue.ts')).createCertificate(...args),
     };

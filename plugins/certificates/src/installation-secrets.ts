@@ -159,7 +159,7 @@ export class InstallationSecrets {
     }
   }
 
-  /** The answer also has the time of the API server, so that a controller with a wrong clock does no harm. */
+  /** Reads the config object and the API server's time, which is used so that a wrong local clock does no harm. */
   async #readConfig(signal: AbortSignal): Promise<{ now: number; owner: OwnerReference }> {
     const { api, namespace, config: name } = this.#options;
     const { apiVersion, kind } = configResource;

@@ -1,4 +1,4 @@
-// The library needs the metadata functions when it loads.
+// @peculiar/x509 needs this polyfill at import time.
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto';

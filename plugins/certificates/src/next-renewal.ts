@@ -49,7 +49,7 @@ export interface Renewal {
 
 export interface RenewalRules {
   readonly lifetimes: Lifetimes;
-  /** DNS names by side. The first one tells the sides apart. */
+  /** The DNS names for the agents' and the controllers' certificates. The first name identifies the role. */
   readonly names: Readonly<Record<Side, readonly [string, ...string[]]>>;
   readonly createAuthority: (validity: { from: number; until: number }) => Promise<KeyPair>;
   readonly createCertificate: (
@@ -87,14 +87,14 @@ function validity(now: number, life: number): { from: number; until: number } {
   return { from: now - BACKDATED, until: now + life };
 }
 
-/** Which authorities both sides trust, and which of them signs. */
+/** The state of a CA rotation: which CAs agents and controllers trust, and which one signs. */
 class Trust {
   readonly #situation: Situation;
   readonly #rules: RenewalRules;
   readonly #authorities: Authorities;
   readonly #current: Readonly<Record<Side, SideCertificate | string>>;
   readonly #bundles: Readonly<Record<Side, readonly X509Certificate[]>>;
-  /** Milliseconds since both sides were told to trust the newest authority. */
+  /** Milliseconds since the newest CA was added to the bundles of both agents and controllers. */
   readonly #age: number;
 
   constructor(situation: Situation, rules: RenewalRules, authorities: Authorities) {
@@ -137,18 +137,18 @@ class Trust {
     }
   }
 
-  /** A missing, invalid or future time counts as now. */
+  /** When a CA was last added to a Secret's bundle. A missing, invalid or future timestamp counts as now. */
   #trustedSince(side: Side): number {
     const { now } = this.#situation;
     return Math.min(this.#situation[side]?.trustedSince ?? now, now);
   }
 
-  /** Why the side needs a new certificate. */
+  /** Why the agents or the controllers need a new certificate, if they do. */
   #certificateReason(side: Side): string | undefined {
     const current = this.#current[side];
     if (typeof current === 'string') return current;
     const { newest, former } = this.#authorities;
-    // If the key of the former authority is lost, nobody can sign until the newest is trusted.
+    // Only the leader renews. If the previous CA's key is lost, wait until all pods trust the new CA.
     if (!this.#situation.leads || (!this.isSettled && former === undefined)) return undefined;
     if (isDue(current.certificate, this.#situation.now)) return AGED;
     const missing = missingNames(current.certificate, this.#rules.names[side]);

@@ -3,7 +3,7 @@ import { Refused } from '@haptic/core/contract';
 import { hasName, parseCredentials } from '@haptic/tls';
 import { isSignedBy, timeProblem, type KeyPair } from './key-pair.ts';
 
-/** Keys of a Secret with the certificate of one side. */
+/** The data keys of the agents' and the controllers' TLS Secrets. */
 export const FILES = { cert: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 
 /** The contents of a Secret by key. */

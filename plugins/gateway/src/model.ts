@@ -11,7 +11,7 @@ import type { Stream } from './routes/stream-rule.ts';
 import { warningsOf, type TranslatedRoute } from './routes/translate.ts';
 import { readSettings } from './settings.ts';
 
-/** All objects of Gateway API in one view, translated. */
+/** The translation of all Gateway API objects in one snapshot of the store. */
 export interface Model extends RouteSet {
   readonly topology: Topology;
   readonly translated: readonly TranslatedRoute[];

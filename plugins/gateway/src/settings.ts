@@ -4,7 +4,7 @@ import { port } from './api/common.ts';
 
 const listeners = z.record(z.string(), z.object({ bind: z.string() })).default({});
 
-/** The settings that the plugin reads. chart/libraries/gateway.yaml describes its own. */
+/** The settings that this plugin reads. The Gateway-specific ones are documented in chart/libraries/gateway.yaml. */
 const schema = z.object({
   gateway: z.object({
     controllerName: z.string().min(1),

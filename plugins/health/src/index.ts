@@ -22,7 +22,7 @@ export default definePlugin({
     let described: Promise<Build> | undefined;
     const describe = (): Promise<Build> => {
       described ??= describeBuild(controller, context.use(JUDGE_BINARY), facts).catch((error: unknown) => {
-        // Another try may succeed, for example after a file was replaced.
+        // Do not cache the failure: a retry may succeed, for example after a file was replaced.
         described = undefined;
         throw error;
       });

@@ -11,7 +11,7 @@ export function localPages(server: FastifyInstance): LocalPages {
   const folderOf = ({ params }: FastifyRequest) =>
     folders.get((params as { readonly folder: string }).folder);
   void server.register(async (pages) => {
-    // Only JSON: a browser does not let other sites send it.
+    // Accept only JSON bodies, which browsers do not send cross-site without CORS. This prevents CSRF.
     pages.removeAllContentTypeParsers();
     pages.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) =>
       done(null, body),

@@ -4,8 +4,8 @@ const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 const OWN_NAMES = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/;
 
 /**
- * Allows only requests from this machine, such as `kubectl port-forward`. A web page whose host name resolves to this address
- * sends that name and is refused.
+ * Allows only requests from this machine, such as `kubectl port-forward`. The Host header is checked too, against DNS
+ * rebinding.
  */
 export async function loopbackOnly(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
   const { remoteAddress = '', localAddress = '' } = request.socket;

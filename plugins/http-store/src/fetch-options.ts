@@ -22,9 +22,9 @@ const shape = {
   /** Limit of one attempt, redirects included. */
   timeout,
   maxSize,
-  /** The render is refused until a text was accepted. */
+  /** If true, renders fail until the URL's body has been fetched and validated. */
   critical: z.boolean('expected true or false').default(false),
-  /** The text until one was accepted. */
+  /** The text to use until the URL's body has been fetched and validated. */
   default: z.string('expected text').optional(),
 };
 

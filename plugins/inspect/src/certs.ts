@@ -74,7 +74,7 @@ export function readCertificate(served: Served, file: FileEntry | undefined): Ce
   if (file === undefined) return undefined;
   const secret = served.rendered.locate(file.path, 1)?.objects.find(({ kind }) => kind === 'Secret');
   const object = secret && served.object(secret);
-  // The render has read most Secrets already, and thousands of certificates take seconds to parse.
+  // Reuse the render's cached parse of the Secret: parsing thousands of certificates takes seconds.
   const pair = object && readKeyPair(object);
   const leaf = pair && !('problem' in pair) ? pair : readLeaf(served.rendered.files.read(file.path));
   if (leaf === undefined) return undefined;

@@ -27,7 +27,7 @@ export interface ExplainedLine {
   readonly file: string;
   readonly line: number;
   readonly text: string;
-  /** Absent for a line of the renderer itself. */
+  /** The template that wrote the line; absent if the renderer generated it. */
   readonly template?: TemplatePlace;
   readonly objects: readonly string[];
 }
@@ -44,7 +44,7 @@ interface Found {
   readonly text: string;
 }
 
-/** Where `FILE:LINE`, `MAP:KEY` or `map:KEY` of all maps comes from. A key that no map has matches the keys that contain it. */
+/** Explains the origin of `FILE:LINE`, `MAP:KEY`, or `map:KEY` in any map. Without an exact key, substrings match. */
 export function explain(served: Served, place: string): Explanation {
   const [, name, part] = /^\[?([^:]+):(.+)$/s.exec(place.replace(/^\[(.*)\]$/, '$1')) ?? [];
   if (name === undefined || part === undefined) {
@@ -70,7 +70,7 @@ export function explain(served: Served, place: string): Explanation {
 
 function byLine(served: Served, name: string, part: string): Found {
   const { files } = served.plan;
-  // Messages of HAProxy have the path in the pod.
+  // Match by suffix, since a path copied from a HAProxy message includes the pod's base directory.
   const file = files.find(({ path }) => `/${name}`.endsWith(`/${path}`) || path.endsWith(`/${name}`));
   if (file === undefined) {
     const known = ['map', ...Object.keys(served.input.config.maps), ...files.map(({ path }) => path)];
@@ -99,7 +99,7 @@ function byKey(
   const found = maps.flatMap(([own, { entries }]) => {
     const file = plan.files.find(({ path }) => path === own)!;
     return entries.flatMap(([key, value], index) =>
-      // A match in a redacted part would reveal it letter by letter.
+      // Match the redacted key too, or repeated searches could reveal a secret letter by letter.
       key.includes(wanted) && redact(key).includes(wanted)
         ? { key, file, line: index + 1, text: `${key} ${isShown(file) ? value : HIDDEN}` }
         : [],

@@ -1,10 +1,13 @@
 import { definePlugin, LOCAL_PAGES, serviceKey, z, type ServiceKey } from '@haptic/core/contract';
 import { History } from './history.ts';
 
-/** The URL of the page. */
+/** The URL of the inspection web page. */
 export const PAGE_URL: ServiceKey<string> = serviceKey('page-url');
 
-/** Answers `haptic why` and its sibling commands, and serves the page. Until the first request it only keeps a short history. */
+/**
+ * Answers `haptic why` and its sibling commands, and serves the inspection web page. Until the first request it only
+ * keeps a short history.
+ */
 export default definePlugin({
   name: 'inspect',
   apiVersion: 1,

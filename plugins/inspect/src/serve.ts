@@ -77,7 +77,7 @@ async function preview(context: PluginContext, subject: Subject, asked: unknown)
   const { objects, text } = parsed(proposedSchema, asked);
   const previews = context.use(PREVIEWS);
   const { served, live, signal } = serving(subject);
-  // Both sides are rendered from the same live objects, so that changes of others do not show.
+  // Render before and after from the same snapshot, so that concurrent changes do not appear in the diff.
   const base = context.use(CONTROLLER).served() ?? served.input;
   const before = servedOf(context, await previews.render(base, [], signal));
   const after = servedOf(context, await previews.render(base, proposalsOf(objects, base.view), signal));

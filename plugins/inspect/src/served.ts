@@ -48,7 +48,7 @@ export class Served {
     return this.plan.maps[filePath('map', name)];
   }
 
-  /** The entry with this key, or in a map of prefixes the longest one that begins the key. Never an entry of a secret map. */
+  /** Looks a key up as HAProxy would: exactly, or by longest prefix in a `beg` map. Never returns entries of secret maps. */
   lookup(name: string, key: string): MapHit | undefined {
     const map = this.map(name);
     if (map === undefined || map.secret) return undefined;
@@ -95,13 +95,13 @@ export class Served {
     return this.#files !== undefined;
   }
 
-  /** `Ingress default/shop`, and for an object of a folder `(shop.yaml:12)`. */
+  /** `Ingress default/shop`, followed by `(shop.yaml:12)` if the object was read from a file. */
   describe(object: ObjectRef, field: readonly (string | number)[] = [], detail = ''): string {
     const position = this.#files?.locate(object, field);
     return `${describeRef(object)}${detail}${position ? ` (${position.file}:${position.line})` : ''}`;
   }
 
-  /** Kinds whose rules have no `http.paths` get the line of the rule. */
+  /** Like `describe`, with the line of the route's path, or of its rule for kinds without `http.paths`. */
   describeRule({ object, rule, index }: RouteOrigin): string {
     return this.describe(object, ['spec', 'rules', rule, 'http', 'paths', index], ` rule ${rule}`);
   }

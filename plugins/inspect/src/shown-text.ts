@@ -10,7 +10,7 @@ import {
 import type { Served } from './served.ts';
 
 export const HIDDEN = '[secret]';
-/** Shorter words of Secrets occur in any text by chance. */
+/** Minimum length of a Secret's word to redact. Shorter ones would match unrelated text. */
 const SHORTEST_WORD = 8;
 const decoder = new TextDecoder();
 

@@ -3,7 +3,7 @@ import { coveringTables, type SourcePort, type StreamRoute } from '@haptic/routi
 import type { RouteRow } from './route-row.ts';
 import type { Served } from './served.ts';
 
-/** Routes for whole connections: those of sources, and hosts whose TLS is passed through. Their path names the protocol. */
+/** Rows for layer 4 routes and TLS passthrough hosts. Their path column shows the protocol. */
 export function streamRows(served: Served): readonly RouteRow[] {
   return [
     ...served.ports.flatMap((port) => port.streams.map((stream) => streamRow(served, port, stream))),

@@ -2,14 +2,14 @@ import type { ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } f
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
 
-/** The state that a command inspects: a running controller at one moment, or one render of folders. */
+/** The state that a command inspects: a running controller at one moment, or one render of local files. */
 export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem' | 'dispatched' | 'gate'> {
   /** Undefined until a configuration is accepted. */
   readonly served: Served | undefined;
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly signal: AbortSignal;
-  /** Findings of the judges. Only for folders: a running controller does not serve refused renders. */
+  /** Validation findings. Only when inspecting local files: a running controller does not serve refused renders. */
   readonly findings?: readonly Finding[];
   readonly fileProblems?: () => readonly Problem[];
   /** Absent when inspecting local files instead of a running controller. */
@@ -24,7 +24,7 @@ export interface Live {
   readonly health: () => Promise<readonly HealthReport[]>;
 }
 
-/** A subject with a render. */
+/** An inspection target that has a render to show. */
 export interface Serving extends Subject {
   readonly served: Served;
 }

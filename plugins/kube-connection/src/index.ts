@@ -5,7 +5,7 @@ import { z } from 'zod';
 const options = z.strictObject({
   /** A kubeconfig file. Without one: the files of `KUBECONFIG`, else `~/.kube/config`, else the pod's service account. */
   kubeconfig: z.string().min(1).exactOptional(),
-  /** Its context; the current one when absent. */
+  /** The kubeconfig context; by default the current one. */
   context: z.string().min(1).exactOptional(),
   /** Namespace of the installation; that of the context or of the pod when absent. */
   namespace: z.string().min(1).exactOptional(),
@@ -42,7 +42,7 @@ export default definePlugin({
       'uses this Kubernetes API server',
     );
     const discovery = new Discovery({ api, clock, log, interval: discoveryInterval });
-    // The controller starts without an answer of the server and waits for its configuration.
+    // An unreachable API server does not stop the start-up, so report it as a health problem.
     context.health('api server', () => discovery.problem && `${server}: ${discovery.problem}`);
     const listeners = new Set<() => void>();
     const changed = (): void => {

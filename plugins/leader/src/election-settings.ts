@@ -21,7 +21,8 @@ export const electionOptions = z.strictObject({
 });
 
 /**
- * `leaderElection` of the config kind. Replicas may use different timings for a while: candidates wait as long as the Lease itself says.
+ * `spec.leaderElection` of the HAProxyTemplateConfig. Replicas may use different timings for a while: candidates wait
+ * as long as the Lease itself says.
  */
 export const electionSettings = z
   .strictObject({

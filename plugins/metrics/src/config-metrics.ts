@@ -18,7 +18,7 @@ const PASSED = 'ValidationSucceeded';
 
 const HAPROXY = 'haproxy';
 
-/** A refusal counts once, even if several validators refuse. HAProxy has priority. */
+/** The validator to attribute a refusal to, so that it counts once. HAProxy has priority. */
 function firstOf(validators: readonly string[]): string {
   return validators.includes(HAPROXY) ? HAPROXY : (validators[0] ?? '');
 }
@@ -43,7 +43,7 @@ export function measureConfig(
     meter.count(CONFIG_REJECTED, { reason, validator }, by);
   for (const reason of REJECTED) rejected(reason, reason === 'HAProxyValidationFailed' ? HAPROXY : '', 0);
   configAccepted.tap(name, () => validated(PASSED));
-  /** Who refused the configuration that is being validated; empty unless a judge did. */
+  /** The validator that refused the new configuration; empty if none did. */
   let refusedBy = '';
   rendered.tap(name, (_plan, { caller }) => {
     if (caller === 'load-gate') refusedBy = '';
@@ -53,7 +53,7 @@ export function measureConfig(
     const errors = findings.filter(({ severity }) => severity === 'error');
     const validator = firstOf(errors.map(validatorOf));
     if (caller === 'load-gate') refusedBy = validator;
-    // A changed configuration is counted when it is rejected.
+    // Count only reconciles here. A refused new configuration is counted in the `configRejected` hook.
     if (caller === 'reconcile')
       rejected(validator === HAPROXY ? 'HAProxyValidationFailed' : 'LoadGateFailed', validator);
   });

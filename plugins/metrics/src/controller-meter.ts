@@ -2,7 +2,7 @@ import type { Labels, MetricDefinition } from '@haptic/core/contract';
 import { PrometheusMeter } from '@haptic/prometheus';
 import { VALIDATION_DURATION } from './definitions.ts';
 
-/** The host's metric for all taps. Taps of judges have `hook="validate:<kind>"`. */
+/** The duration metric of all plugin hook calls. Those of validators have `hook="validate:<kind>"`. */
 const HOOK_DURATION = 'haptic_plugin_hook_duration_seconds';
 const JUDGING = 'validate:';
 

@@ -17,9 +17,9 @@ const SKEW_REASON = 'skew:';
 export class DeployMetrics {
   readonly #meter: Meter;
   readonly #fleet: () => Pick<Fleet, 'pods'> | undefined;
-  /** Pods with series. */
+  /** The pods that currently have metric series. */
   readonly #measured = new Set<string>();
-  /** The last release that all pods ran. Later pods and restarts do not count as propagation. */
+  /** The last render that reached all pods. Pods that start later do not count towards its propagation time. */
   #propagated: string | undefined;
 
   constructor(meter: Meter, fleet: () => Pick<Fleet, 'pods'> | undefined) {

@@ -16,7 +16,7 @@ export default definePlugin({
   options,
   async setup(context, { host, port, onListening }) {
     const { name, hooks, log, clock } = context;
-    // Loaded late, because most commands do not need them.
+    // Imported lazily, because most commands export no metrics.
     const [{ ControllerMeter }, { createServer }] = await Promise.all([
       import('./controller-meter.ts'),
       import('./server.ts'),

@@ -15,7 +15,7 @@ export default definePlugin({
   setup(context) {
     const { clock, log, meter, signal, hooks } = context;
     const watch = new PodWatch({ kube: context.use(KUBE), clock, log, meter, signal });
-    /** False if the host configuration lists the pods. */
+    /** Whether a plugin uses pod discovery. It stays false if the pods are configured statically. */
     let isAsked = false;
     context.provide(POD_DISCOVERY, {
       follow(listener) {
@@ -27,7 +27,7 @@ export default definePlugin({
     hooks.merge.tap(context.name, (merged) => {
       if (!isAsked) return merged;
       const { matchLabels } = selectorOf(merged);
-      // A new leader asks the pods for their state before the first configuration is accepted.
+      // Start watching before the configuration is accepted, because a new leader queries the pods first.
       if (!watch.isSelecting) watch.select(matchLabels);
       return merged;
     });

@@ -13,7 +13,10 @@ const labelValue = z
   .string()
   .regex(/^(?:[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?)?$/, 'expected the value of a label');
 
-/** `podSelector` of the config kind. At least one label is required: without one every pod of the namespace would count as HAProxy. */
+/**
+ * `spec.podSelector` of the HAProxyTemplateConfig. At least one label is required: without one every pod of the
+ * namespace would count as HAProxy.
+ */
 const podSelector = z.strictObject({
   matchLabels: z
     .record(labelKey, labelValue)

@@ -39,7 +39,7 @@ export class PodWatch {
   #running: Promise<unknown> = Promise.resolve();
   /** Undefined before the first list. */
   #found: readonly FoundPod[] | undefined;
-  /** The server's refusal of the last list or watch; a user must resolve it. */
+  /** The authentication or RBAC error of the last list or watch. */
   #refusal: ApiError | undefined;
 
   constructor(options: PodWatchOptions) {

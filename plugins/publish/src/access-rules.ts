@@ -20,11 +20,11 @@ export function namespaceRules(config: string): readonly AccessRule[] {
 
 /** Rights in the namespaces of the watched objects. */
 export const watchedRules: readonly AccessRule[] = [
-  // Events are applied, since repetitions change an existing Event.
+  // Events need `patch` too: they are written by server-side apply, and repeats update an existing Event.
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
 ];
 
-/** Further rights in those namespaces if addresses are published in the status of Ingresses. */
+/** Additional permissions in the watched namespaces, for writing addresses to the status of Ingresses. */
 export const addressRules: readonly AccessRule[] = [
   { apiGroups: ['networking.k8s.io'], resources: ['ingresses'], verbs: ['get'] },
   { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['patch'] },

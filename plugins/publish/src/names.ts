@@ -7,7 +7,7 @@ export const MANAGED_BY = `${kindGroup.group}/managed-by`;
 
 const LONGEST_LABEL = 63;
 
-/** Value of that label. It stays the same while the config keeps its name. */
+/** The value of the `MANAGED_BY` label. It stays the same while the config keeps its name. */
 export function installationLabel({ namespace, name }: Pick<ConfigVersion, 'namespace' | 'name'>): string {
   const whole = `${namespace}.${name}`;
   if (whole.length <= LONGEST_LABEL) return whole;

@@ -24,10 +24,10 @@ export const options = z
   .refine(({ addresses, service: of }) => addresses === undefined || of === undefined, {
     message: 'either addresses or service, not both',
   });
-/** Key of the config kind. */
+/** The key in the HAProxyTemplateConfig's spec that this plugin owns. */
 export const PUBLISH_KEY = 'publish';
 
-/** `publish` of the config kind. */
+/** The schema of `spec.publish` in the HAProxyTemplateConfig. */
 export const publishSettings = z
   .strictObject({
     content: z

@@ -77,7 +77,7 @@ export class Publisher {
   readonly #haproxyCfg: HAProxyCfg;
   readonly #service: ServiceAddresses | undefined;
   #version: ConfigVersion | undefined;
-  /** The last release in this term. */
+  /** The last render that was validated and deployed in this leader term. */
   #released: Omit<DesiredCfg, 'config'> | undefined;
   #stopFollowing: (() => void) | undefined;
 
@@ -197,7 +197,7 @@ export class Publisher {
     if (this.#problems.has('templates')) this.#events.problems([...this.#problems.values()].flat());
   }
 
-  /** Renders do not know in which namespace their config and libraries are. */
+  /** Fills in the namespace of an Event about the config or a library, which renders do not know. */
   #located(event: PlannedEvent): PlannedEvent {
     const { object } = event;
     const namespace = this.#version?.namespace;
@@ -230,7 +230,7 @@ export class Publisher {
     this.#events.termChanged(term);
     for (const writer of this.#writers) writer.termChanged();
     if (!term.leader) return;
-    // Objects that were quarantined before this term.
+    // Also emit Events for objects that were quarantined before this process became the leader.
     this.#events.held(this.#options.controller.status().quarantine ?? []);
   }
 
@@ -262,8 +262,8 @@ export class Publisher {
   }
 
   /**
-   * The objects owned by a deleted config are gone. A new config with the same content causes no new release, so they are written again
-   * here.
+   * Tracks the config object. If it was recreated, its owned objects were garbage-collected and are written again here,
+   * since unchanged content triggers no deployment.
    */
   #useVersion(version: ConfigVersion): void {
     const isAnother = version.uid !== this.#version?.uid;

@@ -5,7 +5,7 @@ export function accessRules(name: string): readonly AccessRule[] {
   return [
     { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },
     { apiGroups: [''], resources: ['secrets'], resourceNames: [name], verbs: ['get', 'patch'] },
-    // For the state of a former release.
+    // Needed to migrate the ConfigMap in which earlier releases kept the state.
     { apiGroups: [''], resources: ['configmaps'], resourceNames: [name], verbs: ['get', 'delete'] },
   ];
 }

@@ -52,7 +52,7 @@ export class FormerConfigMap {
   }
 }
 
-/** False for the late write of a former leader, after a later one moved the documents. */
+/** Whether the legacy ConfigMap is newer than the Secret. False if an old leader's delayed write recreated it after migration. */
 export function isNewer(configMap: KubeObject, secret: KubeObject | undefined): boolean {
   const [theirs, ours] = [epochOf(configMap), epochOf(secret)];
   return ours === undefined || theirs === undefined || theirs >= ours;

@@ -41,10 +41,10 @@ export interface SecretStoreOptions {
 export class SecretStore implements StateStore {
   readonly #options: SecretStoreOptions;
   readonly #former: FormerConfigMap;
-  /** The server's refusals of reads and writes. */
+  /** The authentication and RBAC errors of the last read and write. */
   readonly #refusals = new Map<'read' | 'written', string>();
   #known: KubeObject | undefined;
-  /** A ConfigMap of a former release, whose documents the leader is to move. */
+  /** The state ConfigMap of an earlier release, which the leader must migrate into the Secret. */
   #configMap: KubeObject | undefined;
   #term: { readonly mark: string; readonly signal: AbortSignal } | undefined;
   #last: Promise<unknown> = Promise.resolve();
@@ -54,7 +54,7 @@ export class SecretStore implements StateStore {
     this.#former = new FormerConfigMap(parts);
   }
 
-  /** The refusals that a user must resolve. Refused writes count only while this process leads. */
+  /** The current authentication and RBAC errors. Those of writes count only while this process leads. */
   get problem(): string | undefined {
     const writes = this.#term?.signal.aborted !== true;
     const current = [...this.#refusals].filter(([what]) => what === 'read' || writes);
@@ -172,7 +172,7 @@ export class SecretStore implements StateStore {
     throw new Retry(`other clients keep changing ${this.#place}`);
   }
 
-  /** The documents of a ConfigMap that replaces the Secret. */
+  /** The documents of the legacy ConfigMap, if it is newer than the Secret. */
   #formerDocuments(secret: KubeObject | undefined): KubeObject | undefined {
     const former = this.#configMap;
     if (former === undefined || !isNewer(former, secret)) return undefined;
@@ -207,7 +207,7 @@ export class SecretStore implements StateStore {
   async #fetch(signal?: AbortSignal): Promise<KubeObject | undefined> {
     const limits = { timeout: TIMEOUT_MS, signal };
     return await this.#ask('read', async () => {
-      // The ConfigMap first: another process may be moving its documents.
+      // Read the legacy ConfigMap before the Secret, so that a concurrent migration cannot hide the documents from both reads.
       const configMap = await this.#former.read(limits);
       this.#configMap = configMap && Object.keys(secretData(configMap)).length > 0 ? configMap : undefined;
       this.#known = await getObject(this.#options.api, this.#key, limits);
@@ -215,7 +215,7 @@ export class SecretStore implements StateStore {
     });
   }
 
-  /** Records refusals for the health check. Other failures are temporary. */
+  /** Runs a request, and records an authentication or RBAC error for the health check. */
   async #ask<T>(what: 'read' | 'written', request: () => Promise<T>): Promise<T> {
     try {
       const answer = await request();

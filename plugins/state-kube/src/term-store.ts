@@ -59,7 +59,7 @@ export class TermStore implements StateStore {
       await this.#options.store.replace(name, () => document, limits);
     } catch (error) {
       if (isOver(signal) || !term.signal.aborted) throw error;
-      // The term ended during the write: the document is kept as if this process had not led.
+      // Leadership was lost during the write, so buffer the document as a standby replica would.
       this.#unwritten.set(name, { document, signal });
       return;
     }

@@ -5,7 +5,7 @@ import type { Frame } from './request.ts';
 import type { Response } from './response.ts';
 import { ConnectionLost } from './unanswered.ts';
 
-/** Validators may close connections that are idle for twice this time. */
+/** Idle connections are closed after this time, half of that after which validators may close them. */
 export const IDLE_MS = 30_000;
 
 export interface PoolOptions {

@@ -65,12 +65,12 @@ export class Connection {
     const onAbort = (): void => called.reject(adding(this.#progress(), signal.reason));
     signal.addEventListener('abort', onAbort, { once: true });
     try {
-      // Reads what arrived before the request, such as a close, which must not count as the answer.
+      // Process pending socket events first, so that earlier data or a close is not taken for the response.
       await allArrived();
       signal.throwIfAborted();
       if (!this.#isOpen) throw new ConnectionLost(this.#sentUnasked ? BEFORE_ASKED : CLOSED);
       const body = await Promise.race([this.#send(frame), called.promise]);
-      // Reads a second answer that arrived with the first.
+      // Process pending socket events, to detect an unsolicited second response.
       await allArrived();
       if (this.#sentUnasked) throw new Unanswered('sent more than one answer');
       const response = decodeResponse(body);
@@ -156,10 +156,7 @@ function connectError(path: string, error: NodeJS.ErrnoException): Unanswered {
   }
 }
 
-/**
- * Resolves when the data that has arrived at this process is delivered. The event loop reads sockets between its turns, and the
- * current turn may have read them already, so it takes two.
- */
+/** Resolves once pending socket data is delivered. Waits two event loop iterations, since this one may have polled already. */
 export async function allArrived(): Promise<void> {
   await turn();
   await turn();

@@ -15,7 +15,7 @@ import { Unanswered } from './unanswered.ts';
 import type { Validator } from './validators.ts';
 import { matches, parseGlob } from './glob.ts';
 
-/** For all validators together. */
+/** Maximum number of concurrent requests to all validators together. */
 const MOST_IN_FLIGHT = 16;
 
 const REQUESTS: MetricDefinition = {
@@ -93,7 +93,7 @@ export class ExternalJudge {
       for (const finding of reported) findings.add(finding);
     }
     for (const message of failuresOf(asked)) findings.unanswered(validator.name, message);
-    // Answers have no ids. After a surplus answer, each answer may belong to another request.
+    // Responses carry no request id, so after an unsolicited one none can be trusted to match its request.
     if (client.unasked > unaskedBefore) {
       findings.unanswered(validator.name, 'sent more answers than it was asked for, so none of them counts');
     }
@@ -167,9 +167,9 @@ function failuresOf(asked: readonly Asked[]): readonly string[] {
 }
 
 interface Selection {
-  /** One request for each of these. */
+  /** The files to validate, with one request each. */
   readonly judged: readonly FileEntry[];
-  /** Sent with every request. */
+  /** Supporting files that are sent along with every request. */
   readonly data: readonly FileEntry[];
 }
 
@@ -191,7 +191,7 @@ function anyOf(globs: readonly string[]): (path: string) => boolean {
   return (path) => parsed.some((glob) => matches(glob, path));
 }
 
-/** Per answer and severity. A broken validator must not fill logs and statuses. */
+/** Limit of findings per response and severity, so that a broken validator cannot flood logs and statuses. */
 const MOST_FINDINGS = 100;
 const LONGEST_MESSAGE = 4_000;
 
@@ -227,7 +227,7 @@ function placed(
   const words = message.trim() === '' ? 'gave no message' : message.slice(0, LONGEST_MESSAGE);
   if (path === '') return { message: words };
   if (!isFile(path)) return { message: `${path.slice(0, LONGEST_MESSAGE)}: ${words}` };
-  // 0 means unknown. Without a line a column means nothing.
+  // Line 0 means unknown, so drop the column too.
   if (line === 0) return { message: words, path };
   return { message: words, path, line, ...(column > 0 && { column }) };
 }

@@ -3,7 +3,7 @@ export class Unanswered extends Error {
   override readonly name: string = 'Unanswered';
 }
 
-/** Adds words to the reason of an abort if it is `Unanswered`. */
+/** Appends details to an abort reason if it is an `Unanswered` error. */
 export function adding(words: string, reason: unknown): unknown {
   return reason instanceof Unanswered ? new Unanswered(reason.message + words, { cause: reason }) : reason;
 }

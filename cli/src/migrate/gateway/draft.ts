@@ -38,7 +38,7 @@ export class Draft {
 export class RuleDraft {
   readonly of: Draft;
   readonly spelling: Spelling;
-  /** By the name of the filter's field. */
+  /** The rule's filters by field name, such as `requestRedirect`. */
   readonly filters: Record<string, object> = {};
   readonly fields: Record<string, object> = {};
   /** The spec of its HAProxyRoutePolicy. */
@@ -50,7 +50,7 @@ export class RuleDraft {
     this.spelling = spelling;
   }
 
-  /** The rule keeps its match and gets no backend, so that no wider rule serves its requests unprotected. */
+  /** Fails closed: the rule keeps its match but gets no backend, so that no broader rule serves its requests unprotected. */
   close(feature: string, why: string): void {
     this.isClosed = true;
     this.of.items.push(

@@ -2,7 +2,7 @@ import type { BackendFeatures, BackendRef, BackendTls, Features } from '@haptic/
 import { gatewayObject, type RuleDraft } from './draft.ts';
 import { cors, externalAuth, headers, mirror, redirect, rewrite } from './filters.ts';
 
-/** One entry for each field, so that a new feature cannot be forgotten. */
+/** A translator for every feature field, so that the type checker catches a new feature without one. */
 type Translations<T, Extra = undefined> = {
   readonly [K in keyof T]-?: (
     rule: RuleDraft,

@@ -9,11 +9,11 @@ interface Secure {
   readonly name: string;
   /** The position among the Gateway's listeners, where the HTTP listener comes first. */
   readonly index: number;
-  /** Undefined for passthrough. */
+  /** The certificate's Secret; undefined for TLS passthrough. */
   readonly secret: Named | undefined;
 }
 
-/** One Gateway for all Ingresses, as they had one controller. Listeners beyond its limit go into ListenerSets. */
+/** Builds the listeners of the one Gateway that replaces the ingress controller. Those beyond its limit go into ListenerSets. */
 export class Listeners {
   readonly #gateway: Named;
   readonly #secure = new Map<string, Secure>();

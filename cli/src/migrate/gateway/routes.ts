@@ -79,7 +79,7 @@ function withAppRoot(routes: readonly Route[]): readonly Route[] {
 }
 
 function writePassthrough(route: Route, rule: RuleDraft, parent: object): void {
-  // Features of HTTP have no effect on an encrypted connection.
+  // Drop HTTP features: they cannot apply to TLS passthrough.
   const targets = route.targets.map(({ to, weight }) => ({
     weight,
     to: to.kind === 'backend' ? { ...to, backend: { ...to.backend, features: {} } } : to,
@@ -89,7 +89,7 @@ function writePassthrough(route: Route, rule: RuleDraft, parent: object): void {
     write(rule.of, 'TLSRoute', hostName(route.host), [parent], [{ backendRefs }]);
 }
 
-/** The first route has the name of the Ingress. */
+/** Adds a route object to the output. The first one is named after the Ingress. */
 function write(
   { ingress, objects }: Draft,
   kind: string,

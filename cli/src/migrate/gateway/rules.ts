@@ -15,7 +15,7 @@ function filtersOf(filters: RuleDraft['filters']): object {
   return list.length > 0 ? { filters: list } : {};
 }
 
-/** The rule of an HTTPRoute that does what a route does. */
+/** Translates one of HAPTIC's internal routes into an HTTPRoute rule. */
 export function ruleOf(route: Route, rule: RuleDraft): object {
   const matches = [matchOf(route)];
   translateFeatures(rule, route.features ?? {});

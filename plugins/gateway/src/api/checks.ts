@@ -17,7 +17,7 @@ const specs = {
   ...Object.fromEntries(Object.keys(ROUTE_WATCHES).map((kind) => [kind, routeSpec])),
 };
 
-/** Checks for sources without an API server. */
+/** Schema checks for Gateway API objects read from files, where no API server validates them. */
 export const objectChecks = [
   ...Object.entries(specs).flatMap(([kind, spec]) => {
     const schema = z.object({ spec: z.preprocess(withoutNulls, spec) });

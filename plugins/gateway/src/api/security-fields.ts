@@ -21,7 +21,7 @@ function clientChecks(gateway: KubeObject): unknown {
 
 const byKind = { HTTPRoute: guardedRules, GRPCRoute: guardedRules, Gateway: clientChecks };
 
-/** When a change of these fields is refused, the former revision is not served, because it may allow more. */
+/** The fields that restrict access. If a change to one is refused, the previous revision is not served: it may allow more. */
 export const securityFields: readonly SecurityFields[] = [
   ...API_VERSIONS.flatMap((apiVersion) =>
     Object.entries(byKind).map(([kind, fields]) => ({ apiVersion, kind, fields })),

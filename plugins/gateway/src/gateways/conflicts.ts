@@ -3,8 +3,8 @@ import { Fault } from '../api/common.ts';
 import type { GatewayListener } from './listener.ts';
 
 /**
- * Refuses those listeners of one object that cannot share their port. Between objects the earlier one wins; within an object none
- * does, as the API demands.
+ * Marks listeners that cannot share their port as conflicted. Between objects the earlier one wins; within one object
+ * all conflicting listeners lose, as Gateway API requires.
  */
 export function withConflicts(
   own: readonly GatewayListener[],
@@ -18,7 +18,7 @@ export function isConflict(fault: Fault | undefined): fault is Fault {
   return fault?.reason === 'ProtocolConflict' || fault?.reason === 'HostnameConflict';
 }
 
-/** A listener that is refused for another reason keeps its hosts, so that no other listener serves them with fewer checks. */
+/** Whether a listener reserves its hosts. Invalid ones may too, so that no listener with fewer checks serves those hosts. */
 export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
   return transport !== undefined && !isConflict(refusal);
 }

@@ -30,7 +30,7 @@ export interface Gateway extends Parent {
   readonly spec: GatewaySpec;
   readonly sets: readonly Parent[];
   readonly ports: readonly Port[];
-  /** For connections to backends. */
+  /** The client certificate for TLS connections to backends. */
   readonly clientCertificate: Certificate | Fault | undefined;
 }
 

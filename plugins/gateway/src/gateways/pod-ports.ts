@@ -8,8 +8,9 @@ import { serviceName, sliceName } from './service.ts';
 import type { Socket, Sockets } from './sockets.ts';
 
 /**
- * Gives each port of each Gateway a port of the HAProxy pods. The Gateway's EndpointSlice records the choice, so it survives restarts
- * and changes of other Gateways. Its Service would not do: tenants may edit Services, and could claim the port of another Gateway.
+ * Gives each port of each Gateway a port of the HAProxy pods. The Gateway's EndpointSlice records the choice, so it
+ * survives restarts and changes of other Gateways. The Service is not used for this: tenants may edit Services, and
+ * could claim the port of another Gateway.
  */
 export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sockets {
   const { settings } = cluster;
@@ -51,8 +52,8 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
 const owned = new WeakMap<KubeObject, ReadonlySet<number>>();
 
 /**
- * Writers of EndpointSlices can record the port of another Gateway, and age does not tell who had it. Such a port stays with its last
- * owner. If that is unknown, as after a restart, no Gateway gets its traffic and all of them move.
+ * Decides which Gateway owns each pod port. A tampered EndpointSlice can claim another Gateway's port, so a contested
+ * port stays with its last known owner. If that is unknown, as after a restart, all claimants get new ports.
  */
 function ownersOf(gateways: readonly Gateway[], cluster: Cluster): ReadonlyMap<number, Port> {
   const claims = gateways.flatMap((gateway) =>
@@ -72,7 +73,7 @@ function ownersOf(gateways: readonly Gateway[], cluster: Cluster): ReadonlyMap<n
   return new Map(granted.map(({ number, port }) => [number, port]));
 }
 
-/** Returns a function that counts one new port, if the namespace may have it. Recorded ports count first, so they stay. */
+/** Returns a function that reserves a port within a namespace's quota. Ports already assigned are counted first and kept. */
 function namespaceLimit(gateways: readonly Gateway[], cluster: Cluster): (gateway: Gateway) => boolean {
   const counts = new Map<string, number>();
   const add = ({ object }: Gateway, more: number): number => {
@@ -105,7 +106,7 @@ function rangesFor({ transport }: Port, { gateway }: Settings): readonly Range[]
   return transport === 'http' ? [[firstPort, firstPort + httpPorts], rest] : [rest];
 }
 
-/** The search begins at a digest of the name, so that a port is rarely used again soon after its release. */
+/** Finds a free port. The search starts at a hash of the name, so that a released port is rarely reused soon. */
 function freePort(name: string, ranges: readonly Range[], taken: ReadonlySet<number>): number | undefined {
   const start = Number.parseInt(sha256(name).slice(0, 8), 16);
   for (const [first, end] of ranges) {

@@ -54,7 +54,7 @@ function serviceOf(gateway: Gateway, ports: readonly JsonObject[], settings: Set
   const { object, spec } = gateway;
   const { services } = settings.gateway;
   const { name } = object.metadata;
-  // Not externalIPs, with which the owner of a Gateway could intercept the cluster's traffic to any address.
+  // Use loadBalancerIP, not externalIPs, with which a Gateway's owner could intercept cluster traffic to any address.
   const [loadBalancerIP] = wantedAddresses(gateway);
   return {
     apiVersion: 'v1',

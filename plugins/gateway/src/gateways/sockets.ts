@@ -5,7 +5,7 @@ import { wantedAddresses, type Gateway, type Port } from './gateway.ts';
 
 /** Where HAProxy listens for a port of a Gateway. */
 export interface Socket {
-  /** The port key of its routes. */
+  /** Identifies the socket in the routing maps: the `portKey` of its routes' listeners. */
   readonly key: string;
   /** An empty address is every IPv4 address. */
   readonly addresses: readonly string[];

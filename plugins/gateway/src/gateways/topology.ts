@@ -9,13 +9,13 @@ import { directSockets, type Sockets } from './sockets.ts';
 
 /** The classes and Gateways of this controller, and where they listen. */
 export interface Topology extends Cluster {
-  /** With the reason if a class is not accepted. */
+  /** This controller's GatewayClasses, each with the reason if it is not accepted. */
   readonly classes: ReadonlyMap<KubeObject, Fault | undefined>;
   /** The oldest first. */
   readonly gateways: readonly Gateway[];
   /** Gateways that no controller serves or reports on, each with the reason. */
   readonly ignored: ReadonlyMap<KubeObject, Fault>;
-  /** By `parentKey`. */
+  /** The Gateways and ListenerSets that routes can attach to, by `parentKey`. */
   readonly parents: ReadonlyMap<string, readonly [Gateway, Parent]>;
   readonly sockets: Sockets;
 }

@@ -16,7 +16,7 @@ export interface CrtLine {
   readonly filters: readonly string[];
 }
 
-/** The certificates of the listeners of one protocol. The listener of a server name decides, not the names in other certificates. */
+/** The crt-list for a port's HTTPS or TLS listeners. A server name always gets the certificate of the listener that matches it. */
 export function crtList(port: Port, protocol: 'HTTPS' | 'TLS'): readonly CrtLine[] {
   const listeners = [...port.listeners.values()].filter(
     (listener) => listener.protocol === protocol && isUsable(listener),
@@ -30,7 +30,7 @@ function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
   const taken = new Set<string>();
   return listener.certificates.flatMap((certificate) => {
     const { secret, keyType } = certificate;
-    // Two lines for one name and key type would make each renewal a reload.
+    // Skip duplicates: with two crt-list lines for one name and key type, every renewal would need a reload.
     const names = namesOf(certificate, listener, port).filter((name) => !taken.has(`${keyType} ${name}`));
     for (const name of names) taken.add(`${keyType} ${name}`);
     const name = `_gateway_${namespaceOf(secret)}_${sha256(secret.metadata.name).slice(0, 16)}`;
@@ -43,7 +43,7 @@ function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
   });
 }
 
-/** A wildcard of a crt-list is one label and that of a listener several, so the certificate's own names are added. */
+/** The SNI filters for a certificate. A crt-list wildcard matches one label but a listener's several, so SANs are added. */
 function namesOf({ names }: Certificate, listener: GatewayListener, port: Port): readonly string[] {
   const own = names.filter((name) => {
     const host = parseHost(name, 'suffix');
@@ -52,7 +52,7 @@ function namesOf({ names }: Certificate, listener: GatewayListener, port: Port):
   return [...new Set([hostKey(listener.hostname), ...own])];
 }
 
-/** HAProxy may prefer a wildcard with another type of key to an exact name. */
+/** Negative SNI filters for a wildcard, which HAProxy might otherwise prefer to an exact name with another key type. */
 function exceptions(names: readonly string[], keyType: string, { listeners }: Port): readonly string[] {
   if (!names.some((name) => name.startsWith('*.'))) return [];
   return [...listeners]

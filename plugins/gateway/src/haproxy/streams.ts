@@ -77,7 +77,7 @@ export function streamBackends(streams: readonly Stream[], topology: Topology): 
   );
 }
 
-/** The content of udp.json, which the forwarder beside HAProxy follows. */
+/** The content of udp.json, which configures the agent's UDP forwarder. */
 export function udpForwards(streams: readonly Stream[], topology: Topology): readonly object[] {
   const sockets = new Map(ownSockets(topology));
   return streams.flatMap((stream) => {
@@ -110,7 +110,7 @@ export function nameOf({ namespace, service, port, features }: BackendRef): stri
 }
 
 function serversFor(ref: BackendRef, protocol: string, topology: Topology): readonly Server[] {
-  // The translation of the route has found the Service and its port in the same view.
+  // The Service and its port exist: translating the route resolved them in the same snapshot.
   const service = readService(watchOf(topology, 'services').get(ref.namespace, ref.service)!)!;
   const port = service.spec.ports.find(
     (one) => one.port === ref.port && (one.protocol ?? 'TCP') === protocol,

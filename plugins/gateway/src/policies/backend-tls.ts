@@ -22,7 +22,7 @@ const readPolicy = specReader(backendTlsSpec);
 /** A BackendTLSPolicy that selects a port of a Service. */
 export interface TlsPolicy {
   readonly object: KubeObject;
-  /** A fault if the policy is not accepted. */
+  /** The TLS settings, or the reason why the policy is not accepted. */
   readonly tls: BackendTls | Fault;
   readonly unresolved: Fault | undefined;
 }

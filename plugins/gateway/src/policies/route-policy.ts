@@ -45,7 +45,7 @@ const backend = z.strictObject({
   compress: optional(z.array(z.string()).min(1), 'Content types of responses to compress with gzip.'),
 });
 
-/** The features that Gateway API has no field for, under the names of the feature model. */
+/** The spec of a HAProxyRoutePolicy: features that Gateway API has no field for, named as in `Features`. */
 export const routePolicySpec = z.strictObject({
   allow: optional(networks, 'Addresses and CIDRs. All other clients get 403.'),
   deny: optional(networks, 'Addresses and CIDRs of clients that get 403.'),

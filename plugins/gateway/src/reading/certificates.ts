@@ -10,7 +10,7 @@ export interface Certificate {
   readonly keyType: string;
 }
 
-/** @param reason The reason of the fault that an invalid reference returns. */
+/** Resolves a certificate reference. @param reason The condition reason to report if it is invalid. */
 export function certificateOf(
   owner: KubeObject,
   ref: Reference,
@@ -28,7 +28,7 @@ export function certificateOf(
   return 'problem' in pair ? invalid(pair.problem) : { secret, ...pair };
 }
 
-/** The certificates of all valid references, and the first fault. @param kindReason Of the fault for an unknown kind. */
+/** Resolves CA references to their certificates and the first error. @param kindReason The condition reason for an unknown kind. */
 export function authoritiesOf(
   owner: KubeObject,
   refs: readonly Reference[],

@@ -16,7 +16,7 @@ const ABSENT: WatchView = {
   unavailable: () => NONE,
 };
 
-/** A kind that the cluster does not serve has no objects. */
+/** The objects of a watch; empty if the cluster does not serve the kind. */
 export function watchOf({ view }: Cluster, name: string): WatchView {
   return view.watches.includes(name) ? view.watch(name) : ABSENT;
 }

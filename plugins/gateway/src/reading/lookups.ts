@@ -2,7 +2,7 @@ import type { KubeObject } from '@haptic/core/contract';
 import { isSameAnswer, objectKey } from '@haptic/routing';
 import { watchOf, type Cluster } from './cluster.ts';
 
-/** The only access of a translation to other objects. The translation stays valid while all its lookups give the same answers. */
+/** Tracked reads of other objects while one is translated. The cached translation is valid while they return the same results. */
 export interface Lookups<out C extends Cluster = Cluster> {
   /** @param key Names the objects that the answer depends on: one by `objectKey`, or all of a namespace by its name. */
   ask<T>(question: (cluster: C) => T, key?: string): T;

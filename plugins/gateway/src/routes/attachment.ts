@@ -9,7 +9,7 @@ import type { Topology } from '../gateways/topology.ts';
 import type { Lookups } from '../reading/lookups.ts';
 import { mayAttach } from '../reading/permissions.ts';
 
-/** Hosts of a listener whose traffic a route may get. */
+/** A listener and a hostname on which a route is attached. */
 export interface Place {
   readonly listener: GatewayListener;
   readonly port: Port;

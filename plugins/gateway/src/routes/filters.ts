@@ -2,14 +2,14 @@ import { quoted, type BackendFeatures, type Features, type HeaderEdit } from '@h
 import type { Filter, FilterFields } from '../api/route.ts';
 import type { References } from './references.ts';
 
-/** The result of translating a filter or another field of a rule. */
+/** The result of translating a filter or another field of a route rule. */
 export interface Effect {
   readonly features?: Features;
   readonly backend?: BackendFeatures;
   readonly redirect?: FilterFields['requestRedirect'];
   /** A value that HAPTIC does not support. */
   readonly problem?: string;
-  /** A reference is invalid, and requests must not pass without it. */
+  /** True if a reference is invalid and the rule must fail closed. */
   readonly isClosed?: boolean;
 }
 
@@ -19,7 +19,7 @@ const CONTROL_HEADER =
 
 const LISTS = new Set(['requestHeaders', 'responseHeaders', 'rewrites', 'mirrors', 'deny']);
 
-/** Lists add up. Any other feature may be set once, because a second value would switch the first one off. */
+/** Merges the effects of filters. Lists are concatenated; any other feature may be set only once. */
 export function combine(effects: readonly Effect[]): Effect {
   const features: Record<string, unknown> = {};
   let all: Effect = {};
@@ -85,7 +85,7 @@ function rewrite({ hostname, path }: FilterFields['urlRewrite']): Features {
 function cors(filter: FilterFields['cors']): Features {
   return {
     cors: {
-      // A wildcard of the API stands for any number of labels. Browsers leave out the usual port.
+      // A Gateway API wildcard matches any number of labels, and browsers omit the default port from the Origin.
       origins: filter.allowOrigins.map((origin) =>
         origin.replace('://*', '://**').replace(/^(http:.*):80$|^(https:.*):443$/, '$1$2'),
       ),

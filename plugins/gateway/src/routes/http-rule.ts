@@ -30,7 +30,7 @@ export interface HttpRule {
   readonly problem: string | undefined;
 }
 
-/** An unsupported rule answers 500. Without it, its requests would fall to another rule, which may lack its checks. */
+/** Translates a route rule. An unsupported one answers 500, so that its requests cannot fall through to a less protected rule. */
 export function httpRule(
   rule: RuleSpec,
   position: number,

@@ -2,8 +2,8 @@ import { isWellFormedRegex, quoted } from '@haptic/routing';
 import type { Match, RuleSpec } from '../api/route.ts';
 
 /**
- * An invalid regular expression matches nothing, so the requests of a rule that checks access would reach another rule. For such a rule
- * it is widened to all that begins with its literal start; other rules lose the match.
+ * Handles matches with an invalid regex. They are dropped, unless the rule checks access: the regex is then widened to
+ * its literal prefix, so that its requests cannot fall through to an unprotected rule.
  */
 export function checkedMatches(rule: RuleSpec): {
   readonly matches: readonly Match[];
@@ -41,7 +41,7 @@ export function checkedMatches(rule: RuleSpec): {
     : { matches, problem: `${quoted(invalid[0]!)} is no regular expression` };
 }
 
-/** Matches all that begins with the literal start of the text. */
+/** A regex that matches everything starting with the literal prefix of an invalid regex. */
 export function widenedRegex(text: string): string {
   return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/-]{0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
 }

@@ -33,7 +33,7 @@ export interface TranslatedRoutes {
   readonly warnings: readonly RouteWarning[];
 }
 
-/** The routes of one store. A route is translated again when it, or something that it refers to, has changed. */
+/** The incrementally translated routes of one object store. A route is redone when it or an object that it refers to changes. */
 export class RouteLists {
   readonly #topology = new Input<Topology>();
   readonly #kinds = Object.values(ROUTE_WATCHES).map((watch) => ({

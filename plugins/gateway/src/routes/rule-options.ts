@@ -27,7 +27,7 @@ function retryOf({ retry, timeouts }: RuleSpec): Effect {
   const afterTimeout = Boolean(timeouts?.backendRequest);
   const slow = afterTimeout ? (['timeout'] as const) : [];
   const backend = { retry: { retries, on: ['connect', 'reset', ...slow, ...statuses] } } as const;
-  // HAProxy's own retries are cheaper, but have no pause and know few statuses.
+  // Prefer HAProxy's native retries, which are cheaper but support no back-off and only some statuses.
   if (pause === 0 && backendFeaturesProblem(backend) === undefined) return { backend };
   return {
     features: { backoff: { pause, retries, statuses, afterTimeout } },

@@ -9,7 +9,7 @@ import type { References } from './references.ts';
 /** A TCPRoute, TLSRoute or UDPRoute attached to one listener. */
 export interface Stream extends Place {
   readonly object: KubeObject;
-  /** The share of a target without a backend is dropped. */
+  /** The weighted backends. Traffic that falls to a target without a backend is dropped. */
   readonly targets: readonly { readonly backend: BackendRef | undefined; readonly weight: number }[];
 }
 

@@ -18,7 +18,7 @@ export interface Attachment {
   readonly gateway: Gateway;
   readonly refusal: Fault | undefined;
   readonly unresolved?: Fault | undefined;
-  /** Some rules are invalid. */
+  /** Set if some rules are invalid, for the `PartiallyInvalid` condition. */
   readonly partial?: Fault | undefined;
   readonly tlsPolicies: readonly TlsPolicy[];
 }

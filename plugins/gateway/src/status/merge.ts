@@ -19,7 +19,7 @@ const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode'
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
 
-/** Conditions of other types stay as they are. */
+/** Merges this controller's conditions into the live status. Conditions of other types are kept. */
 function merged(own: Part, live: Fields | undefined, { generation, time }: StatusStamp): Fields {
   const before = listOf(live?.['conditions']);
   const wanted = own.conditions.map((one) => ({ ...one, observedGeneration: generation }));
@@ -49,7 +49,7 @@ export function ownStatus(object: KubeObject, status: Part, listeners?: readonly
 /** Status lists that several controllers share, with the key of an entry and the API's length limit. */
 const LISTS = { parents: { key: 'parentRef', most: 32 }, ancestors: { key: 'ancestorRef', most: 16 } };
 
-/** Entries keep their places, so that two controllers never undo each other's order. */
+/** Updates our entries in a status list shared with other controllers. The order is kept, to avoid write loops between them. */
 export function sharedStatus(
   object: KubeObject,
   list: keyof typeof LISTS,

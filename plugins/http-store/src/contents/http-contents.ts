@@ -77,7 +77,7 @@ export class HttpContents implements ContentSource {
     }
     this.#publish();
     this.#parts.kept.keep(this.#accepted);
-    // The server returned to the formerly accepted text during the validation. That text must be validated again now.
+    // The URL went back to its previous body while a newer one was being validated, so that body is pending again.
     if (hasOvertaken) this.#tell();
   }
 
@@ -108,7 +108,7 @@ export class HttpContents implements ContentSource {
     return () => this.#listeners.delete(listener);
   }
 
-  /** One line about all problems, for the health body. */
+  /** All fetch problems as one line, for the health endpoint. */
   problem(): string | undefined {
     const problems = [...this.#wanted].flatMap(([key, { problem, state, how }]) => {
       const refusal = state.pending === undefined ? this.#refusals.get(key) : undefined;

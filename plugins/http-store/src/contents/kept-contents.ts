@@ -3,7 +3,7 @@ import { KeptDocument, sha256 } from '@haptic/core/tools';
 import { z } from 'zod';
 
 const DOCUMENT = 'http-contents';
-/** Most characters of all stored texts. After a restart, the others are fetched again. */
+/** Limit for the total length of persisted bodies. Those that do not fit are fetched again after a restart. */
 const LARGEST = 256 * 1024;
 
 /** How long the shutdown waits for a write. */
@@ -12,8 +12,8 @@ const PATIENCE_MS = 2_000;
 const schema = z.strictObject({ version: z.literal(1), texts: z.record(z.string(), z.string()) });
 
 /**
- * Stores the smallest texts first, then those of the last run that were not used yet, as long as there is room. The keys are digests,
- * since URLs may contain tokens.
+ * Serialises fetched bodies up to the size limit: the smallest first, then unused ones from before the restart. The
+ * keys are digests, since URLs may contain tokens.
  */
 function documentOf(contents: Contents, unasked: ReadonlyMap<string, string>): string {
   const current = Array.from(contents, ([key, text]) => [sha256(key), text] as const);
@@ -61,7 +61,7 @@ export class KeptContents {
     }
   }
 
-  /** Returns the accepted text of the last run, at the first call only. */
+  /** Returns a URL's accepted body from before the restart, only once. */
   take(key: string): string | undefined {
     if (this.#texts.size === 0) return undefined;
     const digest = sha256(key);

@@ -149,14 +149,14 @@ export function refreshDelay(intervalMs: number, random: Random): number {
   return intervalMs * (0.9 + 0.2 * random());
 }
 
-/** Time until the next attempt after this many failures in a row: it doubles up to the interval, and is spread. */
+/** Time until the next attempt after this many failures in a row: it doubles up to the interval, with jitter. */
 export function retryDelay(
   failure: FetchFailure,
   failures: number,
   intervalMs: number,
   random: Random,
 ): number {
-  // A forbidden URL stays forbidden until its server or the options change.
+  // No early retry for a URL that the allowlists forbid: it would fail the same way.
   if (failure.forbidden) return refreshDelay(intervalMs, random);
   const limits = { first: FIRST_RETRY_MS, most: Math.min(intervalMs, LONGEST_RETRY_MS) };
   const longest = backoff(failures, limits);

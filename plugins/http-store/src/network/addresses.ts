@@ -25,7 +25,10 @@ const SPECIAL_V4: readonly (readonly [string, number])[] = [
 /** The public range of IPv6. */
 const GLOBAL_V6 = ['2000::', 3] as const;
 
-/** Ranges inside it that are not public: protocol assignments such as Teredo, documentation, and 6to4. Some embed other addresses. */
+/**
+ * Ranges inside `GLOBAL_V6` that are not public: protocol assignments such as Teredo, documentation, and 6to4. Some
+ * embed other addresses.
+ */
 const SPECIAL_V6: readonly (readonly [string, number])[] = [
   ['2001::', 23],
   ['2001:db8::', 32],

@@ -42,7 +42,7 @@ export function guardedConnector(
     lookup: guardedLookup(rules, lookup),
   });
   return (options, done) => {
-    // Node does not resolve an address, so the lookup does not check it.
+    // Check IP literals here: Node.js skips the DNS lookup for them, and so also its address check.
     const address = options.hostname.replace(/^\[|\]$/g, '');
     if (isIP(address) !== 0 && !rules.allows(address)) {
       return done(forbidden(`the address ${address} is not in \`allowAddresses\``), null);

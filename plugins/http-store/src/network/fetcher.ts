@@ -5,7 +5,7 @@ import { FetchFailure, forbidden } from './failure.ts';
 import { HostRules } from './hosts.ts';
 import { parseUrl, redacted } from './url.ts';
 
-/** Validators for conditional requests, with the URL that they belong to. */
+/** The ETag and Last-Modified values for conditional requests, with the URL that they belong to. */
 export interface Validators {
   readonly url: string;
   readonly etag?: string;
@@ -137,7 +137,7 @@ function conditionsOf({ etag, lastModified }: Validators): Record<string, string
   };
 }
 
-/** Servers may refuse requests with long headers, so longer validators are not sent back. */
+/** Maximum length of an ETag or Last-Modified value to send back, since servers may refuse long headers. */
 const LONGEST_VALIDATOR = 1_024;
 
 function validatorsOf(url: URL, headers: Dispatcher.ResponseData['headers']): Validators {

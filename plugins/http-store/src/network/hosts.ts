@@ -13,7 +13,7 @@ function isBelow(host: string, suffix: string): boolean {
 }
 
 function isInternal(host: string): boolean {
-  // The resolver's search list completes a single word, in a cluster to the name of a Service.
+  // A name without dots is internal: in a cluster, the DNS search list expands it to a Service.
   if (!host.includes('.') && !host.startsWith('[')) return true;
   return INTERNAL.some((suffix) => host === suffix || isBelow(host, suffix));
 }

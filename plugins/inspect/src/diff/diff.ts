@@ -18,7 +18,7 @@ export interface DiffOptions {
   readonly before: Served;
   readonly after: Served;
   readonly previews: Pick<Previews, 'plan'>;
-  /** Without pods, the plan is for one HAProxy of the render's version. */
+  /** The pods to plan for. If empty, one pod with the render's HAProxy version is assumed. */
   readonly pods: readonly Pod[];
   /** Adds the text diff of each file. */
   readonly text: boolean;
@@ -41,7 +41,7 @@ export interface DiffReport {
   readonly files: readonly FileChange[];
 }
 
-/** What changes from one render to another, and how pods would take it. */
+/** Compares two renders, and reports whether pods would apply the change at run time or by a reload. */
 export function diff(options: DiffOptions): DiffReport {
   const { before, after, text } = options;
   const files = fileChanges(before, after, text);

@@ -6,13 +6,13 @@ const object = z.looseObject({
   metadata: z.looseObject({ name: z.string().min(1), namespace: z.string().exactOptional() }),
 });
 
-/** The question of `haptic diff` to a controller: objects by watch. */
+/** The request body of `haptic diff`: the proposed objects, by watch. */
 export const proposedSchema = z.object({
   objects: z.record(z.string(), z.array(object)),
   text: z.boolean().default(false),
 });
 
-/** The objects as if they were applied. One that exists keeps its age, which decides conflicts, and its status. */
+/** The objects as they would be after an apply. Existing ones keep their status and creation time, which decides conflicts. */
 export function proposalsOf(
   objects: Readonly<Record<string, readonly KubeObject[]>>,
   view: StoreView,

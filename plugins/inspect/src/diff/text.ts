@@ -3,7 +3,7 @@ import type { FileEntry } from '@haptic/core/contract';
 import type { Served } from '../served.ts';
 import { isShown, redactor, shownText } from '../shown-text.ts';
 
-/** The time of a comparison grows with the square of this number. */
+/** Limit of changed lines in a text diff, whose cost is quadratic in their number. */
 const MOST_CHANGED_LINES = 2_000;
 
 export interface FileChange {

@@ -78,7 +78,7 @@ export function ofQuarantined(served: Served, { object, reason, instead }: Quara
   };
 }
 
-/** Objects of folders are named with their file, and kubectl does not know them. */
+/** Adapts the suggested fix for objects read from files, where kubectl commands do not apply. */
 function nextStep({ isOfFolders }: Served, advice: string): string {
   return isOfFolders ? advice.replace(/: kubectl .*/s, '') : advice;
 }

@@ -59,7 +59,7 @@ td a { white-space: nowrap }
   td::before { content: attr(data-label); color: var(--quiet); position: absolute; left: 0 }
 }`;
 
-/** Replaces the content while the page is visible, unless the reader has paused it, or has the focus or a selection in it. */
+/** Auto-refreshes the page while it is visible, unless the user has paused that, or has focused or selected something. */
 export const SCRIPT = `
 const [live, follow, state] = ['live', 'follow', 'state'].map((id) => document.getElementById(id));
 const isFree = () => follow.checked && !document.hidden && !live.contains(document.activeElement) && getSelection().isCollapsed;

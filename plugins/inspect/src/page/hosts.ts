@@ -11,7 +11,7 @@ import { badge, link, paged, type Asked } from './parts.ts';
 const MOST_SERVERS = 10;
 const MOST_BACKENDS = 200;
 
-/** The readings of all pods by `backend/server`. */
+/** The server statistics from all pods, by `backend/server`. */
 type Traffic = ReadonlyMap<string, readonly ServerReading[]>;
 
 /** Hosts, their paths, Services and pods. Only the backends of one page are read from HAProxy. */

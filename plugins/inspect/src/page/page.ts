@@ -10,7 +10,7 @@ import { certificatesView, changesView, explainView, podsView, problemsView, why
 interface View {
   readonly title: string;
   readonly content: (subject: Subject, asked: Asked) => HtmlValue | Promise<HtmlValue>;
-  /** Milliseconds between updates. Views that have one are in the menu. */
+  /** Auto-refresh interval in milliseconds. Only views with an interval appear in the menu. */
   readonly interval?: number;
   /** Describes what the view's search box searches for. */
   readonly search?: string;
@@ -41,7 +41,7 @@ const HEADERS = {
 
 export async function page(subject: Subject, { pathname, searchParams }: URL): Promise<Response> {
   const [, folder, name] = pathname.split('/');
-  // Links are relative to the folder.
+  // Redirect to the URL with a trailing slash, which the page's relative links need.
   if (name === undefined) return new Response(null, { status: 302, headers: { location: `${folder}/` } });
   const view = VIEWS.get(name) ?? MISSING;
   const asked = {

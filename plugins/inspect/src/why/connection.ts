@@ -35,7 +35,7 @@ export function connection(
   return undefined;
 }
 
-/** A port that reads the server name first closes connections for names without a listener. */
+/** Whether a port that routes by SNI closes the connection because no listener matches the server name. */
 function isDropped({ served, sni }: Trace, portKey: string): boolean {
   if (!served.map(STREAMS)?.entries.some(([key]) => key.startsWith(`${portKey}/`))) return false;
   const [next = '-'] = coveringTables(portKey, { kind: 'exact', name: sni }).flatMap(

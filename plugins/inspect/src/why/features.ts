@@ -59,7 +59,7 @@ export function earlyAnswer(
   return redirect && redirected(trace, redirect.status, redirect.location);
 }
 
-/** Never checks a password, which would let readers guess one. */
+/** The response to a request without basic auth credentials. Passwords are never checked, which would allow guessing them. */
 export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features): Ending | undefined {
   if (basicAuth === undefined) return undefined;
   if (trace.header('authorization') === undefined && satisfy !== 'any')
@@ -68,7 +68,7 @@ export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features):
   return undefined;
 }
 
-/** Parts that the request does not determine stay as `{name}`. */
+/** Describes a redirect. Variables that the request does not determine are shown as `{name}`. */
 function redirected({ request, host, path, query }: Trace, status: number, text: Text): Ending {
   const search = query && `?${query}`;
   const known: Readonly<Record<string, string>> = {
@@ -87,7 +87,7 @@ function redirected({ request, host, path, query }: Trace, status: number, text:
   return { ...answer(status, `redirects to ${location}`), location };
 }
 
-/** Values of headers and parameters, and those that they are compared with, are often credentials. */
+/** A JSON replacer that hides header and query parameter values, which are often credentials. */
 function withoutValues(this: object, key: string, value: unknown): unknown {
   const isCompared = key === 'equals' || (key === 'regex' && 'text' in this);
   return isCompared || ['value', 'body', 'parameters'].includes(key) ? '…' : value;

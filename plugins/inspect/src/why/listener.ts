@@ -7,7 +7,7 @@ import type { Trace } from './trace.ts';
 /** A listener that accepts either HTTP or HTTPS requests. */
 export interface Entrance extends Pick<SourcePort, 'portKey' | 'numbers' | 'crtList'> {
   readonly text: string;
-  /** Absent for a listener of the settings. */
+  /** The port of a route source such as a Gateway; absent for a listener from the settings. */
   readonly source?: SourcePort;
 }
 
@@ -32,7 +32,7 @@ export function listenersOf(served: Served, isSecure: boolean): readonly Entranc
   );
 }
 
-/** The listener of a request. DNS decides between listeners with the same port, so the one that knows the host best is taken. */
+/** The listener for a request. If several have its port, DNS would decide, so assume the one that best matches the host. */
 export function entranceOf(trace: Trace): Entrance | undefined {
   const { served, isSecure } = trace;
   const { listener, port, scheme } = trace.request;
@@ -51,7 +51,7 @@ export function entranceOf(trace: Trace): Entrance | undefined {
     );
   }
   const onPort = all.filter(({ numbers }) => numbers.includes(port));
-  // With folders no Service maps port 443 to the listeners in the settings, so a Gateway with that port comes first.
+  // Outside a cluster no Service maps port 443 to the configured listeners, so prefer a Gateway that has that port.
   if (served.isOfFolders)
     onPort.sort((a, b) => Number(b.numbers[0] === port) - Number(a.numbers[0] === port));
   const best = nearestToHost(

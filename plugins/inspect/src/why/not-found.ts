@@ -6,7 +6,7 @@ import { hostsOf, routesOf } from './tables.ts';
 import { atBackend } from './targets.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
-/** The end of a request that no rule matches, with the likely mistakes. */
+/** The outcome of a request that no rule matches, with hints about likely mistakes. */
 export function notFound(trace: Trace, portKey: string, tables: readonly string[]): Ending {
   const { host, path } = trace;
   const rules = tables.flatMap((table) => routesOf(trace, table)).map(({ route }) => matchText(route));

@@ -5,7 +5,7 @@ import type { Ending, Trace } from './trace.ts';
 
 export interface PodCheck {
   readonly pod: string;
-  /** `down`: its tables agree, but no server of a backend passes its checks. `unknown`: it did not answer. */
+  /** `down`: the pod's maps match the render, but a backend has no healthy server. `unknown`: the pod did not respond. */
   readonly result: 'agrees' | 'differs' | 'down' | 'unknown';
   readonly text: string;
 }
@@ -45,7 +45,7 @@ function compare(
         text: `${map} has ${values[index] === null ? 'no' : 'another'} entry for ${key}`,
       };
   }
-  // Each controller makes a self-signed certificate of its own.
+  // Compare only certificates from Secrets: the self-signed fallback differs between controllers.
   if (certificate?.secret && serials[0]?.replace(/^0+/, '') !== certificate.serial.replace(/^0+/, '')) {
     return {
       result: 'differs',

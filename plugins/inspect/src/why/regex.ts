@@ -24,7 +24,7 @@ export class Regexes {
     }
   }
 
-  /** For lookarounds and back references. */
+  /** Falls back to JavaScript's backtracking engine for lookarounds and back references. */
   #backtrack(pattern: string, text: string): boolean | undefined {
     if (ONLY_PCRE.test(pattern)) return undefined;
     try {

@@ -7,7 +7,7 @@ import type { HttpRequest } from './request.ts';
 export interface Step {
   readonly name: string;
   readonly text: string;
-  /** The object that made the step, with its line if it is in a file. */
+  /** The Kubernetes object responsible for this step, with its line if it was read from a file. */
   readonly object?: string | undefined;
   /** The rendered line, as `haptic explain` takes it. */
   readonly place?: string | undefined;
@@ -32,7 +32,7 @@ export interface Entry extends MapHit {
 export class Trace {
   readonly served: Served;
   readonly request: HttpRequest;
-  /** The header Host as the maps spell it. */
+  /** The Host header, normalised as for map lookups. */
   readonly host: string;
   readonly sni: string;
   /** The request path as the client sent it. */
@@ -41,11 +41,11 @@ export class Trace {
   readonly regexes = new Regexes();
   readonly steps: Step[] = [];
   readonly lookups: { readonly map: string; readonly key: string; readonly value: string | null }[] = [];
-  /** What could not be decided from the tables. */
+  /** Caveats about behaviour that the rendered maps alone cannot predict. */
   readonly doubts = new Set<string>();
-  /** What the reader may do next. */
+  /** Suggested next steps for the user. */
   readonly hints: string[] = [];
-  /** The objects on the way, whose problems may explain the answer. */
+  /** The Kubernetes objects involved in routing the request, whose problems may explain the response. */
   readonly objects: ObjectRef[] = [];
   certificate: Certificate | undefined;
 

@@ -25,7 +25,7 @@ export function walk(trace: Trace): readonly Ending[] {
   const path = canonicalPath(trace.path);
   if (path !== trace.path) trace.step('normalise', `${trace.path} is matched as ${path}`);
 
-  // While any route has features, the redirect waits for the routing decision.
+  // If any route has features, the frontend applies the HTTPS redirect after routing instead of before it.
   const waits = trace.served.lookup('secure-hosts', '/features') !== undefined;
   const refusal =
     (waits ? undefined : httpsRedirect(trace, portKey)) ?? (source ? undefined : hostTls(trace, portKey));

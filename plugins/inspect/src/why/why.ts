@@ -9,7 +9,7 @@ import { answer, Trace, type Ending, type Step } from './trace.ts';
 import { walk } from './walk.ts';
 
 const MOST_PROBLEMS = 10;
-/** Event reasons that concern a single backend. If the request found its backend, they are about other paths. */
+/** Event reasons that concern a single backend. They are irrelevant to a request that reached its own backend. */
 const OF_ONE_BACKEND = new Set(['ServiceMissing', 'PortMissing', 'BackendUnsupported', 'BackendNotFound']);
 
 export interface WhyReport {
@@ -20,7 +20,7 @@ export interface WhyReport {
   /** Problems of the objects that the request's route depends on. */
   readonly problems: readonly Diagnosis[];
   readonly hints: readonly string[];
-  /** Why the real answer may be another one. */
+  /** Reasons why the real response may differ from this prediction. */
   readonly doubts: readonly string[];
   /** The result of checking each running pod. Empty when inspecting local files. */
   readonly pods: readonly PodCheck[];
@@ -73,7 +73,7 @@ function problemsOf(
   ];
 }
 
-/** The libraries whose rules `walk` knows. A chart puts the name of its release before them. */
+/** Matches the libraries whose rules `walk` simulates. The chart prefixes their names with the Helm release's name. */
 const KNOWN_LIBRARY = /(?:^|-)(?:base|ingress|ssl|gateway|features|annotations)(?:-[\w-]+)?$/;
 
 function ownRules({ served }: Serving): readonly string[] {

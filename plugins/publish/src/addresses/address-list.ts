@@ -9,7 +9,7 @@ import {
   type publishedAddresses,
 } from './address.ts';
 
-/** The objects that may have addresses of this controller. The stored list is read once in a term, and written only after a change. */
+/** The persisted list of objects whose status may hold our addresses. Read once per leader term, written on change. */
 export class AddressList {
   readonly #inventory: Inventory<typeof publishedAddresses>;
   readonly #places = new Map<string, Place>();
@@ -21,12 +21,12 @@ export class AddressList {
     this.#inventory = inventory;
   }
 
-  /** By `placeKey`. */
+  /** The listed objects, by `placeKey`. */
   get places(): ReadonlyMap<string, Place> {
     return this.#places;
   }
 
-  /** Begins a pass with the addresses in use. Returns all that this controller may have written. */
+  /** Starts a sync with the current addresses. Returns all addresses that this controller may have written. */
   async open(term: AbortSignal, used: readonly string[]): Promise<ReadonlySet<string>> {
     const stored = await this.#inventory.read(term);
     if (term !== this.#term) {

@@ -47,7 +47,7 @@ interface Target extends Place {
 interface Look {
   readonly object: KubeObject;
   readonly addresses: string;
-  /** Time of the next check; Infinity for a correct object. */
+  /** When to check the object's status again; Infinity if it is up to date. */
   readonly again: number;
 }
 
@@ -96,7 +96,7 @@ export class AddressWriter {
     this.#attempts.end();
   }
 
-  /** Lists the served objects. Returns those to check, and listed ones that are not served any longer. */
+  /** Records the served objects. Returns those whose status needs a check, and recorded ones that are not served any more. */
   async #survey(
     kinds: readonly ServedKind[],
     addresses: string | undefined,
@@ -135,7 +135,7 @@ export class AddressWriter {
     signal: AbortSignal,
   ): Promise<'right' | 'skipped'> {
     const live = await this.#look(target, signal);
-    // The changed object is handled after the next render.
+    // Skip an object that changed since it was rendered; it is handled after the next render.
     if (live === undefined || !isAsAccepted(live, target.object, target.ignored)) return 'skipped';
     const replaced = target.isAdopted ? new Set(entriesOf(live).map(wordOf)) : written;
     const isRight = await this.#change(

@@ -55,7 +55,7 @@ export function addressText(address: Address): string {
   return 'ip' in address ? address.ip : address.hostname;
 }
 
-/** The objects that may have addresses of this controller, and these addresses. */
+/** The persisted record of the addresses that this controller may have written, and of the objects that may have them. */
 export const publishedAddresses = z.strictObject({
   version: z.literal(1),
   /** In the order of their last use. */
@@ -105,7 +105,7 @@ export async function describePlaces(
   const objects: Record<string, Record<string, string[]>> = {};
   await inSlices(places, ({ apiVersion, resources, namespace, name }) => {
     const namespaces = (objects[`${apiVersion} ${resources}`] ??= {});
-    // A namespace may be called "constructor".
+    // Check own properties only, since a namespace may be named "constructor".
     if (Object.hasOwn(namespaces, namespace)) namespaces[namespace]!.push(name);
     else namespaces[namespace] = [name];
   });

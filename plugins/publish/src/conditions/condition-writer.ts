@@ -22,7 +22,7 @@ import { writeStatus } from '../writing/write-status.ts';
 
 const entry = objectRefSchema.omit({ uid: true }).extend({ types: z.array(z.string()) });
 
-/** The objects that may have conditions of this controller, with their types. */
+/** The persisted record of the objects on which this controller may have set conditions, with the condition types. */
 export const publishedConditions = z.strictObject({ version: z.literal(1), objects: z.array(entry) });
 export const NO_CONDITIONS: z.output<typeof publishedConditions> = { version: 1, objects: [] };
 

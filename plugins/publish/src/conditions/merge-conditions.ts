@@ -40,7 +40,7 @@ export function mergeConditions(
   return isDeepStrictEqual(all, live) ? undefined : all;
 }
 
-/** Adds the time of the last change of its status. */
+/** Adds `lastTransitionTime` to a condition. */
 export function timed(
   own: DeclaredCondition,
   before: LiveCondition | undefined,

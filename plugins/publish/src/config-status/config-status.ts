@@ -16,10 +16,10 @@ export interface ConfigStatusOptions {
   readonly news: (verdict: ConfigVerdict) => void;
 }
 
-/** Writes the last verdict into the status of the config. */
+/** Writes the latest validation result into the status of the HAProxyTemplateConfig. */
 export class ConfigStatusWriter {
   readonly #options: ConfigStatusOptions;
-  /** A verdict whose write was not answered; it may be in the status. */
+  /** A validation result whose status update got no response, and so may have been applied. */
   #sent: ConfigVerdict | undefined;
 
   constructor(parts: ConfigStatusOptions) {
@@ -70,6 +70,6 @@ function statusToWrite(
   const conditions = mergeConditions(before, [own], new Set(), timestamp(wall)) ?? before;
   const status = { observedGeneration: generation, conditions };
   if (isDeepStrictEqual(live['status'], isValid ? status : { ...status, errors })) return undefined;
-  // Null removes the errors of the last version.
+  // In a merge patch, null removes the previous errors.
   return { ...status, errors: isValid ? null : errors };
 }

@@ -16,14 +16,14 @@ export interface ConfigVerdict {
 }
 
 const MOST_ERRORS = 50;
-/** Characters. */
+/** Maximum length of one error in the status, in characters. */
 const LONGEST_ERROR = 1_000;
 
 export function acceptance(version: ConfigVersion): ConfigVerdict {
   return { version, reason: 'ValidationSucceeded', errors: [] };
 }
 
-/** Makes the verdict of a rejected version. Its text is bounded, and secrets are redacted. */
+/** Builds the status for a rejected configuration. Its text is bounded, and secrets are redacted. */
 export function rejection(
   error: Error,
   { reason, version }: Rejection & { version: ConfigVersion },

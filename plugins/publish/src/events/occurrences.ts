@@ -28,7 +28,7 @@ export function heldOccurrence({
   return { regarding: object, type: 'Warning', reason: 'Quarantined', action: 'Validate', note };
 }
 
-/** Undefined for a deleted object, which needs no Event. */
+/** The Event for an object that leaves the quarantine; undefined if it was deleted. */
 export function releasedOccurrence({
   object,
   because,
@@ -51,7 +51,7 @@ export function configOccurrence({ version, reason, errors }: ConfigVerdict): Oc
   };
 }
 
-/** Digests of the Events about lasting conditions that were written, the latest last. */
+/** The persisted digests of Events already emitted for ongoing problems, newest last. */
 export const toldEvents = z.strictObject({ version: z.literal(1), told: z.array(z.string()) });
 export const NOTHING_TOLD: z.output<typeof toldEvents> = { version: 1, told: [] };
 

@@ -23,7 +23,7 @@ export interface TermEventsOptions extends EventRecorderOptions {
 
 /** Events beyond the rate limit are recorded again after this time. Milliseconds. */
 const AGAIN_MS = 30_000;
-/** Upper bound for waiting single Events. Lasting conditions are kept apart and are not counted. */
+/** Maximum number of queued one-off Events. Events for ongoing problems are tracked separately. */
 const MOST_WAITING = 10_000;
 const FIRST_RETRY_MS = 500;
 const LONGEST_RETRY_MS = 30_000;
@@ -41,17 +41,17 @@ export class TermEvents {
   readonly #stop: AbortSignal;
   #recorder: EventRecorder | undefined;
   #running: Promise<unknown> = Promise.resolve();
-  /** Lasting conditions by digest: warnings of the last release, problems of its declared resources, and quarantined objects. */
+  /** Events for ongoing problems, by digest: render warnings, failures of declared resources, and quarantined objects. */
   #planned: Standing | undefined;
   #problems: Standing | undefined;
   #held: Standing = new Map();
-  /** Digests of written Events about lasting conditions; undefined until they are read from the state. */
+  /** Digests of Events already emitted for ongoing problems; undefined until they are loaded from the state store. */
   #written: Set<string> | undefined;
   /** Digests of Events that are queued in the recorder or were refused by the API server. */
   #queued = new Set<string>();
   #refusals: Refusals;
   #unwritten = 0;
-  /** Single Events beyond the rate limit. A newer one about the same object replaces an older one. */
+  /** One-off Events that the rate limit delays. A newer one about the same object replaces an older one. */
   readonly #waiting = new Map<string, Occurrence>();
 
   constructor(parts: TermEventsOptions, stop: AbortSignal) {
@@ -80,7 +80,7 @@ export class TermEvents {
     this.#running = Promise.all(all);
   }
 
-  /** Records a single Event. Ignored outside of a term. */
+  /** Records a one-off Event. Ignored unless this process is the leader. */
   record(occurrence: Occurrence | undefined): void {
     if (occurrence === undefined || this.#recorder === undefined) return;
     const key = JSON.stringify([occurrence.regarding, occurrence.action]);
@@ -181,7 +181,7 @@ export class TermEvents {
     this.#options.memory?.keep(latest(told));
   }
 
-  /** Only a written Event counts. One that the server refused, or that the end of a term interrupted, must still be written. */
+  /** Marks an Event as emitted if it was written. One that was refused or interrupted stays due. */
   #settled(recorder: EventRecorder, digest: string, isWritten: boolean): void {
     if (recorder !== this.#recorder || this.#written === undefined) return;
     this.#queued.delete(digest);
@@ -200,10 +200,7 @@ export class TermEvents {
     return [this.#held, this.#problems, this.#planned].some((standing) => standing?.has(digest));
   }
 
-  /**
-   * Forgets conditions that have ended, so that they are reported when they return. Before the first release the current conditions are
-   * unknown.
-   */
+  /** Forgets resolved problems, so that they get a new Event if they recur. Does nothing before the first render is published. */
   #forget(): void {
     if (this.#planned === undefined || this.#problems === undefined) return;
     for (const digest of this.#written ?? []) if (!this.#isStanding(digest)) this.#written?.delete(digest);
@@ -229,7 +226,7 @@ function byDigest(occurrences: readonly Occurrence[]): Standing {
   return new Map(occurrences.map((occurrence) => [digestOf(occurrence), occurrence]));
 }
 
-/** Pauses are bounded, because a missing right may be granted. Milliseconds. */
+/** Back-off for refused Events, capped because a missing permission may be granted later. Milliseconds. */
 const PAUSES = { first: 30_000, most: 600_000 };
 
 interface Refusal {

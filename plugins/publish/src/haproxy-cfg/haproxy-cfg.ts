@@ -35,7 +35,7 @@ export interface HAProxyCfgOptions {
   readonly wall: () => number;
 }
 
-/** Writes the HAProxyCfg, which has the name of the config: the last release, and the state of every pod. */
+/** Writes the HAProxyCfg object, named after the config, which shows the last deployed render and each pod's state. */
 export class HAProxyCfg {
   readonly #options: HAProxyCfgOptions;
   readonly #outcomes = new Map<string, { readonly outcome: Outcome; readonly uid: string | undefined }>();
@@ -64,7 +64,7 @@ export class HAProxyCfg {
         ownerReferences: [ownerReference(config)],
         ...onlyOver(live),
       };
-      // No other controller writes this kind.
+      // Forcing field ownership is safe, because no other controller writes this kind.
       const options = { fieldManager: FIELD_MANAGER, force: true, signal };
       live = await applyObject(api, key, { metadata, spec }, options);
     }

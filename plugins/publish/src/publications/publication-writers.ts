@@ -14,7 +14,7 @@ interface Options
   readonly store: StateStore | undefined;
 }
 
-/** The pace of writes in milliseconds. */
+/** Minimum interval between two write passes, in milliseconds. */
 const PACE_MS = 100;
 /** Interval for syncing plugins' resources, such as Gateway Services. Traffic depends on them, so they do not wait for a deployment. */
 const FOLLOW_MS = 1_000;
@@ -22,7 +22,7 @@ const FOLLOW_MS = 1_000;
 const LONGEST_RETRY_MS = 3_000;
 const LONGEST_WAIT_MS = 3_000;
 
-/** A status says that traffic flows, so it waits for postponed reloads. A pod that is stuck must not hold it back for long. */
+/** Waits for pending reloads, since a status tells users that traffic flows. The wait is limited in case a pod is stuck. */
 async function podsCaughtUp({ controller, fleet, clock }: Options, signal: AbortSignal): Promise<void> {
   const end = clock.now() + LONGEST_WAIT_MS;
   const recent = new Set([undefined, controller.status().plan?.id]);

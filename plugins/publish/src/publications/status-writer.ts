@@ -16,9 +16,9 @@ import type { Pass } from '../writing/writer.ts';
 import type { PluginStatus } from './publication.ts';
 
 const PARALLEL_WRITES = 8;
-/** A pass ends after this many objects, so that the next one works with newer statuses. */
+/** Maximum number of statuses written in one pass, so that the next pass picks up newer ones. */
 const BATCH = 500;
-/** From this number of objects of one kind on, a list replaces single requests. */
+/** With this many objects of one kind, one LIST is used instead of a GET for each. */
 const WORTH_A_LIST = 20;
 const MOST_CONFLICTS = 3;
 
@@ -28,7 +28,7 @@ export interface StatusWriterOptions extends Pick<PluginContext, 'clock' | 'log'
 
 const uidOf = ({ object }: PluginStatus): string => object.metadata.uid ?? '';
 
-/** Writes the statuses of plugins. Between complete checks, only objects whose status has changed cause requests. */
+/** Writes the statuses of plugins. Between full resyncs, only objects whose status has changed cause requests. */
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
   readonly #attempts: Attempts;
@@ -68,7 +68,7 @@ export class StatusWriter {
     this.#isCheckUnfinished = false;
   }
 
-  /** Makes an unfinished complete check start over, since another leader may have written statuses. */
+  /** Restarts an unfinished resync, since another leader may have written statuses. */
   termChanged(): void {
     this.#isCheckUnfinished = false;
   }
@@ -76,7 +76,7 @@ export class StatusWriter {
   async #drain(batch: Iterable<PluginStatus>, signal: AbortSignal): Promise<void> {
     for (const status of batch) {
       const uid = uidOf(status);
-      // A failed request may have been carried out.
+      // Forget the cached status before writing: even a request that fails may have been applied.
       this.#written.delete(uid);
       this.#failed.add(uid);
       if (!(await this.#attempts.make(describeRef(refOf(status.object)), () => this.#put(status, signal))))
@@ -97,7 +97,7 @@ export class StatusWriter {
     }
   }
 
-  /** Notes which objects of one kind have their status. Returns false without the right to list them. */
+  /** Lists one kind and records which objects already have the desired status. Returns false if listing is forbidden. */
   async #compare(
     statuses: readonly PluginStatus[],
     namespace: string | undefined,

@@ -7,7 +7,7 @@ import { Later } from '../writing/later.ts';
 import { type AppliedResource, keyOf } from './applied-resources.ts';
 import type { DeclaredResource } from './declared-resources.ts';
 
-/** Attempts if another client changes the object each time. */
+/** Maximum number of attempts when writes keep conflicting with another client. */
 const MOST_LOOKS = 5;
 
 /** The object, or one of its fields, belongs to another manager. */
@@ -28,7 +28,7 @@ export async function applyOwn(
     const live = await getObject(api, keyOf(place), { signal });
     if (live !== undefined) checkOurs(live, config);
     const over = onlyOver(live);
-    // The object did not change, so the conflict is about its fields.
+    // The object did not change between attempts, so the 409 is a field ownership conflict.
     if (live !== undefined && isDeepStrictEqual(before?.over, over)) throw othersFields(before!.error);
     const metadata = { ...(fields['metadata'] as object), ...over };
     try {

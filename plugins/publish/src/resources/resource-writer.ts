@@ -26,9 +26,9 @@ export interface ResourceWriterOptions {
 }
 
 /**
- * Applies the objects that a release declares, and deletes those that are not declared any longer. Each object is recorded in the state
- * before it is applied, so none is left behind. Objects without the label of the installation are never touched. Without a config nothing
- * is written.
+ * Applies the objects that the templates declare, and deletes those that are not declared any longer. Each object is
+ * recorded in the state before it is applied, so none is left behind. Objects without the label of the installation are
+ * never touched. Without a config nothing is written.
  */
 export class ResourceWriter {
   readonly #options: ResourceWriterOptions;
@@ -72,7 +72,7 @@ export class ResourceWriter {
     const lost = known
       .map((place) => [resourceKey(place), place] as const)
       .filter(([key]) => !wanted.has(key));
-    // An unreadable declaration could stand for any of these objects, so none is deleted.
+    // Delete nothing if a declaration is invalid, since it could be meant for any of the objects that seem undeclared.
     const due = unknown > 0 ? [] : this.#gone.due(new Map(lost), pass);
     for (const [key, place] of due) {
       this.#right.delete(key);

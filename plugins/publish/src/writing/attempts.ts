@@ -54,7 +54,7 @@ export class Attempts {
   }
 }
 
-/** A busy server is busy for every object. */
+/** Whether the API server asks clients to back off, which applies to all remaining objects too. */
 function asksToWait(error: unknown): boolean {
   const answer = apiErrorOf(error);
   return answer !== undefined && (answer.code === 429 || answer.retryAfter !== undefined);
@@ -79,7 +79,7 @@ export class Complaints {
   /** @param about Subject of the failure. @param sentence Constant message for the log. */
   complain(about: string, error: unknown, sentence: string): void {
     const text = error instanceof Error ? error.message : String(error);
-    // The message of a conflict has another version each time.
+    // Treat all conflicts as the same failure, since their messages differ in the resourceVersion.
     const key = isApiError(error, 409) ? 'conflict' : text;
     if (this.#said.get(about) === key) return;
     this.#said.set(about, key);

@@ -1,7 +1,7 @@
 import { Retry } from '@haptic/core/contract';
 import { apiErrorOf } from '@haptic/kube';
 
-/** Asks for another pass because work remains. Unlike with other retries, no request has an unknown outcome, unless `cause` says so. */
+/** Thrown to request another write pass because work remains. No request's outcome is unknown, unless `cause` says so. */
 export class Later extends Retry {
   readonly unanswered: boolean;
 

@@ -5,15 +5,15 @@ import { Backoff, refusalOf } from '@haptic/kube';
 import { Complaints } from './attempts.ts';
 import { isUnanswered } from './later.ts';
 
-/** Conditions of one pass. */
+/** The context of one write pass, which syncs the desired state to the cluster. */
 export interface Pass {
   /** Aborts when the term or the process ends. Nothing may be written afterwards. */
   readonly signal: AbortSignal;
-  /** Identifies the term. Knowledge from another term may be outdated. */
+  /** Identifies the leader term. State cached in another term may be outdated. */
   readonly term: AbortSignal;
   /** Check all objects, also those that were correct at the last pass. */
   readonly thorough: boolean;
-  /** Late requests of a previous leader, or unanswered ones of this process, may still be carried out. No object may be forgotten yet. */
+  /** True while delayed requests, of this or a previous leader, may still take effect. Deleted objects must stay tracked. */
   readonly mayBeLate: boolean;
   /** Requests another pass at this time, although nothing changed. */
   readonly lookAgainAt: (time: number) => void;
@@ -35,7 +35,7 @@ export interface WriterOptions<T> {
   readonly ofTerm: boolean;
 }
 
-/** Interval of complete checks, since other clients may change the objects. Milliseconds. */
+/** Interval of full resyncs, since other clients may change the objects. Milliseconds. */
 const RESYNC_MS = 600_000;
 /** A late request cannot be carried out after this time: twice the API server's request timeout. Milliseconds. */
 const LATE_MS = 120_000;
@@ -52,14 +52,14 @@ export class Writer<T> {
   readonly #complaints: Complaints;
   readonly #backoff: Backoff;
   #desired: { readonly value: T } | undefined;
-  /** Refusal in the last pass that a user must resolve. */
+  /** The authentication or RBAC error of the last pass, if any. */
   #refusal: string | undefined;
   #dirty = false;
   #thorough = true;
-  /** Times of the next complete check, and of the next check of unfinished objects. */
+  /** Times of the next full resync, and of the next check of unfinished objects. */
   #resyncAt = Infinity;
   #lookAgainAt = Infinity;
-  /** Until this time a late request may still be carried out. */
+  /** Until this time, the API server may still apply a request that got no response. */
   #lateUntil: number;
   #wake = new AbortController();
 

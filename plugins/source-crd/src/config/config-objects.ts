@@ -79,7 +79,7 @@ export class ConfigObjects {
     return Promise.race([both, this.#refused.promise]);
   }
 
-  /** Tries again at once, because the definitions may have been installed. */
+  /** Retries the watches at once, because the CRDs may have just been installed. */
   kick(): void {
     this.#config.kick();
     this.#libraries.kick();

@@ -1,11 +1,11 @@
 import { Held, type KubeObject, type PluginContext } from '@haptic/core/contract';
 import { configSet } from './config-set.ts';
 
-/** On a config: a digest of the operator's plugins and validators that it was released with. */
+/** Annotation on the config: a digest of the custom plugins and validators in the same Helm release. */
 const EXTENSIONS = 'haproxy-haptic.org/extensions';
 
 export interface UnfinishedChangeOptions extends Pick<PluginContext, 'clock' | 'log'> {
-  /** The digest of this controller's extensions. */
+  /** The digest of the custom plugins and validators that this controller runs with. */
   readonly extensions?: string | undefined;
   /** Milliseconds. */
   readonly libraryWait: number;
@@ -13,8 +13,9 @@ export interface UnfinishedChangeOptions extends Pick<PluginContext, 'clock' | '
 }
 
 /**
- * A release writes its objects one by one and then replaces the controllers. Loading waits for the rest of the change, so that a state in
- * between is no rejection. The wait is limited: a change that is never finished is validated and reported as it is.
+ * A Helm upgrade writes its objects one by one and then replaces the controllers. Loading waits for the rest of the
+ * change, so that an intermediate state is not rejected. The wait is limited: a change that is never finished is
+ * validated and reported as it is.
  */
 export class UnfinishedChange {
   readonly #options: UnfinishedChangeOptions;

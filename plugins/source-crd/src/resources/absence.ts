@@ -46,7 +46,7 @@ async function isAbsent({ api, watch, served }: AbsenceOptions, signal: AbortSig
       await api.json({ path, query: { limit: '1' }, timeout: TIMEOUT_MS, signal });
       return false;
     } catch (error) {
-      // A kind that was never read and is forbidden counts as absent: roles seldom name kinds that are not installed.
+      // Treat a 403 for a kind that was never served as absence: RBAC roles seldom cover kinds that are not installed.
       const isUnreadable = served === undefined && isApiError(error, 403);
       if (!isUnreadable && !isApiError(error, 404)) throw error;
     }

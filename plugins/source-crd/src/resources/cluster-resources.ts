@@ -56,7 +56,7 @@ export class ClusterResources implements ResourceSource {
     for (const subscription of this.#subscriptions) subscription.resolve();
   }
 
-  /** Refusals of all watches that a user must resolve. */
+  /** The authentication and RBAC errors of all watches. */
   get refusals(): readonly string[] {
     return this.#pool.refusals;
   }
@@ -65,7 +65,7 @@ export class ClusterResources implements ResourceSource {
     await this.#pool.idle();
   }
 
-  /** A watch noticed before discovery that its kind is gone. */
+  /** Refreshes API discovery early, because a watch found that its kind is gone. */
   #refreshKinds(): void {
     const { kube, log, signal } = this.#options;
     kube.refreshKinds(signal).catch((error: unknown) => {

@@ -25,7 +25,7 @@ export class Interests implements ObjectInterests {
     this.#rules.set(resourceKey(resource), rule);
   }
 
-  /** Keeps the Secrets that match while a watch needs them. Returns a function that ends this. */
+  /** Registers the filter by which a watch selects Secrets. Returns a function that unregisters it. */
   followSecrets(keeps: KeepRule['keep']): () => void {
     this.#wantedSecrets.add(keeps);
     return () => void this.#wantedSecrets.delete(keeps);

@@ -7,10 +7,13 @@ import type { WatchPool } from './watch-pool.ts';
 
 const TLS = 'kubernetes.io/tls';
 
-/** Never watched, not even by name: the history of Helm releases is large, and proxies need no service account tokens. */
+/**
+ * Secret types that are never watched, not even by name: the history of Helm releases is large, and proxies need no
+ * service account tokens.
+ */
 const NEVER = 'type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token';
 
-/** Every Secret by name needs a watch of its own. Beyond this number one watch reads all Secrets and drops those that no object names. */
+/** Each referenced Secret gets its own watch, up to this number. Beyond it, one watch reads all and drops unreferenced ones. */
 const MOST_BY_NAME = 100;
 
 /** A valid `namespace/name`. Users write these names, and an invalid one could add conditions to a field selector. */
@@ -53,10 +56,10 @@ export class SecretChoice {
   readonly #selection: Selection;
   readonly #references: SecretReferences;
   readonly #pool: WatchPool;
-  /** Secrets requested by name; undefined before the certificates are listed, since they may include the named ones. */
+  /** The Secrets watched by name. Undefined until the TLS Secrets are listed, since those need no watch of their own. */
   #named: ReadonlySet<string> | undefined;
   readonly #byType = new Set<string>();
-  /** Named Secrets whose list has arrived; undefined before the first one. */
+  /** The Secrets watched by name whose initial list has completed; undefined before the first one. */
   #answered: ReadonlySet<string> | undefined;
 
   constructor(selection: Selection, references: SecretReferences, pool: WatchPool) {
@@ -65,12 +68,12 @@ export class SecretChoice {
     this.#pool = pool;
   }
 
-  /** Whether the named Secrets were requested. */
+  /** Whether the watches for individually referenced Secrets have been started. */
   get isAsked(): boolean {
     return this.#named !== undefined;
   }
 
-  /** Whether the server has returned the named Secrets. */
+  /** Whether the watches for individually referenced Secrets have synced. */
   get isWhole(): boolean {
     return this.#answered !== undefined;
   }
@@ -80,7 +83,7 @@ export class SecretChoice {
     return !this.#byType.has(name) && this.#answered?.has(name) !== true && this.#isSeen(name);
   }
 
-  /** Whether the named Secrets differ from the requested ones. */
+  /** Whether the Secrets that objects refer to differ from those being watched by name. */
   get isOutdated(): boolean {
     const named = this.#named;
     if (named === undefined) return false;
@@ -93,7 +96,7 @@ export class SecretChoice {
     return (subscriber) => this.#pool.subscribe(selection, subscriber);
   }
 
-  /** Subscribes to certificates and the named Secrets. */
+  /** Subscribes to all TLS Secrets and to the other Secrets that objects refer to. */
   whole(): Subscribe {
     const missing = this.#missing();
     const named = new Set(missing);
@@ -125,7 +128,7 @@ export class SecretChoice {
     else this.#byType.delete(key);
   }
 
-  /** Named Secrets that the watch selects and that were not listed as certificates. */
+  /** The referenced Secrets that match the watch's selectors but are not among the TLS Secrets. */
   #missing(): readonly string[] {
     return [...this.#references.names()].filter((key) => !this.#byType.has(key) && this.#isSeen(key));
   }
@@ -135,7 +138,7 @@ export class SecretChoice {
     return POSSIBLE.test(key) && (namespaces.length === 0 || namespaces.includes(namespaceOf(key)));
   }
 
-  /** Excludes certificates, which the other watch has already. */
+  /** Subscriptions to Secrets by name. They exclude TLS Secrets, which another watch covers. */
   #byName(names: readonly string[]): readonly Subscribe[] {
     return names.map((key) => {
       const namespace = namespaceOf(key);

@@ -81,7 +81,7 @@ export class SharedWatch {
     return this.#subscribers.size > 0;
   }
 
-  /** Refusals that a user must resolve. */
+  /** The current authentication and RBAC errors. */
   get refusals(): readonly string[] {
     return this.#running.flatMap(({ reflector }) => reflector.refusal?.message ?? []);
   }

@@ -51,11 +51,11 @@ export class Subscription {
       this.#feeds.filter(({ watch }) => isSecrets(watch) === wanted),
     );
     await this.#start(others!);
-    // The other watches determine which Secrets are needed.
+    // Start the watch of Secrets last, because the objects of the other watches determine which ones are needed.
     await this.#start(secrets!);
   }
 
-  /** The served kinds changed. */
+  /** Resolves each watch's API version again after the served kinds have changed. */
   resolve(): void {
     for (const feed of this.#feeds) feed.resolve();
   }

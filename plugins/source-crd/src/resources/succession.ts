@@ -3,7 +3,7 @@ import type { Subscriber } from './shared-watch.ts';
 /** Begins a subscription and returns a function that ends it. */
 export type Subscribe = (subscriber: Subscriber) => () => void;
 
-/** One subscription. It can end before the function that ends it is known. */
+/** One subscription. It may be cancelled before `subscribe` has returned its unsubscribe function. */
 class Turn {
   #end: (() => void) | undefined;
   #isOver = false;
@@ -24,8 +24,8 @@ class Turn {
 }
 
 /**
- * Replaces the subscription of one subscriber without a gap: the current one continues until its successor is complete. A successor that
- * has begun is completed before the next one begins; otherwise frequent changes would leave the subscriber without any.
+ * Replaces the subscription of one subscriber without a gap: the current one continues until its successor has synced.
+ * A successor is never abandoned for a newer one, or frequent changes could keep any from syncing.
  */
 export class Succession {
   readonly #subscriber: Subscriber;

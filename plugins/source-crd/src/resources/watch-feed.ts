@@ -32,7 +32,7 @@ export interface FeedOptions extends Pick<PluginContext, 'clock' | 'log'> {
   readonly secretsCame: () => void;
 }
 
-/** Fills one watch of a store, with the served version of its kind and without foreign objects. */
+/** Feeds one watch's objects into the store, in the served API version and without those of other controllers. */
 export class WatchFeed {
   readonly #options: FeedOptions;
   readonly #synced = Promise.withResolvers<void>();
@@ -44,7 +44,7 @@ export class WatchFeed {
   });
   /** Ends the check whether a kind that discovery does not list is gone. */
   #confirming: AbortController | undefined;
-  /** Ends the watch of the objects that decide which ones belong to this installation. */
+  /** Stops the auxiliary watch, e.g. of IngressClasses, that decides which objects belong to this installation. */
   #stopFilter = (): void => undefined;
   /** Set for a watch of Secrets, which reads only some of them. */
   #secrets: SecretChoice | undefined;
@@ -81,7 +81,7 @@ export class WatchFeed {
     return this.#find() !== undefined;
   }
 
-  /** Finds the served version of the kind. The objects of a required kind that is gone stay: losing a definition must not remove routes. */
+  /** Finds the served version of the kind. The objects of a required kind that is gone stay: losing a CRD must not remove routes. */
   resolve(): void {
     const { watch, name, log } = this.#options;
     const found = this.#find();
@@ -226,7 +226,7 @@ export class WatchFeed {
     if (changes.upserts.length + changes.deletes.length > 0) sink.apply(this.name, changes);
     if (this.#secrets === undefined) return;
     this.#secrets.applied({ upserts, deletes });
-    // A Secret that is created again may have another type.
+    // Re-evaluate the watches by name: a deleted TLS Secret may be recreated with another type.
     if (deletes.length > 0) secretNamed();
     secretsCame();
   }

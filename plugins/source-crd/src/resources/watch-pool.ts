@@ -33,7 +33,7 @@ export class WatchPool {
     };
   }
 
-  /** Refusals of all watches that a user must resolve. */
+  /** The authentication and RBAC errors of all watches. */
   get refusals(): readonly string[] {
     return [...this.#watches.values()].flatMap(({ refusals }) => refusals);
   }

@@ -16,7 +16,7 @@ import type { FileTree } from '../files/file-tree.ts';
 export interface ConfigFiles {
   /** Shipped libraries, in their order. */
   readonly shipped: readonly ConfigDocument[];
-  /** What the config folder holds, by path. */
+  /** The libraries and configs in the config folder, sorted by path. */
   readonly folder: readonly ConfigDocument[];
 }
 
@@ -102,7 +102,7 @@ function defaultOrder({ shipped, folder }: ConfigFiles, problems: Problem[]): re
 function withSettings(source: ConfigSource, over: JsonObject): ConfigSource {
   const { spec } = source;
   const settings = isJsonObject(spec) ? (spec['settings'] ?? {}) : undefined;
-  // The schema reports specs and settings that are no objects.
+  // Leave a malformed spec or settings unchanged; schema validation reports them.
   if (!isJsonObject(spec) || !isJsonObject(settings)) return source;
   return { ...source, spec: { ...spec, settings: mergeJson(settings, over) } };
 }

@@ -24,7 +24,7 @@ export interface ConfigDocument {
   readonly source: ConfigSource;
   /** `file:line:column` of its beginning. */
   readonly where: string;
-  /** Of a library; a bare library file has none. */
+  /** A library's revision. Absent if the file holds only a spec rather than a full object. */
   readonly revision?: string;
   /** The `libraryRefs` of a config. The schema validates them later. */
   readonly refs: readonly LibraryRef[];
@@ -40,7 +40,7 @@ function problem(document: YamlDocument, path: Path, message: string): Problem {
   return { where: whereOf(document, path), message, excerpt: document.excerpt(document.locate(path)) };
 }
 
-/** A source whose paths begin at `root` of the document. */
+/** Builds a `ConfigSource` whose spec is at the path `root` of the YAML document. */
 function sourceOf(
   document: YamlDocument,
   root: Path,
@@ -86,7 +86,7 @@ function objectProblems(
   return problems;
 }
 
-/** An object as one would apply it to a cluster. */
+/** Reads a config or library that is written as a full Kubernetes manifest. */
 function readConfigObject(document: YamlDocument, value: JsonObject): ConfigDocument {
   const problems = objectProblems(document, value);
   if (problems.length > 0) throw new Refused(problems);

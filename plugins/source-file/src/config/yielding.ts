@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject, type ConfigSource, type JsonObject } from '@haptic/core/contract';
 
-/** Shipped libraries that no other one needs, and whose names operators may have used before they were shipped. */
+/** Optional shipped libraries that are skipped on a name clash, because an operator's own templates may predate them. */
 const YIELDING = new Set(['gateway']);
 
 const KINDS = ['watchedResources', 'templateSnippets', 'maps', 'files'];

@@ -3,11 +3,11 @@ import { Cancelled, Refused, type Problem } from '@haptic/core/contract';
 import { listFiles, UNREADABLE, type Listing, type Root } from './list-files.ts';
 import { QUIET_MS, TrackedFile, type Look, type TrackedFileOptions } from './tracked-file.ts';
 
-/** Longest delay of a comparison while files keep changing. */
+/** Longest delay of a rescan while files keep changing. */
 const LONGEST_QUIET_MS = 50;
-/** How often files are compared without an event: network file systems and full queues lose events. */
+/** Interval of rescans without a file event, since network file systems and full queues lose events. */
 const LOOK_AGAIN_MS = 10_000;
-/** The same for folders that cannot be watched or do not exist. */
+/** Interval of rescans for folders that cannot be watched or do not exist. */
 const POLL_MS = 1000;
 
 export interface FileTreeOptions<T> extends TrackedFileOptions<T> {
@@ -16,7 +16,7 @@ export interface FileTreeOptions<T> extends TrackedFileOptions<T> {
   readonly watch: boolean;
 }
 
-/** A file's last good value. */
+/** The last successfully parsed content of a file. */
 export interface FileValue<T> {
   readonly value: T;
   readonly missing: boolean;
@@ -27,13 +27,13 @@ function refuseBroken({ broken }: Listing): void {
 }
 
 /**
- * The files below some folders, each with its last good value. Every event leads to a comparison of all files, so the number and
- * order of events do not matter.
+ * The files below some folders, each with its last successfully parsed content. Every event leads to a rescan of all
+ * files, so the number and order of events do not matter.
  */
 export class FileTree<T> {
   readonly #options: FileTreeOptions<T>;
   readonly #files = new Map<string, TrackedFile<T>>();
-  /** Paths that the last comparison skipped, with the reason. */
+  /** Paths that the last scan skipped, with the reason. */
   #passedOver: ReadonlyMap<string, string> = new Map();
   #rootMissing = false;
   readonly #watches: FolderWatches;
@@ -50,7 +50,7 @@ export class FileTree<T> {
     this.#watches = new FolderWatches(onEvent, (error) => this.#poll(error));
   }
 
-  /** Sorted by path, without files that never had a good value. */
+  /** The parsed contents sorted by path, without files that never parsed successfully. */
   values(): ReadonlyMap<string, FileValue<T>> {
     const values = [...this.#files].flatMap(([path, { value, missing }]) => {
       return value === undefined ? [] : [[path, { value, missing }] as const];
@@ -108,7 +108,7 @@ export class FileTree<T> {
     this.#options.log.warn({ error, everyMs: POLL_MS }, 'folders cannot be watched and are polled');
   }
 
-  /** Waits for an event and returns true, or false after `ms`. Events since the last comparison count. */
+  /** Waits for an event and returns true, or false after `ms`. Events since the last scan count. */
   async #rest(ms: number, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#options.clock.sleep(ms, AbortSignal.any([signal, this.#alarm.signal]));
@@ -129,7 +129,7 @@ export class FileTree<T> {
   }
 
   async #list(): Promise<Listing> {
-    // Before reading, so that an event during the read leads to another comparison.
+    // Re-arm before reading, so that a file event during the scan triggers another scan.
     this.#alarm = new AbortController();
     const { roots, watch } = this.#options;
     const listing = await listFiles(roots, watch ? this.#watches.visit : () => {});
@@ -180,7 +180,7 @@ export class FileTree<T> {
     }
   }
 
-  /** Files below an unreadable folder keep their values, because a missing folder is most likely unmounted. */
+  /** Whether a file is in an unreadable or missing folder. It keeps its last content, as the folder is probably just unmounted. */
   #isHidden(path: string): boolean {
     return [...this.#passedOver.keys()].some((over) => path === over || path.startsWith(`${over}/`));
   }
@@ -192,7 +192,7 @@ interface Watched {
 }
 
 /**
- * One file system watch for each folder. An event only triggers a new comparison, so lost and repeated events do no harm. The
+ * One file system watch for each folder. An event only triggers a rescan, so lost and repeated events do no harm. The
  * recursive watch of Node.js is not used: it misses files in new folders and the targets of links.
  */
 class FolderWatches {

@@ -22,7 +22,7 @@ export const UNREADABLE = 'cannot be read';
 
 const OURS = /\.(?:ya?ml|json)$/i;
 
-/** `ingress.yaml.txt`, as some editors save it; copies that editors and tools keep are no mistake. */
+/** Matches misnamed files such as `ingress.yaml.txt`, but not backups such as `ingress.yaml.bak`. */
 const NEARLY_OURS = /\.(?:ya?ml|json)\.(?!(?:bak|backup|old|orig|rej|save|swp|tmp|license)$)[a-z]\w*$/i;
 
 interface Walk {

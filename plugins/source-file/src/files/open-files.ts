@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, readlinkSync, statSync, type BigIntStats } f
 import { setImmediate as turn } from 'node:timers/promises';
 
 const WRITE_MODES = 3;
-/** File systems note the time of a change a little too early. */
+/** Tolerance for file timestamps, which lag slightly behind the clock. */
 const CLOCK_MS = 20;
 
 interface Scan {
@@ -37,7 +37,7 @@ async function scan(): Promise<Scan> {
         if (isWritten(folder, descriptor))
           written.add(identityOf(statSync(`${folder}/fd/${descriptor}`, { bigint: true })));
       } catch {
-        // Closed in the meantime.
+        // The file descriptor was closed in the meantime.
       }
     }
     await turn();

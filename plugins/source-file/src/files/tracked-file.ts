@@ -5,7 +5,7 @@ import { isOpenForWriting } from './open-files.ts';
 
 /** How long a file must be unchanged before it is read: programs write in pieces. */
 export const QUIET_MS = 8;
-/** A missing file is most often about to be replaced. */
+/** How long a file must be missing to count as deleted. It is often just being replaced. */
 const ABSENT_QUIET_MS = 30;
 /** A file that changes all the time is read after this wait. */
 const LONGEST_WAIT_MS = 500;
@@ -16,7 +16,7 @@ const PATIENCE_MS = 5_000;
 
 /** Result of comparing one file, or all of them, with what was read before. */
 export interface Look {
-  /** The last good value changed. Without a good value: the problems of the file changed. */
+  /** Whether the parsed content changed or, for a file that never parsed, its errors. */
   readonly changed: boolean;
   /** The file is being changed: compare again after so many milliseconds. */
   readonly waitMs?: number;
@@ -29,7 +29,7 @@ export interface Parsed<T> {
   readonly value: T;
   /** Problems of invalid parts. These parts are missing in `value`, or have their previous content there. */
   readonly problems: readonly Problem[];
-  /** The file lost content: it was deleted, or is not written yet. */
+  /** True if content is missing compared with the last version, which may mean that the file is only partly written. */
   readonly isSmaller: boolean;
 }
 
@@ -237,7 +237,7 @@ async function readText(path: string): Promise<ReadText> {
   return { text: decode(path, bytes), stamp: stamp === stampOf(before) ? stamp : undefined };
 }
 
-/** Changes whenever a file's content may have: the time of the last change of its inode cannot be set by hand. */
+/** A fingerprint that changes whenever a file's content may have. It includes the ctime, which programs cannot set. */
 function stampOf({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${dev}:${ino}:${size}:${mtimeNs}:${ctimeNs}`;
 }

@@ -18,7 +18,7 @@ import { fieldPosition } from './field-position.ts';
 import { identityOf, type LocatedObject, twiceProblem } from './read-objects.ts';
 import { pluralOf } from './kinds.ts';
 
-/** The objects that a sink has got for one watch, by identity. */
+/** The objects of one watch that were sent to a store, by group, kind, namespace and name. */
 type Delivered = Map<string, KubeObject>;
 
 interface Watched {
@@ -219,7 +219,7 @@ export function uniteObjects(files: Files, before: ReadonlyMap<string, OwnedObje
       const owner = before.get(object.identity)?.path;
       const [first, second] = precedes(object, other, files, owner) ? [object, other] : [other, object];
       objects.set(object.identity, first);
-      // A file that is gone has most likely been renamed.
+      // Do not report a duplicate if one of the two files is gone: it was most likely renamed.
       if (!missing && !files.get(other.path)!.missing) problems.push(twiceProblem(first, second));
     }
   }

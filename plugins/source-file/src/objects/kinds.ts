@@ -18,9 +18,7 @@ const CLUSTER_SCOPED = new Set([
   'ValidatingWebhookConfiguration',
 ]);
 
-/**
- * Known kinds around routes. A similar unknown kind counts as a misspelling, so the list also has kinds that are not watched.
- */
+/** Kinds related to routing, for detecting misspellings. Unwatched kinds are listed too, so that they are not taken for typos. */
 export const ROUTE_KINDS: readonly string[] = [
   'BackendTLSPolicy',
   'ConfigMap',

@@ -141,7 +141,7 @@ function readValue(reading: Reading, value: unknown, path: Path): void {
     return;
   }
   const { apiVersion, kind, items } = value;
-  // Files of kustomize are in the same folders as objects. No API server accepts them.
+  // Skip kustomize's own files, which often lie beside the manifests.
   if (typeof apiVersion === 'string' && apiVersion.startsWith('kustomize.config.k8s.io/')) return;
   const isList = typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items);
   if (isList) readItems(reading, value, items, path);
@@ -149,8 +149,8 @@ function readValue(reading: Reading, value: unknown, path: Path): void {
 }
 
 /**
- * The Kubernetes objects of a file's documents, lists flattened. A faulty object costs no other one. While there is one, objects
- * that the file held `before` and that are missing now stay, because the faulty part may be one of them.
+ * Reads the Kubernetes objects of a file, with lists flattened. An invalid object does not affect the others. While the
+ * file has errors, missing objects are kept from `before`, because the invalid part may be one of them.
  */
 export function readObjects(
   documents: readonly (YamlDocument | Refused)[],

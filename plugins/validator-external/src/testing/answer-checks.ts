@@ -4,7 +4,7 @@ import { aboutFile, type Session } from './session.ts';
 
 type Check = (session: Session) => Promise<void>;
 
-/** Checks for every request. */
+/** Conformance checks of how a validator responds to valid requests. */
 export const answerChecks: Readonly<Record<string, Check>> = {
   'answers a request with exactly one frame and keeps the connection': async (session) => {
     using peer = await session.connect();
@@ -28,7 +28,7 @@ export const answerChecks: Readonly<Record<string, Check>> = {
     const peers = await Promise.all(Array.from({ length: 4 }, () => session.connect()));
     try {
       await Promise.all(peers.map((peer) => session.judge(peer)));
-      // The other connections stay open and silent.
+      // Use one connection while the others stay open and idle.
       await session.judge(peers[3]!);
     } finally {
       for (const peer of peers) peer[Symbol.dispose]();

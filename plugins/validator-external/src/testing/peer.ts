@@ -57,7 +57,7 @@ export class Peer implements Disposable {
     return new Peer(socket, timeoutMs);
   }
 
-  /** Sends without waiting. A validator that does not read gives no answer. */
+  /** Sends without waiting for the write. If the validator does not read, this shows as a missing response. */
   send(bytes: Buffer): void {
     this.#socket.write(bytes);
   }
