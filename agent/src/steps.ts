@@ -12,10 +12,10 @@ export const STEPS = [
   // A file is about to be written.
   'staged-file',
   'staged-files',
-  // The record of the new tree is written.
+  // The record of the new file tree is written.
   'recorded',
   'staged',
-  // `current` or `lkg` points at another tree.
+  // `current` or `lkg` points at another file tree.
   'pointed',
   'committed',
   // HAProxy has carried out some operations.

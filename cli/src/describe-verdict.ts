@@ -1,7 +1,7 @@
 import { describeRef, type Finding, type Verdict } from '@haptic/core/contract';
 import type { Style } from './terminal.ts';
 
-/** The findings of all judges: message, place, and the snippet and objects that the line comes from. */
+/** The findings of all validators: message, place, and the snippet and objects that the line comes from. */
 export function describeVerdict(verdict: Verdict | undefined, style: Style): string[] {
   if (verdict === undefined) return ['no judge was asked'];
   const head = verdict.kind === 'interrupted' ? [`${style('bad', 'no verdict:')} ${verdict.reason}`] : [];

@@ -1,8 +1,9 @@
 import { apiErrorOf, isApiError, type ApiError } from './api-error.ts';
 
 /**
- * The API server's refusal, if only a person can resolve it: wrong credentials or a missing right. Undefined for all other failures. A
- * namespace that is being deleted refuses new objects with the same status, but that ends by itself.
+ * The API server's refusal, if only a person can resolve it: wrong credentials or a missing permission. Undefined for
+ * all other failures. A namespace that is being deleted refuses new objects with the same status, but that ends by
+ * itself.
  */
 export function refusalOf(error: unknown): ApiError | undefined {
   const answer = apiErrorOf(error);

@@ -8,17 +8,17 @@ export interface CredentialFiles {
   /** The certificate, followed by intermediate certificates. */
   readonly cert: string;
   readonly key: string;
-  /** Trusted certificate authorities. The bundle has two during a rotation. */
+  /** Trusted CAs. The bundle has two during a rotation. */
   readonly ca?: string | undefined;
 }
 
-/** The certificate and the trusted authorities of one side of a TLS connection. */
+/** The certificate and the trusted CAs of one side of a TLS connection. */
 export interface Credentials {
   readonly cert: string;
   readonly key: string;
   readonly ca: string | undefined;
   readonly leaf: X509Certificate;
-  /** SHA-256 digests in lower-case hexadecimal digits: of the leaf, and of the authorities in order. */
+  /** SHA-256 digests in lower-case hexadecimal digits: of the leaf, and of the CAs in order. */
   readonly fingerprints: { readonly leaf: string; readonly authorities: readonly string[] };
 }
 

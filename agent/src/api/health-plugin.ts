@@ -12,8 +12,8 @@ const options = z.strictObject({
 });
 
 /**
- * Plain HTTP for probes and metrics. `/healthz` answers as soon as the agent runs. `/readyz` answers 200 while HAProxy serves a plan;
- * a refused plan does not change that, since HAProxy goes on serving the former one.
+ * Plain HTTP for probes and metrics. `/healthz` answers as soon as the agent runs. `/readyz` answers 200 while HAProxy
+ * serves a plan; a refused plan does not change that, since HAProxy goes on serving the previous one.
  */
 const health: PluginDefinition<typeof options, AgentHooks> = {
   name: 'health',

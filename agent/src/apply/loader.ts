@@ -37,7 +37,7 @@ export type LoadResult =
       readonly isRestored: boolean;
     };
 
-/** Reloads HAProxy on the tree at `current`, and rolls back when HAProxy does not load it. */
+/** Reloads HAProxy on the file tree at `current`, and rolls back when HAProxy does not load it. */
 export class Loader {
   readonly knownBad: KnownBad;
   readonly #options: LoaderOptions;

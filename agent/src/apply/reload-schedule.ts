@@ -10,7 +10,7 @@ export class ReloadSchedule {
     signal.addEventListener('abort', () => this.cancel(), { once: true });
   }
 
-  /** By the monotonic clock, milliseconds. */
+  /** Time on the monotonic clock, milliseconds. */
   get dueAt(): number | undefined {
     return this.#pending?.dueAt;
   }

@@ -192,7 +192,7 @@ export class Transactions {
     return { outcome: 'scheduled', committed: true };
   }
 
-  /** Reloads now. When HAProxy does not load the tree, the former files are put back. */
+  /** Reloads now. When HAProxy does not load the file tree, the previous files are put back. */
   async load(tree: Tree): Promise<ApplyResult> {
     const { trees } = this.#options;
     this.#options.reloads.cancel();

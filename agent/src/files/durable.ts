@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 /** `process`: writes survive the death of the process. `power`: they also survive a power cut. */
 export type Durability = 'process' | 'power';
 
-/** Writes a new file. An existing one is an error: it may be a hard link that another tree shares. */
+/** Writes a new file. An existing one is an error: it may be a hard link that another file tree shares. */
 export function writeNew(path: string, content: Uint8Array, durability: Durability): void {
   const handle = openSync(path, 'wx', 0o600);
   try {

@@ -79,7 +79,7 @@ function placeFile(
   if (durability === 'power') syncPath(target);
 }
 
-/** Overwrites a file, which is much cheaper than creating one. False when the file is a hard link that another tree shares. */
+/** Overwrites a file, which is much cheaper than creating one. False when the file is a hard link that another file tree shares. */
 function overwrite(path: string, content: Uint8Array, durability: Durability): boolean {
   const handle = openSync(path, constants.O_WRONLY | constants.O_NOFOLLOW);
   try {
@@ -103,7 +103,7 @@ function makeFolder(path: string): void {
   }
 }
 
-/** Refuses a symbolic link, which would lead out of the tree. */
+/** Refuses a symbolic link, which would lead out of the file tree. */
 function checkFolder(path: string): void {
   if (!lstatSync(path).isDirectory()) throw new Error(`${path} is not a folder any more`);
 }

@@ -1,6 +1,6 @@
 import { LIMITS } from '../protocol/index.ts';
 
-/** Why a path is not allowed in a tree; undefined when it is. */
+/** Why a path is not allowed in a file tree; undefined when it is. */
 export function pathProblem(path: string): string | undefined {
   if (Buffer.byteLength(path) > LIMITS.path) return `is longer than ${LIMITS.path} bytes`;
   if (/[\x00-\x1f\x7f\\]/.test(path)) return 'has a control character or a backslash';

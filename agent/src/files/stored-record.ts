@@ -82,7 +82,7 @@ export class LastRecord<S extends z.ZodObject> {
     return undefined;
   }
 
-  /** @throws when the record cannot be written; then the former record counts. */
+  /** @throws when the record cannot be written; then the previous record counts. */
   write(record: z.output<S>): void {
     const line = `${recordText(record)}\n`;
     if (this.#file.size > Math.max(LONGEST, MOST_RECORDS * line.length)) this.#file.replace(line);

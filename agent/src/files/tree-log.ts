@@ -70,13 +70,13 @@ export class TreeLog {
     this.#read();
   }
 
-  /** Reads the file again for an unknown id: the other process may have added the tree. */
+  /** Reads the file again for an unknown id: the other process may have added the file tree. */
   get(id: string): TreeRecord | undefined {
     if (!this.#records.has(id)) this.#read();
     return this.#records.get(id);
   }
 
-  /** @param alive The trees that a rewritten log keeps. */
+  /** @param alive The file trees that a rewritten log keeps. */
   add(id: string, record: TreeRecord, alive: () => readonly Tree[]): void {
     const text = `${recordText(lineOf(id, record, this.#last))}\n`;
     const isShort = this.#file.size + text.length <= Math.max(LONGEST, 2 * this.#baseline);

@@ -35,13 +35,13 @@ export interface StagedSet {
   readonly contents: ReadonlyMap<string, Uint8Array>;
 }
 
-/** A symbolic link in the base directory that points at a tree. */
+/** A symbolic link in the base directory that points at a file tree. */
 export type Pointer = 'current' | 'lkg';
 
 /** Name of a symlink to the previous file tree. A rollback renames it to `current`. */
 const WAY_BACK = 'former';
 
-/** Suffix of a tree that is being built. */
+/** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
 
 /** How many unused file trees are kept for reuse. With fewer, trees would be rebuilt whenever the last known good lags. */
@@ -63,7 +63,7 @@ export class TreeStore {
   readonly #onStep: (step: Step) => void;
   readonly #logs: Readonly<Record<Maker, TreeLog>>;
   readonly #cache = new Map<string, Tree>();
-  /** By tree, the files that changed on the disk. They are never linked into another tree. */
+  /** By tree, the files that changed on the disk. They are never linked into another file tree. */
   readonly #drift = new Map<string, ReadonlySet<string>>();
   /** Caches, for each file set, an index from content digest to a path with that content. */
   readonly #paths = new WeakMap<FileTable, ReadonlyMap<string, string>>();
@@ -88,7 +88,7 @@ export class TreeStore {
     };
   }
 
-  /** The working directory of HAProxy: the applied tree. */
+  /** The working directory of HAProxy: the applied file tree. */
   get workingDirectory(): string {
     return join(this.baseDir, 'current');
   }
@@ -98,7 +98,7 @@ export class TreeStore {
     return id === undefined ? undefined : this.tree(id);
   }
 
-  /** Undefined when the tree is not complete. A tree whose record cannot be read has `UNKNOWN_RECORD`. */
+  /** Undefined when the file tree is not complete. A tree whose record cannot be read has `UNKNOWN_RECORD`. */
   tree(id: string): Tree | undefined {
     const known = this.#cache.get(id);
     if (known !== undefined) return known;
@@ -185,7 +185,7 @@ export class TreeStore {
     this.#onStep('pointed');
   }
 
-  /** Prepares a link to this tree, so that a roll back succeeds on a full disk. Only for agents. */
+  /** Prepares a link to this file tree, so that a roll back succeeds on a full disk. Only for agents. */
   keepWayBack(tree: Tree): void {
     if (this.#target(WAY_BACK) !== tree.id) this.#link(WAY_BACK, tree);
   }
@@ -217,7 +217,10 @@ export class TreeStore {
     return (isThere ? this.#source([current], file) : undefined) ?? this.#source(this.#sources(), file);
   }
 
-  /** Reads the files of a tree and returns the paths of changed ones. Hard links share a change, so other trees are checked as well. */
+  /**
+   * Reads the files of a file tree and returns the paths of changed ones. Hard links share a change, so other trees are
+   * checked as well.
+   */
   check(tree: Tree, drift = driftedPaths(tree)): readonly string[] {
     this.#drift.set(tree.id, new Set(drift));
     for (const other of this.all()) {
@@ -236,7 +239,7 @@ export class TreeStore {
     return [...(this.#drift.get(tree.id) ?? [])];
   }
 
-  /** Paths of files whose content is neither given nor in a tree. */
+  /** Paths of files whose content is neither given nor in a file tree. */
   missing(files: readonly FileFacts[], contents: ReadonlyMap<string, Uint8Array>): string[] {
     const unsent = files.filter(({ digest }) => !contents.has(digest));
     const trees = unsent.length === 0 ? [] : this.#sources();
@@ -244,8 +247,8 @@ export class TreeStore {
   }
 
   /**
-   * Removes unused trees of this process, and leftovers of killed processes. Trees that a link points at and those in `keep` stay. The
-   * agent also keeps the newest unused trees, out of which it makes the next ones.
+   * Removes unused file trees of this process, and leftovers of killed processes. Trees that a link points at and those
+   * in `keep` stay. The agent also keeps the newest unused trees, out of which it makes the next ones.
    */
   collect(keep: readonly (string | null | undefined)[]): void {
     this.#onStep('collecting');
@@ -255,7 +258,7 @@ export class TreeStore {
       .filter((name) => (this.tree(name)?.record ?? UNKNOWN_RECORD) !== UNKNOWN_RECORD)
       .toSorted()
       .slice(-UNUSED_TREES);
-    // Reuses the oldest unused tree, so that replaced private keys do not stay on disk for long.
+    // Reuses the oldest unused file tree, so that replaced private keys do not stay on disk for long.
     this.#spare = unused[0];
     for (const name of rest) if (!unused.includes(name)) this.#remove(name);
     if (this.#maker === 'supervisor') return;
@@ -276,8 +279,8 @@ export class TreeStore {
   }
 
   /**
-   * Recycles an unused tree's folder for the new tree, so that only changed files must be written. Returns the files
-   * that the folder holds.
+   * Recycles an unused file tree's folder for the new tree, so that only changed files must be written. Returns the
+   * files that the folder holds.
    */
   #reuseSpare(building: string): FileTable | undefined {
     const name = this.#spare;

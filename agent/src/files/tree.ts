@@ -14,13 +14,13 @@ export interface TreeRecord {
   readonly plan: readonly string[];
   /** True if these files take effect only through a reload. */
   readonly needsLoad: boolean;
-  /** True if runtime operations changed the worker before this tree was loaded, so a rollback needs a reload too. */
+  /** True if runtime operations changed the worker before this file tree was loaded, so a rollback needs a reload too. */
   readonly touchesWorker: boolean;
-  /** Id of the tree to roll back to when HAProxy does not load this one. */
+  /** Id of the file tree to roll back to when HAProxy does not load this one. */
   readonly restoreTo: string | null;
 }
 
-/** Placeholder for an unreadable record. HAProxy can still load the files of the tree. */
+/** Placeholder for an unreadable record. HAProxy can still load the files of the file tree. */
 export const UNKNOWN_RECORD: TreeRecord = Object.freeze({
   planId: null,
   textId: '',

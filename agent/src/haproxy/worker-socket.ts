@@ -5,7 +5,7 @@ import { SocketFailure } from './exchange.ts';
 export interface WorkerIdentity {
   readonly pid: number;
   readonly version: string;
-  /** Seconds since the epoch. */
+  /** Seconds since the Unix epoch. */
   readonly startedAt: number;
   /** The config digest that haproxy.cfg sets as `HAPTIC_TEXT`; undefined if it sets none. */
   readonly textId: string | undefined;

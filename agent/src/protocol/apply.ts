@@ -73,7 +73,7 @@ const sentPlanSchema = z.object({
 
 /** One file of the desired set. */
 const applyFileSchema = z.object({
-  /** Relative to the tree, canonical: no empty, `.` or `..` parts. */
+  /** Relative to the file tree, canonical: no empty, `.` or `..` parts. */
   path: z.string().min(1),
   digest: digestSchema,
   size: z.int().min(0),

@@ -16,7 +16,7 @@ export const stateSchema = z.object({
   /** Full version of the running worker; null while HAProxy does not answer. */
   haproxyVersion: z.string().nullable(),
   master: z.object({ pid: z.int() }).nullable(),
-  /** `startedAt` in seconds since the epoch. */
+  /** `startedAt` in seconds since the Unix epoch. */
   worker: z.object({ pid: z.int(), startedAt: z.int() }).nullable(),
   /** Paths for templates: the folder of the files and the worker socket. */
   paths: z.object({ base: z.string(), workerSocket: z.string() }),

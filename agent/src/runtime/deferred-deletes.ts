@@ -55,8 +55,8 @@ export class DeferredDeletes {
   }
 
   /**
-   * The lock for all other changes and listings of the worker. Each worker has its own lock, so that no command waits for a
-   * former worker.
+   * The lock for all other changes and listings of the worker. Each worker has its own lock, so that no command waits
+   * for a previous worker.
    */
   get lock(): ReadWriteLock {
     return this.#lock;

@@ -7,8 +7,8 @@ import { cannotStart, haproxyEnvironment } from './haproxy-process.ts';
 const LONGEST_LOG = 64 * 1024;
 
 /**
- * The errors of `haproxy -c` for a tree; undefined when the tree is valid. A check that exceeds the time limit counts as an error: some
- * crt-lists make HAProxy loop for ever.
+ * The errors of `haproxy -c` for a file tree; undefined when the tree is valid. A check that exceeds the time limit
+ * counts as an error: some crt-lists make HAProxy loop for ever.
  *
  * @throws Refused when the program cannot be started.
  */

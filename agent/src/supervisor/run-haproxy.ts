@@ -53,7 +53,7 @@ export async function runHaproxy(options: HaproxyOptions): Promise<void> {
 
 interface Start {
   readonly applied: Tree | undefined;
-  /** The tree that the link `current` pointed at when this start attempt last read or set it. */
+  /** The file tree that the link `current` pointed at when this start attempt last read or set it. */
   placed: Tree | undefined;
 }
 
@@ -108,7 +108,7 @@ class Supervisor {
     removeStartRecord(this.#layout.startRecord);
   }
 
-  /** Starts HAProxy on the first valid tree: the applied one, the last known good one, or the bootstrap configuration. */
+  /** Starts HAProxy on the first valid file tree: the applied one, the last known good one, or the bootstrap configuration. */
   async #startBest(): Promise<HaproxyProcess | undefined> {
     const applied = this.#trees.pointer('current');
     const start: Start = { applied, placed: applied };
@@ -134,7 +134,7 @@ class Supervisor {
     return undefined;
   }
 
-  /** Puts a tree in place and starts HAProxy on it; undefined when HAProxy does not start. */
+  /** Puts a file tree in place and starts HAProxy on it; undefined when HAProxy does not start. */
   async #startOn(tree: Tree, start: Start): Promise<HaproxyProcess | undefined> {
     if (this.#stop.aborted || (await this.#lacksAddress(tree))) return undefined;
     // The agent may have put a newer tree in place meanwhile.

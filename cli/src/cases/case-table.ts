@@ -67,7 +67,7 @@ const oneCase = z.object({
 });
 export type Case = z.output<typeof oneCase>;
 
-/** Makes the client a trusted proxy if the case sets a source header, which HAProxy reads only from trusted proxies. */
+/** Makes the client a trusted proxy if the test case sets a source header, which HAProxy reads only from trusted proxies. */
 function behindProxy(one: Case): Case {
   const names = one.objects.flatMap(({ annotations }) => Object.keys(annotations));
   const hasHeader = names.some((name) => /(?:source|src-ip)-header$/.test(name));

@@ -28,7 +28,7 @@ const TIMEOUT_MS = 60_000;
 const LARGE_BODY = 16_384;
 const REFUSAL_MS = 500;
 
-/** Sends the request of a case `times` times. @throws Error if an answer is missing */
+/** Sends the request of a test case `times` times. @throws Error if an answer is missing */
 export async function send(
   site: Site,
   request: CaseRequest & { readonly host: string },

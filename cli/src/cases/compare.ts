@@ -3,12 +3,12 @@ import type { Expectation } from './case-table.ts';
 import type { Answer } from './client.ts';
 import type { Arrival } from './pods.ts';
 
-/** The responses, requests at pods and Events that one request of a case caused. */
+/** The responses, requests at pods and Events that one request of a test case caused. */
 export interface Observation {
   readonly answers: readonly Answer[];
   /** The requests that all pods received since this test request was sent. */
   readonly arrivals: readonly Arrival[];
-  /** Events on the Ingresses of the case. */
+  /** Events on the Ingresses of the test case. */
   readonly events: readonly string[];
   readonly ports: { readonly http: number; readonly https: number };
 }

@@ -22,7 +22,7 @@ const CALLED = /(^|\/)(auth-url|mirror(-target|-url)?)$/;
 
 const named = (name: string) => ({ name, namespace: 'default' });
 
-/** The name prefix of a case's Ingresses. The digest keeps it unique after the id is sanitised and shortened. */
+/** The name prefix of a test case's Ingresses. The digest keeps it unique after the id is sanitised and shortened. */
 export function namePrefix({ id }: Case): string {
   return `case-${id
     .toLowerCase()
@@ -30,7 +30,7 @@ export function namePrefix({ id }: Case): string {
     .slice(0, 30)}-${sha256(id).slice(0, 6)}-`;
 }
 
-/** The Kubernetes objects for cases of one controller. */
+/** The Kubernetes objects for test cases of one controller. */
 export async function objectsOf(cases: readonly Case[], pods: Pods, authority: Authority): Promise<object[]> {
   const short = cases.flatMap(({ objects }) => objects);
   const services = new Set([

@@ -13,7 +13,7 @@ function withHeaders({ expect }: CaseRequest, headers: Record<string, string>): 
   return { ...expect, headers: { ...expect.headers, ...headers } };
 }
 
-/** Patterns for the text in a case's field `ours`, each with the expectation that it stands for. */
+/** Patterns for the text in a test case's field `ours`, each with the expectation that it stands for. */
 const FORMS: readonly (readonly [RegExp, Reading])[] = [
   [/^\d{3}\b/, (status) => ({ status: Number(status) })],
   [/^\/[^\s:,]*/, (path, { expect }) => ({ ...expect, path })],

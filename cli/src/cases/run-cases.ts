@@ -7,7 +7,7 @@ import { namePrefix } from './objects.ts';
 import { ownAnswer } from './own-answer.ts';
 import { openSite, type Site, type SiteOptions } from './site.ts';
 
-/** The result of one request of a case. */
+/** The result of one request of a test case. */
 export interface Row {
   readonly id: string;
   readonly request: string;
@@ -23,7 +23,10 @@ const COPY_MS = 5_000;
 const BURST_MS = 150;
 const BURST_ATTEMPTS = 5;
 
-/** Sends the requests of all cases through a real HAProxy. Returns a row for each, in the order of the table. @throws Refused */
+/**
+ * Sends the requests of all test cases through a real HAProxy. Returns a row for each, in the order of the table.
+ * @throws Refused
+ */
 export async function runCases(cases: readonly Case[], options: SiteOptions): Promise<Row[]> {
   const rows = new Map<Case, Row[]>();
   for (const group of sharingASite(cases)) {

@@ -40,7 +40,7 @@ export interface SiteOptions {
   readonly onRendered?: (rendered: Rendered, cases: readonly Case[]) => void;
 }
 
-/** A HAProxy that serves the objects of some cases. All its addresses and names lead to the loopback interface. */
+/** A HAProxy that serves the objects of some test cases. All its addresses and names lead to the loopback interface. */
 export interface Site extends AsyncDisposable {
   readonly ports: { readonly http: number; readonly https: number };
   readonly pods: Pods;

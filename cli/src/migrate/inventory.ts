@@ -108,7 +108,7 @@ export async function readFolders({ host }: Controller, signal: AbortSignal): Pr
   return inventory;
 }
 
-/** Reads the objects of a cluster. Only the right to list Ingresses is required. @throws Refused */
+/** Reads the objects of a cluster. Only permission to list Ingresses is required. @throws Refused */
 export async function readCluster(
   api: KubeApi,
   namespace: string | undefined,

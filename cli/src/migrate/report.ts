@@ -30,7 +30,7 @@ export interface ObjectReport extends Named {
 }
 
 export interface IngressReport extends ObjectReport {
-  /** The annotations of HAPTIC with the same effect, by Service. They include the defaults of the controller. */
+  /** The HAPTIC annotations with the same effect, by Service. They include the defaults of the controller. */
   readonly spellings: Readonly<Record<string, Spelling>>;
 }
 

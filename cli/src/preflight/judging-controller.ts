@@ -28,10 +28,11 @@ const HOST_CONFIG = 'haptic.config.yaml';
 const MOUNT = '/etc/haptic';
 
 /**
- * A controller with the plugins of a host ConfigMap that renders and judges this config set, and acts on nothing.
+ * A controller with the plugins of a host ConfigMap that renders and validates this config set, and acts on nothing.
  *
  * @param sources Undefined: the config set and the objects of the cluster.
- * @param folder Takes the files of the ConfigMap. @throws Refused if no controller can start with them
+ * @param folder Takes the files of the ConfigMap.
+ * @throws Refused if no controller can start with them
  */
 export async function judgingController(
   host: KubeObject | undefined,

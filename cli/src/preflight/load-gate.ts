@@ -34,8 +34,8 @@ export interface GatePassed {
 const paths = { base: '/var/lib/haptic', workerSocket: '/run/haptic/worker.sock' };
 
 /**
- * An added validation test that shows the whole configuration to all judges, even if all other tests are skipped. It replaces the
- * controller's render of live objects.
+ * An added validation test that shows the whole configuration to all validators, even if all other tests are skipped.
+ * It replaces the controller's render of live objects.
  */
 const WHOLE = {
   validationTests: { 'preflight-whole-configuration': { assertions: [{ type: 'haproxy_valid' }] } },

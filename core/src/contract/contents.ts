@@ -35,7 +35,7 @@ export class ContentMissing extends Error {
 
 /**
  * Fetches contents, the bodies of the URLs that templates read. At most one plugin provides it. The core accepts a
- * content only after all judges have passed a render of the live objects with it.
+ * content only after all validators have passed a render of the live objects with it.
  */
 export interface ContentSource {
   /** The validated URL bodies, which renders may read. Returns the same map until another body is accepted. */
@@ -52,7 +52,7 @@ export interface ContentSource {
   refuse(contents: Contents, reason: Error): void;
   /** Called for a new configuration. Refused contents become pending again. */
   reconsider(): void;
-  /** Calls the listener when a content becomes pending. Returns a function that stops this. */
+  /** Calls the listener when a fetched content becomes pending. Returns a function that stops this. */
   onPending(listener: () => void): () => void;
 }
 export const CONTENT_SOURCE: ServiceKey<ContentSource> = serviceKey('content-source');

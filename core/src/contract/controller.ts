@@ -7,15 +7,15 @@ import type { Rendered, RenderPlan } from './render-plan.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
 /**
- * Why renders wait for HAProxy's check: none has passed in this term yet, HAProxy refused one, or HAProxy gave no verdict on a
- * deployed one.
+ * Why renders wait for HAProxy's check: none has passed in this leader term yet, HAProxy refused one, or HAProxy gave
+ * no verdict on a deployed one.
  */
 export type LatchReason = 'first-render' | 'refused' | 'no-verdict';
 
 /** `open`: renders are deployed before HAProxy's check finishes. `latched`: renders are deployed after it. */
 export type LatchState =
   | { readonly state: 'open' }
-  /** `since`: milliseconds since the epoch. */
+  /** `since`: milliseconds since the Unix epoch. */
   | { readonly state: 'latched'; readonly reason: LatchReason; readonly since: number };
 
 /** Whether renders wait for `haproxy -c` before they are deployed, and which deployed plans are still unchecked. */
@@ -33,7 +33,7 @@ export interface ControllerStatus {
   readonly phase: 'idle' | 'waiting' | 'serving' | 'stopping' | 'stopped';
   /** The serving configuration. */
   readonly config?: MergedConfig;
-  /** The last plan that all judges passed. */
+  /** The last plan that all validators passed. */
   readonly plan?: RenderPlan;
   /** `plan` together with the contents of its files. */
   readonly rendered?: Rendered;

@@ -19,8 +19,8 @@ export interface Pod {
   /** Id of a plan that is withheld until it is this pod's turn in the rollout. `Fleet.onChange` fires then. */
   readonly held?: Digest;
   /**
-   * Names of the profiles that HAProxy read at its last reload. A backend can use one of them again without a reload. If
-   * undefined, the profiles of the baseline count, because a new profile always needs a reload.
+   * Names of the `defaults` profiles that HAProxy read at its last reload. A backend can use one of them again without
+   * a reload. If undefined, the profiles of the baseline count, because a new profile always needs a reload.
    */
   readonly loadedProfiles?: ReadonlySet<string>;
   /** Operations that the agent supports. It may know names that are not in `OperationName`. */
@@ -74,7 +74,7 @@ export interface PlanInput {
 export interface Deployment {
   readonly rendered: Rendered;
   readonly plans: readonly DeployPlan[];
-  /** True if all judges passed the plan, including `haproxy -c`. */
+  /** True if all validators passed the plan, including `haproxy -c`. */
   readonly validated: boolean;
 }
 

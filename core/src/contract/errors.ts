@@ -64,8 +64,8 @@ export class Refused extends Error {
 export type HoldReason = 'LibraryMissing' | 'RevisionMismatch';
 
 /**
- * Why a configuration was rejected. `ConfigInvalid`: its content is invalid. `LoadGateFailed`: its tests failed, its render
- * failed, or a judge other than HAProxy refused it.
+ * Why a configuration was rejected. `ConfigInvalid`: its content is invalid. `LoadGateFailed`: its tests failed, its
+ * render failed, or a validator other than HAProxy refused it.
  */
 export type RejectionReason = HoldReason | 'ConfigInvalid' | 'HAProxyValidationFailed' | 'LoadGateFailed';
 

@@ -4,10 +4,10 @@ import type { FleetFacts } from './render-input.ts';
 import type { Provenance, Rendered } from './render-plan.ts';
 import type { StoreView } from './view.ts';
 
-/** `haproxy` runs `haproxy -c`, `external` asks other processes, `custom` is for judges of operators. */
+/** `haproxy` runs `haproxy -c`, `external` asks other processes, `custom` is for validators of operators. */
 export type JudgeKind = 'haproxy' | 'external' | 'custom';
 
-/** A message of a judge. An error refuses the render, a warning does not. */
+/** A message of a validator. An error refuses the render, a warning does not. */
 export interface Finding {
   /** Name of the plugin or external validator. */
   readonly judge: string;
@@ -30,7 +30,7 @@ export function validatorOf({ phase, judge }: Pick<Finding, 'phase' | 'judge'>):
   return phase === 'haproxy' ? phase : judge;
 }
 
-/** A finding as a judge reports it. The core adds the rest. */
+/** A finding as a validator reports it. The core adds the rest. */
 export type ReportedFinding = Omit<Finding, 'judge' | 'phase' | 'provenance'> & { readonly judge?: string };
 
 /** Collects the findings of a `validate` tap. */
@@ -53,8 +53,8 @@ export interface Candidate {
 }
 
 /**
- * The combined answer of all judges. `interrupted` means that there is no verdict, because a judge did not finish or the work
- * was cancelled. Nothing is deployed without a verdict.
+ * The combined answer of all validators. `interrupted` means that there is no verdict, because a validator did not
+ * finish or the work was cancelled. Nothing is deployed without a verdict.
  */
 export type Verdict =
   | { readonly kind: 'passed'; readonly findings: readonly Finding[] }

@@ -24,17 +24,17 @@ export const POD_DISCOVERY: ServiceKey<PodDiscovery> = serviceKey('pod-discovery
 /** The HAProxy pods and their state. Provided by the plugin that talks to the agents. */
 export interface Fleet {
   pods(): readonly Pod[];
-  /** `haproxyVersion` is undefined until a pod answers. The core then uses the version of the judge. */
+  /** `haproxyVersion` is undefined until a pod answers. The core then uses the version of the validator. */
   facts(): Omit<FleetFacts, 'haproxyVersion'> & { readonly haproxyVersion?: string };
   /** The highest epoch among the pods that answer in time; 0 if no pod answers. */
   highestEpoch(signal: AbortSignal): Promise<number>;
   /** Calls the listener when a pod appears, disappears or reports another state. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
-   * Reverts pods that have this plan to their last known good, unless their own HAProxy loaded it. A successful load proves
-   * more than the judge's check. An apply in progress ends first, and a queued one is dropped. An unreachable pod is reverted
-   * when it answers again, unless it has a newer plan by then. Resolves with an outcome for each pod that had the plan or did
-   * not answer.
+   * Reverts pods that have this plan to their last known good, unless their own HAProxy loaded it. A successful load
+   * proves more than the validator's check. An apply in progress ends first, and a queued one is dropped. An
+   * unreachable pod is reverted when it answers again, unless it has a newer plan by then. Resolves with an outcome for
+   * each pod that had the plan or did not answer.
    */
   revert(plan: Digest, signal: AbortSignal): Promise<readonly Outcome[]>;
 }

@@ -14,7 +14,7 @@ import type { QuarantineChange } from './quarantine.ts';
 import type { RenderPlan, Rendered } from './render-plan.ts';
 import type { RenderInput } from './render-input.ts';
 
-/** The reason for a run of the pipeline. docs/validation.md lists the judges of each. */
+/** The reason for a run of the pipeline. docs/validation.md lists the validators of each. */
 export type Caller = 'reconcile' | 'admission' | 'load-gate' | 'promotion' | 'preflight' | 'validate';
 
 /** Passed to every tap of a stage as the last argument. */
@@ -49,8 +49,8 @@ export interface Hooks {
   readonly judged: SyncHook<[RenderPlan, Verdict, { readonly durationMs: number; readonly caller: Caller }]>;
   readonly applied: SyncHook<[RenderPlan, readonly Outcome[], AppliedFacts]>;
   /**
-   * All judges passed the render and the pods got it. Resources, statuses and events of this render may be published now. Only
-   * called while leading.
+   * All validators passed the render and the pods got it. Resources, statuses and events of this render may be
+   * published now. Only called while leading.
    */
   readonly released: SyncHook<[Rendered, ReleaseFacts]>;
   /** A render for the pods failed or was refused. The serving one stays. */
@@ -81,7 +81,7 @@ export interface AppliedFacts {
 
 /** Details for the `released` hook: validation warnings, the configuration and the leader's epoch. */
 export interface ReleaseFacts {
-  /** Warnings of the judges. */
+  /** Warnings of the validators. */
   readonly findings: readonly Finding[];
   readonly config: MergedConfig;
   readonly epoch: number;

@@ -33,7 +33,7 @@ export interface Meter {
 export interface Clock {
   /** Monotonic. */
   now(): number;
-  /** Wall clock, since the epoch. */
+  /** Wall clock, since the Unix epoch. */
   wall(): number;
   /** @throws Cancelled when the signal aborts first. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;

@@ -80,9 +80,9 @@ export type ServerOperation =
 /** For HAProxy 3.4 and later. */
 export type BackendOperation =
   /**
-   * `add backend NAME from PROFILE mode MODE guid GUID`, the servers as by `server.add`, and `publish backend`. The worker must
-   * know the profile. If the removal of a backend with this name is deferred, and profile, mode and guid are equal, the backend
-   * is published again with the new servers. Otherwise the removal finishes first.
+   * `add backend NAME from PROFILE mode MODE guid GUID`, the servers as by `server.add`, and `publish backend`. The
+   * worker must know the `defaults` profile. If the removal of a backend with this name is deferred, and profile, mode
+   * and guid are equal, the backend is published again with the new servers. Otherwise the removal finishes first.
    */
   | {
       readonly op: 'backend.add';

@@ -11,8 +11,8 @@ const folders: Readonly<Record<NamedFileKind, readonly [folder: string, suffix: 
 };
 
 /**
- * Path of a named file, relative to the base directory. HAProxy always runs in that directory (`-C`), so the same configuration
- * works in the judge's folder and in a pod.
+ * Path of a named file, relative to the base directory. HAProxy always runs in that directory (`-C`), so the same
+ * configuration works in the validator's folder and in a pod.
  */
 export function filePath(kind: NamedFileKind, name: string): string {
   const [folder, suffix] = folders[kind];

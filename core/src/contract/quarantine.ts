@@ -6,7 +6,7 @@ import type { ObjectRef } from './object.ts';
  */
 export type ServedInstead = 'accepted' | 'unavailable' | 'nothing';
 
-/** A watched object that a judge, a pod or a template refused. Other objects are served normally. */
+/** A watched object that a validator, a pod or a template refused. Other objects are served normally. */
 export interface QuarantinedObject {
   readonly watch: string;
   readonly object: ObjectRef;
@@ -17,7 +17,7 @@ export interface QuarantinedObject {
   readonly instead: ServedInstead;
   /** `metadata.resourceVersion` of the served revision, or a digest if it has none. */
   readonly acceptedRevision?: string;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly since: number;
   /** True if the last valid revision is too large or sensitive to persist. After a restart the object's routes answer 503. */
   readonly lostAtRestart?: boolean;

@@ -25,7 +25,7 @@ export interface RetainedProfile {
   /** Text of the section. */
   readonly text: string;
   readonly secret: boolean;
-  /** Digest of the sections that templates write directly. The profile may refer to them, so it is dropped if they change. */
+  /** Digest of the sections that templates write directly. The `defaults` profile may refer to them, so it is dropped if they change. */
   readonly core: Digest;
 }
 
@@ -49,6 +49,6 @@ export interface RenderInput {
   readonly dispatched?: RenderPlan;
   /** Replaces all servers, so that a HAProxy of a test connects to no other machine. */
   readonly standIn?: StandIn;
-  /** Unused profiles to keep in the file. They are selected between renders, because a render must not depend on time. */
+  /** Unused `defaults` profiles to keep in the file. They are selected between renders, because a render must not depend on time. */
   readonly retainedProfiles?: readonly RetainedProfile[];
 }

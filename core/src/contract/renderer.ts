@@ -15,15 +15,15 @@ export interface DroppedContent {
 
 /** Remembers recently used profiles (shared `defaults` sections) across renders and restarts. */
 export interface ProfileStore {
-  /** The profiles to keep in the next render. The same array until a profile changes. */
+  /** The `defaults` profiles to keep in the next render. The same array until a profile changes. */
   readonly all: readonly RetainedProfile[];
   /** Why `restore` still waits for the state store. */
   readonly unread: Error | undefined;
-  /** Reads the profiles that an earlier process stored. @throws Cancelled */
+  /** Reads the `defaults` profiles that an earlier process stored. @throws Cancelled */
   restore(signal: AbortSignal): Promise<void>;
-  /** Records the profiles that an accepted render uses. */
+  /** Records the `defaults` profiles that an accepted render uses. */
   accepted(rendered: Rendered): void;
-  /** Drops unused profiles, which must not block a render. Returns whether there were any. */
+  /** Drops unused `defaults` profiles, which must not block a render. Returns whether there were any. */
   forget(): boolean;
   close(): Promise<void>;
 }
@@ -42,7 +42,7 @@ export interface Renderer {
 
 export const RENDERER: ServiceKey<Renderer> = serviceKey('renderer');
 
-/** Provenance of profiles that no template declares in this render. */
+/** Provenance of `defaults` profiles that no template declares in this render. */
 export const RETAINED_PROFILE: Provenance = Object.freeze({
   snippet: 'profiles',
   source: 'core',
@@ -50,7 +50,7 @@ export const RETAINED_PROFILE: Provenance = Object.freeze({
   objects: Object.freeze([]),
 });
 
-/** Whether a finding is about a profile that no backend uses. */
+/** Whether a finding is about a `defaults` profile that no backend uses. */
 export function isOfRetainedProfile({ snippet, source }: Provenance): boolean {
   return snippet === RETAINED_PROFILE.snippet && source === RETAINED_PROFILE.source;
 }

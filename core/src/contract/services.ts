@@ -41,7 +41,7 @@ export const CONFIG_CHANGES: ServiceKey<ConfigChanges> = serviceKey('config-chan
 /** The HAProxy binary used for validation. Provided by the plugin that runs `haproxy -c`. */
 export interface JudgeBinary {
   version(): Promise<string>;
-  /** Starts HAProxy on rendered files for tests that send requests. Absent if the judge cannot. */
+  /** Starts HAProxy on rendered files for tests that send requests. Absent if the validator cannot. */
   readonly probe?: TrafficProbe;
 }
 export const JUDGE_BINARY: ServiceKey<JudgeBinary> = serviceKey('judge-binary');

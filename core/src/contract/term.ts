@@ -4,7 +4,7 @@ import { serviceKey, type ServiceKey } from './service-key.ts';
 export interface Term {
   readonly leader: boolean;
   readonly epoch: number;
-  /** Aborted when the term ends. */
+  /** Aborted when the leader term ends. */
   readonly signal: AbortSignal;
 }
 
@@ -18,10 +18,10 @@ export const ALWAYS_LEADER: Term = Object.freeze({
 /** Leadership. Without a provider the controller always leads. */
 export interface Terms {
   current(): Term;
-  /** Calls the listener when a term begins or ends. Returns a function that stops this. */
+  /** Calls the listener when a leader term begins or ends. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
-   * Raises the epoch of the current term above an epoch that a pod has seen.
+   * Raises the epoch of the current leader term above an epoch that a pod has seen.
    * @throws Cancelled when the term ends or the signal aborts first
    */
   raise(seen: number, signal: AbortSignal): Promise<number>;

@@ -45,7 +45,7 @@ export interface GatePassed {
   readonly evaluation: Evaluation;
   /** Revision of the store that was rendered. */
   readonly revision: number;
-  /** Objects to quarantine if the candidate is accepted. */
+  /** Objects to quarantine if the candidate configuration is accepted. */
   readonly draft: Draft;
 }
 
@@ -105,8 +105,8 @@ export async function passTests(
 }
 
 /**
- * The second part, which must pass before the first render is deployed: all judges validate a render of the live objects. Refused objects
- * are quarantined, unless the configuration is at fault.
+ * The second part, which must pass before the first render is deployed: all validators validate a render of the live
+ * objects. Refused objects are quarantined, unless the configuration is at fault.
  *
  * @throws as `passTests`
  */
@@ -153,7 +153,7 @@ async function evaluateAroundObjects(
   const errors = verdict.findings.filter(({ severity }) => severity === 'error');
   const isOfUnused = errors.some(({ provenance }) => provenance && isOfRetainedProfile(provenance));
   if (input.retainedProfiles !== undefined && isOfUnused) {
-    // Retry without the retained profiles: no backend uses them, so they must not block a configuration.
+    // Retry without the retained `defaults` profiles: no backend uses them, so they must not block a configuration.
     const { retainedProfiles: _, ...rest } = input;
     return await evaluateAroundObjects(options, rest, context);
   }

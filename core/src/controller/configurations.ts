@@ -63,7 +63,7 @@ export class Configurations {
   #postponed: Handler | undefined;
   /** Why the newest configuration does not serve. */
   problem: Error | undefined;
-  /** The candidate whose refusal was reported. */
+  /** The candidate configuration whose refusal was reported. */
   #refused: Candidate | undefined;
   /** The last version that was reported to observers. */
   #reported: ConfigVersion | undefined;
@@ -73,7 +73,7 @@ export class Configurations {
     this.#rollout = rollout;
   }
 
-  /** Whether renders must wait until the candidate is validated. */
+  /** Whether renders must wait until the candidate configuration is validated. */
   get blocksRenders(): boolean {
     return this.#stale > BACKGROUND_REPEATS;
   }
@@ -103,7 +103,7 @@ export class Configurations {
     return {};
   }
 
-  /** Runs the tests of the candidate, then validates it with the live objects. */
+  /** Runs the tests of the candidate configuration, then validates it with the live objects. */
   validate(): RequeueAfter {
     const { jobs, state, clock } = this.#context;
     const candidate = this.#candidate;
@@ -189,7 +189,7 @@ export class Configurations {
       this.#stale++;
       return { config: 0 };
     }
-    // These jobs still work with the former configuration.
+    // These jobs still work with the previous configuration.
     jobs.cancel('contents');
     jobs.cancel('retry');
     state.invalidate();
@@ -233,7 +233,7 @@ export class Configurations {
 
   #nextTry(stage: Stage, error: Error): RequeueAfter {
     if (!(error instanceof Refused)) return { [stage]: backoff(++this.#failures[stage]) };
-    // A judge may give another verdict later. Every other refusal lasts until something changes.
+    // A validator may give another verdict later. Every other refusal lasts until something changes.
     const isVerdict = error instanceof ConfigRefusal && error.reason !== 'ConfigInvalid';
     return isVerdict ? { config: backoff(++this.#refusals, REFUSED_PAUSES) } : {};
   }

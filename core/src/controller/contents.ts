@@ -66,8 +66,8 @@ function merged(below: Contents, above: Iterable<readonly [string, string]>): Co
 
 /**
  * Tracks contents, the URL bodies of `http.fetch`: which ones templates request, and which ones renders may read. A
- * pending content is accepted only after all judges passed a render of the live objects with it. Without a source there
- * are no contents.
+ * pending content is accepted only after all validators passed a render of the live objects with it. Without a source
+ * there are no contents.
  */
 export class FetchedContents {
   readonly #source: ContentSource | undefined;
@@ -129,8 +129,9 @@ export class FetchedContents {
   }
 
   /**
-   * Evaluates a candidate, with pending contents for URLs without an accepted one. It first waits for one attempt to fetch each
-   * requested content. Otherwise the first render after a start would lack contents that arrive a moment later.
+   * Evaluates a candidate configuration, with pending contents for URLs without an accepted one. It first waits for one
+   * attempt to fetch each requested content. Otherwise the first render after a start would lack contents that arrive a
+   * moment later.
    * @throws the error of the last evaluation
    * @throws Cancelled when the signal aborts; the requests of the candidate are dropped.
    */
@@ -166,8 +167,9 @@ export class FetchedContents {
   }
 
   /**
-   * Validates all pending contents together. If that fails and the same render passes without them, each is validated alone, so
-   * that a bad content does not block the others. The verdicts take effect by `settle`. @throws Cancelled
+   * Validates all pending fetched contents together. If that fails and the same render passes without them, each is
+   * validated alone, so that a bad content does not block the others. The verdicts take effect by `settle`.
+   * @throws Cancelled
    */
   async judge(evaluate: Evaluate): Promise<JudgedContents> {
     const pending = this.#pending();
@@ -176,7 +178,7 @@ export class FetchedContents {
     if (all.passed) return { passed: all.passed, refused: [] };
     if (all.error instanceof Retry) return { refused: [], undecided: all.error };
     const without = await attempt(evaluate, this.accepted);
-    // The render fails without the new contents too, so the cause is an object or a judge.
+    // The render fails without the new contents too, so the cause is an object or a validator.
     if (!without.passed) {
       const { error } = without;
       return { refused: [], undecided: error instanceof RenderAwaitsContent ? all.error : error };

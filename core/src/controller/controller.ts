@@ -118,8 +118,9 @@ export class Controller implements AsyncDisposable {
   }
 
   /**
-   * Loads the configuration, renders the current objects once and, unless disabled, asks all judges. Deploys nothing. @throws
-   * Refused
+   * Loads the configuration, renders the current objects once and, unless disabled, asks all validators. Deploys
+   * nothing.
+   * @throws Refused
    */
   renderOnce(
     signal: AbortSignal,

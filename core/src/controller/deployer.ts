@@ -36,7 +36,7 @@ export interface DeployerParts {
 export interface Wanted extends Partial<Release> {
   readonly rendered: Rendered;
   readonly trigger: Trigger;
-  /** False while HAProxy has not checked the render. All other judges have passed it. */
+  /** False while HAProxy has not checked the render. All other validators have passed it. */
   readonly validated: boolean;
 }
 

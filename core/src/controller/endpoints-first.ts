@@ -4,8 +4,9 @@ import type { Context } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
 /**
- * Sends changed endpoints to the pods while renders wait for HAProxy's check. It renders the live objects, and takes only the
- * servers from the result. The other judges must pass the render, because they may have rules about servers.
+ * Sends changed endpoints to the pods while renders wait for HAProxy's check. It renders the live objects, and takes
+ * only the servers from the result. The other validators must pass the render, because they may have rules about
+ * servers.
  */
 export function sendEndpointsFirst(context: Context, serving: Prepared, rollout: Rollout): RequeueAfter {
   const { state, jobs, pipeline, quarantine } = context;

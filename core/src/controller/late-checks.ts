@@ -34,8 +34,9 @@ const KEPT_VERDICTS = 64;
 const OPEN: LatchState = Object.freeze({ state: 'open' });
 
 /**
- * Deployed plans that HAProxy has not checked yet, and its verdicts on others. In validate-first mode renders are checked before
- * they are deployed. The mode begins with a term, and with a refused or missing verdict; it ends when a render passes.
+ * Deployed plans that HAProxy has not checked yet, and its verdicts on others. In validate-first mode renders are
+ * checked before they are deployed. The mode begins with a leader term, and with a refused or missing verdict; it ends
+ * when a render passes.
  */
 export class LateChecks {
   readonly #clock: Clock;
@@ -99,7 +100,7 @@ export class LateChecks {
     for (const known of this.#checks.keys()) if (!wanted.has(known)) this.#checks.delete(known);
   }
 
-  /** Records the deployment of a render that every judge had passed. */
+  /** Records the deployment of a render that every validator had passed. */
   deployedValidated(evaluation: Evaluation): void {
     this.#newest = undefined;
     this.#checks.delete(evaluation.rendered.plan.id);

@@ -15,8 +15,8 @@ const CONFIG_QUIET_MS = 500;
 const CONFIG_LIMIT_MS = 5_000;
 
 /**
- * The reconcile loop: one consumer of one queue. Handlers are synchronous and own all state; work that takes time is a job, whose
- * result comes back through the queue. So no judge, store or pod ever delays a handler.
+ * The reconcile loop: one consumer of one queue. Handlers are synchronous and own all state; work that takes time is a
+ * job, whose result comes back through the queue. So no validator, store or pod ever delays a handler.
  */
 export class Loop {
   readonly #context: Context;

@@ -84,7 +84,7 @@ export class Reconciler {
     return serving && isHeldUp ? sendEndpointsFirst(this.#context, serving, this.#rollout) : {};
   }
 
-  /** Validates the unchanged state again, because a judge may give another verdict. */
+  /** Validates the unchanged state again, because a validator may give another verdict. */
   recheck(): RequeueAfter {
     return this.#state.isLeading && !this.isRendering ? this.reconcile() : {};
   }
@@ -142,7 +142,7 @@ export class Reconciler {
     return this.#runs.filter(({ signal }) => !signal.aborted);
   }
 
-  /** Two renders at a time would need twice the memory. A second render may start while the first one waits for its judges. */
+  /** Two renders at a time would need twice the memory. A second render may start while the first one waits for its validators. */
   get #mayStart(): boolean {
     const running = this.#running;
     const isReady = running.every(({ isRendered, lateFailure }) => isRendered && lateFailure === undefined);
@@ -228,7 +228,7 @@ export class Reconciler {
     this.#state.contents.addRequests('serving', rendered);
     const verdict = failure.kind === 'verdict' ? failure.verdict : undefined;
     this.#report(run, error, verdict && { stage: 'validate', plan: rendered.plan, verdict });
-    // Retry without the retained profiles: no backend uses them, so they must not block a render.
+    // Retry without the retained `defaults` profiles: no backend uses them, so they must not block a render.
     if (!this.#context.renderer.profiles.forget()) return {};
     this.#state.changed.putBack(run.trigger);
     return { reconcile: 0 };

@@ -11,8 +11,8 @@ export interface Release {
 }
 
 /**
- * The last deployed render, and the last one that all judges passed. `current` in templates, retained profiles and everything
- * that is published follow the accepted render.
+ * The last deployed render, and the last one that all validators passed. `current` in templates, retained `defaults`
+ * profiles and everything that is published follow the accepted render.
  */
 export class Releases {
   readonly #profiles: ProfileStore;

@@ -48,7 +48,7 @@ export interface Context extends LoopOptions {
   readonly jobs: Jobs;
 }
 
-/** How often judges validate the unchanged state again, and pods are checked for drift. Milliseconds. */
+/** How often the unchanged state is validated again, and pods are checked for drift. Milliseconds. */
 export const RECHECK_MS = 60_000;
 
 const UNKNOWN_FLEET: FleetFacts = { haproxyVersion: '', paths: { base: '', workerSocket: '' } };
@@ -149,7 +149,7 @@ export class State {
     return { endpoints: wait, reconcile: wait };
   }
 
-  /** Detects a change of the term. Returns whether there was one. */
+  /** Detects a change of the leader term. Returns whether there was one. */
   observeTerm(): boolean {
     const term = this.#options.term();
     const { leader, epoch, signal } = this.term;

@@ -7,10 +7,7 @@ import type { PendingRuns } from './pending.ts';
 /** A plugin's callback for any hook. */
 export type Run = (...args: unknown[]) => unknown;
 
-/**
- * Decides what a failed tap means: an error for the caller of a stage, a log line for an observer, an error finding for a
- * judge.
- */
+/** Decides what a failed tap means: an error for the caller of a stage, a log line for an observer, an error finding for a validator. */
 export type HookRole = 'stage' | 'observer' | 'judge';
 
 /** Milliseconds, or a function of the hook's arguments. */

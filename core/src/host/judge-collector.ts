@@ -1,14 +1,14 @@
 import type { FindingCollector } from '../contract/finding.ts';
 
-/** Collects the findings of one judge in one run. Findings after `finish` or `fail` are dropped. */
+/** Collects the findings of one validator in one run. Findings after `finish` or `fail` are dropped. */
 export interface JudgeRecord {
-  /** Passed to the judge. Adds its name to findings. */
+  /** Passed to the validator. Adds its name to findings. */
   readonly collector: FindingCollector;
   finish(): void;
   fail(error: unknown): void;
 }
 
-/** The collector that `validate` hooks are called with. It records which judges started, finished and failed. */
+/** The collector that `validate` hooks are called with. It records which validators started, finished and failed. */
 export interface JudgeCollector extends FindingCollector {
   open(judge: string, signal: AbortSignal | undefined): JudgeRecord;
 }

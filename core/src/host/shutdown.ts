@@ -4,7 +4,7 @@ import { withDeadline } from '../tools/deadline.ts';
 import type { Host } from './host.ts';
 import { Cancelled } from '../contract/errors.ts';
 
-/** A step before plugins are disposed, such as turning readiness off or ending the term. */
+/** A step before plugins are disposed, such as turning readiness off or ending the leader term. */
 export interface ShutdownStep {
   readonly name: string;
   run(): void | Promise<void>;

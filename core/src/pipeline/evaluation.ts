@@ -1,6 +1,6 @@
 import type { Candidate, Finding, JudgeKind, Rendered, RenderInput, Verdict } from '../contract/index.ts';
 
-/** The judges that always answer before a render is deployed. */
+/** The validators that always answer before a render is deployed. */
 export const OTHER_JUDGES: readonly JudgeKind[] = Object.freeze(['external', 'custom']);
 
 /** The input of a render; its configuration comes from `Pipeline.prepare`. */
@@ -12,25 +12,25 @@ export interface Rendering {
   readonly renderMs: number;
 }
 
-/** A verdict of all judges. A failed or cancelled render throws instead, so it cannot be mistaken for a verdict. */
+/** A verdict of all validators. A failed or cancelled render throws instead, so it cannot be mistaken for a verdict. */
 export interface Evaluation {
   readonly rendered: Rendered;
-  /** The combined verdict of all judges. */
+  /** The combined verdict of all validators. */
   readonly verdict: Verdict;
   /** The verdict of HAProxy alone. */
   readonly haproxy: Verdict;
   readonly durations: { readonly renderMs: number; readonly judgeMs: number };
 }
 
-/** A render that all judges but HAProxy passed. HAProxy is still to check it, before or after it is deployed. */
+/** A render that all validators but HAProxy passed. HAProxy is still to check it, before or after it is deployed. */
 export interface PendingCheck {
   readonly candidate: Candidate;
-  /** Findings of the judges other than HAProxy. */
+  /** Findings of the validators other than HAProxy. */
   readonly findings: readonly Finding[];
   readonly durations: Evaluation['durations'];
 }
 
-/** The result of the judges other than HAProxy. If one of them did not pass the render, HAProxy was asked too. */
+/** The result of the validators other than HAProxy. If one of them did not pass the render, HAProxy was asked too. */
 export type FirstPhase =
   | { readonly kind: 'complete'; readonly evaluation: Evaluation }
   | { readonly kind: 'pending'; readonly pending: PendingCheck };

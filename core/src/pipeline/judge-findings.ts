@@ -23,7 +23,7 @@ export interface FindingsOptions {
 
 type State = 'running' | 'finished' | 'cancelled' | 'failed';
 
-/** The findings of all judges of one kind in one run, and which judges finished. */
+/** The findings of all validators of one kind in one run, and which validators finished. */
 export class JudgeFindings implements JudgeCollector {
   readonly #kind: JudgeKind;
   readonly #rendered: Rendered;
@@ -56,7 +56,7 @@ export class JudgeFindings implements JudgeCollector {
     throw new Bug('a missing answer was noted past the record of its judge');
   }
 
-  /** Whether a judge that finished found an error. Errors of unfinished judges are no verdict. */
+  /** Whether a validator that finished found an error. Errors of unfinished validators are no verdict. */
   get refused(): boolean {
     return this.#entries.some((entry) => entry.refused);
   }
@@ -124,7 +124,7 @@ class Entry implements JudgeRecord {
     return this.state === 'finished' ? this.#unanswered : [`${this.#judge}: ${this.#reason}`];
   }
 
-  /** Drops findings that a judge reports after its deadline. */
+  /** Drops findings that a validator reports after its deadline. */
   #add(reported: ReportedFinding): void {
     if (this.state !== 'running') return;
     this.#checkReported(reported);
@@ -143,7 +143,7 @@ class Entry implements JudgeRecord {
   #checkReported(reported: ReportedFinding): void {
     const result = Reported.safeParse(reported);
     if (result.success) return;
-    // Stored, because the judge may catch this error and would then seem to have found nothing.
+    // Stored, because the validator may catch this error and would then seem to have found nothing.
     this.#garbled ??= new TypeError(`reported a garbled finding: ${z.prettifyError(result.error)}`);
     throw this.#garbled;
   }

@@ -9,10 +9,10 @@ export interface JudgingHost {
 }
 
 /**
- * Asks every judge of these kinds, in the order of the kinds. Verdicts are not cached. A judge that throws or takes too long
- * causes an error finding; the others are still asked.
- * Refused: a judge that finished found an error. Interrupted: the work was cancelled, or a judge did not finish, was not asked,
- * or (of kind `haproxy`) does not exist or does not ask HAProxy. Passed: every judge finished and found no error.
+ * Asks every validator of these kinds, in the order of the kinds. Verdicts are not cached. A validator that throws or
+ * takes too long causes an error finding; the others are still asked. Refused: a validator that finished found an
+ * error. Interrupted: the work was cancelled, or a validator did not finish, was not asked, or (of kind `haproxy`) does
+ * not exist or does not ask HAProxy. Passed: every validator finished and found no error.
  */
 export async function runJudges(
   host: JudgingHost,

@@ -113,7 +113,8 @@ export class Pipeline {
   }
 
   /**
-   * Renders and asks all judges. HAProxy is asked first, because its messages about an unreadable file are the clearest.
+   * Renders and asks all validators. HAProxy is asked first, because its messages about an unreadable file are the
+   * clearest.
    * @throws Refused for errors of the templates or the plan; Cancelled when the signal aborts.
    */
   async evaluate(subject: RenderSubject, context: HookContext): Promise<Evaluation> {
@@ -142,7 +143,10 @@ export class Pipeline {
     return await this.#answer({ ...rendering, haproxy, others }, context);
   }
 
-  /** Asks all judges but HAProxy. Where one of them does not pass the render HAProxy is asked too, so that all errors are known at once. */
+  /**
+   * Asks all validators but HAProxy. Where one of them does not pass the render HAProxy is asked too, so that all
+   * errors are known at once.
+   */
   async judgeFirstPhase(rendering: Rendering, context: HookContext): Promise<FirstPhase> {
     const { candidate, renderMs } = rendering;
     const others = await this.#judge(OTHER_JUDGES, candidate, context);
@@ -155,14 +159,14 @@ export class Pipeline {
     return { kind: 'complete', evaluation: await this.#answer({ ...rendering, haproxy, others }, context) };
   }
 
-  /** Renders and asks all judges but HAProxy. Undefined unless they pass the render. */
+  /** Renders and asks all validators but HAProxy. Undefined unless they pass the render. */
   async renderIfOthersPass(subject: RenderSubject, context: HookContext): Promise<Rendered | undefined> {
     const { candidate } = await this.renderCandidate(subject, context);
     const { verdict } = await this.#judge(OTHER_JUDGES, candidate, context);
     return verdict.kind === 'passed' ? candidate.rendered : undefined;
   }
 
-  /** Has HAProxy check a render that all other judges passed. @throws Cancelled when the signal aborts. */
+  /** Has HAProxy check a render that all other validators passed. @throws Cancelled when the signal aborts. */
   async completeCheck(pending: PendingCheck, context: HookContext): Promise<Evaluation> {
     check(context);
     const haproxy = await this.#judge(['haproxy'], pending.candidate, context);

@@ -6,7 +6,7 @@ import { JudgeFindings } from './judge-findings.ts';
 
 type JudgeHook = ReturnType<Hooks['validate']['for']>;
 
-/** Hooks whose judge has refused a deliberately invalid configuration, which shows that it really validates. */
+/** Hooks whose validator has refused a deliberately invalid configuration, which shows that it really validates. */
 const proven = new WeakSet<JudgeHook>();
 
 /** Running self-tests with a deliberately invalid configuration, so that parallel validations share one. */

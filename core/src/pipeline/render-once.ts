@@ -18,7 +18,7 @@ export interface OnceOptions {
 export interface RenderedOnce {
   readonly config: MergedConfig;
   readonly rendered: Rendered;
-  /** The combined verdict of all judges; undefined if the render was not validated. */
+  /** The combined verdict of all validators; undefined if the render was not validated. */
   readonly verdict?: Verdict;
 }
 
@@ -37,7 +37,7 @@ export async function fleetFacts({ fleet, judge }: OnceOptions): Promise<FleetFa
   return Object.freeze({ ...facts, haproxyVersion });
 }
 
-/** Loads the configuration, renders the current objects once and, if wanted, asks all judges. @throws Refused */
+/** Loads the configuration, renders the current objects once and, if wanted, asks all validators. @throws Refused */
 export async function renderOnce(
   options: OnceOptions & { readonly source: ResourceSource },
   signal: AbortSignal,

@@ -28,8 +28,9 @@ const Document = z.strictObject({ version: z.literal(1), config: z.looseObject({
 const NAME = 'config';
 
 /**
- * The configuration that was accepted last, kept over a restart. When the controller starts on a refused configuration, the former one
- * validates proposed changes on top of the live objects, so that the webhook can answer. It is never deployed.
+ * The configuration that was accepted last, kept over a restart. When the controller starts on a refused configuration,
+ * the previous one validates proposed changes on top of the live objects, so that the webhook can answer. It is never
+ * deployed.
  */
 export class FormerConfig {
   readonly #options: FormerConfigOptions;

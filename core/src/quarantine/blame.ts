@@ -18,7 +18,7 @@ const SHARE = 0.01;
 /** If the errors name no object, up to this many recently changed objects are quarantined as suspects. */
 const GUESSED = 5;
 
-/** Most objects listed in one message. */
+/** Maximum number of objects listed in one message. */
 const LISTED = 5;
 
 /** One problem with the objects that may have caused it. */

@@ -30,7 +30,7 @@ export interface DraftOptions {
   readonly security: SecurityFieldsOfKinds;
   readonly substitutions: Substitutions;
   readonly reference: Reference;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly now: number;
 }
 

@@ -5,7 +5,7 @@ import { keptRevision, type Revisions } from './identity.ts';
 export interface Entry extends Omit<QuarantinedObject, 'acceptedRevision' | 'lostAtRestart'> {
   /** The last accepted revision of the object, if it may be served. */
   readonly accepted?: KubeObject;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly refusedAt: number;
   /** The configuration and HAProxy version that refused it; see `Basis`. */
   readonly basis: string;

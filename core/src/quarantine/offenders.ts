@@ -11,7 +11,7 @@ const FORGOTTEN_MS = 10 * 60_000;
 export interface Offence {
   readonly namespace: string;
   readonly count: number;
-  /** Time of the last refusal, milliseconds since the epoch. */
+  /** Time of the last refusal, milliseconds since the Unix epoch. */
   readonly at: number;
   readonly watches: readonly string[];
 }
@@ -43,7 +43,7 @@ export class Offenders {
     return this.repeated.some((offence) => offence.namespace === namespace);
   }
 
-  /** The earliest time to validate a changed object of the namespace, milliseconds since the epoch. */
+  /** The earliest time to validate a changed object of the namespace, milliseconds since the Unix epoch. */
   notBefore(namespace: string): number {
     this.#forget();
     const offence = this.#offences.get(namespace);

@@ -16,7 +16,7 @@ export interface SituationOptions {
   readonly passed: ReadonlyMap<string, string>;
   readonly reference: Reference;
   readonly revisions: Revisions;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly now: number;
 }
 

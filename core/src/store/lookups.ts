@@ -7,8 +7,9 @@ const MOST_KEYS = 200_000;
 type KeysOf = (index: string, object: KubeObject) => readonly (string | undefined)[];
 
 /**
- * The names and index keys that renders and judges have looked up in one watch, found or not. A change of any other object cannot
- * change their result. Keys are never forgotten, because a plugin may reuse the result of a lookup in any later render.
+ * The names and index keys that renders and validators have looked up in one watch, found or not. A change of any other
+ * object cannot change their result. Keys are never forgotten, because a plugin may reuse the result of a lookup in any
+ * later render.
  */
 export class Lookups {
   readonly #keysOf: KeysOf;

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../contract/index.ts';
 
-/** Most objects in one chunk. A change copies one chunk and the list of chunks. */
+/** Maximum number of objects in one chunk. A change copies one chunk and the list of chunks. */
 const CHUNK = 128;
 
 function compareNames(aNamespace: string, aName: string, bNamespace: string, bName: string): number {

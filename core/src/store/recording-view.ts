@@ -6,7 +6,7 @@ import type { WatchTable } from './watch-table.ts';
 const views = new WeakMap<Snapshot, StoreView>();
 const watches = new WeakMap<WatchTable, WatchView>();
 
-/** The view for renders and judges. It records their lookups, so that a change of other objects needs no render. */
+/** The view for renders and validators. It records their lookups, so that a change of other objects needs no render. */
 export function recordingView(view: StoreView): StoreView {
   if (!(view instanceof Snapshot)) return view;
   if (!views.has(view)) {
@@ -19,7 +19,7 @@ export function recordingView(view: StoreView): StoreView {
   return views.get(view)!;
 }
 
-/** Whether a render or a judge has looked for the object in this watch. */
+/** Whether a render or a validator has looked for the object in this watch. */
 export function wasLookedUp(view: StoreView, watch: string, object: KubeObject): boolean {
   return view instanceof Snapshot && view.watch(watch).lookups.find(object);
 }

@@ -42,7 +42,7 @@ export class Store implements StoreSink {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Whether the change concerns an object that no render or judge has looked for. */
+  /** Whether the change concerns an object that no render or validator has looked for. */
   isUnread(change: StoreChange): boolean {
     return this.#table(change.watch).lookups.misses(change);
   }

@@ -20,7 +20,7 @@ const ofCore: readonly ServiceOffer[] = [
   offer(CONFIG_CHANGES, { changed() {} }),
 ];
 
-/** Starts a host for a test of one plugin, with the plugins that it waits for. No source, renderer or judge is required. */
+/** Starts a host for a test of one plugin, with the plugins that it waits for. No source, renderer or validator is required. */
 export function startAlone(
   plugin: PluginDefinition,
   { options, services = [], log = memoryLog(), clock }: AloneOptions,

@@ -4,7 +4,7 @@ import type { Rendered } from '../contract/render-plan.ts';
 /** The validation result of a test's render. */
 export interface JudgedRender {
   readonly verdict: Verdict;
-  /** The files that the judges validated. */
+  /** The files that the validators validated. */
   readonly judged: Rendered;
   /** Messages of an operator's rules that refused a library's fixtures. They do not fail the test. */
   readonly notes: readonly string[];
@@ -50,9 +50,9 @@ export interface TestResult {
   readonly assertions: readonly AssertionResult[];
   /** Refusals of a library's fixtures by an operator's rules and judges. These are no failures. */
   readonly notes?: readonly string[];
-  /** A judge gave no verdict, so another run may give another result. */
+  /** A validator gave no verdict, so another run may give another result. */
   readonly isInterrupted?: boolean;
-  /** A judge refused the test's files, although no assertion asks for a verdict. */
+  /** A validator refused the test's files, although no assertion asks for a verdict. */
   readonly isRefused?: boolean;
   readonly durationMs: number;
 }

@@ -14,7 +14,7 @@ import type { Rendered } from '../contract/render-plan.ts';
 
 const DEFAULT_CONCURRENCY = 4;
 
-/** A refusal by a judge fails a test even without `haproxy_valid`. */
+/** A refusal by a validator fails a test even without `haproxy_valid`. */
 function unclaimedFailure(test: ValidationTest, outcome: RenderOutcome): string | undefined {
   return claimsValid(test) || outcome.kind === 'refused'
     ? undefined
@@ -117,8 +117,8 @@ function summary(tests: readonly TestResult[], durationMs: number): TestReport {
 }
 
 /**
- * Runs the tests of a configuration, several at a time. Renders share one thread, which is free while judges and HAProxy
- * processes run.
+ * Runs the tests of a configuration, several at a time. Renders share one thread, which is free while validators and
+ * HAProxy processes run.
  *
  * @throws Cancelled when the signal aborts
  */
@@ -146,7 +146,7 @@ function claimsValid({ assertions }: ValidationTest): boolean {
   return assertions.some(({ type }) => type === 'haproxy_valid');
 }
 
-/** External and custom judges see every render. `haproxy -c` costs a process, so it runs only where a test claims `haproxy_valid`. */
+/** External and custom validators see every render. `haproxy -c` costs a process, so it runs only where a test claims `haproxy_valid`. */
 function kindsFor(test: ValidationTest, { noHaproxy }: TestStage): readonly JudgeKind[] {
   return claimsValid(test) && noHaproxy === undefined
     ? ['haproxy', 'external', 'custom']
@@ -176,8 +176,9 @@ async function judgeWithoutObjects(
 }
 
 /**
- * Validates a test's render of the whole configuration. An operator's rule or judge may refuse a library's fixtures, as it would refuse
- * such objects in a cluster. That only adds a note, if the configuration passes without objects. A refusal by HAProxy always fails.
+ * Validates a test's render of the whole configuration. An operator's rule or validator may refuse a library's
+ * fixtures, as it would refuse such objects in a cluster. That only adds a note, if the configuration passes without
+ * objects. A refusal by HAProxy always fails.
  *
  * @throws Refused if the render fails for another reason than a template's `fail`.
  */

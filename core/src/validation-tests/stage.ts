@@ -33,13 +33,13 @@ export interface TestStage {
   readonly only?: readonly string[];
   /** @throws Refused, Cancelled */
   readonly render: (render: TestRender) => Promise<Rendered>;
-  /** Asks judges of these kinds about the render of a test. */
+  /** Asks validators of these kinds about the render of a test. */
   readonly judge: (
     rendered: Rendered,
     prepared: PreparedTest,
     kinds: readonly JudgeKind[],
   ) => Promise<Verdict>;
-  /** Version of the judge's HAProxy. Tests for newer versions are skipped. If undefined, none are. */
+  /** Version of the validator's HAProxy. Tests for newer versions are skipped. If undefined, none are. */
   readonly haproxyVersion?: string;
   /** Why HAProxy is unavailable; undefined if it is available. */
   readonly noHaproxy?: string;

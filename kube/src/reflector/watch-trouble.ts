@@ -22,7 +22,7 @@ export class WatchTrouble {
     this.#outage = new Outage(options.clock);
   }
 
-  /** The server's refusal that a user must resolve: missing rights or wrong credentials. */
+  /** The server's refusal that a user must resolve: missing permissions or wrong credentials. */
   get refusal(): ApiError | undefined {
     return this.#refusal;
   }

@@ -22,7 +22,7 @@ export { webhookConfiguration, type WebhookTarget } from './webhook-configuratio
 const registerSchema = z.strictObject({
   /** Name of the ValidatingWebhookConfiguration. */
   configuration: z.string().min(1),
-  /** File with the authorities of the certificate. */
+  /** File with the CAs of the certificate. */
   ca: z.string().min(1),
   /** Where API servers reach the webhook: a Service in the installation's namespace with port 443, or a URL. */
   service: z.string().min(1).exactOptional(),
@@ -31,14 +31,14 @@ const registerSchema = z.strictObject({
 
 const LIMITS = { concurrent: 4, waiting: 200 } as const;
 
-/** Validating webhook: API servers ask it before an object changes, and all judges validate the result. */
+/** Validating webhook: API servers ask it before an object changes, and all validators validate the result. */
 export default definePlugin({
   name: 'admission',
   apiVersion: 1,
   options: z.strictObject({
     host: z.string().min(1).default('0.0.0.0'),
     port: z.int().min(0).max(65_535).default(9443),
-    /** PEM files, read again when they change. With `clientCa` only clients with a certificate of these authorities are answered. */
+    /** PEM files, read again when they change. With `clientCa` only clients with a certificate of these CAs are answered. */
     tls: z.strictObject({
       cert: z.string().min(1),
       key: z.string().min(1),

@@ -63,8 +63,8 @@ const MOST_WARNINGS = 15;
 const LONGEST_MESSAGE = 4_096;
 
 /**
- * Redacts secrets, which judges may quote: readers of answers and logs may lack the right to read Secrets. Must run before texts are
- * truncated.
+ * Redacts secrets, which validators may quote: readers of answers and logs may lack permission to read Secrets. Must
+ * run before texts are truncated.
  */
 export function redacted({ message, warnings, ...answer }: ReviewAnswer): ReviewAnswer {
   return {

@@ -43,7 +43,7 @@ export interface WebhookPlace {
   readonly service?: { readonly namespace: string; readonly name: string };
   /** Host name or address that API servers expect in the certificate. */
   readonly host: string;
-  /** File with the authorities that signed the certificate. */
+  /** File with the CAs that signed the certificate. */
   readonly ca: string;
 }
 

@@ -2,10 +2,7 @@ import { Refused } from '@haptic/core/contract';
 import { readAuthority, type Authority, type KeyPair } from './key-pair.ts';
 import type { Texts } from './side-certificate.ts';
 
-/**
- * The authorities in the Secret `<name>-ca`. After a renewal the former one signs until all agents and controllers trust the
- * newest.
- */
+/** The CAs in the Secret `<name>-ca`. After a renewal the previous one signs until all agents and controllers trust the newest. */
 export interface Authorities {
   readonly newest: Authority;
   readonly former: Authority | undefined;
@@ -14,7 +11,7 @@ export interface Authorities {
 interface ReadAuthorities {
   readonly newest: Authority | undefined;
   readonly former: Authority | undefined;
-  /** Why there is no usable newest authority. */
+  /** Why there is no usable newest CA. */
   readonly problem: string;
 }
 
@@ -29,7 +26,7 @@ export function readAuthorities(texts: Texts | undefined, now: number): ReadAuth
   };
 }
 
-/** Returns the problem if the authority cannot sign. */
+/** Returns the problem if the CA cannot sign. */
 function usable(pair: KeyPair, now: number): Authority | string {
   try {
     return readAuthority(pair, now);

@@ -14,7 +14,7 @@ import type { Texts } from './side-certificate.ts';
 
 const secrets: Resource = { apiVersion: 'v1', resource: 'secrets', kind: 'Secret', namespaced: true };
 
-/** When an authority was last added to `ca.crt`. */
+/** When a CA was last added to `ca.crt`. */
 const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';
 
 const TIMEOUT_MS = 5_000;
@@ -176,7 +176,7 @@ export class InstallationSecrets {
   }
 }
 
-/** Milliseconds since the epoch. */
+/** Milliseconds since the Unix epoch. */
 function serverTime(date: string | string[] | undefined): number {
   const time = typeof date === 'string' ? Date.parse(date) : Number.NaN;
   return Number.isNaN(time) ? Date.now() : time;

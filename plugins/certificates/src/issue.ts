@@ -9,7 +9,7 @@ const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as con
 const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
-/** Milliseconds since the epoch. */
+/** Milliseconds since the Unix epoch. */
 export interface Validity {
   readonly from: number;
   readonly until: number;

@@ -7,13 +7,13 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** Common names of authorities that this plugin created begin with it. Only such authorities are removed from `ca.crt`. */
+/** Common names of CAs that this plugin created begin with it. Only such CAs are removed from `ca.crt`. */
 export const AUTHORITY_NAME = 'haptic-authority-';
 
 /** Certificates are valid from an hour before they are made, because the clocks of machines differ. Milliseconds. */
 export const BACKDATED = 3_600_000;
 
-/** An authority that can sign. */
+/** A CA that can sign. */
 export interface Authority extends KeyPair {
   readonly certificate: X509Certificate;
 }
@@ -54,7 +54,7 @@ export function isDue({ validFromDate, validToDate }: X509Certificate, now: numb
   return now >= made + ((validToDate.getTime() - made) * 2) / 3;
 }
 
-/** @param name Subject of an authority, or issuer of a certificate */
+/** @param name Subject of a CA, or issuer of a certificate */
 export function isOurAuthority(name: string): boolean {
   return name.startsWith(`CN=${AUTHORITY_NAME}`);
 }

@@ -19,19 +19,19 @@ export type Side = (typeof SIDES)[number];
 export interface Lifetimes {
   readonly authority: number;
   readonly certificate: number;
-  /** How long a new authority is trusted before it signs. By then every pod has read its mounted Secret again. */
+  /** How long a new CA is trusted before it signs. By then every pod has read its mounted Secret again. */
   readonly overlap: number;
 }
 
 export interface SideSecret {
   readonly texts: Texts;
-  /** When an authority was last added to `ca.crt`, in milliseconds since the epoch. */
+  /** When a CA was last added to `ca.crt`, in milliseconds since the Unix epoch. */
   readonly trustedSince: number | undefined;
 }
 
 /** The Secrets of an installation, as far as they exist. */
 export interface Situation extends Partial<Readonly<Record<Side, SideSecret>>> {
-  /** Time of the API server in milliseconds since the epoch. */
+  /** Time of the API server in milliseconds since the Unix epoch. */
   readonly now: number;
   /** Whether this replica is the leader. Only the leader renews certificates that are still usable. */
   readonly leads: boolean;
@@ -107,7 +107,7 @@ class Trust {
     this.#age = isKnown ? Math.min(...SIDES.map((side) => situation.now - this.#trustedSince(side))) : 0;
   }
 
-  /** Whether every pod has had the time to read the newest authority. */
+  /** Whether every pod has had the time to read the newest CA. */
   get isSettled(): boolean {
     return this.#age >= this.#rules.lifetimes.overlap;
   }
@@ -183,8 +183,8 @@ class Trust {
   }
 
   /**
-   * The authorities for `ca.crt`. A former one stays until every certificate that it signed has expired. Those of a user stay until they
-   * expire themselves.
+   * The CAs for `ca.crt`. A previous one stays until every certificate that it signed has expired. Those of a user stay
+   * until they expire themselves.
    */
   #trusted(side: Side): readonly X509Certificate[] {
     const { newest, former } = this.#authorities;

@@ -12,7 +12,7 @@ export type Texts = Readonly<Record<string, string>>;
 /** The certificate of one side: of all agents, or of all controllers. */
 export interface SideCertificate extends KeyPair {
   readonly certificate: X509Certificate;
-  /** The authority in `ca.crt` that signed it, directly or through others in `tls.crt`. */
+  /** The CA in `ca.crt` that signed it, directly or through others in `tls.crt`. */
   readonly issuer: X509Certificate;
 }
 

@@ -27,7 +27,7 @@ const ROWS = 32;
 /** Splits plans into chunks. Successive plans share most chunks, which are not compressed again. */
 export class PlanChunks {
   readonly #plans = new WeakMap<RenderPlan, readonly PlanChunk[]>();
-  /** The parts of the former plan by name. */
+  /** The parts of the previous plan by name. */
   #last: ReadonlyMap<string, CutPart> = new Map();
 
   of(plan: RenderPlan): readonly PlanChunk[] {

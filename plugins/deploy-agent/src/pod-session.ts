@@ -123,7 +123,7 @@ export class PodSession {
     this.#poller.report();
   }
 
-  /** Whether the pod has a plan of the former leader that this process has not read yet. */
+  /** Whether the pod has a plan of the previous leader that this process has not read yet. */
   get isPlanUnread(): boolean {
     return this.#poller.isPlanUnread;
   }

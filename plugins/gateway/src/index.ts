@@ -20,7 +20,10 @@ import { Statuses } from './status/statuses.ts';
 
 export { POLICY_KIND, routePolicySpec } from './policies/route-policy.ts';
 
-/** Translates the objects of Gateway API into routes, listeners, Services and statuses. It is idle without the library "gateway". */
+/**
+ * Translates the objects of Gateway API into routes, listeners, Services and statuses. It is idle without the template
+ * library "gateway".
+ */
 export default definePlugin({
   name: 'gateway',
   apiVersion: 1,

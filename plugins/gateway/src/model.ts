@@ -31,7 +31,7 @@ export class ModelReader {
     this.#topology = new TopologyReader(impliedClass);
   }
 
-  /** Undefined without the library "gateway". Operators may have watches of their own that are named `gateways`. */
+  /** Undefined without the template library "gateway". Operators may have watches of their own that are named `gateways`. */
   topology({ view, config }: Input): Topology | undefined {
     if (!view.watches.includes('gatewayNamespaces')) return undefined;
     return this.#topology.read({ view, settings: readSettings(config.settings) });

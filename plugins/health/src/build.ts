@@ -6,7 +6,7 @@ import type { BuildFacts } from './options.ts';
 
 /** The body of `/build`. Two processes with the same body validate configurations identically. */
 export interface Build extends BuildFacts {
-  /** Version of the judge's HAProxy. */
+  /** Version of the validator's HAProxy. */
   readonly haproxyVersion: string;
   readonly plugins: readonly (LoadedPlugin & {
     /** Of the file, where the plugin is one. */ readonly digest?: string;

@@ -98,6 +98,6 @@ const options = z.strictObject({
   allowHosts: z.array(host).default([]),
   /** Allowed addresses besides public ones. */
   allowAddresses: z.array(addresses).default([]),
-  /** Most URLs in one render. */
+  /** Maximum number of URLs in one render. */
   maxUrls: z.int().min(1).max(1_000).default(32),
 });

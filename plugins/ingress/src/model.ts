@@ -80,7 +80,7 @@ class IngressLists {
     const { view, config, settings } = input;
     this.#listeners.setUnlessEqual(this.#listenersOf(settings['ingress']));
     const listeners = this.#listeners.value;
-    // This watch exists only if the library "ingress" is enabled.
+    // This watch exists only if the template library "ingress" is enabled.
     const ingresses = optionalWatch(view, 'ingresses');
     if (ingresses === undefined) return { ...NOTHING, listeners };
     this.#objects.set(ingresses.list());

@@ -5,7 +5,7 @@ const KEPT = 100;
 const NAMED = 5;
 
 export interface Change {
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly at: number;
   /** The first few changed objects; `count` is the total. */
   readonly objects: readonly string[];

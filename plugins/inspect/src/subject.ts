@@ -6,7 +6,7 @@ import type { Served } from './served.ts';
 export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem' | 'dispatched' | 'gate'> {
   /** Undefined until a configuration is accepted. */
   readonly served: Served | undefined;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly now: number;
   readonly signal: AbortSignal;
   /** Validation findings. Only when inspecting local files: a running controller does not serve refused renders. */

@@ -6,7 +6,7 @@ import { VALIDATION_DURATION } from './definitions.ts';
 const HOOK_DURATION = 'haptic_plugin_hook_duration_seconds';
 const JUDGING = 'validate:';
 
-/** Also reports the durations of judges as a separate metric. */
+/** Also reports the durations of validators as a separate metric. */
 export class ControllerMeter extends PrometheusMeter {
   override observe(definition: MetricDefinition, value: number, labels: Labels = {}): void {
     super.observe(definition, value, labels);

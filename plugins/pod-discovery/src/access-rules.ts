@@ -1,6 +1,6 @@
 import type { AccessRule } from '@haptic/kube';
 
-/** Rights in the installation's namespace. */
+/** RBAC rules in the installation's namespace. */
 export function accessRules(): readonly AccessRule[] {
   return [{ apiGroups: [''], resources: ['pods'], verbs: ['list', 'watch'] }];
 }

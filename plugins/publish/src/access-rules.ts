@@ -1,6 +1,6 @@
 import { kindGroup, type AccessRule } from '@haptic/kube';
 
-/** Rights in the installation's namespace, for the config of this name and its HAProxyCfg. */
+/** RBAC rules in the installation's namespace, for the config of this name and its HAProxyCfg. */
 export function namespaceRules(config: string): readonly AccessRule[] {
   const resourceNames = [config];
   return [
@@ -18,7 +18,7 @@ export function namespaceRules(config: string): readonly AccessRule[] {
   ];
 }
 
-/** Rights in the namespaces of the watched objects. */
+/** RBAC rules in the namespaces of the watched objects. */
 export const watchedRules: readonly AccessRule[] = [
   // Events need `patch` too: they are written by server-side apply, and repeats update an existing Event.
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
@@ -30,7 +30,7 @@ export const addressRules: readonly AccessRule[] = [
   { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['patch'] },
 ];
 
-/** Rights for kinds whose conditions templates declare. */
+/** RBAC rules for kinds whose conditions templates declare. */
 export function conditionRules(apiGroup: string, resource: string): readonly AccessRule[] {
   return [
     { apiGroups: [apiGroup], resources: [resource], verbs: ['get'] },
@@ -38,12 +38,12 @@ export function conditionRules(apiGroup: string, resource: string): readonly Acc
   ];
 }
 
-/** Rights in the namespace of the Service whose addresses are published. */
+/** RBAC rules in the namespace of the Service whose addresses are published. */
 export function serviceRules(name: string): readonly AccessRule[] {
   return [{ apiGroups: [''], resources: ['services'], resourceNames: [name], verbs: ['list', 'watch'] }];
 }
 
-/** Rights for kinds that templates declare in `k8sResources`, in the namespaces of these objects. */
+/** RBAC rules for kinds that templates declare in `k8sResources`, in the namespaces of these objects. */
 export function declaredRules(apiGroup: string, resource: string): readonly AccessRule[] {
   return [{ apiGroups: [apiGroup], resources: [resource], verbs: ['get', 'create', 'patch', 'delete'] }];
 }

@@ -12,7 +12,7 @@ import { NOTHING_RETAINED, retainProfiles, type ProfileRetention } from './plan/
 
 /** Size limit of all persisted profiles (shared `defaults` sections), in characters. Recently used ones have priority. */
 const BUDGET = 512 * 1024;
-/** Debounce time for persisting the profiles. They change often and are read only after a restart. */
+/** Debounce time for persisting the `defaults` profiles. They change often and are read only after a restart. */
 const QUIET_MS = 30_000;
 
 const Document = z.strictObject({
@@ -23,13 +23,13 @@ const Document = z.strictObject({
       base: z.string(),
       text: z.string(),
       core: z.string(),
-      /** Milliseconds since the epoch. */
+      /** Milliseconds since the Unix epoch. */
       lastUse: z.number(),
     }),
   ),
 });
 
-/** Serialises the retained profiles. Secret ones are left out, so each costs one reload after a restart. */
+/** Serialises the retained `defaults` profiles. Secret ones are left out, so each costs one reload after a restart. */
 function describeRetention({ profiles, lastUse }: ProfileRetention): string {
   const newest = profiles
     .filter(({ secret }) => !secret)
@@ -61,11 +61,11 @@ function isWhole({ name, base, text }: Pick<RetainedProfile, 'name' | 'base' | '
 }
 
 export interface KeptProfilesParts extends Pick<PluginContext, 'clock' | 'log'> {
-  /** Without a store a restart forgets the profiles. */
+  /** Without a store a restart forgets the `defaults` profiles. */
   readonly store: StateStore | undefined;
 }
 
-/** Recently used profiles, remembered between renders and over restarts. */
+/** Recently used `defaults` profiles, remembered between renders and over restarts. */
 export class KeptProfiles implements ProfileStore {
   readonly #parts: KeptProfilesParts;
   readonly #document: KeptDocument;
@@ -106,7 +106,7 @@ export class KeptProfiles implements ProfileStore {
     if (this.#retention.profiles !== profiles) this.#put();
   }
 
-  /** Drops unused profiles, which must not block a render. Returns whether there were any. */
+  /** Drops unused `defaults` profiles, which must not block a render. Returns whether there were any. */
   forget(): boolean {
     if (this.#retention.profiles.length === 0) return false;
     this.#retention = NOTHING_RETAINED;

@@ -1,6 +1,6 @@
 import type { AccessRule } from '@haptic/kube';
 
-/** Rights in the installation's namespace. A rule for `create` cannot be limited to a name. */
+/** RBAC rules in the installation's namespace. A rule for `create` cannot be limited to a name. */
 export function accessRules(name: string): readonly AccessRule[] {
   return [
     { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },

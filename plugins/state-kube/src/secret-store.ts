@@ -162,7 +162,7 @@ export class SecretStore implements StateStore {
   async #readMarked(): Promise<KubeObject | undefined> {
     for (let conflicts = 0; conflicts < MAX_ATTEMPTS; conflicts++) {
       const found = await this.#fetch();
-      // Without the right to write, reading still works; the next write reports the missing right.
+      // Without permission to write, reading still works; the next write reports the missing permission.
       const marked = await this.#markTerm(found).catch((error: unknown) => {
         if (error instanceof Refused) return found;
         throw error;
@@ -179,7 +179,7 @@ export class SecretStore implements StateStore {
     return { ...former, data: secretData(former) };
   }
 
-  /** Marks the Secret with the current term, and moves the documents of a former release into it. */
+  /** Marks the Secret with the current leader term, and moves the documents of a former release into it. */
   async #markTerm(found: KubeObject | undefined): Promise<KubeObject | undefined | 'changed'> {
     const { mark, signal } = this.#term ?? {};
     if (mark === undefined || signal!.aborted) return found;

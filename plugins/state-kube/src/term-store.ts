@@ -26,7 +26,7 @@ export class TermStore implements StateStore {
   readonly #unwritten = new Map<string, Unwritten>();
   /** The documents as this process last read or wrote them. */
   readonly #seen = new Map<string, string | undefined>();
-  /** Signal of the last term that was passed to the store. */
+  /** Signal of the last leader term that was passed to the store. */
   #entered: AbortSignal | undefined;
 
   constructor(parts: TermStoreOptions) {
@@ -66,7 +66,7 @@ export class TermStore implements StateStore {
     this.#seen.set(name, document);
   }
 
-  /** Handles the begin or end of a term. Resolves when the kept documents are written, or the term has ended. */
+  /** Handles the begin or end of a leader term. Resolves when the kept documents are written, or the term has ended. */
   async termChanged(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     const current = this.#currentTerm();
@@ -87,7 +87,10 @@ export class TermStore implements StateStore {
     }
   }
 
-  /** Returns the current term, and passes a new one to the store. Another process may have led before and changed the documents. */
+  /**
+   * Returns the current leader term, and passes a new one to the store. Another process may have led before and changed
+   * the documents.
+   */
   #currentTerm(): Term {
     const term = this.#options.term();
     if (term.leader && term.signal !== this.#entered) {

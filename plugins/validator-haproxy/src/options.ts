@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const options = z.strictObject({
   /** Path of the program, or a name in `PATH`. */
   binary: z.string().min(1).default('haproxy'),
-  /** Starts without HAProxy and logs a warning. This judge then gives no verdict. */
+  /** Starts without HAProxy and logs a warning. This validator then gives no verdict. */
   optional: z.boolean().default(false),
   /** Parallel checks for waiting callers. One background check may run beside them. */
   concurrency: z.int().min(1).max(64).default(2),

@@ -45,7 +45,7 @@ export class WorkFolder {
   }
 }
 
-/** Removes folders of judges that crashed. Returns their paths and ignores errors. */
+/** Removes folders of validators that crashed. Returns their paths and ignores errors. */
 export async function removeAbandoned(parent = tmpdir()): Promise<readonly string[]> {
   const removed: string[] = [];
   const names = await readdir(parent).catch(() => []);

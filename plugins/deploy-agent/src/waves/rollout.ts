@@ -19,7 +19,7 @@ import { Waves, type Entry } from './waves.ts';
 
 /** The time between winning and losing the lease. */
 export interface RolloutTerm {
-  /** Identifies the term. */
+  /** Identifies the leader term. */
   readonly id: object;
   readonly signal: AbortSignal;
 }
@@ -308,7 +308,7 @@ export class Rollout {
     });
   }
 
-  /** Aborts when the term ends or the pod is removed. */
+  /** Aborts when the leader term ends or the pod is removed. */
   #whileThere({ left }: PodSession): AbortSignal {
     return AbortSignal.any([this.#options.term().signal, left]);
   }

@@ -117,7 +117,7 @@ export class Waves {
     this.recheck();
   }
 
-  /** Forgets all results, at the beginning of a term. */
+  /** Forgets all results, at the beginning of a leader term. */
   reset(): void {
     this.#groups.clear();
     this.#queued.clear();

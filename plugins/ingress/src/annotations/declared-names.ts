@@ -8,7 +8,7 @@ import { valueTypes } from './value-types.ts';
  * which the quarantine treats specially.
  */
 export class DeclaredNames {
-  /** Names are never removed, because the former configuration serves until the next one is accepted. */
+  /** Names are never removed, because the previous configuration serves until the next one is accepted. */
   readonly #ofSecrets = new Set<string>();
   readonly #protecting = new Set<string>();
   readonly #defaults = new Set<string>();

@@ -24,7 +24,7 @@ export interface Scope {
   readonly when: readonly Test[];
   readonly phases: Phases;
   readonly variables: Variables;
-  /** Annotations of HAPTIC, without the prefix. */
+  /** HAPTIC annotations, without the prefix. */
   readonly spelling: Record<string, string>;
 }
 

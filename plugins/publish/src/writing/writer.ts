@@ -7,7 +7,7 @@ import { isUnanswered } from './later.ts';
 
 /** The context of one write pass, which syncs the desired state to the cluster. */
 export interface Pass {
-  /** Aborts when the term or the process ends. Nothing may be written afterwards. */
+  /** Aborts when the leader term or the process ends. Nothing may be written afterwards. */
   readonly signal: AbortSignal;
   /** Identifies the leader term. State cached in another term may be outdated. */
   readonly term: AbortSignal;
@@ -31,7 +31,7 @@ export interface WriterOptions<T> {
   readonly pace?: (desired: T) => number;
   /** Longest pause after failed passes. Milliseconds. */
   readonly longestRetry?: number;
-  /** Whether the desired state is dropped at the end of a term. */
+  /** Whether the desired state is dropped at the end of a leader term. */
   readonly ofTerm: boolean;
 }
 

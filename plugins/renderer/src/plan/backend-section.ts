@@ -104,8 +104,8 @@ function buildProfile(piece: BackendPiece, body: string, memo: BackendMemo): Sha
 }
 
 /**
- * Builds a backend and its profile. A `static` backend keeps its whole body, because moving a part into a profile would
- * change the order of its rules.
+ * Builds a backend and its profile. A `static` backend keeps its whole body, because moving a part into a `defaults`
+ * profile would change the order of its rules.
  *
  * @param base Restrictions on runtime changes that the backend inherits from its `defaults` section.
  */

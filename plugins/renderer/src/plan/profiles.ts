@@ -11,7 +11,7 @@ import {
 
 export type BuiltProfiles = ReadonlyMap<string, BuiltProfile>;
 
-/** The first backend of each profile, by the profile's name and in the order of the file. */
+/** The first backend of each `defaults` profile, by the profile's name and in the order of the file. */
 export type FirstUsers = ReadonlyMap<string, BuiltBackend>;
 
 function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers {
@@ -26,7 +26,7 @@ function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers 
   return users;
 }
 
-/** Finds the first backend that uses each profile. Scans all backends only if one of these has changed. */
+/** Finds the first backend that uses each `defaults` profile. Scans all backends only if one of these has changed. */
 export function firstUsers(
   built: readonly (BuiltSection | undefined)[],
   { removed, added }: Changes<BuiltBackend>,
@@ -42,7 +42,7 @@ export function firstUsers(
   return removed.some(wasFirst) || firstUsersIn(added).values().some(isFirst) ? firstUsersIn(built) : known;
 }
 
-/** Caches each profile by the first backend that uses it, so that its section keeps its identity across renders. */
+/** Caches each `defaults` profile by the first backend that uses it, so that its section keeps its identity across renders. */
 const byFirstUser = new WeakMap<BuiltBackend, BuiltProfile>();
 
 function profileOf(user: BuiltBackend): BuiltProfile {
@@ -57,7 +57,7 @@ function profileOf(user: BuiltBackend): BuiltProfile {
   return byFirstUser.get(user)!;
 }
 
-/** Used profiles in order of first use, followed by unused ones. */
+/** Used `defaults` profiles in order of first use, followed by unused ones. */
 export function profilesOf(users: FirstUsers, retained: readonly BuiltProfile[]): BuiltProfiles {
   const profiles = new Map<string, BuiltProfile>();
   for (const [name, user] of users) profiles.set(name, profileOf(user));

@@ -12,18 +12,18 @@ import { sha256 } from '@haptic/core/tools';
 import type { BuiltProfile } from './backend-section.ts';
 import { factsOf } from './text-facts.ts';
 
-/** Recently used profiles with the time of their last use. */
+/** Recently used `defaults` profiles with the time of their last use. */
 export interface ProfileRetention {
   /** Sorted by name. The list stays the identical object while nothing changes. */
   readonly profiles: readonly RetainedProfile[];
-  /** Milliseconds since the epoch, by name. */
+  /** Milliseconds since the Unix epoch, by name. */
   readonly lastUse: ReadonlyMap<string, number>;
 }
 
 export const NOTHING_RETAINED: ProfileRetention = Object.freeze({ profiles: [], lastUse: new Map() });
 
 const KEPT_MS = 24 * 60 * 60 * 1_000;
-/** Maximum number of unused profiles. The most recently used stay. */
+/** Maximum number of unused `defaults` profiles. The most recently used stay. */
 const KEPT_UNUSED = 256;
 
 /** Digest of all core sections. A profile may refer to their content by name: user lists, caches, error pages, `defaults`. */
@@ -39,7 +39,7 @@ export function coreDigest(sections: readonly Section[]): Digest {
 /** Which profiles a plan uses. Cached, because computing it scans the whole plan. */
 export interface ProfileUse {
   readonly core: Digest;
-  /** Names of the profiles that backends inherit from. */
+  /** Names of the `defaults` profiles that backends inherit from. */
   readonly used: Pick<ReadonlySet<string>, 'has'>;
 }
 
@@ -72,7 +72,7 @@ function readTexts(rendered: Rendered, wanted: ReadonlySet<string>): ReadonlyMap
   return texts;
 }
 
-/** Selects used profiles and the most recently used others, within the limits of age and number. */
+/** Selects used `defaults` profiles and the most recently used others, within the limits of age and number. */
 function kept(
   lastUse: ReadonlyMap<string, number>,
   used: ReadonlySet<string>,
@@ -86,8 +86,8 @@ function kept(
 }
 
 /**
- * Updates the retained profiles after a render is accepted. The clock is used only here. So time changes the input of
- * the next render, never its result for equal input.
+ * Updates the retained `defaults` profiles after a render is accepted. The clock is used only here. So time changes the
+ * input of the next render, never its result for equal input.
  *
  * @param now Milliseconds since the epoch.
  */
@@ -121,13 +121,16 @@ export function retainProfiles(
 /** Paths of files in a text, recognised by the folders of `filePath`. */
 const PATHS = /(?<![\w.-])(?:maps|files|certs|crt-lists|ca)\/[A-Za-z0-9_./-]+/g;
 
-/** Unused profiles that a render may write. */
+/** Unused `defaults` profiles that a render may write. */
 export interface Keeping {
   readonly retained: readonly RetainedProfile[];
   readonly isFile: (path: string) => boolean;
 }
 
-/** Whether everything that the profile refers to still exists. An unused profile must not make the configuration invalid. */
+/**
+ * Whether everything that the `defaults` profile refers to still exists. An unused profile must not make the
+ * configuration invalid.
+ */
 function isIntact(
   { text, core }: RetainedProfile,
   current: Digest,

@@ -9,7 +9,7 @@ function lineCount(text: string): number {
   return lines;
 }
 
-/** A section with the profile that it inherits from, if any. */
+/** A section with the `defaults` profile that it inherits from, if any. */
 type Located = BuiltSection & { readonly profile?: SharedProfile | undefined };
 
 /** Finds the section of a line. Lines are counted on first use, because a render without errors needs none. */
@@ -29,7 +29,7 @@ export function sectionLocator({ built, textId }: MainText): (line: number) => P
   };
 }
 
-/** Names the objects of all backends that use the profile, because an error in it affects them all. */
+/** Names the objects of all backends that use the `defaults` profile, because an error in it affects them all. */
 function provenanceOfUsers({ name, provenance }: Section, sections: readonly Located[]): Provenance {
   const objects = new Map<string, ObjectRef>();
   for (const { section, profile } of sections) {

@@ -35,8 +35,8 @@ export interface SectionPiece {
 }
 
 /**
- * `{% backend {name, from, mode?, servers?, objects?, secret?} %}`. The body holds directives only; the assembly shares equal
- * bodies as a profile and writes the server lines itself.
+ * `{% backend {name, from, mode?, servers?, objects?, secret?} %}`. The body holds directives only; the assembly shares
+ * equal bodies as a `defaults` profile and writes the server lines itself.
  */
 export interface BackendPiece {
   readonly kind: 'backend';

@@ -3,7 +3,7 @@ import { createSecureContext } from 'node:tls';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Reads a bundle of certificate authorities. The result holds only their certificates, in a form that HAProxy accepts. */
+/** Reads a bundle of CAs. The result holds only their certificates, in a form that HAProxy accepts. */
 export function readAuthorities(text: string): { readonly pem: string } | { readonly problem: string } {
   const blocks = text.match(CERTIFICATE);
   if (blocks === null) return { problem: 'it holds no certificate' };

@@ -32,7 +32,7 @@ export interface Judged {
 /** Leaves room for a suffix within the limit of 200 characters for file names. */
 const LONGEST_NAME = 195;
 
-/** Validates the certificate Secret that an object refers to. @param before The result for the former revision of the Secret. */
+/** Validates the certificate Secret that an object refers to. @param before The result for the previous revision of the Secret. */
 export function judgeClaim(
   claim: CertificateClaim,
   secret: KubeObject | undefined,

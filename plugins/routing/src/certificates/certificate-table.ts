@@ -34,7 +34,7 @@ export interface CertificatesToServe {
   readonly mayServe: MayServe | undefined;
   readonly ruleHosts: HostsBelow;
   readonly hostOptions: ReadonlyMap<string, HandshakeOptions>;
-  /** Milliseconds since the epoch. Only warnings depend on it. */
+  /** Milliseconds since the Unix epoch. Only warnings depend on it. */
   readonly now: number;
 }
 

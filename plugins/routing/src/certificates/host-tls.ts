@@ -4,9 +4,9 @@ import type { BackendRef } from '../route.ts';
 
 /** Which certificates clients must show. */
 export interface ClientCertificates {
-  /** The authorities as PEM text. If it is empty or invalid, all requests are refused. */
+  /** The CAs as PEM text. If it is empty or invalid, all requests are refused. */
   readonly ca: string;
-  /** Revocation lists of these authorities as PEM text. */
+  /** Revocation lists of these CAs as PEM text. */
   readonly crl?: string;
   /** `optional` also admits clients without a certificate, `any` also those with an invalid one. */
   readonly verify: 'required' | 'optional' | 'any';

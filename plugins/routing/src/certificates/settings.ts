@@ -17,7 +17,7 @@ const secretName = z
 
 const flag = z.boolean('expected true or false');
 
-/** The settings of the library `ssl`, except those that HAProxy checks. */
+/** The settings of the template library `ssl`, except those that HAProxy checks. */
 const schema = z.object({
   listeners: z
     .record(z.string(), z.unknown(), 'expected listeners by name, such as { i80-tls: { bind: ":443" } }')

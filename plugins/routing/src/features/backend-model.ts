@@ -72,7 +72,7 @@ export interface TcpService {
 export interface BackendTls {
   /** Certificates as PEM, or `system`. Without it the server is not verified. */
   readonly ca?: string;
-  /** Revocation lists of these authorities as PEM. */
+  /** Revocation lists of these CAs as PEM. */
   readonly crl?: string;
   /** A name, or the host of the request. None by default. HAProxy verifies the certificate against it. */
   readonly sni?: string | { readonly from: 'host' };

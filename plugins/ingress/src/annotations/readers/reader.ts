@@ -6,5 +6,5 @@ export interface ReaderOptions {
   readonly sibling: Sibling;
 }
 
-/** Converts the value of an annotation of HAPTIC for its field of the model; undefined sets nothing. May throw BadValue. */
+/** Converts the value of a HAPTIC annotation for its field of the model; undefined sets nothing. May throw BadValue. */
 export type Reader = (value: Value, options: ReaderOptions) => unknown;

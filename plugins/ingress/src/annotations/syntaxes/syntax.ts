@@ -3,8 +3,8 @@ import type { Outcome, Spelling } from '../outcome.ts';
 import type { Sibling, Value } from '../value.ts';
 
 /**
- * Translates the value of another controller's annotation. Returns annotations of HAPTIC, or a text for the placeholder `$(value)` in the
- * annotation's declaration. May throw BadValue.
+ * Translates the value of another controller's annotation. Returns HAPTIC annotations, or a text for the placeholder
+ * `$(value)` in the annotation's declaration. May throw BadValue.
  */
 export type Syntax = (value: Value, sibling: Sibling, context: Context) => string | Spelling | Translated;
 

@@ -47,7 +47,7 @@ export function compareSections(next: RenderPlan, before: RenderPlan, worker: Wo
   const isCoreTouched = of('core').some(({ size }) => size > 0);
   const cores = of('core', isCoreTouched ? { removed: before.sections, added: next.sections } : changes);
   compare(...cores, (change, name) => steps.reload(`core_${change}:${name}`));
-  // The order of core sections matters; the order of profiles and backends does not.
+  // The order of core sections matters; the order of `defaults` profiles and backends does not.
   if (cores[0].size === cores[1].size && !sameOrder(...cores)) steps.reload('layout_changed');
   compare(...of('profile'), (change, name) => {
     if (change === 'removed') steps.note(`profile_removed:${name}`);
@@ -59,7 +59,7 @@ export function compareSections(next: RenderPlan, before: RenderPlan, worker: Wo
   );
 }
 
-/** The changes for a pod, and the profiles that its worker has loaded. */
+/** The changes for a pod, and the `defaults` profiles that its worker has loaded. */
 interface Worker {
   readonly steps: Steps;
   readonly isLoaded: (profile: string) => boolean;
