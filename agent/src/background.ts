@@ -1,6 +1,6 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
-/** Longest time that an apply waits for background work, milliseconds. */
+/** Length of one slice of background work, and so the longest that it delays an apply. Milliseconds. */
 const SLICE_MS = 0.5;
 
 /** Does long work item by item, and slows down while an apply runs. */

@@ -12,7 +12,7 @@ export interface AskSecrets {
   readonly tls?: (CredentialFiles & { readonly agentName: string }) | undefined;
 }
 
-/** Characters of an unexpected answer in an error message. */
+/** How many characters of an unexpected response an error message quotes. */
 const LONGEST_EXCERPT = 500;
 
 /** Requests the state of an agent, for the command line and for probes. @throws Retry when the agent does not answer properly. */

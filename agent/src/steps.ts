@@ -15,7 +15,7 @@ export const STEPS = [
   // The record of the new file tree is written.
   'recorded',
   'staged',
-  // `current` or `lkg` points at another file tree.
+  // The symlink `current` or `lkg` (last known good) has been switched to another file tree.
   'pointed',
   'committed',
   // HAProxy has carried out some operations.

@@ -3,7 +3,7 @@ import type { Terminal } from './terminal.ts';
 
 /** Runs one command line and sets the process's exit code; returns when everything that it started has ended. */
 export async function main(args: readonly string[], terminal?: Terminal): Promise<void> {
-  // Imported late: whatever is loaded before the restart of Node.js is loaded twice.
+  // Imported lazily: the process re-executes itself with memory flags, so earlier imports are loaded twice.
   const { runProgram } = await import('./run-program.ts');
   await runProgram(args, terminal);
 }

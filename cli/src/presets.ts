@@ -42,7 +42,7 @@ function answering(where: object): Entries {
   ];
 }
 
-/** Loaded first, so that it has the metrics of all other plugins. */
+/** The metrics plugin. Loaded first, so that it gets the measurements of all other plugins. */
 function measuring(where: object): PresetEntry<Hooks> {
   return { use: '@haptic/metrics', plugin: metrics, options: { ...where } };
 }
@@ -75,10 +75,9 @@ function haproxyOptions(haproxy: string | undefined, optional: boolean): Readonl
 }
 
 /**
- * Routing and validation, which every preset has.
- *
- * @param serveWithoutClasses For folders of objects: most applications bring no IngressClass, which belongs to a cluster.
- * @param dialects Other controllers whose usual classes are served, too.
+ * The routing and validation plugins, which every preset has.
+ * @param serveWithoutClasses Serve objects without a class, since local manifests rarely include an IngressClass.
+ * @param dialects Other ingress controllers whose usual classes are served too.
  */
 function common(
   { haproxy, haproxyOptional = false, skipValidators = [] }: JudgeChoice,

@@ -4,7 +4,7 @@ import type { Controller } from '@haptic/core/controller';
 import { shutdown, systemClock } from '@haptic/core/host';
 import { Negative } from './exit.ts';
 
-/** Below the default grace period of Kubernetes, 30 s. */
+/** Time limit of a shutdown, below the default termination grace period of 30 s. */
 const SHUTDOWN_MS = 25_000;
 
 /**

@@ -19,7 +19,7 @@ export interface ApiRequest {
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
-  /** Milliseconds until the complete answer, for a stream until its head. */
+  /** Timeout in milliseconds for the whole response or, for a stream, for its headers. */
   readonly timeout?: number;
 }
 
@@ -115,7 +115,7 @@ export class KubeApi {
       method: call.method ?? 'GET',
       dispatcher,
       signal,
-      // `Deadline` limits the call; a watch has no limit here.
+      // Disable undici's timeouts: `Deadline` limits ordinary calls, and watches stay open.
       headersTimeout: 0,
       bodyTimeout: 0,
       headers: {

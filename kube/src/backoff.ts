@@ -9,7 +9,7 @@ export interface BackoffOptions {
   readonly random: () => number;
 }
 
-/** Upper bound for `Retry-After`: the server may be back long before. Milliseconds. */
+/** Cap for `Retry-After`, since the server may recover much sooner. Milliseconds. */
 const LONGEST_RETRY_AFTER = 300_000;
 
 /**

@@ -63,7 +63,7 @@ export class Discovery {
     this.#outage = new Outage(options.clock);
   }
 
-  /** Resolves with the first complete answer. Before, no kind counts as absent. */
+  /** Resolves after the first complete discovery. Until then, an unlisted kind must not be treated as absent. */
   get known(): Promise<void> {
     return this.#known.promise;
   }

@@ -201,7 +201,7 @@ export class Applier {
     try {
       keep();
     } catch (error) {
-      // The caller gets the answer anyway. A repeated request would run again, with the same result.
+      // Only log the failed write: the caller still gets the answer, and a retry would run again with the same result.
       this.#unexpected(error, 'cannot store the answer of an apply');
     }
     this.#options.onStep('answered');

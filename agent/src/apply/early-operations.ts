@@ -20,7 +20,7 @@ export interface EarlyOptions extends Omit<TransactionOptions, 'reloads'> {
 
 /** Runtime operations that ran before the files of their apply request arrived. */
 export interface Early {
-  /** The worker before the operations. */
+  /** The worker's identity and state before the operations ran. */
   readonly observed: Observation;
   readonly result: RunResult;
 }

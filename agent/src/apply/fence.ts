@@ -16,7 +16,7 @@ const fenceRecordSchema = z.object({
   token: tokenSchema,
   planId: z.string(),
   answer: applyAnswerSchema.nullable(),
-  /** The last answer to any apply. A scheduled reload may end after a later request was rejected. */
+  /** The most recent result of any apply. It may be that of a scheduled reload, which can end after a later request. */
   latest: applyAnswerSchema.nullable(),
   generation: z.int(),
 });
@@ -99,7 +99,7 @@ export class Fence {
 
   #keep(last: FenceRecord, answer: ApplyAnswer, isForRepeat: boolean): void {
     const repeated = isForRepeat ? answer : last.answer;
-    // Set before the write: the answer is valid even when a full disk cannot store it.
+    // Update the in-memory record first, so that the answer is remembered even if a full disk fails the write.
     this.#record = { ...last, answer: repeated, latest: answer, generation: answer.generation };
     this.#write(this.#record);
   }

@@ -3,7 +3,7 @@ import { sha256 } from '@haptic/core/tools';
 import type { TreeStore } from '../files/tree-store.ts';
 import { LIMITS, type ApplyRequest, type FilePatch } from '../protocol/index.ts';
 
-/** A larger buffer is not kept for the next apply. */
+/** Maximum size of the buffer that is kept for reuse by the next apply. */
 const MOST_KEPT = 4 * 1024 * 1024;
 
 /** Applies patches to stored files. Reuses its buffer, since allocating memory for a large file takes longer than patching it. */

@@ -16,7 +16,7 @@ export interface Incoming {
   readonly request: ApplyRequest;
   /** File contents by digest. */
   readonly contents: ReadonlyMap<string, Uint8Array>;
-  /** Chunks of the plan, by digest. */
+  /** The chunks of the serialised render plan, which the agent stores for controllers, by digest. */
   readonly chunks: ReadonlyMap<string, Uint8Array>;
   readonly ops: readonly Operation[];
   readonly inPlaceOps: readonly Operation[];

@@ -10,7 +10,7 @@ export class ReloadSchedule {
     signal.addEventListener('abort', () => this.cancel(), { once: true });
   }
 
-  /** Time on the monotonic clock, milliseconds. */
+  /** When the reload is due, in milliseconds of the monotonic clock. */
   get dueAt(): number | undefined {
     return this.#pending?.dueAt;
   }

@@ -150,7 +150,7 @@ interface WorkerHealth {
   readonly serverErrors: number;
 }
 
-/** Frontends only: there may be thousands of backends. */
+/** Query only the frontends' statistics: there may be thousands of backends. */
 const SHOW_FRONTENDS = query(['show', 'stat', '-1', '1', '-1'], /^# pxname,/);
 
 /** @throws SocketFailure when no worker answers. */

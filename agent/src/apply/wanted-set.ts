@@ -7,7 +7,7 @@ import { expandChunks, LIMITS, type ApplyRequest } from '../protocol/index.ts';
 /** The complete set of files that a request asks for. */
 export interface WantedSet {
   readonly files: FileTable;
-  /** Digests of the chunks of the plan. */
+  /** Digests of the chunks of the serialised render plan. */
   readonly plan: readonly string[];
 }
 

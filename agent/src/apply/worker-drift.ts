@@ -39,7 +39,7 @@ export async function driftOfWorker(
     return [...differences(tree, expected, held, pending), ...servers].slice(0, MOST);
   } catch (error) {
     signal.throwIfAborted();
-    // A missing file is reported by the check of the files.
+    // Ignore a missing file here: the file check reports it.
     if (error instanceof SocketFailure || (error as NodeJS.ErrnoException).code === 'ENOENT')
       return undefined;
     throw error;
@@ -131,7 +131,7 @@ async function serversIn(config: string, slowly: InBackground): Promise<Expected
   let backend: string | undefined;
   let isKnown = true;
   await slowly(config.matchAll(LINES), ([, indentation, word = '', name = '']) => {
-    // A condition such as `.if` depends on the environment of HAProxy.
+    // With a conditional block such as `.if`, the set of servers depends on HAProxy's environment.
     if (word.startsWith('.')) isKnown = false;
     if (indentation === '' || SECTIONS.includes(word)) {
       backend = word === 'backend' || word === 'listen' ? name : undefined;

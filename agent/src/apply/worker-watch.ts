@@ -113,7 +113,7 @@ export class WorkerWatch {
     if (this.pid !== before) this.#options.changed(this.pid);
   }
 
-  /** A worker that never reloaded runs the file tree that the supervisor recorded at the start. */
+  /** After a cold start, takes the worker's file tree from the supervisor's record, provided that it never reloaded. */
   #learnColdStart(worker: WorkerIdentity, processes: Processes | undefined): void {
     const { layout, record, trees } = this.#options;
     if (processes === undefined || processes.reloads > 0 || isWorker(record.value, worker)) return;

@@ -9,7 +9,7 @@ export class AppendedFile {
   readonly #path: string;
   readonly #durability: Durability;
   #size: number;
-  /** The size after the last line that this process appended. */
+  /** The file's size after the last complete line that this process appended. */
   #wholeAt = 0;
 
   constructor(path: string, durability: Durability) {

@@ -11,7 +11,7 @@ import { parents } from './path-rules.ts';
 
 const BUCKETS = 128;
 
-/** The files whose paths have the same hash. */
+/** A hash bucket of the table: the files whose paths hash alike. */
 type Bucket = ReadonlyMap<string, FileFacts>;
 
 const EMPTY: Bucket = new Map();

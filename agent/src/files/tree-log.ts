@@ -57,7 +57,7 @@ export class TreeLog {
   readonly #log: Log | undefined;
   #records = new Map<string, TreeRecord>();
   #last: Pick<Tree, 'id' | 'record'> | undefined;
-  /** Bytes after the last rewrite. */
+  /** The log's size in bytes after the last compaction. */
   #baseline = 0;
   #seen = '';
   /** Why a line cannot be read. The next `add` rewrites the log. */

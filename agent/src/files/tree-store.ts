@@ -71,7 +71,7 @@ export class TreeStore {
   #spare: string | undefined;
   /** File trees whose folders are known to contain no stray files. */
   readonly #clean = new WeakSet<Tree>();
-  /** Trees that this process wrote, with the current durability. */
+  /** File trees that this process wrote, and so are known to be synced as `durability` demands. */
   readonly #durable = new WeakSet<Tree>();
 
   constructor(options: TreeStoreOptions) {
@@ -199,7 +199,7 @@ export class TreeStore {
     replaceLink(join(this.baseDir, name), join('trees', tree.id, 'files'), this.#durability);
   }
 
-  /** Removes a link where there is no tree to roll back to. */
+  /** Removes the `current` or `lkg` symlink. Used when there is no file tree to roll back to. */
   unpoint(name: Pointer): void {
     unlinkIfThere(join(this.baseDir, name));
     if (this.#durability === 'power') syncPath(this.baseDir);
@@ -340,7 +340,7 @@ function makerOf(id: string): Maker | undefined {
   return maker === 'agent' || maker === 'supervisor' ? maker : undefined;
 }
 
-/** Not a recursive `mkdir`: on a read-only file system that reports a missing folder. */
+/** Avoids recursive `mkdir`, which misreports a read-only file system as a missing folder. */
 function makeFolders(building: string): void {
   for (const path of [building, join(building, 'files')])
     if (!existsSync(path)) mkdirSync(path, { mode: 0o700 });

@@ -10,7 +10,7 @@ export interface TreeRecord {
   /** Addresses that the configuration binds. */
   readonly binds: readonly string[];
   readonly files: FileTable;
-  /** Digests of the chunks of the plan. */
+  /** Digests of the chunks of the serialised render plan. */
   readonly plan: readonly string[];
   /** True if these files take effect only through a reload. */
   readonly needsLoad: boolean;

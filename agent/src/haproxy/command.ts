@@ -58,7 +58,7 @@ export function query(words: readonly string[], data: RegExp): Command {
   return { text: words.map(spell).join(' '), data };
 }
 
-/** Before 3.4 a `wait` for an object that does not exist fails without a reason; the next command names it. */
+/** Replies that mean "does not exist". Before HAProxy 3.4, `wait` just fails for a missing object, without a reason. */
 const GONE = /No such (?:server|backend)\.$|^Key not found\.$|^Failed\.$/;
 
 /** The same command, which also succeeds when the object does not exist. */

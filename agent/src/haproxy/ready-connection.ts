@@ -2,7 +2,7 @@ import { SocketFailure } from './exchange.ts';
 import { hasInteractiveMode, WorkerConnection } from './worker-connection.ts';
 import { workerIdentity, type WorkerIdentity } from './worker-socket.ts';
 
-/** An open connection keeps a replaced worker alive, and HAProxy closes an idle one after ten seconds. Milliseconds. */
+/** Interval of reconnecting, in ms. An open connection keeps an old worker alive, and HAProxy closes idle ones after 10 s. */
 const RENEW_MS = 500;
 
 /**

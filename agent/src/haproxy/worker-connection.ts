@@ -4,7 +4,7 @@ import { blocks, lineOf, successfulReplies, type Command } from './command.ts';
 import { SocketFailure } from './exchange.ts';
 import { IDENTITY_QUERIES, parseIdentity, type WorkerIdentity } from './worker-socket.ts';
 
-/** For commands that change the worker or list what it holds. Lists of certificates are long. */
+/** Generous limits for commands that change or list the worker's state, since certificate listings are long. */
 export const LONG_EXCHANGE = { timeoutMs: 30_000, maxBytes: 64 * 1024 * 1024 } as const;
 
 /** Switches the connection to interactive mode without a prompt. */

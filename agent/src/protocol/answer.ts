@@ -42,7 +42,7 @@ export const conflictSchema = z.object({
   /** The newest fencing token that the agent has seen. */
   token: tokenSchema.nullable(),
   paths: z.array(z.string()).optional(),
-  /** Digests of chunks of the plan. */
+  /** With reason `missing`: digests of the plan chunks that the agent lacks. */
   chunks: z.array(z.string()).optional(),
 });
 /** The body of a 409. */

@@ -67,7 +67,7 @@ const sentPlanSchema = z.object({
       ),
     )
     .max(LIMITS.files),
-  /** Only chunks that the agent lacks. */
+  /** The contents of only those chunks that the agent lacks. */
   data: storedPlanSchema.shape.data,
 });
 
@@ -136,7 +136,7 @@ export const applyRequestSchema = z.object({
   withState: z.boolean().optional(),
   plan: sentPlanSchema.default({ chunks: [], data: {} }),
 });
-/** An apply as the agent reads it, with defaults. */
+/** An apply request after parsing, with defaults filled in. */
 export type ApplyRequest = z.output<typeof applyRequestSchema>;
-/** An apply as a controller writes it. */
+/** An apply request as the controller sends it, before defaults are filled in. */
 export type ApplyMessage = z.input<typeof applyRequestSchema>;

@@ -30,7 +30,7 @@ interface Entry {
   running: { readonly stopWaiting: AbortController; readonly ended: Promise<void> } | undefined;
 }
 
-/** HAProxy accepts ten connections to its socket at once, and applies and operators need some of them. */
+/** Maximum of concurrent deletes. HAProxy's socket accepts ten connections, and applies and operators need some. */
 const AT_ONCE = 3;
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 10_000;
@@ -169,7 +169,7 @@ export class DeferredDeletes {
     this.#pump();
   }
 
-  /** False when the object is still there. */
+  /** Tries once to delete a server, backend or map entry. Returns false if it is still there. */
   async #attempt({ item }: Entry, stopWaiting: AbortSignal): Promise<boolean> {
     const { socket, signal } = this.#options;
     try {
@@ -217,7 +217,7 @@ async function deleteObject(
     if (waits) await runCommands([orGone(command)], interruptible);
     else
       await lock.write(() => {
-        // While this waited for the lock, a new worker may have taken over that needs the object.
+        // Check again after waiting for the lock: a new worker, which needs the object, may have taken over.
         if (stopWaiting.aborted) throw new SocketFailure('the delete was cancelled');
         return runCommands([orGone(command)], worker);
       });

@@ -23,7 +23,7 @@ export function startHaproxy(
   const child = spawn(binary, [...args, '-f', MAIN_CONFIG], {
     // A new process group: one signal reaches all workers, and Ctrl-C in a terminal reaches only the supervisor.
     detached: true,
-    // HAProxy can write its log even after the supervisor was killed.
+    // Inherit the output, so that HAProxy can still log after the supervisor was killed.
     stdio: ['ignore', 'inherit', 'inherit'],
     env: haproxyEnvironment(),
   });

@@ -67,7 +67,7 @@ function specSchema(schema: z.ZodType, name: string): object {
   return { ...moved, properties: { ...moved.properties, settings: { $ref: '#/definitions/settings' } } };
 }
 
-/** Names and descriptions only: a setting may take values of several types, and templates may have further settings. */
+/** The schema of a setting, with names and descriptions only: types vary, and templates may read further settings. */
 function settingSchema(value: unknown, path: string, comments: ReadonlyMap<string, string>): object {
   const description = comments.get(path);
   if (!isJsonObject(value)) return { description };

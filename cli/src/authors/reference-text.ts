@@ -46,7 +46,7 @@ function layout(
   return sections.join('\n\n');
 }
 
-/** One entry for all methods of a type. */
+/** Combines the methods of each type into one reference entry. */
 function byType(methods: readonly ReferenceEntry[]): readonly ReferenceEntry[] {
   return [...Map.groupBy(methods, ({ signature }) => signature.split('.')[0]!)].map(([signature, all]) => {
     return { ...all[0]!, signature, doc: `${all.map(({ name }) => name).join(', ')}. ${all[0]!.doc}` };

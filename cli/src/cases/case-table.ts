@@ -12,7 +12,7 @@ export type CaseController = keyof typeof PREFIXES;
 const texts = z.record(z.string(), z.string());
 const numbers = z.record(z.string(), z.number());
 
-// Strict, because a misspelt expectation would always hold.
+// Unknown keys are refused, because a misspelt expectation would always pass.
 const expectation = z.strictObject({
   status: z.int().optional(),
   to: z.string().optional(),

@@ -24,7 +24,7 @@ type Target = https.RequestOptions & {
 };
 
 const TIMEOUT_MS = 60_000;
-/** HAProxy closes the connection when it refuses a large body. A client that is still writing would lose the answer. */
+/** The client pauses after this many body bytes. HAProxy may refuse the body and close, and writing on would lose its response. */
 const LARGE_BODY = 16_384;
 const REFUSAL_MS = 500;
 

@@ -30,7 +30,7 @@ export function namePrefix({ id }: Case): string {
     .slice(0, 30)}-${sha256(id).slice(0, 6)}-`;
 }
 
-/** The Kubernetes objects for test cases of one controller. */
+/** The Kubernetes objects for the test cases of one emulated ingress controller. */
 export async function objectsOf(cases: readonly Case[], pods: Pods, authority: Authority): Promise<object[]> {
   const short = cases.flatMap(({ objects }) => objects);
   const services = new Set([

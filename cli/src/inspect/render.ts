@@ -29,7 +29,7 @@ export interface RenderOptions {
   readonly set: ConfigSet;
   /** Reads the Kubernetes objects through this controller instead of the one that renders. */
   readonly objects?: Controller;
-  /** The render that this one replaces. */
+  /** The render that this one would replace. Templates read it as `current`. */
   readonly before?: Served;
   /** Keeps the watches open, so that a second render need not list a cluster again. */
   readonly keep?: DisposableStack;

@@ -63,7 +63,7 @@ export function addTargetFlags(command: Command, ofFolders: Option = shared.reso
     .hook('preAction', checkOneTarget);
 }
 
-/** Environment variables may name several targets; flags may not, because one of them would have no effect. */
+/** Refuses flags that select more than one target, since one would be ignored. Environment variables are exempt. */
 function checkOneTarget(command: Command): void {
   const given = (...names: string[]): string[] =>
     names.filter((name) => command.getOptionValueSource(name) === 'cli').slice(0, 1);

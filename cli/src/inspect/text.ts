@@ -27,7 +27,7 @@ export function print<Answer>(
   out(lines(safe, style).join('\n'));
 }
 
-/** A longer cell does not widen its column. */
+/** Maximum column width. Longer cells overflow instead of widening the column. */
 const WIDEST = 60;
 
 function columns(rows: readonly Lines[]): Lines {

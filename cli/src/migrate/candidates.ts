@@ -15,7 +15,7 @@ export interface Candidate extends Named {
 export interface Selection {
   readonly namespace?: string;
   readonly class?: string;
-  /** The controller of all selected Ingresses. */
+  /** Overrides the detection of which ingress controller the selected Ingresses belong to. */
   readonly from?: string;
 }
 

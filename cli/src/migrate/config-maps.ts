@@ -50,7 +50,7 @@ export async function readConfigMaps(
       const value = String(written);
       const { settings: more = {}, kind, message } = carry(key, value, controller, tables);
       settings = mergeJson(settings, more);
-      // Some keys hold passwords and keys.
+      // Hide the values of ConfigMap keys that hold passwords or private keys.
       const shown = /key$|^stats-auth$|^authorization$/i.test(key) ? '(hidden)' : value;
       return {
         name: key,

@@ -1,7 +1,7 @@
 import type { Outcome, OutcomeKind, Spelling } from '@haptic/ingress';
 import type { Row } from '../cases/run-cases.ts';
 
-/** The verdicts on the migration of an Ingress, from best to worst. */
+/** The possible ratings of how well an Ingress migrates, from best to worst. */
 export const MEANINGS = {
   equal: 'clients and pods see the same',
   differs: 'carried over, with differences',
@@ -11,7 +11,7 @@ export const MEANINGS = {
 export type Verdict = keyof typeof MEANINGS;
 export const VERDICTS = Object.keys(MEANINGS) as Verdict[];
 
-/** The verdict on one annotation, setting or rule. */
+/** How well one annotation, setting or rule migrates. */
 export interface Item extends Pick<Outcome, 'name' | 'value' | 'kind' | 'message' | 'spelling' | 'lines'> {
   readonly feature: string;
   readonly verdict: Verdict;

@@ -6,7 +6,7 @@ import type { IngressReport } from './report.ts';
 
 const DROPPED = new Set(['kubernetes.io/ingress.class', 'kubectl.kubernetes.io/last-applied-configuration']);
 
-/** The name of a further object that is made from one Ingress. */
+/** The name of an additional object generated from an Ingress. */
 export function derivedName(name: string, part: string): string {
   return `${name.slice(0, 240).replace(/\W+$/, '')}-${sha256(`${name}/${part}`).slice(0, 6)}`;
 }

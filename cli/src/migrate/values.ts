@@ -7,7 +7,7 @@ export function controllersOf(candidates: readonly Candidate[]): string[] {
   return unique(candidates.map(({ controller }) => controller));
 }
 
-/** Values of the chart with which HAPTIC serves the Ingresses as they are, beside their controllers. */
+/** Helm values with which HAPTIC serves the unchanged Ingresses in parallel with their current controllers. */
 export function sideBySideValues(candidates: readonly Candidate[], settings: JsonObject): object {
   const classesOf = (some: readonly Candidate[]): string[] => unique(some.map(({ className }) => className));
   const byController = Map.groupBy(

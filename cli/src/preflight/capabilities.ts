@@ -12,7 +12,7 @@ export interface Capabilities {
   readonly origin: string;
   readonly kubeVersion: string;
   readonly resources: readonly Omit<Resource, 'namespaced'>[];
-  /** Whether the kinds of a version count as served although they are not listed. */
+  /** Whether the kinds of an API version are assumed to exist although no schema for them is available. */
   readonly isAssumed: (apiVersion: string) => boolean;
   /** @throws Error if they cannot be read */
   readonly schemas: (apiVersion: string) => Promise<readonly KindSchema[]>;

@@ -44,7 +44,7 @@ interface Incoming {
   readonly installation: Installation;
 }
 
-/** Runs the steps until one throws. Only the last one reads the live installation or changes anything. */
+/** Runs the preflight steps until one throws. Only the last step reads or changes the live installation. */
 export async function preflight(run: Run): Promise<void> {
   const { flags, report, log, signal } = run;
   report.begin('version');

@@ -4,7 +4,7 @@ import { CONTROLLER, controllerOf, type PodSpec, type Workload } from '../prefli
 
 export interface ControllerPod {
   readonly name: string;
-  /** Whether it has another image than the Deployment. */
+  /** Whether the pod runs another image than the Deployment specifies. */
   readonly isOld: boolean;
   /** The address of the health server. Undefined if the controller does not run or is terminating. */
   readonly address: { readonly host: string; readonly port: number } | undefined;

@@ -77,7 +77,7 @@ function versionsOf({ config, libraries, host }: Installation): ReadonlyMap<stri
   return new Map(
     objects.map(({ kind, metadata: { name, uid, generation, resourceVersion } }) => [
       `${kind} ${name}`,
-      // A ConfigMap has no generation.
+      // Fall back to the resourceVersion for a ConfigMap, which has no generation.
       `${uid} ${generation ?? resourceVersion}`,
     ]),
   );

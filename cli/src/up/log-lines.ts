@@ -39,7 +39,7 @@ function logLine(line: LogLine, { style }: Terminal): string {
   return `${style(tones[line.level] ?? 'quiet', line.level.padEnd(7))} ${text}`;
 }
 
-/** Fields are printed only for lines without a problem text. */
+/** Formats a log line's extra fields, which are printed only if it has no problem text. */
 function fields({ level: _level, time: _time, msg: _msg, plugin: _plugin, ...rest }: LogLine): string {
   const parts = Object.entries(rest).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return parts.length === 0 ? '' : ` (${parts.join(', ')})`;

@@ -9,7 +9,7 @@ import type { ServedRoute } from '@haptic/routing';
 
 export interface Serving {
   readonly url: string;
-  /** The URL of the page, unless it is switched off. */
+  /** The URL of the inspection web page, unless it is disabled. */
   readonly page?: string | undefined;
   readonly haproxyVersion: string;
   readonly routes: readonly ServedRoute[];

@@ -5,7 +5,7 @@ import { parseFieldSelector } from '../contract/field-selector.ts';
 import { parseLabelSelector } from '../contract/label-selector.ts';
 import { Refused } from '../contract/errors.ts';
 
-/** A text that `parse` accepts. The message of its error becomes the schema's message; the text stays unparsed. */
+/** A schema for strings that `parse` accepts. Its error becomes the validation message; the value stays a string. */
 export function checkedText(parse: (text: string) => unknown) {
   return z.string().superRefine((text, context) => {
     try {

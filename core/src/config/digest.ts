@@ -8,7 +8,7 @@ interface Originated {
   readonly origin: Origin;
 }
 
-/** Content without positions: a comment above a template changes its position, not its meaning. */
+/** Strips file positions before hashing, so that moving a template within its file does not change the digest. */
 function withoutPosition(content: Originated): object {
   const { kind, source } = content.origin;
   return { ...content, origin: { kind, source } };

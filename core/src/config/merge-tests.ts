@@ -6,7 +6,7 @@ import { originAt, problemAt, type ParsedSource } from './parse-source.ts';
 import { isJsonObject, mergeJson } from '../contract/merge-json.ts';
 import { canonicalJson } from '../tools/canonical-json.ts';
 
-/** The schema checks only the members that it knows; the other fields of the object stay as they are. */
+/** Types parsed fixtures as Kubernetes objects. The schema checks only a few fields and passes the others through. */
 function fixturesOf(fixtures: object): Fixtures {
   return fixtures as Fixtures;
 }
@@ -77,7 +77,7 @@ function mergeGlobal(sources: readonly ParsedSource[], report: MergeReport): Val
   };
 }
 
-/** Reports an object that a list holds twice, because templates would see only one of the two. */
+/** Reports an object that occurs twice in a test's fixtures, because templates would see only one of the two. */
 function refuseTwins(parsed: ParsedSource, test: string, { problems }: MergeReport): void {
   for (const [watch, objects] of Object.entries(fixturesOf(parsed.content.validationTests[test]!.fixtures))) {
     const seen = new Set<string>();
@@ -91,7 +91,7 @@ function refuseTwins(parsed: ParsedSource, test: string, { problems }: MergeRepo
   }
 }
 
-/** Reports a URL that a list holds twice. */
+/** Reports a URL that occurs twice in a test's mocked HTTP responses. */
 function refuseTwinContents(parsed: ParsedSource, test: string, { problems }: MergeReport): void {
   const seen = new Set<string>();
   for (const [index, { url }] of parsed.content.validationTests[test]!.httpResources.entries()) {

@@ -27,7 +27,7 @@ export function sourceName(source: ConfigSource): string {
   return `${source.kind} ${source.name}`;
 }
 
-/** The source of the content at `path`, and the position of its text. */
+/** The library or config that defines the entry at `path`, and the position of its text. */
 export function originAt(source: ConfigSource, path: Path): Origin {
   const position = source.locate?.(path);
   return { kind: source.kind, source: source.name, ...(position === undefined ? {} : { position }) };

@@ -54,7 +54,7 @@ function refuseUnserved(watches: Contents<WatchContent>, isServed: (watch: strin
 
 type Unmet = (content: { readonly requires: readonly string[] }) => readonly string[];
 
-/** Drops tests with fixtures for a watch that is not served. Of the shared fixtures, only those of that watch are dropped. */
+/** Drops tests whose fixtures need a kind that the cluster lacks. The shared `_global` test only loses those fixtures. */
 function resolveTests(
   tests: MergedConfig['validationTests'],
   unmet: Unmet,

@@ -8,7 +8,7 @@ import { annotationName, fileName, snippetName, testName, watchName } from './na
 import { globalTest, validationTest } from './validation-test-schema.ts';
 import { watch } from './watch-schema.ts';
 
-/** A key of the config kind with the plugin that owns it. */
+/** A top-level key of the HAProxyTemplateConfig's spec, with the plugin that defines it. */
 export interface OwnedKey {
   readonly plugin: string;
   readonly key: string;

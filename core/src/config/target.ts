@@ -8,7 +8,7 @@ export type Target =
   | { readonly kind: 'named-file'; readonly file: NamedFileKind; readonly name: string }
   /** The objects that a template of `k8sResources` makes. */
   | { readonly kind: 'k8s'; readonly name: string }
-  /** Statuses of the objects of that name. */
+  /** The statuses that templates declare for the objects with this namespace and name. */
   | { readonly kind: 'status'; readonly namespace: string; readonly name: string }
   | { readonly kind: 'events' }
   | { readonly kind: 'plan' }

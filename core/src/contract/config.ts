@@ -238,7 +238,7 @@ export interface AnnotationContent {
 export interface MergedSource {
   readonly kind: ConfigSource['kind'];
   readonly name: string;
-  /** The source's part of the fixtures in `_global`, which every test gets. */
+  /** The fixtures that this library or config contributes to `_global`, which all validation tests share. */
   readonly sharedFixtures: Fixtures;
 }
 

@@ -9,9 +9,9 @@ export const NO_CONTENTS: Contents = new Map();
 /** A template's request for the body of a URL, whether or not it has been fetched yet. */
 export interface ContentRequest {
   readonly key: string;
-  /** Options for the plugin that fetches the content. */
+  /** Fetch options, passed on to the plugin that fetches the URL. */
   readonly options: JsonObject;
-  /** `snippet:line:column` of the first expression that asked for it. */
+  /** `snippet:line:column` of the first expression that requested the URL. */
   readonly place: string;
 }
 
@@ -50,9 +50,9 @@ export interface ContentSource {
   accept(contents: Contents): void;
   /** Rejects these URL bodies; earlier ones stay in use. They are retried when they change or after `reconsider`. */
   refuse(contents: Contents, reason: Error): void;
-  /** Called for a new configuration. Refused contents become pending again. */
+  /** Makes refused URL bodies pending again. Called for a new configuration, which may accept them. */
   reconsider(): void;
-  /** Calls the listener when a fetched content becomes pending. Returns a function that stops this. */
+  /** Calls the listener when a newly fetched URL body awaits validation. Returns a function that unsubscribes. */
   onPending(listener: () => void): () => void;
 }
 export const CONTENT_SOURCE: ServiceKey<ContentSource> = serviceKey('content-source');

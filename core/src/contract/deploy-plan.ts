@@ -91,7 +91,7 @@ export interface Outcome {
   readonly reasons: readonly string[];
   /** The step that rejected it: `limits`, `fence`, `stage`, `bind`, `reload`, … */
   readonly stage?: string;
-  /** The message of HAProxy or the agent. */
+  /** The error message from HAProxy or the agent. */
   readonly message?: string;
   readonly durationMs: number;
 }

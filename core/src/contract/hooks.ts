@@ -44,7 +44,7 @@ export interface Hooks {
   readonly plan: SyncBailHook<[PlanInput], DeployPlan>;
   readonly deploy: AsyncSeriesHook<[Deployment, OutcomeCollector, HookContext]>;
 
-  // Observers. Their errors are logged and counted, and go no further.
+  // Notification hooks from here on. Errors of their taps are logged and counted, but never propagate.
   readonly rendered: SyncHook<[RenderPlan, { readonly durationMs: number; readonly caller: Caller }]>;
   readonly judged: SyncHook<[RenderPlan, Verdict, { readonly durationMs: number; readonly caller: Caller }]>;
   readonly applied: SyncHook<[RenderPlan, readonly Outcome[], AppliedFacts]>;
@@ -53,11 +53,11 @@ export interface Hooks {
    * published now. Only called while leading.
    */
   readonly released: SyncHook<[Rendered, ReleaseFacts]>;
-  /** A render for the pods failed or was refused. The serving one stays. */
+  /** Called when a render meant for deployment failed or was refused. The pods keep their configuration. */
   readonly refused: SyncHook<[Refusal]>;
   /** Objects went into quarantine or left it. */
   readonly quarantined: SyncHook<[QuarantineChange]>;
-  /** Also called for a new version of the object with equal content. */
+  /** Called when a configuration is accepted, even for a new generation of the object with unchanged content. */
   readonly configAccepted: SyncHook<[MergedConfig, ConfigVersion | undefined]>;
   readonly configRejected: SyncHook<[Error, Rejection]>;
   readonly leadership: SyncHook<[{ readonly leader: boolean; readonly epoch: number }]>;
@@ -75,7 +75,7 @@ export interface AppliedFacts {
   readonly durationMs: number;
   /** The changes since the last render, such as `updated ingresses default/shop`. Empty for a new configuration. */
   readonly changes: readonly string[];
-  /** Milliseconds from the first of these changes to the last outcome. */
+  /** Milliseconds from the first of `changes` until the last pod responded. */
   readonly sinceChangeMs: number;
 }
 

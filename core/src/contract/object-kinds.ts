@@ -12,7 +12,7 @@ export interface ObjectProblem {
 export interface ObjectCheck {
   readonly apiVersion: string;
   readonly kind: string;
-  /** Pure. Only apiVersion, kind and name of the object are known to exist. */
+  /** Must be pure. The object is unvalidated: only its apiVersion, kind and name are known to exist. */
   problems(object: KubeObject): readonly ObjectProblem[];
 }
 
@@ -29,7 +29,7 @@ export const OBJECT_CHECKS: ServiceKey<ObjectChecks> = serviceKey('object-checks
 export interface SecurityFields {
   readonly apiVersion: string;
   readonly kind: string;
-  /** Pure. If one of these fields is refused, the previous revision must not be served, because it may allow more. */
+  /** Extracts the access-restricting fields. If an edit of them is refused, the previous revision is not served. Pure. */
   fields(object: KubeObject): unknown;
 }
 

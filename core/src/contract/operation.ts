@@ -20,7 +20,7 @@ export type Operation = MapOperation | ServerOperation | BackendOperation | TlsO
 
 /** For all HAProxy versions. `map` is the path of the file in the configuration: `maps/hosts.map`. */
 export type MapOperation =
-  /** Adds a key. If the key's removal is still deferred, the agent sets it instead. */
+  /** Adds a map entry. If a deferred deletion of the same key is pending, the agent updates that entry instead. */
   | { readonly op: 'map.add'; readonly map: string; readonly key: string; readonly value: string }
   /** Changes an existing key. */
   | { readonly op: 'map.set'; readonly map: string; readonly key: string; readonly value: string }
@@ -169,7 +169,7 @@ type Release = readonly [major: number, minor: number, patch: number];
  */
 const OPERATION_SINCE: Readonly<Partial<Record<OperationName, readonly [Release, ...Release[]]>>> = {
   'backend.add': [[3, 4, 0]],
-  // Earlier releases crash when the backend that is listed first is deleted, according to the release notes.
+  // Earlier HAProxy releases crash when the first backend in their list is deleted, according to the release notes.
   'backend.del': [[3, 4, 4]],
   // After this operation, earlier HAProxy releases ignore certificate updates and read freed memory at the next CA
   // change.

@@ -7,7 +7,7 @@ import type { ServiceKey } from './service-key.ts';
 /** Version of the plugin contract. HAPTIC refuses plugins of other versions. */
 export const API_VERSION = 1;
 
-/** The hooks as a plugin sees them. Taps have the plugin's name, and `validate` is the hook of the declared judge kind. */
+/** The hooks as one plugin sees them: its taps carry its name, and `validate` is the hook for its `JudgeKind`. */
 export type PluginHooks<H> = H extends Hooks
   ? { readonly [K in Exclude<keyof H, 'validate'>]: PluginHook<H[K]> } & {
       readonly validate: PluginHook<ReturnType<H['validate']['for']>>;

@@ -25,7 +25,7 @@ export interface QuarantinedObject {
 
 export interface QuarantineChange {
   readonly added: readonly QuarantinedObject[];
-  /** Objects with a new refused revision, a new reason, or another replacement. */
+  /** Objects whose quarantine entry changed: another refused revision, reason or fallback. */
   readonly changed: readonly QuarantinedObject[];
   readonly released: readonly (QuarantinedObject & { readonly because: 'mended' | 'deleted' })[];
   /** All objects in quarantine. */

@@ -18,7 +18,7 @@ export interface ReachableKind {
   readonly kind: string;
   /** Plural name, as in a watch: `ingresses`. */
   readonly resources: string;
-  /** Pure. Returns the identical result for the identical view. */
+  /** Selects the served objects. Pure; must return the same object for the same snapshot. */
   served(view: StoreView): Served;
 }
 

@@ -47,7 +47,7 @@ export interface RenderInput {
   readonly current?: RenderPlan;
   /** The plan that pods are about to run, if it is newer than the accepted one. Keeps the difference to the next plan small. */
   readonly dispatched?: RenderPlan;
-  /** Replaces all servers, so that a HAProxy of a test connects to no other machine. */
+  /** A stub that replaces all backend servers, so that a test HAProxy connects to no other machine. */
   readonly standIn?: StandIn;
   /** Unused `defaults` profiles to keep in the file. They are selected between renders, because a render must not depend on time. */
   readonly retainedProfiles?: readonly RetainedProfile[];

@@ -57,7 +57,7 @@ export interface Backend {
   /** `dynamic`: every part of the backend can be changed at run time. */
   readonly shape: 'dynamic' | 'static';
   readonly shapeReason?: string;
-  /** Of a static backend: the digest of its text without the servers, which may still change at run time. */
+  /** For a backend of shape `static`: the digest of its text without the servers, which may still change at run time. */
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;

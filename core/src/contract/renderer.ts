@@ -3,7 +3,7 @@ import type { Provenance, Rendered } from './render-plan.ts';
 import type { RetainedProfile } from './render-input.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
-/** Content of a configuration that this cluster cannot use, because a watch or a field of it is not served. */
+/** A snippet, file or test that was dropped because the cluster does not serve a resource or field that it requires. */
 export interface DroppedContent {
   readonly kind: string;
   readonly name: string;
@@ -17,7 +17,7 @@ export interface DroppedContent {
 export interface ProfileStore {
   /** The `defaults` profiles to keep in the next render. The same array until a profile changes. */
   readonly all: readonly RetainedProfile[];
-  /** Why `restore` still waits for the state store. */
+  /** The last error from reading the state store, while `restore` is retrying. */
   readonly unread: Error | undefined;
   /** Reads the `defaults` profiles that an earlier process stored. @throws Cancelled */
   restore(signal: AbortSignal): Promise<void>;

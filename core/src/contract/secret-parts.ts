@@ -1,6 +1,6 @@
 import type { Rendered, RenderPlan } from './render-plan.ts';
 
-/** Replaces messages about secret parts, because HAProxy quotes the line that it refuses. */
+/** Shown instead of HAProxy's error about a secret part of the configuration, since HAProxy quotes the offending line. */
 export const SECRET_WORDS = 'refuses a secret part of the configuration; its message is not shown';
 
 type Files = Pick<Rendered, 'plan' | 'locate'>;

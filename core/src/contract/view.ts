@@ -5,7 +5,7 @@ export interface WatchView {
   /** False for an optional watch that the source cannot provide. */
   readonly served: boolean;
   list(): readonly KubeObject[];
-  /** As `list`, for uses that do not affect the result of a render. After `list`, every change of the watch causes a render. */
+  /** Like `list`, but records no dependency. After `list`, every change in the watch triggers a render. */
   peek?(): readonly KubeObject[];
   get(namespace: string, name: string): KubeObject | undefined;
   /**

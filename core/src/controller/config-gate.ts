@@ -34,7 +34,7 @@ export interface Candidate {
 export interface Prepared extends Candidate {
   /** The configuration to render, without content that needs kinds which the cluster lacks. */
   readonly config: MergedConfig;
-  /** Optional watches that were not served. */
+  /** The optional watches whose kinds the API server did not serve, as a string for comparison. */
   readonly unserved: string;
 }
 
@@ -133,7 +133,7 @@ interface Evaluated {
   readonly evaluation: Evaluation;
   readonly subject: RenderInput;
   readonly draft: Draft;
-  /** Set where quarantining objects did not help. */
+  /** Set if the render was refused even after objects were quarantined. */
   readonly refusal?: Error;
 }
 

@@ -55,7 +55,7 @@ export class Configurations {
   /** The object store of the next configuration, while its watches sync. */
   #filling: Watching | undefined;
   #tests: Tests | undefined;
-  /** Validations in a row whose result was stale. */
+  /** The number of consecutive validations whose result was outdated when it arrived. */
   #stale = 0;
   /** When the first of the validations counted in `#stale` began, by the monotonic clock. */
   #since: number | undefined;

@@ -27,7 +27,7 @@ export interface DeployerParts {
   readonly log: Log;
   /** Schedules a call of `refresh` after this many milliseconds. */
   readonly retryIn: (ms: number) => void;
-  /** Requests a new render, because the pods already have newer endpoints than the render being deployed. */
+  /** Requests a new render. Called when the pods already have newer endpoints than the render being deployed. */
   readonly onBehind: () => void;
   /** Called when a pod rejected a plan. */
   readonly onRejected: (rendered: Rendered, outcome: Outcome) => void;
@@ -50,7 +50,7 @@ export class Deployer {
   /** Endpoints sent ahead of their render. `merged` is `#wanted` with the endpoints of `newer`, and is deployed in its place. */
   #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
-  /** `releaseId` of the last deployment. */
+  /** The `RenderPlan.releaseId` of the last deployment. */
   #deployed: string | undefined;
   /** By pod, the id of the last plan that the pod was told had passed validation. */
   readonly #confirmed = new Map<string, string>();

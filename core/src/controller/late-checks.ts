@@ -130,9 +130,7 @@ export class LateChecks {
     return isAwaited;
   }
 
-  /**
-   * The release to check next: the newest one, then others that a pod still has. `wait`: milliseconds until its check may begin.
-   */
+  /** The render to check next: the newest, then others that a pod still runs. `wait`: milliseconds until the check may begin. */
   next(): { readonly release: Unvalidated; readonly wait: number } | undefined {
     const now = this.#clock.now();
     const waits = this.#wanted()
@@ -141,9 +139,7 @@ export class LateChecks {
     return waits.find(({ wait }) => wait === 0) ?? waits.sort((one, other) => one.wait - other.wait)[0];
   }
 
-  /**
-   * Remembers HAProxy's verdict on a plan. Reconciles reuse it; all other callers ask HAProxy each time. Returns its argument.
-   */
+  /** Caches and returns the `haproxy -c` result for a plan. Only reconciles use the cache. */
   remember(evaluation: Evaluation): Evaluation {
     const { rendered, haproxy } = evaluation;
     if (haproxy.kind === 'interrupted') return evaluation;

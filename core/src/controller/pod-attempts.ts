@@ -61,7 +61,7 @@ export class PodAttempts {
   ended({ pod, result }: Outcome): void {
     const running = this.#attempts.get(pod);
     if (running === undefined) return;
-    // After a noop the pod reports no new plan. Waiting for one would block the message that its plan passed validation.
+    // A noop changes no plan, so do not wait for a report. That would delay telling the pod that its plan is validated.
     if (running.mode === 'noop' && result === 'noop') return this.settled(pod);
     const failed = result === 'rejected' || result === 'unreachable';
     const failures = failed ? running.failures + 1 : 0;

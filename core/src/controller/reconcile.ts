@@ -69,7 +69,7 @@ export class Reconciler {
         try {
           return this.#done(run, result);
         } catch (error) {
-          // A plugin failed, such as the planner. The run must end all the same, because it blocks later ones.
+          // A plugin threw. End this render job anyway, because it blocks later ones.
           return this.#failed(run, asError(error));
         }
       },

@@ -11,7 +11,7 @@ export interface Run {
   readonly signal: AbortSignal;
   /** Why HAProxy refused an already deployed plan. This render must find and quarantine the objects at fault. */
   readonly lateFailure: Failure | undefined;
-  /** The templates have run. The job only waits for validators. */
+  /** True once the templates have run and the job only waits for validators. */
   isRendered: boolean;
   /** True if HAProxy refused a render of this job. */
   isRefused: boolean;

@@ -34,7 +34,7 @@ export interface LoopOptions {
   readonly renderer: Renderer;
   readonly fleet: Fleet;
   readonly judge: JudgeBinary;
-  /** The configuration accepted before the restart. Admission validates against it while no configuration serves. */
+  /** The configuration accepted before the restart. Admission validates against it until a current one is accepted. */
   readonly former: Pick<FormerConfig, 'current'>;
   readonly term: () => Term;
   readonly clock: Clock;
@@ -62,7 +62,7 @@ export class State {
   term: Term = { ...ALWAYS_LEADER, leader: false };
   /** Aborts when the process stops; for a leader also when its term ends. */
   signal: AbortSignal;
-  /** The term in which the previous leader's state was restored. Nothing is deployed before. */
+  /** The leader term for which the previous leader's state has been restored. Nothing is deployed before that. */
   restoredTerm: AbortSignal | undefined;
   fleet: FleetFacts = UNKNOWN_FLEET;
   /** Version of the controller's own HAProxy, for renders before a pod has answered. */

@@ -25,7 +25,7 @@ export function sooner(one: RequeueAfter, other: RequeueAfter): RequeueAfter {
   return both;
 }
 
-/** Synchronous; the only code that changes the state of the loop. */
+/** A step of the reconcile loop. Handlers are synchronous and are the only code that changes the loop's state. */
 export type Handler = () => RequeueAfter;
 
 interface Entry {

@@ -73,7 +73,7 @@ function checkSet(hooks: Hooks): void {
 
 const RENDERER_MEND = 'enable one plugin that taps it; @haptic/renderer is the shipped one';
 
-/** Only a host that deploys needs a planner. */
+/** Checks that exactly one plugin taps `plan`. Only a controller that deploys needs that. */
 export function checkPlanner({ plan }: Hooks): void {
   exactlyOne(plan.taps, 'plan', 'planner', RENDERER_MEND);
 }

@@ -50,7 +50,7 @@ async function disposeOne(
   return failures;
 }
 
-/** One error for each call that the plugin has not finished. */
+/** Builds one error for each hook call that a plugin has not finished by the shutdown deadline. */
 function hanging(plugin: string, pending: PendingRuns, cause: DeadlineExceeded): PluginError[] {
   return pending
     .list()

@@ -19,7 +19,7 @@ export interface HookOptions {
   readonly deadline: Deadline;
 }
 
-/** Shared by all taps of a host. */
+/** Dependencies shared by all hook callbacks of a plugin host. */
 export interface GuardOptions {
   readonly log: Log;
   readonly meter: Meter;

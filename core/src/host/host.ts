@@ -28,7 +28,7 @@ export interface HostOptions<H extends object> {
   readonly observers: readonly (keyof H & string)[];
   readonly plugins: readonly EnabledPlugin<H>[];
   readonly log: Log;
-  /** Pass a `RelayMeter` to measure into the meter that a plugin provides. */
+  /** Pass a `RelayMeter` to forward measurements to the meter that a plugin provides later. */
   readonly meter?: Meter | RelayMeter;
   readonly clock?: Clock;
   /** Time limits of taps in milliseconds, by hook. The default is 10 s, and `Infinity` means none. */
@@ -196,7 +196,7 @@ export class Host<H extends object> {
     }
   }
 
-  /** Refuses a plugin that declares a judge kind and does not tap `validate`: it would pass everything. */
+  /** Refuses a validator plugin that does not tap `validate`, since it would silently pass everything. */
   #checkJudges(): void {
     for (const { plugin, record } of this.#loaded) {
       if (plugin.judge === undefined) continue;

@@ -88,7 +88,7 @@ function hookView(name: string, hook: AnyHook, plugin: string, record: PluginRec
   });
 }
 
-/** The `validate` hook of a plugin without a judge kind: every tap is an error. */
+/** The `validate` hook as seen by a plugin that declares no `JudgeKind`: tapping it throws. */
 function closedView(name: string, plugin: string): object {
   const refuse = (): never => {
     const kinds = JUDGE_KINDS.map((kind) => `'${kind}'`).join(', ');

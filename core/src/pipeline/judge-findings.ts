@@ -17,7 +17,7 @@ const Reported = z.strictObject({
 });
 
 export interface FindingsOptions {
-  /** Keeps messages about secret parts. Only for users who wrote the objects themselves. */
+  /** Disables redaction of messages about secret sections. Only for users who supplied the objects themselves. */
   readonly showsSecrets?: boolean;
 }
 
@@ -143,7 +143,7 @@ class Entry implements JudgeRecord {
   #checkReported(reported: ReportedFinding): void {
     const result = Reported.safeParse(reported);
     if (result.success) return;
-    // Stored, because the validator may catch this error and would then seem to have found nothing.
+    // Remember the error: the validator may catch it, and would then seem to have found nothing.
     this.#garbled ??= new TypeError(`reported a garbled finding: ${z.prettifyError(result.error)}`);
     throw this.#garbled;
   }

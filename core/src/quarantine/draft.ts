@@ -15,7 +15,7 @@ import type { SecurityFieldsOfKinds } from './security-fields.ts';
 export interface Hold extends WatchedObject {
   readonly instead: ServedInstead;
   readonly accepted?: KubeObject;
-  /** Undefined for a change that is not validated yet because its namespace was refused repeatedly. */
+  /** The quarantine entry. Undefined for a change that is merely postponed because its namespace keeps being refused. */
   readonly entry?: Entry;
 }
 
@@ -40,7 +40,7 @@ export interface DraftSubject {
   readonly basis: Basis;
   /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
-  /** Quarantine entries to validate again: those in `retry`, and edited objects that need not wait. */
+  /** Quarantined objects that this validation tries again: those in `retry`, and edited ones whose back-off has passed. */
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;
@@ -79,7 +79,7 @@ export class Draft {
     return this.#view;
   }
 
-  /** Entries that this draft adds, by key. */
+  /** The quarantine entries that this validation adds, by key. */
   get fresh(): ReadonlyMap<string, Entry> {
     return this.#fresh;
   }

@@ -9,7 +9,7 @@ export interface Entry extends Omit<QuarantinedObject, 'acceptedRevision' | 'los
   readonly refusedAt: number;
   /** The configuration and HAProxy version that refused it; see `Basis`. */
   readonly basis: string;
-  /** The errors named several objects or none, so the object is retried alone. */
+  /** True if the errors named several objects or none, so this one is only a suspect and is retried alone. */
   readonly doubtful: boolean;
 }
 
@@ -33,7 +33,7 @@ export function saysElse(before: Entry, now: Entry): boolean {
   return !sameServed || before.revision !== now.revision || before.reason !== now.reason;
 }
 
-/** The entry as hooks and the status report it. */
+/** Converts a quarantine entry to the public form used by hooks and the status. */
 export function report(
   { watch, object, revision, reason, instead, accepted, since }: Entry,
   revisions: Revisions,

@@ -16,7 +16,7 @@ export type Attempt<T> = (subject: RenderSubject) => Promise<{
 export type Culprit = Extract<Blame, { readonly reason: string }>;
 
 export type Around<T> =
-  /** The view passed, possibly after objects were quarantined in the draft. */
+  /** The render passed, possibly after some objects were tentatively quarantined. */
   | { readonly kind: 'evaluated'; readonly value: T; readonly subject: RenderSubject; readonly draft: Draft }
   /** Quarantining objects does not help: the whole render is rejected. */
   | { readonly kind: 'refused'; readonly failure: Failure; readonly culprit: Culprit };

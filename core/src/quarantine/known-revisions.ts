@@ -5,7 +5,7 @@ import { isSecret, keyOf, type Revisions } from './identity.ts';
 import { inSlices } from '../tools/in-slices.ts';
 import { sha256 } from '../tools/sha256.ts';
 
-/** Hexadecimal digits of a mark, the shortened digest of an accepted object. Enough to make collisions in a cluster very unlikely. */
+/** Length in hex digits of an accepted object's shortened digest. Enough to make collisions in a cluster very unlikely. */
 const MARK_HEX = 12;
 const MARK_BYTES = MARK_HEX / 2;
 /** Maximum number of object digests to persist. Objects beyond it count as never accepted after a restart. */
@@ -41,7 +41,7 @@ export class KnownRevisions {
     return new KnownRevisions(basis, new Set(hex.match(/.{12}/g) ?? []));
   }
 
-  /** Leaves Secrets out, since their data could be guessed from a digest. */
+  /** Serialises the digests of the accepted objects. Secrets are left out, since a digest could reveal their data. */
   static async describe(view: StoreView, basis: string, revisions: Revisions): Promise<string> {
     const marks = Buffer.alloc(MOST_MARKS * MARK_BYTES);
     let end = 0;

@@ -107,7 +107,7 @@ export class Quarantine {
     return entries.map((entry) => [keyOf(entry.watch, entry.object), entry]);
   }
 
-  /** Identity of the current quarantine: a new object after every change. */
+  /** A token for detecting changes of the quarantine: it is a new object after each one. */
   get holds(): object {
     return this.#entries;
   }
@@ -190,7 +190,7 @@ export class Quarantine {
     this.#known.put(() => KnownRevisions.describe(view, basis, this.#revisions));
   }
 
-  /** Releases objects that passed in the draft, and deleted ones. */
+  /** Takes objects out of quarantine if they passed this validation or were deleted. */
   release(draft: Draft): void {
     this.#release(settledBy(draft));
   }

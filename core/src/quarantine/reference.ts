@@ -13,7 +13,7 @@ export function basisOf(
   return `${config.digest} ${fleet.haproxyVersion}`;
 }
 
-/** Number of earlier accepted views that are kept. They share unchanged objects. */
+/** How many earlier accepted snapshots of the store are kept. They share unchanged objects. */
 const EARLIER = 4;
 
 interface Accepted {
@@ -26,7 +26,7 @@ export class Reference {
   readonly #revisions: Revisions;
   readonly #known: KnownRevisions | undefined;
   readonly #accepted: Accepted | undefined;
-  /** Earlier accepted views, newest first. */
+  /** Earlier accepted snapshots of the store, newest first. */
   readonly #earlier: readonly StoreView[];
 
   constructor(

@@ -52,7 +52,7 @@ export class Situation {
     for (const suspect of this.#suspects()) {
       if (retry.has(keyOfObject(suspect))) continue;
       const accepted = this.#options.reference.accepted(suspect);
-      // A new object is left out until it passes.
+      // Render the last accepted revision; an object without one is left out until it passes.
       holds.push(
         accepted === undefined
           ? { ...suspect, instead: 'nothing' }

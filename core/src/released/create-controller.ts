@@ -9,7 +9,7 @@ export function createController(options: ControllerOptions): Promise<Controller
   );
 }
 
-/** The same with another template engine. */
+/** Like `createController`, with another template engine. */
 export function composeController(options: ControllerOptions, engine: TemplateEngine): Promise<Controller> {
   return createController({
     ...options,

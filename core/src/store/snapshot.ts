@@ -47,7 +47,7 @@ export class Snapshot implements StoreView {
 /** A hypothetical change to one object, applied on top of a snapshot of the store. */
 export type Overlay =
   | Proposal
-  /** The routes of the object stay and answer 503. */
+  /** Marks the object as unavailable: its routes stay, but answer 503. */
   | { readonly watch: string; readonly unavailable: KubeObject };
 
 /** Returns a copy of the view with these changes. */

@@ -21,7 +21,7 @@ export async function askJudge(
   return await runJudges(host, [plugin.judge], candidate, { signal, caller: 'validate' });
 }
 
-/** The configuration set that a plugin provides. @throws Refused when it provides none. */
+/** Runs a source plugin and returns its config and libraries. @throws Refused when it provides none. */
 export async function askSource(
   plugin: PluginDefinition,
   { signal = new AbortController().signal, ...options }: AskJudgeOptions = {},

@@ -1,4 +1,4 @@
-/** Limits the excerpt of a message. */
+/** Maximum number of lines quoted in a failure message. */
 export const MOST_LINES = 3;
 const WIDEST = 160;
 

@@ -48,7 +48,7 @@ export interface TestResult {
   /** Why the test was skipped or failed as a whole. */
   readonly reason?: string;
   readonly assertions: readonly AssertionResult[];
-  /** Refusals of a library's fixtures by an operator's rules and judges. These are no failures. */
+  /** Messages of an operator's rules or validators that refused a library's fixtures. They do not fail the test. */
   readonly notes?: readonly string[];
   /** A validator gave no verdict, so another run may give another result. */
   readonly isInterrupted?: boolean;

@@ -18,7 +18,7 @@ export interface PreparedTest {
   readonly test: ValidationTest;
   readonly fixtures: Fixtures;
   readonly contents: Contents;
-  /** The settings object of the configuration if no test changes it. */
+  /** The test's settings. The same object as the configuration's unless a test overrides some. */
   readonly settings: JsonObject;
   /** Render without the snippets that later libraries and the config add to this library. Undefined: render everything. */
   readonly library?: Origin;

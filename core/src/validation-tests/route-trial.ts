@@ -77,7 +77,7 @@ export class RouteTrial implements AsyncDisposable {
     }
   }
 
-  /** Renders with other listen addresses and servers. */
+  /** Renders with the test's loopback listen addresses and stub server. */
   async #render({
     binds,
     workerSocket,

@@ -19,7 +19,7 @@ export interface TestRender {
   readonly anew?: boolean;
 }
 
-/** Observes a run. Its errors are not caught. */
+/** Callbacks that observe a test run. Their errors are not caught. */
 export interface TestObserver {
   /** Called after the render of a test, before it is judged. */
   readonly rendered?: (name: string, rendered: Rendered) => void;

@@ -123,7 +123,7 @@ function impersonationHeaders(user: User): Record<string, string | string[]> {
   return headers;
 }
 
-/** Bytes that no header name may have, and the percent sign itself, as `%XX`. */
+/** Percent-encodes the bytes that a header name may not contain, and `%` itself. */
 function escapeHeaderName(name: string): string {
   const escaped = (byte: string): string =>
     `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;

@@ -101,7 +101,7 @@ export class ExecPluginRunner {
   }
 }
 
-/** Never quotes the output: it holds the credential. */
+/** Parses a credential plugin's output. Errors never quote it, since it holds the credential. */
 function parseAnswer(command: string, output: string): z.output<typeof answer> {
   let parsed: unknown;
   try {

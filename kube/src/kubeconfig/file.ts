@@ -148,6 +148,6 @@ export interface KubeConfig {
   readonly cluster: Cluster;
   readonly userName: string;
   readonly user: User;
-  /** For proxies and exec plugins. */
+  /** Environment variables, for proxy settings and exec credential plugins. */
   readonly environment: Environment;
 }

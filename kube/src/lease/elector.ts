@@ -20,7 +20,7 @@ interface Office {
   readonly work: Promise<void>;
 }
 
-/** Attempts of one renewal when other writers interfere. The next renewal follows after a retry period. */
+/** Attempts for one Lease renewal on write conflicts. The next renewal follows after a retry period. */
 const RENEWAL_ATTEMPTS = 5;
 
 const nobody: Term = Object.freeze({ leader: false, epoch: 0, signal: AbortSignal.abort() });
@@ -39,7 +39,7 @@ export class Elector {
   /** The `lead` callback of an ended term, if it is still running. */
   #leftover: Promise<void> | undefined;
   #wake = new AbortController();
-  /** Resolves when the term was renewed or has ended, and is then replaced. */
+  /** Signals waiters: resolved, and then replaced, whenever the Lease is renewed or leadership ends. */
   #news = Promise.withResolvers<void>();
   readonly #outage: Outage;
   #problem: string | undefined;
@@ -237,7 +237,7 @@ export class Elector {
         const meddled = isApiError(error, 409) || isApiError(error, 404);
         if (!meddled || attempt === RENEWAL_ATTEMPTS) throw error;
       }
-      // Another client wrote or deleted the Lease.
+      // On a conflict, read the Lease again: another client wrote or deleted it.
       const record = await this.#lease.read(term.left);
       if (record !== undefined && !this.#stillOurs(record, epoch)) {
         return this.#endTerm(`the lease is held by "${record.holder}" with epoch ${record.epoch}`);

@@ -16,7 +16,7 @@ export const defaultLeaseTiming: LeaseTiming = {
   retryPeriod: 2_000,
 };
 
-/** Upper bound for the duration in a Lease: a longer one was not written by this controller. */
+/** Cap for the duration read from a Lease. This controller never writes a longer one. */
 const LONGEST_PROMISE = 300_000;
 
 /**
@@ -79,7 +79,7 @@ export class LeaseTerm {
     return this.#ended.signal.aborted ? 0 : this.#renewedAt + this.#deadline - this.#clock.now();
   }
 
-  /** Read from the clock, not from a timer, so that it is right at once after the process was suspended. */
+  /** Whether the term still lasts. Uses the clock rather than a timer, so it is correct right after the process was suspended. */
   get leader(): boolean {
     return this.left > 0;
   }

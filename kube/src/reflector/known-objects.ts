@@ -93,7 +93,7 @@ export function arrive(
 ): KubeObject {
   raw['apiVersion'] ??= type.apiVersion;
   raw['kind'] ??= type.kind;
-  // `delete` would turn an object into a hash table, which takes five times the memory.
+  // Copy instead of using `delete`, which makes V8 turn the object into a hash table of five times the size.
   let object = withoutField(raw, MANAGED_FIELDS);
   for (const names of ignore) object = withoutField(object, names);
   return deepFreeze(object as unknown as KubeObject);

@@ -72,7 +72,7 @@ export interface ReflectorOptions {
   readonly timing?: Partial<ReflectorTiming>;
 }
 
-/** @throws Refused for a field that identifies the object */
+/** Parses the path of a field to ignore. @throws Refused for a field that identifies the object, such as its name */
 function parseIgnored(path: string): readonly string[] {
   const names = parseFieldPath(path);
   if (['metadata', 'metadata.name', 'metadata.namespace'].includes(names.join('.'))) {

@@ -22,7 +22,7 @@ export class WatchTrouble {
     this.#outage = new Outage(options.clock);
   }
 
-  /** The server's refusal that a user must resolve: missing permissions or wrong credentials. */
+  /** The current authentication or RBAC error, if any. */
   get refusal(): ApiError | undefined {
     return this.#refusal;
   }
@@ -47,7 +47,7 @@ export class WatchTrouble {
   opened(signal: AbortSignal): void {
     this.#refusal = undefined;
     if (!this.#outage.isTold) return;
-    // A watch that ends at once does not count as working.
+    // Count the watch as recovered only after it has stayed open for a while.
     this.#options.clock.sleep(STABLE, signal).then(
       () => this.works(),
       () => undefined,

@@ -14,7 +14,7 @@ export interface WatchRequest {
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
   readonly resourceVersion: string;
-  /** After this the server ends the watch. */
+  /** The watch's `timeoutSeconds`, after which the server ends it. */
   readonly seconds: number;
   /** A connection that is silent for this long may be dead, so the watch begins again. Milliseconds. */
   readonly inactivity: number;
@@ -113,7 +113,7 @@ class SilenceTimer {
   }
 }
 
-/** Longer than any object of an API server, escapes included. */
+/** Maximum length of a watch event, above that of any object that an API server stores. */
 const LONGEST_LINE = 16 * 1024 * 1024;
 
 const NEWLINE = 0x0a;

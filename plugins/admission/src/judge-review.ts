@@ -16,7 +16,7 @@ import type { Semaphore } from './semaphore.ts';
 
 export interface ReviewJudge {
   readonly controller: Pick<ControllerAccess, 'served' | 'judgeProposal'>;
-  /** Knows which objects belong to this installation; without it all do. */
+  /** Tells which objects belong to this installation. If undefined, all do. */
   readonly interests: Pick<ObjectInterests, 'isWanted'> | undefined;
   /** Bounds the concurrent renders. */
   readonly semaphore: Semaphore;

@@ -57,7 +57,7 @@ export function proposedObject({ object: proposed, namespace }: ReviewRequest): 
   } as KubeObject;
 }
 
-/** Longer warnings are truncated by the API server without a mark. */
+/** Maximum length of a warning. The API server silently truncates longer ones. */
 const LONGEST_WARNING = 240;
 const MOST_WARNINGS = 15;
 const LONGEST_MESSAGE = 4_096;

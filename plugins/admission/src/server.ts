@@ -26,7 +26,7 @@ const DURATION: MetricDefinition = {
   help: 'Time from an admission request to its answer.',
 };
 
-/** Twice the largest object of etcd (old and new), and the rest of the review. */
+/** Room for the old and the new object, each up to etcd's size limit, plus the rest of the AdmissionReview. */
 const BODY_LIMIT = 8 * 1024 * 1024;
 
 /** An API server waits ten seconds at most, so a slower request comes from something else. */

@@ -78,7 +78,7 @@ export function webhookConfiguration(
   };
 }
 
-/** Objects that no watch selects are not sent. */
+/** The webhook's selectors, so that the API server sends only objects that the watch selects. */
 function selectors(watch: WatchContent): object {
   const [namespaces, objects] = [namespaceSelector(watch), objectSelector(watch)];
   return {

@@ -39,7 +39,7 @@ export interface WebhookPlace {
   /** The ValidatingWebhookConfiguration, which exists already. */
   readonly configuration: string;
   readonly clientConfig: Readonly<Record<string, unknown>>;
-  /** Absent for a URL. */
+  /** The webhook's Service; absent if it is reached by URL. */
   readonly service?: { readonly namespace: string; readonly name: string };
   /** Host name or address that API servers expect in the certificate. */
   readonly host: string;

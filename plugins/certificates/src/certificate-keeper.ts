@@ -12,7 +12,7 @@ export interface CertificateKeeperOptions {
   /** Name of the installation. */
   readonly name: string;
   readonly folder: string;
-  /** Absent if another program fills the Secrets. */
+  /** How certificates are renewed. Absent if another program, such as cert-manager, fills the Secrets. */
   readonly rules?: RenewalRules;
   /** DNS name in certificates of the agents. */
   readonly peerName: string;

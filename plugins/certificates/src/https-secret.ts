@@ -9,7 +9,7 @@ const CERTIFICATE_LIFE = 10 * 365 * 24 * HOUR;
 const ROTATION = 6 * HOUR;
 const INTERVAL_MS = 30_000;
 
-/** HAProxy encrypts with the second of three keys. So every pod knows a key one rotation before any pod uses it. */
+/** Number of TLS ticket keys. HAProxy encrypts with the second, so all pods know a key one rotation before any uses it. */
 const KEYS = 3;
 const KEY_BYTES = 80;
 

@@ -74,7 +74,7 @@ export default definePlugin({
     context.onDispose(() => running);
     await Promise.race([keeper.ready, clock.sleep(FIRST_READ_MS, signal)]);
     if (keeper.problem === undefined || (await hasFiles(folder, clock.wall()))) return;
-    // The controller starts anyway, so that its probes and its log name the problem.
+    // Start with temporary certificates, so that the controller's probes and log can report the problem.
     await writeFiles(folder, await temporaryFiles(rules, clock.wall()));
     log.warn(
       { why: keeper.problem },

@@ -146,7 +146,7 @@ export class InstallationSecrets {
       annotations: { ...before?.metadata.annotations, ...annotations },
       ownerReferences: [...others, owner],
     };
-    // Renders watch Secrets of the type `kubernetes.io/tls`. The internal certificates must stay invisible to them.
+    // Internal certificates use the type `Opaque`, which hides them from templates that watch `kubernetes.io/tls` Secrets.
     const type = use === 'https' ? 'kubernetes.io/tls' : 'Opaque';
     const options = { signal, timeout: TIMEOUT_MS };
     try {

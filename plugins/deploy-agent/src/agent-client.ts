@@ -30,7 +30,7 @@ export class AgentUnreachable extends Error {
   override readonly name = 'AgentUnreachable';
 }
 
-/** The reply to an apply. After `broken` and `too_large` a repeat would fail as well. */
+/** The agent's response to an apply request. Retrying is pointless after `broken` and `too_large`. */
 export type ApplyReply =
   | { readonly kind: 'answer'; readonly answer: AnswerWithState }
   | { readonly kind: 'conflict'; readonly conflict: Conflict }

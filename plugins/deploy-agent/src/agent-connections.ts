@@ -76,7 +76,7 @@ export class AgentConnections {
       connect: {
         timeout: 5_000,
         ...(tls !== undefined && clientTlsOptions(tls.credentials.current, tls.agentName)),
-        // Every connection verifies the certificate of the agent.
+        // Disable TLS session resumption, so that every connection verifies the agent's certificate.
         maxCachedSessions: 0,
       },
       maxResponseSize: this.#maxResponseSize,

@@ -78,7 +78,7 @@ export class AgentPoller {
     while (!signal.aborted) {
       try {
         const next = await this.client.state(this.#nextRequest(), signal);
-        // A lower generation means that an apply overtook this response, or that the agent lost its files.
+        // A lower generation means that this poll response is older than the last apply, or that the agent lost its files.
         const isStale = next.generation < (this.state?.generation ?? 0);
         const hasChanged = next.generation > (this.state?.generation ?? Infinity);
         if (isStale) await this.ask(signal);
@@ -158,7 +158,7 @@ export class AgentPoller {
   async #readPlan(signal: AbortSignal): Promise<void> {
     const { plans } = this.#options;
     await plans.reading(async () => {
-      // The pod may have received another plan while this waited.
+      // Check again: the pod may have received another plan during the wait.
       if (this.#recall()) return;
       const { plan, ...state } = await this.client.state({ plan: true }, signal);
       const { applied } = state;

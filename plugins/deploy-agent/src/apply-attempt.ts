@@ -6,7 +6,7 @@ export class ApplyAttempt {
   readonly missing = new Set<string>();
   token: { readonly epoch: number; readonly seq: number } | undefined;
   expect: string | null = null;
-  /** Send no operations, and reload. */
+  /** If true, the request sends no runtime operations and asks for a reload. */
   full = false;
   sendAll = false;
   outbid = false;

@@ -118,7 +118,7 @@ export class ApplyClient {
     });
   }
 
-  /** Remembers the plan, so that the same message is not built again for the same state of the pod. */
+  /** Remembers that a plan exceeded the request size limit, to avoid building the same request again. */
   #tooLarge(message: string, { order }: ApplyAttempt, state: AgentState): Result {
     this.#oversize.note(order.rendered.plan.id, state, message);
     return overLimits(message, order.plan.reasons);

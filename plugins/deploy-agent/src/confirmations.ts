@@ -6,7 +6,7 @@ const PACE_MS = 1_000;
 
 export interface ConfirmationOptions {
   readonly clock: Clock;
-  /** Sends the confirmation if the pod still runs the plan. False when the agent does not answer. */
+  /** Tells the pod that its plan is validated, if it still runs that plan. Returns false if the agent does not respond. */
   readonly send: (order: Order, signal: AbortSignal) => Promise<boolean>;
 }
 
@@ -38,7 +38,7 @@ export class Confirmations {
     this.resume();
   }
 
-  /** Called when the agent answers. */
+  /** Retries a pending confirmation. Called when the agent is reachable again. */
   resume(): void {
     if (this.#isRunning || this.#pending === undefined) return;
     this.#isRunning = true;

@@ -85,7 +85,7 @@ const deployAgent = definePlugin({
     if (options.mode === 'static' && options.pods.length === 0)
       log.warn({}, 'the option "pods" names no HAProxy pods: nothing is deployed');
     if (local !== undefined) registry.set([local.endpoint]);
-    // Until the child processes have started, a deployment would fail.
+    // Wait for the local agent and HAProxy to start, since a deployment would fail before that.
     if (local !== undefined) await firstAnswer(registry, context);
   },
 });

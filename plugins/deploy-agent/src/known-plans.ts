@@ -11,7 +11,7 @@ const READERS = 4;
 /** The plans of all pods. Pods with the same plan share one object. */
 export class KnownPlans {
   readonly #sent = new Map<string, RenderPlan>();
-  /** Plans of other controllers, by their id and chunks. */
+  /** Plans that other controllers deployed, read back from agents. Keyed by plan id and chunk digests. */
   readonly #read = new Map<string, WeakRef<RenderPlan>>();
   readonly #waiting: (() => void)[] = [];
   #readers = 0;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { rowsOf, type RenderPlan } from '@haptic/core/contract';
 
-/** An element of a list, or a pair of name and element. */
+/** A list element of a plan, or a `[name, value]` entry of one of its records. */
 export type Row = object;
 
 /** A list in a plan that grows with the number of routes. */
@@ -17,7 +17,7 @@ const LARGE = ['backends', 'certificates', 'caFiles'] as const;
 const BY_NAME = ['profiles', ...LARGE] as const;
 const keyOfEntry = (row: Row): string => (row as readonly [string, unknown])[0];
 
-/** The parts of a plan. Each can be split at any row. */
+/** Splits a plan into its lists, each of which is stored in chunks. */
 export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
   const { schema, id, releaseId, textId, binds, sections, profiles, maps, crtLists, files } = plan;
   // Omit Kubernetes resources, statuses and Events: a stored plan is only used to compute the next deployment.

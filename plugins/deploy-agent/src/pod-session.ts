@@ -46,7 +46,7 @@ export class PodSession {
     this.#confirmations = new Confirmations({ clock, send: (order, signal) => this.#confirm(order, signal) });
   }
 
-  /** Unique, unlike the name, which another pod may take over. */
+  /** Identifies the pod. Unlike its name, the id is never reused by another pod. */
   get id(): string {
     return this.#options.endpoint.id;
   }
@@ -149,7 +149,7 @@ export class PodSession {
     }
   }
 
-  /** One read at a time, so that readers leave the other connections to applies. */
+  /** Queries the pod's HAProxy. Queries are serialised, so that they leave connections free for applies. */
   async read(query: WorkerQuery, signal: AbortSignal): Promise<PodReading> {
     if (this.state === undefined) return { pod: this.name, problem: 'its agent does not answer' };
     const reading = this.#lastRead.then(() => this.#poller.client.read(query, signal));

@@ -28,7 +28,7 @@ export default definePlugin({
   name: 'gateway',
   apiVersion: 1,
   options: z.strictObject({
-    /** Serve Gateways of the class `haptic` where there is no such GatewayClass: for folders, which often have none. */
+    /** Serve Gateways of the class `haptic` even without such a GatewayClass, as is common with local manifest folders. */
     serveWithoutClasses: z.boolean().default(false),
   }),
   after: ['routing'],

@@ -26,7 +26,7 @@ export default definePlugin({
   options: z.strictObject({
     /** `spec.controller` of the IngressClasses whose Ingresses are served. */
     controllerName: z.string().min(1).default('haproxy-haptic.org/ingress-controller'),
-    /** Serve Ingresses without a class where there is no IngressClass at all: for folders, which often have none. */
+    /** Serve Ingresses without a class if no IngressClass exists at all, as is common with local manifest folders. */
     serveWithoutClasses: z.boolean().default(false),
     /** Classes to serve in parallel with their own controller, without writing status or validating. `''` means no class. */
     shadowClasses: z.array(z.string()).default([]),

@@ -59,7 +59,7 @@ export class IngressClasses {
     for (const name of withDefault(adoptClasses)) this.#takeovers.set(name, 'adopt');
   }
 
-  /** A cache key: two sets of IngressClasses with the same key select the same Ingresses. */
+  /** A cache key: IngressClass sets with the same key select the same Ingresses. */
   get key(): string {
     const classes = [...this.#controllers].map((entry) => JSON.stringify(entry));
     return JSON.stringify([classes.toSorted(), this.#defaults.toSorted(), [...this.#takeovers]]);

@@ -20,7 +20,7 @@ export interface Certificate {
 }
 
 export interface CertificateRow extends Certificate {
-  /** `*` stands for all other names. */
+  /** The server name; `*` for the default certificate. */
   readonly sni: string;
   /** The crt-list. */
   readonly list: string;

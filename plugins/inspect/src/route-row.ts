@@ -2,7 +2,7 @@ export interface TargetRow {
   /** `default/shop:80`, `503` or `301 redirect`. */
   readonly to: string;
   readonly percent: number;
-  /** Its name in HAProxy. */
+  /** The backend's name in HAProxy. */
   readonly backend?: string;
   /** The number of endpoints that take new requests. Absent if the target needs none. */
   readonly ready?: number;

@@ -19,7 +19,7 @@ import { page } from './page/page.ts';
 import { Served, type ServedOptions } from './served.ts';
 import type { Subject } from './subject.ts';
 
-/** Answers one request to a running controller: a question as JSON, or a page. */
+/** Handles one inspection request to a running controller: a JSON query or a web page. */
 export async function serve(request: Request, context: PluginContext, history: History): Promise<Response> {
   const url = new URL(request.url);
   const subject = subjectOf(context, history, request.signal);

@@ -64,7 +64,7 @@ export class Candidacy {
   }
 }
 
-/** The work of a term is cancelled by its signal or fenced by its epoch, so the hand-over needs to wait for nothing. */
+/** A leader's work is cancelled by the term's signal or fenced by its epoch, so releasing the Lease need not wait for it. */
 async function lead(term: LeaseTerm, changed: () => void): Promise<void> {
   changed();
   if (!term.signal.aborted) await once(term.signal, 'abort');

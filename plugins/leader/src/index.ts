@@ -41,7 +41,7 @@ export default definePlugin({
       return merged;
     });
     hooks.configAccepted.tap(name, ({ owned }) => leadership.retime(owned[KEY] as ElectionSettings));
-    // A leader is needed to report a configuration that does not even merge.
+    // Start the election even for a broken configuration, because only a leader can report it in the status.
     hooks.configRejected.tap(name, () => leadership.begin(DEFAULT_SETTINGS));
   },
 });

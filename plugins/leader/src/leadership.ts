@@ -6,7 +6,7 @@ import { DEFAULT_SETTINGS, type ElectionSettings } from './election-settings.ts'
 export interface LeadershipOptions extends Omit<CandidacyOptions, 'leaseName' | 'settings' | 'changed'> {
   /** False for a single controller, which needs no election. */
   readonly enabled: boolean;
-  /** Called when the election begins: before, the name of the configuration may be unknown. */
+  /** Returns the Lease's name. Evaluated when the election begins, since the config's name may be unknown before. */
   readonly leaseName: () => string;
   readonly signal: AbortSignal;
   /** Called when the election begins, with a promise that resolves after the signal aborted. */

@@ -53,7 +53,7 @@ export function measureLeadership(
   meter.count(LEADER_TRANSITIONS, {}, 0);
   let leads = false;
   leadership.tap(name, ({ leader }) => {
-    // The hook is also called for a new epoch in the same term.
+    // Count only real transitions: the hook also fires when the epoch rises within a term.
     if (leader !== leads) meter.count(LEADER_TRANSITIONS);
     leads = leader;
   });

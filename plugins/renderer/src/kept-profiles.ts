@@ -54,7 +54,7 @@ function parseRetention(text: string): ProfileRetention {
   };
 }
 
-/** Whether the profile's name matches its text, from which it is derived. */
+/** Checks a stored profile's integrity: its name must match the digest of its text. */
 function isWhole({ name, base, text }: Pick<RetainedProfile, 'name' | 'base' | 'text'>): boolean {
   const head = `defaults ${name} from ${base}\n`;
   return text.startsWith(head) && name === `be-${sha256(`${base}\n${text.slice(head.length)}`).slice(0, 16)}`;

@@ -6,7 +6,7 @@ export interface BackendRef {
   readonly service: string;
   /** The Service's port number. */
   readonly port: number;
-  /** `backend.profile` in the snippets `profile-*` of libraries; empty by default. */
+  /** A name that templates see as `backend.profile` in the `profile-*` snippets; empty by default. */
   readonly profile?: string;
   /** Further keywords of all server lines, such as `proto h2`. */
   readonly serverKeywords?: readonly string[];

@@ -13,7 +13,7 @@ const securityMark = '!';
 /** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
 interface HostLine {
   readonly tables: readonly Table[];
-  /** The items of `tables` that are filtered subsets of another table. */
+  /** The items of `tables` that are copies of a wildcard table, filtered by namespace. */
   readonly partial: readonly Table[];
   readonly context: string;
   readonly entry: MapEntry;
@@ -71,7 +71,8 @@ export class HostTables {
     const border = covering.indexOf(owner);
     for (let index = 1; index < covering.length; index += 1) {
       const wider = covering[index]!;
-      // A host pattern wider than the listener's belongs to another listener, so look only at this listener's routes that declare it.
+      // Wildcards wider than the listener's hostname belong to another listener, so use only this listener's routes
+      // that declare them.
       const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
       const [table] = this.#wide.get(key);
       const visible = table && this.#cache.visible(table, new Set(mine?.namespaces));

@@ -29,7 +29,7 @@ export interface PreparedRoute {
   readonly id: string;
   /** Name of the route's routing table: `<port key>/<host key>`, followed by `^<host key>` if it has a `declaredHost`. */
   readonly table: string;
-  /** Its own table, then the tables of all wider host patterns, from most to least specific. */
+  /** The names of the route's routing table and of those for all wider host patterns, most specific first. */
   readonly covering: readonly string[];
   /** The key in `paths.map` without the table; for a regex path, the pattern. */
   readonly pathKey: string;

@@ -75,7 +75,7 @@ export interface Route {
   readonly origin: RouteOrigin;
   readonly listener: Listener;
   readonly host: HostPattern;
-  /** The wider host that the route names, if its listener narrows it to `host`. Routes that name narrower hosts come first. */
+  /** The route's own wildcard, if its listener's hostname narrowed it to `host`. Narrower declared hosts take precedence. */
   readonly declaredHost?: HostPattern;
   readonly path: PathPattern;
   readonly conditions: readonly Condition[];

@@ -3,7 +3,7 @@ import type { HostPattern } from './host.ts';
 import type { Destination, PathPattern, Route, Target } from './route.ts';
 import type { RouteSource } from './service.ts';
 
-/** A route as text, for people. */
+/** A human-readable description of a route. */
 export interface ServedRoute {
   /** `*` for every host. */
   readonly host: string;

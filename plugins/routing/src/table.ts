@@ -25,9 +25,9 @@ export interface Table {
   readonly lists: readonly MapEntry[];
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
-  /** Entries of `ids.map` for keys of `paths.map` whose values hold no route id. */
+  /** Entries of `ids.map`, which names routes in logs, for routes that are identified by their `paths.map` key. */
   readonly keyIds: readonly MapEntry[];
-  /** Entries of `ids.map` for route ids in values. Several tables may have the same ones. */
+  /** Entries of `ids.map` for routes whose map value carries a route id. Several tables may have the same ones. */
   readonly routeIds: readonly MapEntry[];
   readonly shadowed: readonly Shadowed[];
 }
@@ -114,7 +114,7 @@ function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists'
   const keyIds: MapEntry[] = [];
   const routeIds: (readonly MapEntry[])[] = [];
   const keys = new Set(keyed.paths.keys());
-  // Requests that match no path rule must still be compared with the regular expressions.
+  // Add a catch-all path key, so that requests that match no path are still tested against the regex routes.
   if (regexes !== undefined) keys.add('/');
   for (const pathKey of keys) {
     const key = `${table}${pathKey}`;

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { readDocuments, type Refused, type YamlDocument } from '@haptic/core/contract';
 
-/** Longest work without a pause, so that a huge file does not block the process. Milliseconds. */
+/** How long parsing runs before it yields to the event loop, so that a huge file cannot block it. Milliseconds. */
 const SLICE_MS = 10;
 
 export async function readFileDocuments(

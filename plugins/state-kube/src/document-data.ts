@@ -10,7 +10,7 @@ const LARGEST_SUM = 1024 * 1024;
 /** Upper bound for a decompressed document, which limits memory if the Secret was manipulated. */
 const LARGEST_UNPACKED = 16 * 1024 * 1024;
 
-/** Compressed data begins with these bytes, and no text does. */
+/** The gzip magic number, which distinguishes compressed documents from plain text. */
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Documents by name, in Base64 as in the `data` of a Secret; null removes one. */

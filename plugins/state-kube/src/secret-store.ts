@@ -17,7 +17,7 @@ const secrets: Resource = { apiVersion: 'v1', resource: 'secrets', kind: 'Secret
 /** Document names are constants of this project, and valid keys of a Secret. */
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;
 
-/** Shorter than the time that the process has to stop. Milliseconds. */
+/** Request timeout, shorter than the process's shutdown deadline. Milliseconds. */
 const TIMEOUT_MS = 5_000;
 /** Attempts when other processes write at the same time, which happens only briefly when the leader changes. */
 const MAX_ATTEMPTS = 5;
@@ -179,7 +179,7 @@ export class SecretStore implements StateStore {
     return { ...former, data: secretData(former) };
   }
 
-  /** Marks the Secret with the current leader term, and moves the documents of a former release into it. */
+  /** Marks the Secret with the current leader term, and migrates the documents of the legacy ConfigMap into it. */
   async #markTerm(found: KubeObject | undefined): Promise<KubeObject | undefined | 'changed'> {
     const { mark, signal } = this.#term ?? {};
     if (mark === undefined || signal!.aborted) return found;

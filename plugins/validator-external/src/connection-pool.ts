@@ -37,7 +37,7 @@ export class ConnectionPool {
     this.#slots = pLimit(options.maxConnections);
   }
 
-  /** Number of answers without a request. */
+  /** The number of unsolicited responses received. */
   get unasked(): number {
     return this.#unasked;
   }

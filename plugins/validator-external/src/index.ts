@@ -13,7 +13,7 @@ import { socketProblem } from './socket-problem.ts';
 export { socketProblem } from './socket-problem.ts';
 export { validatorsOf, validatorsSchema, type Validator } from './validators.ts';
 
-/** A request may wait for another one with the longest timeout before its own time starts. */
+/** Twice the longest timeout, because a request may first wait in the queue for another one. */
 const DEADLINE_MS = 2 * LONGEST_TIMEOUT_MS + 5_000;
 
 /** The `external` judge. Asks all validators of the configuration by protocol version 1. */

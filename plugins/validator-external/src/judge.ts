@@ -35,7 +35,7 @@ type Asked = { readonly file: FileEntry } & (
 export class ExternalJudge {
   readonly #parts: JudgeParts;
   readonly #inFlight = pLimit(MOST_IN_FLIGHT);
-  /** Validators with metric series. */
+  /** The validators that currently have metric series. */
   readonly #measured = new Set<string>();
   /** Clients by all settings that affect the connection. */
   readonly #clients = new Map<string, Client>();

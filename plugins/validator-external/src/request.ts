@@ -4,7 +4,7 @@ import { Unanswered } from './unanswered.ts';
 
 export const PROTOCOL_VERSION = 1;
 
-/** A frame in pieces. The requests to a validator share the bytes of data files. */
+/** A protocol frame as a list of buffers, so that requests can share the bytes of supporting files. */
 export type Frame = readonly Buffer[];
 
 /** The requests to one validator about one file set. */

@@ -46,7 +46,7 @@ function parseJson(body: Buffer): unknown {
   }
 }
 
-/** Limits the reported mistakes of an answer. */
+/** Maximum number of schema errors reported for an invalid response. */
 const NAMED_ISSUES = 3;
 
 function parse<S extends z.ZodType>(schema: S, json: unknown): z.output<S> {

@@ -7,7 +7,7 @@ export interface Message {
 
 const HEAD = /^\[(?<level>[A-Z]+)\s*\]\s*\(\d+\) : (?:config : )?(?<text>.*)$/;
 
-/** Summaries, which repeat other messages. */
+/** Matches HAProxy's summary lines, which only repeat other messages. */
 const SUMMARY = /^(?:Error\(s\) found in configuration file|Fatal errors found in configuration)/;
 
 /** The heading of HAProxy's list of argument errors. Each error follows on its own line, with its position. */

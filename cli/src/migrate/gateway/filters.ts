@@ -38,7 +38,7 @@ export function rewrite(rule: RuleDraft, [only, ...more]: readonly Rewrite[]): v
   rule.filters['urlRewrite'] = { ...rule.filters['urlRewrite'], path };
 }
 
-/** A filter names each header once, so the edits of one name are combined. */
+/** Translates header edits into a filter. It may name each header only once, so edits of one header are combined. */
 export function headers(rule: RuleDraft, side: 'request' | 'response', edits: readonly HeaderEdit[]): void {
   const byName = new Map<string, { kind: HeaderEdit['kind']; name: string; value: string }>();
   for (const edit of edits) {

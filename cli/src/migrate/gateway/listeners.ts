@@ -22,7 +22,7 @@ export class Listeners {
     this.#gateway = gateway;
   }
 
-  /** The first certificate of a host wins. */
+  /** Adds a TLS listener for a host. If several certificates are given for it, the first wins. */
   add(host: string, secret: Named | undefined): void {
     const name = host.startsWith('*') ? `any${host.slice(1)}` : `tls.${host}`;
     if (!this.#secure.has(host)) this.#secure.set(host, { name, secret, index: this.#secure.size + 1 });

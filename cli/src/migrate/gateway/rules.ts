@@ -26,7 +26,7 @@ export function ruleOf(route: Route, rule: RuleDraft): object {
   return { matches, ...filtersOf({ ...policyFilter(rule), ...rule.filters }), backendRefs, ...rule.fields };
 }
 
-/** The rule that redirects the plain requests of a route. */
+/** The HTTPRoute rule that redirects a route's plain HTTP requests to HTTPS. */
 export function httpsRuleOf(route: Route, draft: Draft): object {
   const { status = 308, port, dropSlash } = route.features?.httpsRedirect ?? {};
   if (port === 'request') draft.differs('httpsRedirect', 'the port of the request is dropped');

@@ -6,7 +6,7 @@ export interface Fault {
   readonly message: string;
 }
 
-/** Errors that never result from another error, so each of them is reported. */
+/** YAML error codes that are never a follow-up of an earlier error, so every occurrence is reported. */
 const INDEPENDENT: readonly string[] = ['DUPLICATE_KEY', 'TAG_RESOLVE_FAILED'];
 
 /** What the parser's messages mean for people who do not know the grammar. */

@@ -70,7 +70,7 @@ async function applyConfig<H>(
   throwAll(errors);
 }
 
-/** Undefined for a disabled plugin that is not shipped. Such a plugin is not imported. */
+/** Resolves an entry to a plugin. Undefined for a disabled third-party plugin, which is not even imported. */
 async function slotOf<H>(entry: ConfigEntry, preset: Preset<H>, file: string): Promise<Slot<H> | undefined> {
   const { use, options, enabled, locate } = entry;
   const rest = { options: options ?? {}, enabled, locate };

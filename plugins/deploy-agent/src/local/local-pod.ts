@@ -35,7 +35,7 @@ export async function startLocalPod(
     endpoint: { id: 'local', name: 'local', socketPath: folder.apiSocket, tokenFile: folder.tokenFile },
     paths: { base: join(folder.baseDir, 'current'), workerSocket: folder.workerSocket },
     stop: async () => {
-      // The agent first, so that it does not reload a stopping HAProxy.
+      // Stop the agent first, so that it does not reload a stopping HAProxy.
       await agent.stop(2_000);
       await haproxy.stop(options.drain + 4_000);
       await guard.stop(500);

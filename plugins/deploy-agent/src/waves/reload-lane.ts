@@ -8,7 +8,7 @@ export class ReloadLane {
   readonly #taken = new Set<string>();
   /** Reserved slots by pod, with their expiry. */
   readonly #reserved = new Map<string, number>();
-  /** Roll backs that wait for a slot. They come before reserved slots. */
+  /** Rollbacks that wait for a reload slot. They have priority over reservations. */
   readonly #waiting: { readonly pod: string; readonly enter: () => void }[] = [];
 
   /** @param width Number of slots. */

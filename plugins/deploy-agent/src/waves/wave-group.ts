@@ -45,7 +45,7 @@ interface Halt {
   readonly isUnhealthy: boolean;
 }
 
-/** Stages that reject the plan itself. Other stages fail because of the pod: a full disk, an address in use. */
+/** Failure stages that mean the plan itself is bad. The others are specific to a pod, e.g. a full disk or a port in use. */
 const VERDICT_STAGES: ReadonlySet<string> = new Set(['reload', 'verify']);
 
 /** The canary state for the pods of one HAProxy version: which pod gets a risky change first, and the result. */

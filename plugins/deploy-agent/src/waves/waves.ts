@@ -133,7 +133,7 @@ export class Waves {
     let isReleased = false;
     for (const [pod, { order, reason }] of this.#queued) {
       if (!ids.has(pod)) {
-        // The pod is planned again when it answers.
+        // Drop an unreachable pod from the queue; it is planned again when it responds.
         this.#queued.delete(pod);
         continue;
       }

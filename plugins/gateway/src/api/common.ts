@@ -4,11 +4,11 @@ import { z } from 'zod';
 
 export const GROUP = 'gateway.networking.k8s.io';
 
-// The schemas of this folder apply the defaults of the API server, which objects in folders lack.
+// The schemas in this folder apply the API server's defaults, which objects read from local files lack.
 
 export const port = z.int().min(1).max(65_535);
 
-/** A label that is too long for DNS. The API server accepts it, so it must not make the whole object unreadable. */
+/** Matches a hostname label that is too long for DNS. The API server accepts it, so it must not invalidate the whole object. */
 const LONG_LABEL = /[a-z0-9-]{64}/;
 
 function withLongLabel(text: string): HostPattern | undefined {

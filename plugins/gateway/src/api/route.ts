@@ -136,7 +136,7 @@ export type ParentRef = z.output<typeof parentRef>;
 
 const parents = z.object({ parentRefs: list(parentRef) });
 
-/** One schema reads all kinds of routes; each has a part of the fields. */
+/** One schema for all route kinds, each of which uses a subset of the fields. */
 export const routeSpec = parents.extend({ hostnames: list(hostname), rules: list(rule) });
 export type RouteSpec = z.output<typeof routeSpec>;
 

@@ -33,7 +33,7 @@ export function terminatesTls({ protocol, tls }: ListenerSpec): boolean {
   return protocol === 'HTTPS' || (protocol === 'TLS' && tls.mode === 'Terminate');
 }
 
-/** A listener that waits for its certificate is accepted and owns its hosts, but serves no route. */
+/** Whether a listener can serve routes. One that lacks its certificate cannot, though it is accepted and reserves its hosts. */
 export function isUsable(listener: GatewayListener): boolean {
   return listener.refusal === undefined && (!terminatesTls(listener) || listener.certificates.length > 0);
 }

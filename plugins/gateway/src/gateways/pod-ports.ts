@@ -86,7 +86,7 @@ function namespaceLimit(gateways: readonly Gateway[], cluster: Cluster): (gatewa
   return (gateway) => add(gateway, 1) <= cluster.settings.gateway.services.portsPerNamespace;
 }
 
-/** The ports for HTTP, which are bound before a Gateway needs them. */
+/** The pool of pod ports for HTTP listeners, which HAProxy binds before any Gateway needs them. */
 export function httpPool(settings: Settings): readonly Socket[] {
   const { enabled, firstPort, httpPorts } = settings.gateway.services;
   return Array.from({ length: enabled ? httpPorts : 0 }, (_, index) => socketAt(firstPort + index, settings));

@@ -10,7 +10,7 @@ export interface Socket {
   /** An empty address is every IPv4 address. */
   readonly addresses: readonly string[];
   readonly port: number;
-  /** A listener of `settings.listeners`, whose tables also have the routes of Ingresses. */
+  /** True if the socket is one of `settings.listeners`, and so is shared with Ingresses. */
   readonly isShared?: boolean;
 }
 

@@ -53,7 +53,7 @@ export function httpRule(
       ? [{ to: redirectTo(redirect, place), weight: 1 }]
       : shares.map(({ target, redirect: own }) => (own ? { ...target, to: redirectTo(own, place) } : target));
     const features = place.hasTlsTwin ? { ...effect.features, ...PLAIN_ONLY } : effect.features;
-    // Features such as CORS apply only to routes with a target.
+    // Add a placeholder target, because features such as CORS apply only to routes that have one.
     if (targets.length === 0) targets.push({ to: INVALID, weight: 1 });
     return { targets, ...(features && { features }) };
   };

@@ -30,7 +30,7 @@ function grpcPath({ type, service, method }: Extract<Match['method'], object>): 
     : { kind: 'exact', value: `/${service}/${method}` };
 }
 
-/** Of several matches with one name, only the first counts. */
+/** Converts header or query matches to conditions. Of several with the same name, only the first counts. */
 function conditionsOf(kind: 'header' | 'query', matches: Match['headers']): readonly Condition[] {
   return matches
     .filter((match) => matches.find(({ name }) => name === match.name) === match)

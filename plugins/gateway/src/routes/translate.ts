@@ -25,7 +25,7 @@ export interface Attachment {
 
 export interface TranslatedRoute {
   readonly object: KubeObject;
-  /** Only for parents of this controller. */
+  /** The result for each parentRef that points to one of this controller's Gateways. */
   readonly attachments: readonly Attachment[];
   /** The listeners whose `attachedRoutes` include this route. */
   readonly listeners: readonly GatewayListener[];

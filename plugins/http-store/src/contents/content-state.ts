@@ -3,7 +3,7 @@ import { sha256 } from '@haptic/core/tools';
 /** Number of refused texts that are remembered for one URL, since a server may alternate between several. */
 const MOST_REFUSED = 32;
 
-/** The texts of one URL: the newest fetched one, the accepted one, and digests of refused ones. */
+/** The bodies of one URL: the newest fetched one, the accepted one, and digests of refused ones. */
 export class ContentState {
   #accepted: string | undefined;
   #newest: string | undefined;
@@ -17,7 +17,7 @@ export class ContentState {
     return this.#accepted;
   }
 
-  /** The newest text, if it is neither accepted nor refused. */
+  /** The newest body, if it has been neither accepted nor refused yet. */
   get pending(): string | undefined {
     const newest = this.#newest;
     if (newest === undefined || newest === this.#accepted) return undefined;

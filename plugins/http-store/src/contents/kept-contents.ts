@@ -27,7 +27,7 @@ function documentOf(contents: Contents, unasked: ReadonlyMap<string, string>): s
   return JSON.stringify({ version: 1, texts });
 }
 
-/** Stores accepted texts, so that a restart does not lose them while their server is down. */
+/** Persists validated URL bodies, so that they survive a restart while their server is down. */
 export class KeptContents {
   readonly #store: StateStore | undefined;
   readonly #log: Log;

@@ -100,7 +100,7 @@ export class Refresher {
       const changed = fetched.kind === 'content' && this.state.fetched(fetched.text);
       this.#measure(changed ? 'changed' : 'unchanged', start);
       this.#succeeded();
-      // The first text is always reported, even if it is unchanged: the URL may have been unused, and its text never validated.
+      // Always report the first fetch, even if unchanged: the URL may have been unused, and its body never validated.
       const isNews = changed || !this.#hasFetched;
       this.#hasFetched = true;
       if (isNews && this.state.pending !== undefined) this.#onPending();

@@ -16,7 +16,7 @@ export interface SnippetTranslation {
   readonly rules: readonly Rule[];
   /** HAPTIC annotations (without the prefix) for the directives that do not translate to rules. */
   readonly spelling: Readonly<Record<string, string>>;
-  /** One for each directive, nested ones included. */
+  /** The translation result of each directive, including nested ones. */
   readonly lines: readonly SnippetLine[];
 }
 
@@ -96,7 +96,7 @@ class Walk {
     const headers = scope.phases.headers.toSorted((a, b) => a.when.length - b.when.length);
     if (scope.place === 'server' && scope.within.length === 0)
       return [...headers, ...flow, ...nested, ...access];
-    // A rewrite may skip the rules after it, and must never skip an access check.
+    // Find the first rewrite: it may skip later rules, so no access check may come after it.
     const first = flow.findIndex(({ action }) => action.kind === 'rewrite');
     return [...headers, ...nested, ...flow.toSpliced(first === -1 ? flow.length : first, 0, ...access)];
   }

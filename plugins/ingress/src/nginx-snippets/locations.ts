@@ -15,7 +15,7 @@ export function locationTest(location: Directive): Test {
   const { modifier, path } = split(location);
   if (path.startsWith('@'))
     throw new Untranslatable('needs the annotations custom-http-errors and default-backend', false);
-  // nginx compares the decoded path, HAPTIC the encoded one.
+  // Refuse paths that need percent-encoding: nginx matches the decoded path, HAPTIC the encoded one.
   if (/[^!-~]|%/.test(path)) throw new Untranslatable('needs a path without characters that clients escape');
   if (modifier.startsWith('~')) return { text: PATH, regex: (modifier === '~*' ? '(?i)' : '') + path };
   return modifier === '='

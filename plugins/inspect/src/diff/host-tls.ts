@@ -4,7 +4,7 @@ import type { Served } from '../served.ts';
 /** Tells for a route how the check of client certificates or the passthrough of its host changes. */
 export function hostTlsChanges(before: Served, after: Served): (route: Route) => readonly string[] {
   const [old, next] = [entriesOf(before), entriesOf(after)];
-  // Gateways have TLS settings of their own.
+  // Exclude the ports of Gateways, which have their own TLS settings.
   const ofSources = new Set(after.ports.map(({ portKey }) => portKey));
   return ({ host, listener }) => {
     const key = coveringTables('', host)[0]!.slice(1);

@@ -3,12 +3,12 @@ export const SEVERITIES = ['error', 'warning', 'note'] as const;
 
 export interface Diagnosis {
   readonly severity: (typeof SEVERITIES)[number];
-  /** One word, as in Events. */
+  /** A CamelCase reason, as in Kubernetes Events. */
   readonly reason: string;
   /** An object, a pod, a file or a part of the controller. */
   readonly subject: string;
   readonly message: string;
-  /** The next step for the reader. */
+  /** The suggested fix. */
   readonly next: string;
 }
 

@@ -3,7 +3,7 @@ import { wildcardOf } from '../certs.ts';
 import { listenersOf, settingsAt } from './listener.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
-/** The redirect of a route, or else that of the settings. */
+/** The HTTPS redirect that applies to a request: the route's own, or else the one from the settings. */
 export function httpsRedirect(trace: Trace, portKey: string, own?: HttpsRedirect): Ending | undefined {
   const { host } = trace;
   if (trace.isSecure || forwardedPath(trace.path).startsWith('/.well-known/acme-challenge/'))
@@ -26,7 +26,7 @@ export function redirects(trace: Trace, portKey: string): boolean {
   );
 }
 
-/** Whether a plain listener redirects to https: if a TLS listener has the same port key, or if no plain listener has such a partner. */
+/** Whether an HTTP listener redirects to HTTPS. It does if it shares its `portKey` with a TLS listener, or if none does. */
 function isPaired({ served }: Trace, portKey: string): boolean {
   const [plain = [], secure = []] = [false, true].map((tls) =>
     listenersOf(served, tls).map((listener) => listener.portKey),

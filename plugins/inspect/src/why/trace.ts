@@ -9,7 +9,7 @@ export interface Step {
   readonly text: string;
   /** The Kubernetes object responsible for this step, with its line if it was read from a file. */
   readonly object?: string | undefined;
-  /** The rendered line, as `haptic explain` takes it. */
+  /** The location of the rendered line, in the form that `haptic explain` accepts. */
   readonly place?: string | undefined;
 }
 

@@ -9,7 +9,7 @@ import { endingOf } from './targets.ts';
 import { hostTls, misdirected } from './tls.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
-/** The ACL `ambiguous` of the base library. */
+/** Mirrors the base library's ACL `ambiguous`: paths that servers may interpret differently. */
 const AMBIGUOUS = /[;\\]|%(?:00|2[DEF]|3\d|4[1-9A-F]|5[\dACF]|6[1-9A-F]|7[\dAE])|%(?![\dA-F]{2})/;
 
 /** Simulates the shipped frontend rules on the rendered maps. Tests compare the result with a real HAProxy. */

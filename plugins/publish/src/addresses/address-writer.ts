@@ -15,7 +15,7 @@ import { writeStatus } from '../writing/write-status.ts';
 export interface ServedKind extends Served {
   readonly apiVersion: string;
   readonly resources: string;
-  /** Fields that were removed when the objects were read. */
+  /** The fields that the watches strip from these objects. */
   readonly ignored: readonly (readonly string[])[];
 }
 

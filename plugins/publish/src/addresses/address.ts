@@ -58,7 +58,7 @@ export function addressText(address: Address): string {
 /** The persisted record of the addresses that this controller may have written, and of the objects that may have them. */
 export const publishedAddresses = z.strictObject({
   version: z.literal(1),
-  /** In the order of their last use. */
+  /** The addresses, ordered by their last use. */
   addresses: z.array(z.string()),
   /** Names by `apiVersion resources` and namespace. */
   objects: z.record(z.string(), z.record(z.string(), z.array(z.string()))),

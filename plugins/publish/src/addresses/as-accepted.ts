@@ -7,7 +7,7 @@ import {
   type ReachableKind,
 } from '@haptic/core/contract';
 
-/** Fields that do not belong to the content of an object. A generation also rises with ignored fields. */
+/** Fields to ignore when comparing objects. `generation` is one, since it also rises when ignored fields change. */
 const SAYS_NOTHING = [
   ['metadata', 'generation'],
   ['metadata', 'managedFields'],

@@ -11,7 +11,7 @@ import { shorten } from '../shorten.ts';
 export interface ConfigVerdict {
   readonly version: ConfigVersion;
   readonly reason: 'ValidationSucceeded' | RejectionReason;
-  /** All errors; empty for an accepted version. */
+  /** All validation errors; empty if the configuration was accepted. */
   readonly errors: readonly string[];
 }
 

@@ -27,7 +27,7 @@ export interface PluginStatus {
 /** An object that a plugin needs in the cluster. */
 export interface PluginResource {
   readonly object: JsonObject;
-  /** The object as a watch has it. When another client changes or deletes it, it is applied again. */
+  /** The object as last seen by a watch. If another client changes or deletes it, it is applied again. */
   readonly live: KubeObject | undefined;
 }
 

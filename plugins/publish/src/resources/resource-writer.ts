@@ -33,7 +33,7 @@ export interface ResourceWriterOptions {
 export class ResourceWriter {
   readonly #options: ResourceWriterOptions;
   readonly #attempts: Attempts;
-  /** The declaration with which each object was last applied successfully. */
+  /** By object, the manifest that was last applied successfully. */
   readonly #right = new Map<string, string>();
   readonly #gone = new Gone();
   /** Problems of this pass, and those of the last complete pass that could not be checked again. */

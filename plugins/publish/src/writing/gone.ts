@@ -7,7 +7,7 @@ import type { Pass } from './writer.ts';
 export class Gone {
   readonly #keys = new Set<string>();
 
-  /** Returns the undeclared objects to check in this pass. */
+  /** Selects which of the objects that templates no longer declare must be checked in this pass. */
   due<T>(lost: ReadonlyMap<string, T>, { thorough, mayBeLate }: Pass): readonly (readonly [string, T])[] {
     for (const key of this.#keys) if (thorough || !mayBeLate || !lost.has(key)) this.#keys.delete(key);
     return [...lost].filter(([key]) => !this.#keys.has(key));

@@ -49,7 +49,7 @@ export class Inventory<S extends z.ZodType> {
     const { store, document } = this.#options;
     const text = JSON.stringify(value);
     if (text !== this.#text) {
-      // Unknown until the answer arrives, since a failed request may have been carried out.
+      // Invalidate the cached document first: even a write that fails may have been applied.
       this.#text = undefined;
       await store?.write(document, text, signal);
       signal.throwIfAborted();

@@ -19,6 +19,6 @@ export class Later extends Retry {
 export function isUnanswered(error: unknown): boolean {
   if (error instanceof Later) return error.unanswered;
   const answer = apiErrorOf(error);
-  // With a timeout of the server or of a proxy the outcome is unknown, too.
+  // After a timeout response from the API server or a proxy, the outcome is unknown too.
   return answer === undefined ? error instanceof Retry : answer.code >= 500;
 }

@@ -15,7 +15,7 @@ export interface Pass {
   readonly thorough: boolean;
   /** True while delayed requests, of this or a previous leader, may still take effect. Deleted objects must stay tracked. */
   readonly mayBeLate: boolean;
-  /** Requests another pass at this time, although nothing changed. */
+  /** Schedules another write pass for this time, even if nothing changes. */
   readonly lookAgainAt: (time: number) => void;
 }
 

@@ -50,7 +50,7 @@ function locator(main: MainText, parts: readonly FilePart[], declared: DeclaredF
   };
 }
 
-/** State of earlier renders that influences the plan. */
+/** State carried over from earlier renders that influences the plan. */
 export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current' | 'dispatched'> {
   /** Number of spare backends for each `defaults` profile, for HAProxy versions that cannot add backends at run time. */
   readonly spareBackends?: number;

@@ -156,7 +156,7 @@ export function judgeDirective(line: string, consistent: boolean): DirectiveVerd
       reason: `"${first}" is written from the keys of the backend tag, not in its body`,
     };
   }
-  // A section keyword would end the backend.
+  // A section keyword such as `frontend` would end the backend section.
   if (sectionKeywords.has(first)) return { kind: 'refused', reason: `"${first}" begins another section` };
   const harm = harmWhenInherited(line, consistent);
   if (harm !== undefined) return own(line, harm);

@@ -26,7 +26,7 @@ export interface SharedProfile extends TextFacts {
 export interface BuiltBackend extends BuiltSection {
   readonly piece: BackendPiece;
   readonly record: Backend;
-  /** Undefined for a static backend, which keeps its directives in its own section. */
+  /** The shared `defaults` section. Undefined for a backend that keeps its directives in its own section. */
   readonly profile: SharedProfile | undefined;
   /** Restrictions on runtime changes that the backend inherits from its `defaults` section. */
   readonly base: BaseHarm;

@@ -25,7 +25,7 @@ function crtLineFault({ options, sni, certificate }: CrtLineDeclaration): string
   return length > LONGEST_LINE ? `it is longer than ${LONGEST_LINE} bytes` : undefined;
 }
 
-/** Expects a valid line. */
+/** Formats a crt-list line, which must be valid. */
 function textOf({ certificate, options, sni }: CrtListLine): string {
   return `${certificate}${options && ` [${options}]`}${sni.length > 0 ? ' ' : ''}${sni.join(' ')}\n`;
 }

@@ -94,7 +94,7 @@ function digestRows(
   return known.with({ removed: rows(removed), added: rows(added) });
 }
 
-/** All declarations in order. */
+/** All file and certificate declarations in order, with their provenance. */
 export function withProvenance(
   all: DeclaredFiles,
 ): readonly (Declared & { readonly provenance: Provenance })[] {

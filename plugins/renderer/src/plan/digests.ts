@@ -36,7 +36,7 @@ export function filesDigest(entries: readonly FileEntry[], known: FilesDigest): 
 /** Caches digests by array identity: successive plans share their unchanged arrays. */
 const listDigests = new WeakMap<readonly unknown[], Digest>();
 
-/** @param texts The canonical JSON of each item, if it is at hand. */
+/** The digest of a list. @param texts The canonical JSON of each item, if already computed. */
 export function listDigest(list: readonly unknown[], texts?: readonly string[]): Digest {
   const digest = listDigests.get(list) ?? digestOfAll(texts ?? list.map(canonicalJson));
   listDigests.set(list, digest);

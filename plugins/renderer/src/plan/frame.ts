@@ -10,7 +10,7 @@ import { samePiece } from './same-declaration.ts';
 export interface Frame {
   readonly cores: ReadonlyMap<Piece, BuiltCore>;
   readonly defaults: DefaultsByName;
-  /** Names of the proxies that the core sections declare. */
+  /** Names of the proxies that `{% section %}` blocks declare. */
   readonly names: readonly string[];
   readonly digest: Digest;
   /** The `named defaults …` sections, which are hoisted, and the position that they move to. */

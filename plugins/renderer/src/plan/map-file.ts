@@ -35,7 +35,7 @@ export interface BuiltMap {
 }
 
 interface MapMemo {
-  /** By name. */
+  /** The built maps by name. */
   readonly maps: Map<string, BuiltMap>;
 }
 

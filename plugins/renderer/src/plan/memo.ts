@@ -23,7 +23,7 @@ export class PlanMemo implements BackendMemo {
   files: DeclaredFiles = NOTHING_DECLARED;
   filesDigest: FilesDigest = NO_FILES;
   resources: BuiltResources | undefined;
-  /** By name. */
+  /** The built maps by name. */
   readonly maps = new Map<string, BuiltMap>();
   readonly crtLists = new Map<string, BuiltCrtList>();
   readonly binds = new Distinct<Bind>();

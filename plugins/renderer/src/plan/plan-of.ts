@@ -20,7 +20,7 @@ const LARGE_RECORDS: Record<LargeRecord, PropertyDescriptor> = {
   caFiles: builtOnUse('caFiles'),
 };
 
-/** A plan whose large records are built on first use. */
+/** Builds a plan whose large records, such as `backends`, are created lazily. */
 export function planOf(fields: Omit<RenderPlan, LargeRecord>, rows: PlanRows): RenderPlan {
   return Object.freeze(
     Object.defineProperties(fields, { ...LARGE_RECORDS, [PLAN_ROWS]: { value: rows } }),

@@ -26,7 +26,7 @@ const KEPT_MS = 24 * 60 * 60 * 1_000;
 /** Maximum number of unused `defaults` profiles. The most recently used stay. */
 const KEPT_UNUSED = 256;
 
-/** Digest of all core sections. A profile may refer to their content by name: user lists, caches, error pages, `defaults`. */
+/** Digest of all template-written sections. A shared `defaults` section may refer to their userlists, caches or error pages. */
 export function coreDigest(sections: readonly Section[]): Digest {
   return sha256(
     sections
@@ -121,7 +121,7 @@ export function retainProfiles(
 /** Paths of files in a text, recognised by the folders of `filePath`. */
 const PATHS = /(?<![\w.-])(?:maps|files|certs|crt-lists|ca)\/[A-Za-z0-9_./-]+/g;
 
-/** Unused `defaults` profiles that a render may write. */
+/** The currently unused `defaults` sections that a render keeps in the file, to avoid later reloads. */
 export interface Keeping {
   readonly retained: readonly RetainedProfile[];
   readonly isFile: (path: string) => boolean;

@@ -60,7 +60,7 @@ export const PIECES: Equality<Piece> = {
   same: samePiece,
 };
 
-/** The comparisons below ignore provenance: cached results do not contain it, and lines are located in the latest declarations. */
+/** The comparisons below ignore which template and objects a declaration came from: cached results do not include that. */
 
 export const ENTRIES: Equality<EntryDeclaration> = {
   keyOf: ({ key }) => key,

@@ -23,7 +23,7 @@ type Slots = ReadonlyMap<string, string>;
 /** Caches backends that were renamed to a spare, so that their sections keep their identity across renders. */
 const assignedBackends = new WeakMap<BuiltBackend, BuiltBackend>();
 
-/** The backend written under the name of its spare backend. */
+/** Renames a backend to the pre-declared spare backend that stands in for it. */
 function writtenInSlot(built: BuiltBackend, name: string, spare: string): BuiltBackend {
   const known = assignedBackends.get(built);
   if (known?.section.name === spare) return known;

@@ -52,7 +52,7 @@ export interface Roots {
 /** Longest text of an expression in a message. */
 const EXPRESSION_WIDTH = 60;
 
-/** A compiled configuration. Rendering is a pure function of its input; memos save work and change nothing. */
+/** The compiled templates of a configuration. Rendering is a pure function of its input; caching never changes the result. */
 export class Program {
   readonly #config: MergedConfig;
   readonly #roots: Roots;

@@ -136,7 +136,7 @@ export function allTemplates({
 export interface ExtensionPoint {
   readonly pattern: string;
   readonly source: TemplateSource;
-  /** The names of the values that the snippets get. */
+  /** The names of the parameters that the included snippets get. */
   readonly given: readonly string[];
 }
 

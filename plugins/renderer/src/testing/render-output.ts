@@ -45,7 +45,7 @@ export function mapContent(overrides: Partial<MapContent> = {}): MapContent {
   return { ...fields, origin: { kind: 'library', source: 'base' }, ...overrides };
 }
 
-/** An output of templates with a base section, the place of the `defaults` profiles, and the given parts. */
+/** A test render output with a base section, the `{% profiles %}` placeholder, and the given overrides. */
 export function renderOutput(overrides: Partial<RenderOutput> = {}): RenderOutput {
   return {
     pieces: [base, profiles],

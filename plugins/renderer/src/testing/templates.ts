@@ -20,7 +20,7 @@ import type { Program, RenderOptions } from '../templates/program.ts';
 /** A small configuration for tests of templates. */
 export interface TemplateSet {
   readonly main?: string;
-  /** The body of the one section, when there is no `main`. */
+  /** Shorthand: the body of a single section, used if `main` is absent. */
   readonly body?: string;
   readonly snippets?: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string>>;

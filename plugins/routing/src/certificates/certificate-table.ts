@@ -27,7 +27,7 @@ export interface CertificatesToServe {
   readonly claims: readonly CertificateClaim[];
   readonly secrets: WatchView;
   readonly lastGood: LastGood;
-  /** `controller.budgets.certificates` */
+  /** The maximum number of certificates per namespace, from `controller.budgets.certificates`. */
   readonly budget: number | undefined;
   readonly ocsp: OcspSetting;
   /** Whether a namespace may supply a host's certificate. Undefined if there is no restriction. */

@@ -26,7 +26,7 @@ export interface CrtLines {
 /** The name of the default certificate. It cannot collide with names derived from Secrets, which contain `_`. */
 export const DEFAULT = 'default';
 
-/** HAProxy refuses lines above 64 KiB. */
+/** Maximum number of hosts on one crt-list line, since HAProxy refuses lines above 64 KiB. */
 const HOSTS_OF_A_LINE = 200;
 const NO_OPTIONS: HandshakeOptions = Object.freeze({ words: '' });
 

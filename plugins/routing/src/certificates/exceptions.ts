@@ -6,7 +6,7 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** Key types in HAProxy's order of preference. It picks an EC wildcard certificate even over an exact RSA one. */
 const PREFERRED = ['ec', 'rsa'];
-/** HAProxy refuses a line with more than 2048 words. */
+/** Maximum number of negative SNI filters on a crt-list line, since HAProxy refuses more than 2048 words. */
 export const MOST_EXCEPTIONS = 1000;
 
 /** Finds the hosts below a wildcard that must not get its certificate. */

@@ -31,7 +31,7 @@ export interface ClientCheck extends Pick<HandshakeOptions, 'ca' | 'crl'> {
   readonly pages?: readonly (readonly [string, string])[];
 }
 
-/** The valid parts of a `HostTls`. */
+/** The valid subset of the TLS options that an object requests for its hosts. */
 export interface CheckedHostTls {
   /** Values by keyword of the crt-list. */
   readonly keywords: ReadonlyMap<string, string>;
@@ -42,7 +42,7 @@ export interface CheckedHostTls {
 /** Security levels above 2 are left out: with them, HAProxy refuses common certificates and so the whole configuration. */
 const CIPHER = /^(?:[!+-]?(?!TLS_)[A-Za-z\d][\w.+-]*|@STRENGTH|@SECLEVEL=[012])$/;
 const SUITE = /^TLS_(?:AES_128_(?:GCM|CCM|CCM_8)_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/;
-/** A line of a map has to fit into HAProxy's buffer. */
+/** Maximum size of an error page. It is stored in a map line, which must fit into HAProxy's buffer. */
 const LONGEST_PAGE = 12_000;
 const LONGEST_OPTION = 2000;
 

@@ -51,7 +51,7 @@ export interface BackendFeatures {
   readonly abortOnClose?: boolean;
   /** False adds no X-Forwarded-For. */
   readonly forwardedFor?: boolean;
-  /** Content types of responses to compress with gzip. */
+  /** The content types of responses to compress with gzip. */
   readonly compress?: readonly string[];
   readonly tcp?: TcpService;
   /** Lines of HAProxy's configuration. Without `settings.features.snippets`, routes to the backend answer 503. */
@@ -61,7 +61,7 @@ export interface BackendFeatures {
 /** Exposes the backend as a plain TCP proxy on one of the ports in `settings.annotations.tcpPorts`. */
 export interface TcpService {
   readonly port: number;
-  /** Clients begin with the PROXY protocol. */
+  /** Whether the frontend expects the PROXY protocol from clients. */
   readonly acceptsProxy?: boolean;
   readonly allow?: readonly string[];
   readonly deny?: readonly string[];
@@ -93,7 +93,7 @@ export type TlsVersion = 'TLSv1.0' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 /** Keeps a client on its server. */
 export interface AffinityCookie {
   readonly name: string;
-  /** The value travels in a header of this name, which clients have to repeat, instead of a cookie. */
+  /** Uses a header instead of a cookie for affinity. Clients must send its value back. */
   readonly asHeader?: boolean;
   /** The default is `insert`; the others change a cookie of the application. */
   readonly mode?: 'insert' | 'prefix' | 'rewrite';
@@ -129,7 +129,7 @@ export interface HealthCheck {
 export interface Retry {
   /** Attempts after the first one. The default is 3. */
   readonly retries?: number;
-  /** The default is `connect`. Statuses: 401, 403, 404, 408, 425, 429 and 500 to 504. */
+  /** The failures to retry; by default `connect`. Allowed statuses: 401, 403, 404, 408, 425, 429 and 500 to 504. */
   readonly on?: readonly ('connect' | 'reset' | 'timeout' | 'invalid' | number)[];
   /** Also retries POST, PATCH and LOCK requests that already reached a server. */
   readonly nonIdempotent?: boolean;

@@ -3,7 +3,7 @@ import type { Features } from './model.ts';
 import { featuresOf, routeFeatures } from './route-features.ts';
 import { featuresSchema } from './schema.ts';
 
-/** The features of a target for people, in the order in which HAProxy applies them, without passwords and keys. */
+/** Describes a target's features for users, in the order in which HAProxy applies them, without passwords and keys. */
 export function describeFeatures(
   route: Route,
   target: Target | undefined = route.targets[0],

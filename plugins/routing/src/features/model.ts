@@ -12,7 +12,7 @@ export interface Features {
   readonly closed?: string;
   /** Requests over TLS get 404. */
   readonly plainOnly?: boolean;
-  /** The header with the client's address. It counts in requests of `settings.trustedProxies` only. */
+  /** The header that holds the client's address. Honoured only in requests from `settings.trustedProxies`. */
   readonly sourceHeader?: string;
   /** The location of a 302 for the path `/`. */
   readonly appRoot?: Text;
@@ -25,7 +25,7 @@ export interface Features {
   readonly redirect?: { readonly status: number; readonly location: Text };
   /** Replaces `settings.ssl.redirect`. */
   readonly httpsRedirect?: HttpsRedirect;
-  /** Gets the requests that came without TLS, instead of the target. */
+  /** The backend for plain HTTP requests, instead of the route's target. */
   readonly plainBackend?: BackendRef;
   /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
   readonly fallback?: BackendRef;
@@ -34,7 +34,7 @@ export interface Features {
   readonly waf?: 'deny' | 'detect';
   /** The rule set of the WAF agent. Overrides `settings.features.waf.application`. */
   readonly wafApplication?: string;
-  /** These clients get 403. */
+  /** A denylist: clients in these networks get 403. */
   readonly deny?: Networks;
   /** An allowlist: clients outside these networks get 403. */
   readonly allow?: Networks;
@@ -125,7 +125,7 @@ export interface Cors {
   /** `*` for all, or `scheme://host[:port]`, where `*` is one label and `**` one or more. */
   readonly origins: readonly string[];
   readonly originRegexes?: readonly string[];
-  /** With `credentials`, `*` in `methods` and `headers` repeats what the preflight asks for. */
+  /** The allowed methods. With `credentials`, a `*` here or in `headers` echoes what the preflight asks for. */
   readonly methods?: readonly string[];
   readonly headers?: readonly string[];
   readonly expose?: readonly string[];
@@ -165,8 +165,9 @@ export interface BasicAuth {
 }
 
 /**
- * The receiver of a request that HAProxy makes. A URL with the host `NAME.NAMESPACE.svc[.DOMAIN]` goes to the endpoints of that
- * Service; other hosts need `settings.externalNames`. A backend gets the request's own host and URI by default.
+ * The destination of a subrequest, e.g. for auth or mirroring. A URL with the host `NAME.NAMESPACE.svc[.DOMAIN]` goes
+ * to the endpoints of that Service; other hosts need `settings.externalNames`. A backend gets the request's own host
+ * and URI by default.
  */
 export type Callee =
   | { readonly url: Text; readonly host?: Text }
@@ -218,7 +219,7 @@ export type HeaderEdit =
   | { readonly kind: 'set' | 'add'; readonly name: string; readonly value: Text }
   | { readonly kind: 'remove'; readonly name: string };
 
-/** Gets copies of requests. Its answers are dropped. */
+/** A service that gets copies of requests. Its responses are discarded. */
 export interface Mirror {
   readonly to: Callee;
   /** The fraction of requests to mirror, 0 to 1; all by default. */

@@ -7,7 +7,7 @@ import type { RequestPart, Text, Variable } from './model.ts';
 export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   /** The log-format of `balance.hash`. */
   readonly hashFormat?: string;
-  /** The argument of the converter `lua.has-name`. */
+  /** The accepted subjectAltNames of the server, as the argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
   /** True if the server's subjectAltNames need a separate check, because verifying the SNI name proves none of them. */
   readonly probesNames?: boolean;

@@ -6,7 +6,7 @@ import type { RouteWarning } from '../service.ts';
 import { describeRoute } from '../shadow.ts';
 import type { Call } from './callee.ts';
 
-/** The settings that allow features. The library enforces them. */
+/** The settings by which the operator permits features. The templates enforce them; here they only cause warnings. */
 export type Permissions = Readonly<
   Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf' | 'watchesPods', boolean>
 >;

@@ -1,6 +1,6 @@
 import { sameItems } from '../same-items.ts';
 
-/** A list in pieces, none of them empty. Two states of a list share the pieces that did not change. */
+/** A list split into non-empty chunks. Successive versions of a list share their unchanged chunks. */
 export type Chunks<T> = readonly (readonly T[])[];
 
 export const NONE: readonly never[] = [];
@@ -37,7 +37,7 @@ export function replaced<T>(list: readonly T[], start: number, count: number, it
   return list.slice(0, start).concat(items, list.slice(start + count));
 }
 
-/** With more searches than this, an index is cheaper. */
+/** After this many linear searches, building an index is cheaper. */
 const MOST_SEARCHES = 64;
 
 /** Returns a function like `indexOf`, which is fastest when it is asked for the items in their order. */

@@ -7,7 +7,7 @@ export type Reduce<T> = (items: readonly T[]) => readonly T[];
 interface Group<K, T> {
   readonly key: K;
   items: readonly T[];
-  /** The input chunks that contain items of this group, in order. `pieces` has the group's items from each. */
+  /** The input chunks that contain items of this group, in order. `pieces` holds those items for each chunk. */
   parts: readonly Grouped<K, T>[];
   pieces: Chunks<T>;
 }
@@ -70,7 +70,7 @@ export class Grouping<K, T> {
     return changed.map(({ key }) => key);
   }
 
-  /** Joins the pieces of a group. Returns whether its items changed. */
+  /** Concatenates a group's items from all chunks. Returns whether they changed. */
   #settle(group: Group<K, T>): boolean {
     const { key, pieces, items } = group;
     group.items = orBefore(pieces.length > 1 ? this.#reduce(joined(pieces)) : (pieces[0] ?? NONE), items);

@@ -1,7 +1,7 @@
 import { sameItems } from '../same-items.ts';
 import { NONE } from './chunks.ts';
 
-/** Counts the changes of all inputs. A list that was updated at this count is current. */
+/** A global version counter, incremented when any input changes. A list updated at the current version needs no work. */
 export const changes = { count: 0 };
 
 /** A recorded dependency of one list item. The item's cached value is valid while `question` still returns `answer`. */

@@ -68,7 +68,7 @@ export class ConfigObjects {
     return this.#notServed;
   }
 
-  /** Refusals that a user must resolve: missing permissions or wrong credentials. */
+  /** The current authentication and RBAC errors. */
   get refusals(): readonly string[] {
     return [this.#config, this.#libraries].flatMap(({ refusal }) => refusal?.message ?? []);
   }

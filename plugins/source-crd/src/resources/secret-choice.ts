@@ -19,7 +19,7 @@ const MOST_BY_NAME = 100;
 /** A valid `namespace/name`. Users write these names, and an invalid one could add conditions to a field selector. */
 const POSSIBLE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\/[a-z0-9](?:[-a-z0-9.]{0,251}[a-z0-9])?$/;
 
-/** Whether the watch is for Secrets, of which only some may enter memory. */
+/** Whether a watch is for Secrets, which are filtered so that only the needed ones are held in memory. */
 export function isSecrets({
   apiVersions,
   resources,
@@ -52,7 +52,7 @@ export function allowedSecrets(
  * on the server.
  */
 export class SecretChoice {
-  /** Selection of the configured watch. */
+  /** The namespaces and selectors of the configured watch. */
   readonly #selection: Selection;
   readonly #references: SecretReferences;
   readonly #pool: WatchPool;

@@ -26,7 +26,7 @@ export interface SharedWatchOptions extends Pick<PluginContext, 'clock' | 'log'>
 
 interface Part {
   readonly reflector: Reflector;
-  /** Undefined before the first list. */
+  /** The objects by name; undefined until the first list completes. */
   objects: Map<string, KubeObject> | undefined;
 }
 

@@ -31,7 +31,7 @@ export class Succession {
   readonly #subscriber: Subscriber;
   #current: Turn | undefined;
   #successor: Turn | undefined;
-  /** The latest subscription requested while a successor is not complete; it replaces earlier ones. */
+  /** The next subscription to start once the pending one has synced. Only the latest request is kept. */
   #wanted: Subscribe | undefined;
 
   constructor(subscriber: Subscriber) {
@@ -57,7 +57,7 @@ export class Succession {
     turn.begin(subscribe, {
       replace: (objects) => {
         if (turn.isOver) return;
-        // If the subscriber throws, the same successor tries again, and the current subscription continues.
+        // If the subscriber throws, the new subscription retries while the current one continues.
         this.#subscriber.replace(objects);
         if (turn === this.#successor) this.#takeOver(turn);
       },

@@ -36,7 +36,7 @@ export class WaitingObjects {
     return { deletes, upserts: upserts.filter((object) => !this.#keep(object)) };
   }
 
-  /** Passes on the objects whose Secrets are known. */
+  /** Releases the held-back objects whose referenced Secrets have been read. */
   passReady(): void {
     const held = [...this.#objects.values()].map(({ object }) => object);
     this.#pass(held.filter((object) => !this.#options.waits(object)));

@@ -42,7 +42,7 @@ export class WatchFeed {
     replace: (objects) => this.#replace(objects),
     apply: (changes) => this.#apply(changes),
   });
-  /** Ends the check whether a kind that discovery does not list is gone. */
+  /** Cancels the check of whether a kind that is missing from discovery is really gone. */
   #confirming: AbortController | undefined;
   /** Stops the auxiliary watch, e.g. of IngressClasses, that decides which objects belong to this installation. */
   #stopFilter = (): void => undefined;
@@ -100,7 +100,7 @@ export class WatchFeed {
     }
   }
 
-  /** Requests the named Secrets again if they changed. */
+  /** Updates the watches of individual Secrets if the set of referenced Secrets changed. */
   refilter(): void {
     if (this.#secrets?.isOutdated === true) this.#succession.next(this.#secrets.whole());
   }
@@ -109,7 +109,7 @@ export class WatchFeed {
     return this.#secrets?.awaits(name) === true;
   }
 
-  /** Passes on the objects whose Secrets are known. */
+  /** Releases the held-back objects whose referenced Secrets have been read. */
   passWaiting(): void {
     this.#waiting.passReady();
   }

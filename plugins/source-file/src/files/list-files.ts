@@ -8,7 +8,7 @@ export type Root = { readonly kind: 'folder' | 'file'; readonly path: string };
 export interface Listing {
   /** Files of YAML and JSON, by path. */
   readonly files: ReadonlyMap<string, BigIntStats>;
-  /** Skipped paths that the user may have meant, with the reason. */
+  /** Skipped paths that the user probably wanted to be read, with the reason. */
   readonly ignored: ReadonlyMap<string, string>;
   /** Roots that are missing or of the wrong type, with the problem. */
   readonly broken: ReadonlyMap<string, string>;
@@ -17,7 +17,7 @@ export interface Listing {
 /** Called for every folder before it is read, so that no change is lost between reading and watching. */
 export type VisitFolder = (path: string, stats: BigIntStats) => void;
 
-/** How the reason for an unreadable path begins. */
+/** The prefix of the reason that is reported for an unreadable path. */
 export const UNREADABLE = 'cannot be read';
 
 const OURS = /\.(?:ya?ml|json)$/i;

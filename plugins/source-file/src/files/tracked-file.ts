@@ -43,7 +43,7 @@ export interface TrackedFileOptions<T> {
 /** The current content of a file, before it is accepted. */
 interface Draft<T> {
   readonly stamp: string;
-  /** The text ends in the middle of a line, as most unfinished ones do. */
+  /** True if the text ends in the middle of a line, which suggests a partly written file. */
   readonly isCut: boolean;
   readonly parsed: Partial<Parsed<T>> & Pick<Parsed<T>, 'problems'>;
 }

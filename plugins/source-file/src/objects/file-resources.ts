@@ -73,7 +73,7 @@ export class FileResources implements ResourceSource, ObjectFiles {
     return [...this.#tree.problems(), ...uniteObjects(this.#tree.values(), this.#objects).problems];
   }
 
-  /** Sends the changes of the files to every sink. */
+  /** Sends changed objects to every subscribed store. */
   update(): void {
     const united = uniteObjects(this.#tree.values(), this.#objects);
     this.#objects = united.objects;

@@ -70,7 +70,7 @@ export async function startProcess({ binary, args, maxOutput }: HaproxyCommand):
   const output = new CappedText(maxOutput);
   child.stdout?.on('data', (chunk: Buffer) => output.add(chunk));
   child.stderr?.on('data', (chunk: Buffer) => output.add(chunk));
-  // HAProxy may end before this end of the pipe is closed.
+  // Ignore pipe errors: HAProxy may exit before this end is closed.
   child.stdio[3]?.on('error', () => undefined);
   await once(child, 'spawn');
   return new HaproxyProcess(child, output);

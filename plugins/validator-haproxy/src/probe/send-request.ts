@@ -6,7 +6,7 @@ import { LOOPBACK } from './held-ports.ts';
 
 type Answer = Pick<ProbeAnswer, 'status' | 'location'>;
 
-/** HAProxy makes three attempts at a server that refuses connections, which takes less than this. */
+/** Request timeout. Longer than HAProxy's three attempts to connect to a server that refuses connections. */
 const TIMEOUT_MS = 8000;
 
 function headersOf({ host, headers }: RouteRequest): Readonly<Record<string, string | string[]>> {

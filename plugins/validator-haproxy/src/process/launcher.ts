@@ -5,8 +5,8 @@ import type { LauncherAnswer, LauncherRequest } from './launcher-messages.ts';
 import { runProcess, type ProcessLimits, type ProcessResult } from './run-process.ts';
 
 /**
- * Starting a program copies the page tables of this process, which blocks everything else: 1 ms with 50 MiB, 9 ms with 350, 25
- * ms with 650.
+ * Memory size from which a helper process spawns programs. A fork blocks while it copies the page tables: 1 ms at 50
+ * MiB, 9 ms at 350, 25 ms at 650.
  */
 const LARGE_BYTES = 192 * 1024 * 1024;
 

@@ -51,7 +51,7 @@ export function aliasRoutes(routes: readonly Route[], { rules }: Model, work: Wo
   });
 }
 
-/** An alias is redirected to https like its host, also if no certificate names it. */
+/** Redirects an alias to https like its main host, even if no certificate covers the alias. */
 function alwaysSecure(route: Route): Route {
   const { features } = route;
   if (features?.httpsRedirect?.when !== 'certificate') return route;

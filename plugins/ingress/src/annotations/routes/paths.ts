@@ -6,7 +6,7 @@ import type { Hosts } from './hosts.ts';
 import { annotatedType } from './protections.ts';
 import type { Work } from './work.ts';
 
-/** The compiler refuses an expression of this length, and the rule answers 503. */
+/** A regex length that the route compiler refuses, which makes the rule answer 503. */
 const TOO_LONG = 1024;
 
 /**

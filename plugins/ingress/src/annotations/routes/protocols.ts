@@ -1,7 +1,7 @@
 import { anyHost, type Route, type Target } from '@haptic/routing';
 import type { Model } from '../model.ts';
 
-/** Gives each target a second backend without TLS, for requests that came without it. */
+/** Gives each target a second, unencrypted backend for requests that arrived as plain HTTP. */
 export function withPlainBackends(route: Route): Route {
   const targets = route.targets.map((target): Target => {
     if (target.to.kind !== 'backend') return target;

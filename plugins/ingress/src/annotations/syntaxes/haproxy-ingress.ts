@@ -74,7 +74,7 @@ export const haproxyIngressSyntaxes: Readonly<Record<string, Syntax>> = {
   'haproxy-server-versions': tlsVersions('backend-tls'),
   'haproxy-cookie-keywords'({ text }, sibling) {
     const all = sibling('session-cookie-preserve') === 'true' ? `${text} preserve` : text;
-    // HAProxy has these options for inserted cookies only.
+    // HAProxy supports these cookie options only in `insert` mode.
     return cookieKeywords(
       sibling('session-cookie-strategy') === 'insert'
         ? all

@@ -9,7 +9,7 @@ type Owner = string | null;
 /** Tracks which certificates the later lines of a crt-list use for each SNI filter. */
 class Behind {
   readonly #byFilter = new Map<string, Owner>();
-  /** Certificate of any later line. */
+  /** The certificate used by the later lines, whatever their SNI filters. */
   #any: Owner | undefined;
   /** Certificate of later lines without filters. They answer for the names in the certificate, which are not known here. */
   #unclear: Owner | undefined;

@@ -10,7 +10,7 @@ import { isUnordered } from '../map-file.ts';
 
 const TICKET_KEYS = filePath('ticket-keys', '');
 
-/** The digest of the main configuration is expensive; `differingFiles` compares that file by `textId` first. */
+/** Compares two files by digest. That is expensive for haproxy.cfg, so `differingFiles` compares its `textId` first. */
 function sameContent(a: FileEntry, b: FileEntry | undefined): boolean {
   return a.kind !== 'config' && a.digest === b?.digest;
 }

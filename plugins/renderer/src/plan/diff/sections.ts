@@ -47,7 +47,7 @@ export function compareSections(next: RenderPlan, before: RenderPlan, worker: Wo
   const isCoreTouched = of('core').some(({ size }) => size > 0);
   const cores = of('core', isCoreTouched ? { removed: before.sections, added: next.sections } : changes);
   compare(...cores, (change, name) => steps.reload(`core_${change}:${name}`));
-  // The order of core sections matters; the order of `defaults` profiles and backends does not.
+  // The order of template-written sections matters; that of generated `defaults` sections and backends does not.
   if (cores[0].size === cores[1].size && !sameOrder(...cores)) steps.reload('layout_changed');
   compare(...of('profile'), (change, name) => {
     if (change === 'removed') steps.note(`profile_removed:${name}`);

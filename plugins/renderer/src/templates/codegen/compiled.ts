@@ -13,7 +13,7 @@ export function value(code: string): Compiled {
   return { code, type: 'value' };
 }
 
-/** The number of arguments that a call accepts. */
+/** The number of arguments that a function accepts. */
 export interface Arity {
   readonly min: number;
   readonly max: number;

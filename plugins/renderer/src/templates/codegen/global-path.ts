@@ -22,7 +22,7 @@ function literalPath(expression: Expression): readonly string[] | undefined {
 }
 
 export interface GlobalPath {
-  /** `resources.ingresses.list` */
+  /** The dotted path, such as `resources.ingresses.list`. */
   readonly name: string;
   /** Whether the path ends at a declared member, which may be a function. Members below that are plain data. */
   readonly declared: boolean;

@@ -15,7 +15,7 @@ export function addTurn(id: string, kept: string): string {
 }
 
 interface Loop {
-  /** Suffix of the loop's variables: `l` is the list, `n` its length, `i` the index. */
+  /** Suffix of the loop's generated variables: `l<id>` is the list, `n<id>` its length, `i<id>` the index. */
   readonly id: string;
   /** Generated code for the `{% memo %}` block's cache key, without the loop item. */
   readonly key: string;

@@ -19,14 +19,14 @@ export function noReads(): Reads {
   return { variables: new Set(), globals: new Map(), units: new Set() };
 }
 
-/** The body of a memo with the names that it reads directly. */
+/** The body of a `{% memo %}` block, with the names that it reads directly. */
 export interface MemoBody {
   readonly node: MemoNode;
   readonly source: TemplateSource;
   readonly reads: Reads;
 }
 
-/** Globals that are constant for one configuration and fleet. */
+/** Globals that stay constant while the configuration and the pods' HAProxy version and paths do. */
 const constants: ReadonlySet<string> = new Set(['settings', 'haproxy', 'files']);
 
 /**

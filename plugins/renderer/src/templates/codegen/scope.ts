@@ -9,7 +9,7 @@ export function isText(type: StaticType): type is TextShape {
 }
 
 export interface Variable {
-  /** Its name in the compiled code, which is never a name from a template. */
+  /** The variable's name in the generated JavaScript. It never comes from template text. */
   readonly js: string;
   readonly type: StaticType;
   /** The kind of the variable for messages. Only variables declared by `set` can be assigned. */

@@ -19,7 +19,7 @@ function hasLines(node: Node): boolean {
   }
 }
 
-/** Text with a line break has the shape `lines` and must be alone on its line. */
+/** Classifies a body's output: with a line break it is `lines`, and may only be printed on a line of its own. */
 export function shapeOf(body: Body): TextShape {
   return body.some(hasLines) ? 'lines' : 'inline';
 }

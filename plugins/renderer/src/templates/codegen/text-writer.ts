@@ -9,7 +9,7 @@ import type { UnitContext } from './unit-context.ts';
 
 const yamlMakers = new Set(['json', 'yaml']);
 
-/** Checks the length of the output. Text can double with every step, and the engine limits the length of strings. */
+/** Generates a check of the output's length, which can grow exponentially and would hit V8's string limit. */
 export function checkOutput(site: number): string {
   return `if (o.length > ${limits.output}) rt.checkOutput(o.length, ${site});`;
 }

@@ -31,7 +31,7 @@ export interface IncludeTarget {
 
 /** The linker functions that are needed while compiling one template or macro. */
 export interface UnitLinker {
-  /** The compiled function of a macro for this mode. */
+  /** Compiles a macro for an escaping mode and returns its function. */
   macroUnit(macro: Macro, mode: TextMode): { readonly js: string; readonly shape: TextShape };
   /** The compiled functions of all snippets that an include names, in order. Reports unknown names. */
   includeUnits(

@@ -19,7 +19,7 @@ import { shapeOf } from './shape.ts';
 import { checkOutput, TextWriter } from './text-writer.ts';
 import type { UnitContext, UnitPlace } from './unit-context.ts';
 
-/** The source of one function of the compiled code. */
+/** A template or macro that is compiled into one JavaScript function. */
 export interface UnitSource {
   readonly body: Body;
   readonly place: UnitPlace;

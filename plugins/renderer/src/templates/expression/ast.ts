@@ -84,7 +84,7 @@ export interface CallExpression extends Span {
   readonly piped: boolean;
 }
 
-/** Only allowed as an argument of a call. */
+/** An arrow function, allowed only as an argument of a call. */
 export interface ArrowFunction extends Span {
   readonly kind: 'arrow';
   readonly parameters: readonly (Span & { readonly name: string })[];

@@ -16,7 +16,7 @@ export interface RequestRule extends Spot {
 
 interface Section {
   readonly rules: RequestRule[];
-  /** Each snippet and macro is read once for a section, which also ends recursion. */
+  /** The snippets and macros already visited in this section, which also stops recursion. */
   readonly seen: Set<Body>;
 }
 

@@ -137,7 +137,7 @@ class Names implements NameRegistry {
   }
 }
 
-/** Members that depend on a configuration are described, not listed. */
+/** A global's documented members. Those that depend on the configuration get a general description. */
 function documented(global: KnownGlobal): readonly MemberDoc[] {
   return global.members({ watchedResources: {}, settings: {} } as unknown as MergedConfig);
 }

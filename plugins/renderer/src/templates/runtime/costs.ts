@@ -8,7 +8,7 @@ export const costs = {
   item: 8,
 } as const;
 
-/** Cost of reading a value. The engine copies a concatenated text on its first read, so reading costs as much as creating. */
+/** Cost of reading a value. V8 flattens a concatenated string on its first read, which costs as much as creating it. */
 export function walkingCost(value: unknown): number {
   if (typeof value === 'string') return value.length >> 1;
   return Array.isArray(value) ? value.length : 0;

@@ -27,7 +27,7 @@ export interface Kept {
 export class DeclarationLog {
   readonly runs: Run[] = [];
   readonly #rt: StepCounter & { steps: number };
-  /** The batches that new declarations are appended to. Setting a mark or reusing a cached batch closes them. */
+  /** The batches that new declarations are appended to. A checkpoint, or reusing a cached batch, closes them. */
   #open: Map<Run['list'], unknown[]> | undefined;
   #written = 0;
 

@@ -8,13 +8,13 @@ import { SiteError } from './site-error.ts';
 export const guards = {
   /** A word that begins another section, or a condition of the configuration itself (`.if`). */
   section: 1,
-  /** A flag of an ACL. */
+  /** An ACL flag, such as `-i`. */
   flag: 2,
-  /** Part of a condition. */
+  /** An operator of a condition, such as `or`. */
   operator: 4,
   /** The end of an anonymous ACL. */
   brace: 8,
-  /** A keyword after which HAProxy names a file. */
+  /** A keyword whose argument is a file name. */
   keyword: 16,
   /** An address that names a file. Checked for single values only. */
   address: 32,
@@ -43,7 +43,7 @@ function refusal(word: string, bits: number): string | undefined {
   return undefined;
 }
 
-/** Returns the value if it is allowed as a whole word. @throws SiteError */
+/** Returns the value unless HAProxy would read it as one of the kinds of syntax in `bits`. @throws SiteError */
 export function guard(value: string, bits: number, site: number): string {
   const why = refusal(value, bits);
   if (why === undefined) return value;

@@ -3,7 +3,7 @@ import { changesIn, joined, mapSplices, spliced, splices, type Splice } from '..
 import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
 import { merged } from './declared.ts';
 
-/** The results of a loop: for each item, for chunks of items, and for all. */
+/** The cached output of a loop: for each item, for chunks of items, and for the whole list. */
 export interface LoopResults {
   readonly items: readonly unknown[];
   readonly turns: readonly Turn[];
@@ -70,7 +70,7 @@ export class MemoLoop {
     this.#turns.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });
   }
 
-  /** Declares the results of all items in order. */
+  /** Emits the declarations of all iterations in order. */
   end(site: number): LoopResults {
     const results = this.#edits.length === 0 ? this.#known : this.#results();
     this.#log.replace(this.#start, results.all, site);

@@ -27,7 +27,7 @@ class Results<V> {
   }
 }
 
-/** Renders share results only if these inputs are equal. */
+/** The inputs that must be equal for one render to reuse another's `{% memo %}` results. */
 type Basis = Pick<RenderInput, 'config' | 'fleet'>;
 
 function isSameBasis(a: Basis, b: Basis): boolean {

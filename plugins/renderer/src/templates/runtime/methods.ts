@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import { SiteError } from './site-error.ts';
 import { bounded, boundedList, kindOf, text } from './values.ts';
 
-/** A method of plain data. `site` is where it is called; arguments come unchecked. */
+/** A built-in method of strings, lists or objects. `site` is the call's template position; `args` are unvalidated. */
 type Method<T> = (value: T, args: readonly unknown[], site: number) => unknown;
 type Callback = (...args: readonly unknown[]) => unknown;
 

@@ -40,7 +40,7 @@ function textsOf(data: unknown): readonly string[] {
   return Object.values(data).filter((value) => typeof value === 'string');
 }
 
-/** Matches quoted text, which may be truncated. */
+/** Extracts the text from a quotation in a message, which may be truncated. */
 function unquoted(quoted: string): string {
   try {
     return (JSON.parse(quoted) as string).replace(/…$/, '');

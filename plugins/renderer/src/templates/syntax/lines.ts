@@ -2,7 +2,7 @@ import type { Token } from './lexer.ts';
 
 type TextToken = Extract<Token, { kind: 'text' }>;
 
-/** One line of a template: its tags and the text around them. */
+/** One line of a template: its tags and the literal text around them. */
 interface Line {
   readonly tokens: Token[];
   readonly parts: { readonly token: TextToken; readonly start: number; readonly end: number }[];

@@ -2,7 +2,7 @@ import { directives, families, fileKeywords, type Argument, type Directive } fro
 
 /** What is known at compile time about a word of a HAProxy line. `many` stands for any number of unknown words. */
 export interface Word {
-  /** The known beginning of the word, decoded. */
+  /** The part of the word's beginning that is known at compile time, unescaped. */
   readonly text: string;
   /** True if `text` is the whole word. */
   readonly exact: boolean;
@@ -15,7 +15,7 @@ export interface Word {
 export interface ArgumentRole {
   /** `first`: the directive itself. */
   readonly kind: Argument | 'first';
-  /** A value that begins with `-` would be read as a flag of an ACL. */
+  /** True if an interpolated value that begins with `-` would be read as an ACL flag. */
   readonly dash: boolean;
   /**
    * Values that HAProxy would read as part of a condition: `}` in an anonymous ACL, elsewhere also `or`, `!x` and similar words.
@@ -26,7 +26,7 @@ export interface ArgumentRole {
 }
 
 const safe = { dash: false, operator: 'none', keyword: false } as const;
-/** Used if the previous words are unknown. All risky values are refused. */
+/** The role assumed when the preceding words are unknown at compile time. It refuses all risky values. */
 const unsure: ArgumentRole = { kind: 'unknown', dash: true, operator: 'any', keyword: true };
 
 function isMany(word: Word | undefined): boolean {

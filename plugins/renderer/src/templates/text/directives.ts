@@ -9,7 +9,7 @@ export type Argument = 'plain' | 'format' | 'file' | 'address' | 'unknown';
 export interface Directive {
   /** Positional arguments after the name of the directive. */
   readonly positional: readonly Argument[];
-  /** Optional keywords with their arguments. */
+  /** The directive's optional keywords, each with the kinds of its arguments. */
   readonly keywords: Readonly<Record<string, readonly Argument[]>>;
 }
 
@@ -100,7 +100,7 @@ export const families: Readonly<
     {
       readonly before: number;
       readonly actions: Readonly<Record<string, Directive>>;
-      /** Whether its lines may end with a condition. */
+      /** False if the directive cannot end with an `if` or `unless` condition. */
       readonly rule?: false;
     }
   >
@@ -133,7 +133,7 @@ const files: Directive['keywords'] = {
 
 const serverKeywords: Directive['keywords'] = { ...files, addr: ['address'], source: ['address'] };
 
-/** All arguments of other directives are plain. */
+/** Directives with special arguments. Those not listed take only plain ones. */
 export const directives: Readonly<Record<string, Directive>> = {
   'log-format': FORMAT,
   'log-format-sd': FORMAT,

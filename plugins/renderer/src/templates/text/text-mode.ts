@@ -4,7 +4,7 @@ export type TextState = object;
 /** Whether the already escaped output of a macro or `set` block is whole lines or a part of a line. */
 export type TextShape = 'lines' | 'inline';
 
-/** The last filters of an output, which say how a value is written. */
+/** The filters at the end of a `{{ }}` that choose how its value is escaped. */
 export type EscapeFilter = 'arg' | 'word' | 'fmt' | 'expr' | 'q' | 'raw';
 
 export interface PrintedValue {
@@ -23,7 +23,7 @@ export interface PrintedValue {
 }
 
 export interface TextReport {
-  /** `at` is an offset in the text that was read, or 0 for a value. */
+  /** Reports an error. `at` is an offset in the literal text being compiled, or 0 for an interpolated value. */
   problem(message: string, at?: number): void;
 }
 

@@ -27,9 +27,9 @@ export interface OpenWord {
   readonly mixed: boolean;
   /** Whether, in any template branch, the previous word is a keyword that takes a file name. */
   readonly file: boolean;
-  /** Whether the word certainly contains text of the template. */
+  /** Whether the word contains literal template text in every branch. */
   readonly literal: boolean;
-  /** The decoded template text since the last value. It tells whether a value would continue a `%alias`. */
+  /** The unescaped literal text since the last interpolated value. Shows whether a value would extend a log-format `%alias`. */
   readonly tail: string;
   readonly nesting: Nesting;
 }
@@ -79,7 +79,7 @@ const opensExpression = /(?:^|[^%])(?:%%)*%$/;
 /** `%[` in a log-format begins an expression, independent of parentheses and quotes before it. */
 function beginExpression(nesting: Nesting, kind: ArgumentRole['kind']): Nesting {
   const isSure = kind === 'format' || nesting.parens === 0;
-  // It is unknown whether this is a log-format or a quoted argument, so no value is allowed.
+  // It is unknown whether this is a log-format or a quoted argument, so interpolation is refused here.
   return { parens: 0, quote: isSure ? '' : "'", escaped: false, expression: true };
 }
 

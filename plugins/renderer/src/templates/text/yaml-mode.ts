@@ -8,7 +8,7 @@ interface YamlState {
   readonly isBlank: boolean;
   /** Whether the line contains a bracket, so that commas separate values. */
   readonly inFlow: boolean;
-  /** The end of the line so far. A value counts as one `\0`. */
+  /** The last characters of the current line. An interpolated value is represented by one `\0`. */
   readonly tail: string;
   /** Indentation of the line that opened a block scalar (`key: |`); deeper lines are its content. */
   readonly block: number | undefined;
