@@ -35,14 +35,12 @@ export default definePlugin({
   setup(context, { config, ...waits }) {
     const { log, clock, meter, signal } = context;
     const kube = context.use(KUBE);
-    const objects = new ConfigObjects({
-      kube,
-      config,
-      clock,
-      log,
-      meter,
-      changed: () => context.tryUse(CONFIG_CHANGES)?.changed(),
-    });
+    // The first load waits for the first lists. Reporting them as a change would cancel its validation and repeat it.
+    let isRead = false;
+    const changed = (): void => {
+      if (isRead) context.tryUse(CONFIG_CHANGES)?.changed();
+    };
+    const objects = new ConfigObjects({ kube, config, clock, log, meter, changed });
     const unfinished = new UnfinishedChange({ ...waits, clock, log });
     const interests = new Interests();
     const resources = new ClusterResources({ kube, interests, clock, log, meter, signal });
@@ -52,6 +50,7 @@ export default definePlugin({
 
     context.hooks.load.tapPromise({ name: context.name, deadlineMs: Infinity }, async (collector, call) => {
       await unlessAborted(Promise.all([objects.answered, kube.discovery.known]), call.signal);
+      isRead = true;
       if (objects.config) await unfinished.wait(objects.config, objects.libraries, call.signal);
       if (objects.notServed) {
         throw new Refused(
@@ -73,7 +72,7 @@ export default definePlugin({
       objects.kick();
       resources.kindsChanged();
       // A configuration that requires the kind can be tried again.
-      context.tryUse(CONFIG_CHANGES)?.changed();
+      changed();
     });
     context.onDispose(stopListening);
     const following = objects.run(signal);

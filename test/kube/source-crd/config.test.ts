@@ -56,6 +56,14 @@ forEachCluster((cluster) => {
       await untilLoaded(here, ['library b', 'library a', 'config haptic']);
     });
 
+    test('does not report the first lists as a change', async () => {
+      await using here = await world();
+      await untilLoaded(here, /there is no HAProxyTemplateConfig/);
+      expect(here.source.configChanges()).toBe(0);
+      await config(here, refs('a'));
+      await until(() => here.source.configChanges() > 0);
+    });
+
     test('names missing libraries', async () => {
       await using here = await world();
       await untilLoaded(here, /^Refused: there is no HAProxyTemplateConfig "haptic" in the namespace test-/);
