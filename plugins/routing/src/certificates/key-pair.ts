@@ -48,11 +48,21 @@ function parse({ data }: KubeObject): ReadKeyPair {
   // HAProxy reads both texts as one file, and takes the first key.
   const hasKey = blocks.some(({ label }) => label.endsWith('PRIVATE KEY'));
   try {
-    const parsed = chain.map(({ pem }) => new X509Certificate(pem));
+    const parsed = chain.map(({ pem }, index) => (index === 0 ? new X509Certificate(pem) : readIssuer(pem)));
     return hasKey ? pairOf(parsed, certificates, 'tls.crt') : pairOf(parsed, key, 'tls.key');
   } catch {
     return unreadable;
   }
+}
+
+const issuers = new Map<string, X509Certificate>();
+
+/** Thousands of Secrets share a few intermediate certificates. Each is parsed once, and dropped when the render has ended. */
+function readIssuer(pem: string): X509Certificate {
+  const issuer = issuers.get(pem) ?? new X509Certificate(pem);
+  if (issuers.size === 0) queueMicrotask(() => issuers.clear());
+  issuers.set(pem, issuer);
+  return issuer;
 }
 
 /** The text of a PEM file, with the characters that HAProxy's files may hold. */

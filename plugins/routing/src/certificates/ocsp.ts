@@ -24,8 +24,14 @@ function isTrusted([certificate, ...above]: readonly X509Certificate[]): boolean
   return above[0] !== undefined && isIssuedBy(certificate, above[0]) && isTrusted(above);
 }
 
+/** The verified issuer of each certificate. A signature takes longer to verify than a certificate to parse. */
+const verified = new WeakMap<X509Certificate, X509Certificate>();
+
 function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  return issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  if (verified.get(certificate) === issuer) return true;
+  const isIssued = issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  if (isIssued) verified.set(certificate, issuer);
+  return isIssued;
 }
 
 /** `settings.ssl.ocsp` */
