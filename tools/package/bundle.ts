@@ -26,6 +26,10 @@ const programs = {
   'launcher-program': join(root, 'plugins/validator-haproxy/src/process/launcher-program.ts'),
 };
 
+/** Plugins get all of zod, with sixty translations. In a file of their own, these modules are not loaded by the program. */
+const ONLY_FOR_PLUGINS =
+  /\/zod\/v4\/(?:locales\/(?!en\.js)|core\/index|classic\/(?:external|from-json-schema))/;
+
 export const common: InputOptions = {
   cwd: root,
   platform: 'node',
@@ -42,11 +46,16 @@ export async function writeProgram(
     ...common,
     input: { ...programs, ...forPlugins, ...more },
     plugins: [substitutes],
+    preserveEntrySignatures: 'allow-extension',
   });
   return await code.write({
     dir,
     entryFileNames: '[name].js',
     chunkFileNames: 'shared-[hash].js',
+    codeSplitting: {
+      includeDependenciesRecursively: false,
+      groups: [{ name: 'zod-for-plugins', test: ONLY_FOR_PLUGINS }],
+    },
     comments: false,
     // V8 keeps the text of a module: with two bytes for each character if a single one is not Latin-1.
     charset: 'ascii',

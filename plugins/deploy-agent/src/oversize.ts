@@ -2,17 +2,17 @@ import type { AgentState, ApplyFile, ApplyMessage } from '@haptic/agent/protocol
 import { LIMITS } from '@haptic/agent/protocol';
 
 const MOST_NAMED = 5;
-const OWN_LIMIT = `an agent takes at most ${bytes(LIMITS.body)}`;
+const ownLimit = (): string => `an agent takes at most ${bytes(LIMITS.body)}`;
 
 /** The message as text, or an error message when it exceeds the limit of every agent. */
 export function encoded(message: ApplyMessage): { readonly text: string } | { readonly tooLarge: string } {
   const contents = message.files.map(sentLength).reduce((sum, length) => sum + length, 0);
   // Checked first, since the text could exceed the longest string of Node.js.
   if (contents > LIMITS.body)
-    return { tooLarge: tooLargeMessage(message, `contents of ${bytes(contents)}`, OWN_LIMIT) };
+    return { tooLarge: tooLargeMessage(message, `contents of ${bytes(contents)}`, ownLimit()) };
   const text = JSON.stringify(message);
   const size = Buffer.byteLength(text);
-  return size > LIMITS.body ? { tooLarge: tooLargeMessage(message, bytes(size), OWN_LIMIT) } : { text };
+  return size > LIMITS.body ? { tooLarge: tooLargeMessage(message, bytes(size), ownLimit()) } : { text };
 }
 
 /** The error message, with the largest files. */
