@@ -25,9 +25,10 @@ const maps = Object.fromEntries(
   Array.from({ length: 300 }, (_, index) => [`maps/${index}.map`, `key ${index}\n`]),
 );
 
-test('only changed files are written again', async () => {
+test('only changed files are written again, also after the check of a small set', async () => {
   const staging = new Staging(new WorkFolder(await tempDir()));
   await treeOf(staging, renderedFiles({ ...maps, 'haproxy.cfg': 'one' }));
+  await treeOf(staging, renderedFiles({ 'haproxy.cfg': 'a validation test' }));
   const next = renderedFiles({ ...maps, 'haproxy.cfg': 'two', 'maps/7.map': 'key changed\n' });
   const read = vi.fn((path: string) => next.files.read(path));
   const after = await treeOf(staging, { ...next, files: { ...next.files, read } });

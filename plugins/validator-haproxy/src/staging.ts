@@ -5,11 +5,14 @@ import { Retry, type FileSet } from '@haptic/core/contract';
 import { StagedTree } from './staged-tree.ts';
 import { WorkFolder } from './work-folder.ts';
 
+/** Sets of so many files have their own trees. The small set of a validation test would otherwise remove thousands of certificates. */
+const MANY_FILES = 100;
+
 /** Writes file sets to disk. Each running check has a tree of its own, which a later check takes over. */
 export class Staging {
   readonly #folder: WorkFolder;
   /** Folders that no check is using, the most recently used one last. */
-  #idle: StagedTree[] = [];
+  #idle: Record<'small' | 'large', StagedTree[]> = { small: [], large: [] };
 
   constructor(folder = new WorkFolder()) {
     this.#folder = folder;
@@ -21,14 +24,18 @@ export class Staging {
     try {
       return await use(tree.path);
     } finally {
-      this.#idle.push(tree);
+      this.#idleFor(files).push(tree);
     }
   }
 
   /** Removes all files. No check may be running. */
   async dispose(): Promise<void> {
-    this.#idle = [];
+    this.#idle = { small: [], large: [] };
     await this.#folder.remove();
+  }
+
+  #idleFor({ entries }: FileSet): StagedTree[] {
+    return entries.length < MANY_FILES ? this.#idle.small : this.#idle.large;
   }
 
   async #stage(files: FileSet, signal: AbortSignal): Promise<StagedTree> {
@@ -36,12 +43,12 @@ export class Staging {
     let root = this.#folder.parent;
     try {
       root = await this.#folder.open();
-      tree = this.#idle.pop() ?? new StagedTree(join(root, `tree-${randomUUID()}`));
+      tree = this.#idleFor(files).pop() ?? new StagedTree(join(root, `tree-${randomUUID()}`));
       await tree.hold(files, signal);
       return tree;
     } catch (error) {
       if (!(error instanceof Error && 'syscall' in error)) {
-        if (tree !== undefined) this.#idle.push(tree);
+        if (tree !== undefined) this.#idleFor(files).push(tree);
         throw error;
       }
       // If this removal fails, the leftovers are removed with the work folder, or at the next start.
