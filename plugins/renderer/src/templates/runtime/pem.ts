@@ -8,8 +8,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 /** Decodes base64. @throws Error for invalid input */
 export function decodeBase64(text: string): string {
   const binary = atob(text);
+  if (!/[\x80-\xff]/.test(binary)) return binary;
   const bytes = new Uint8Array(binary.length);
-  // `Uint8Array.from` with a callback for each byte would add a third of a second to a cold start with thousands of certificates.
   for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
   return utf8.decode(bytes);
 }
