@@ -97,7 +97,7 @@ export class Publisher {
       keep: (digests: readonly string[]): void => this.#told.want(digests),
     };
     this.#events = new TermEvents({ ...parts, api: kube.api, memory }, signal);
-    this.#haproxyCfg = new HAProxyCfg({ api: kube.api, pods: () => parts.fleet()?.pods() ?? [], wall });
+    this.#haproxyCfg = new HAProxyCfg({ api: kube.api, pods: () => parts.fleet()?.pods() ?? [], clock });
     const changed = (): void => this.#addresses.touch();
     this.#service = service && new ServiceAddresses({ api: kube.api, service, changed, clock, log, meter });
     const configStatus = new ConfigStatusWriter({

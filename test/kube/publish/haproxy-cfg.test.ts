@@ -101,6 +101,7 @@ forEachCluster(
         ];
         const rendered = publishing.release({});
         const { plan } = rendered;
+        // No deployment ends here, so the first write comes after its longest wait.
         await untilSays(namespace.name, ({ status }) => status.conditions[0]?.status === 'False');
         publishing.pods = [
           { name: 'haproxy-0', uid: 'u0', ops: [], applied: plan.id, baseline: plan },
@@ -141,6 +142,21 @@ forEachCluster(
         expect(Number(await versionOf(cluster().api, keyIn(namespace.name)))).toBeGreaterThanOrEqual(
           Number(written),
         );
+      });
+
+      test('waits for the first deployment', async () => {
+        await using namespace = await cluster().namespace();
+        const publishing = await startPublishing({ cluster: cluster(), namespace: namespace.name });
+        publishing.accept(await createConfig(cluster().api, namespace.name));
+        publishing.begin();
+        publishing.pods = [{ name: 'haproxy-0', ops: [] }];
+        const { plan } = publishing.release({});
+        const first = untilSays(namespace.name, ({ status }) => status.conditions.length > 0);
+        // The duration of the deployment.
+        await publishing.clock.sleep(300);
+        publishing.pods = [{ name: 'haproxy-0', ops: [], applied: plan.id }];
+        publishing.hooks.applied.call(plan, [], { durationMs: 300, changes: [], sinceChangeMs: 300 });
+        expect((await first).status.conditions[0]?.status).toBe('True');
       });
 
       test('does not attribute the outcome of a former pod to its successor', async () => {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  type Clock,
   type ConfigVersion,
   type Outcome,
   type Pod,
@@ -32,26 +33,32 @@ export interface DesiredCfg {
 export interface HAProxyCfgOptions {
   readonly api: KubeApi;
   readonly pods: () => readonly Pod[];
-  readonly wall: () => number;
+  readonly clock: Clock;
 }
+
+/** How long the first write waits for the first deployment. Milliseconds. */
+const DEPLOYMENT_WAIT_MS = 3_000;
 
 /** Writes the HAProxyCfg object, named after the config, which shows the last deployed render and each pod's state. */
 export class HAProxyCfg {
   readonly #options: HAProxyCfgOptions;
   readonly #outcomes = new Map<string, { readonly outcome: Outcome; readonly uid: string | undefined }>();
+  readonly #firstDeployment = new AbortController();
 
   constructor(parts: HAProxyCfgOptions) {
     this.#options = parts;
   }
 
   applied(outcomes: readonly Outcome[]): void {
+    this.#firstDeployment.abort();
     const uids = new Map(this.#options.pods().map(({ name, uid }) => [name, uid]));
     for (const outcome of outcomes) this.#outcomes.set(outcome.pod, { outcome, uid: uids.get(outcome.pod) });
   }
 
   /** Writes nothing while the config is gone or replaced, since the garbage collector would delete the object. */
   async write({ rendered, config, content }: DesiredCfg, { signal }: Pick<Pass, 'signal'>): Promise<void> {
-    const { api, pods, wall } = this.#options;
+    const { api, pods, clock } = this.#options;
+    await this.#awaitFirstDeployment(rendered, signal);
     const { namespace, name } = config;
     const key = { resource: haproxyCfgResource, namespace, name };
     let live = await getObject(api, key, { signal });
@@ -70,10 +77,19 @@ export class HAProxyCfg {
     }
     const current = pods();
     const outcomes = this.#outcomesOf(current);
-    const status = statusOf(rendered.plan.id, current, outcomes, conditionsOf(live), wall());
+    const status = statusOf(rendered.plan.id, current, outcomes, conditionsOf(live), clock.wall());
     if (isDeepStrictEqual(live['status'], status)) return;
     if (!(await writeStatus(api, key, live, status, signal)))
       throw new Later('it was deleted meanwhile and is created again');
+  }
+
+  /** An earlier write would compete with the deployment, and report the pods as behind for a whole interval. */
+  async #awaitFirstDeployment({ plan }: Rendered, signal: AbortSignal): Promise<void> {
+    const { pods, clock } = this.#options;
+    const ended = this.#firstDeployment;
+    if (!ended.signal.aborted && pods().some(({ applied }) => applied !== plan.id))
+      await clock.sleep(DEPLOYMENT_WAIT_MS, AbortSignal.any([signal, ended.signal])).catch(() => undefined);
+    ended.abort();
   }
 
   /** Drops the outcomes of deleted pods. A new pod of the same name has another uid. */
