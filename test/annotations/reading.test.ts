@@ -115,3 +115,30 @@ describe('an operator', () => {
     expect(() => declare(fields)).toThrow(message);
   });
 });
+
+describe('a value that an earlier Ingress had too', () => {
+  test('follows its own siblings', () => {
+    const burstWith = (multiplier: string) =>
+      read(nginx({ 'limit-rps': '10', 'limit-burst-multiplier': multiplier })).model.route?.limits?.rates?.[0]
+        ?.burst;
+    expect(['2', '3', '2'].map(burstWith)).toEqual([20, 30, 20]);
+  });
+
+  test('names a Secret of its own namespace', () => {
+    const isClosedIn = (namespace: string) =>
+      read(own({ 'auth-secret': 'users' }), {}, undefined, namespace).closed;
+    expect(['shop', 'other', 'shop'].map(isClosedIn)).toEqual([false, true, false]);
+  });
+
+  test('gets no field of that Ingress', () => {
+    const declaration = { type: 'host', doc: 'The host.', feature: 'route.externalAuth.to.host' };
+    const tables = tablesWith({ annotations: { 'haproxy-haptic.org/auth-url-host': declaration } });
+    const url = 'http://127.0.0.1/check';
+    const calleeWith = (more: Annotations) =>
+      read(own({ 'auth-url': url, ...more }), {}, tables).model.route?.externalAuth?.to;
+    expect([calleeWith({ 'auth-url-host': 'a.test' }), calleeWith({})]).toEqual([
+      { url, host: 'a.test' },
+      { url },
+    ]);
+  });
+});

@@ -141,7 +141,9 @@ function openToday({ controller, readings }: Read): Item[] {
 function featureOf(outcome: Outcome, tables: AnnotationTables): string {
   const [follower] =
     Object.keys(outcome.spelling).length === 0
-      ? tables.followers(outcome.declared ?? outcome.name).filter(({ content }) => content.means)
+      ? (tables.rows.get(outcome.declared ?? outcome.name)?.followers ?? []).filter(
+          ({ content }) => content.means,
+        )
       : [];
   return tables.featureOf(follower ? { name: follower.name, spelling: {} } : outcome);
 }

@@ -65,7 +65,7 @@ export class Annotator {
 
 function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: AnnotationTables): Kept {
   const answers: Kept['answers'][number][] = [];
-  const warnings = [...eventsOf(ingress)];
+  const warnings = eventsOf(ingress);
   const work: Work = {
     ingress,
     ask(question) {
@@ -75,29 +75,31 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
     },
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
-  const yielding = ingress.rules.filter(
-    ({ isBare, route }) => isBare && work.ask((all) => all.hasCatchAll(route)),
+  const { plain, rules, isQuarantined } = ingress;
+  /** Rules without paths that yield to another rule. They still decide about TLS. */
+  const unserved: Route[] = [];
+  let routes = joined(
+    rules.map((rule) => {
+      if (!rule.isBare || !work.ask((all) => all.hasCatchAll(rule.route)))
+        return ruleRoutes(rule, isAffected, work);
+      unserved.push(rule.route);
+      return NONE;
+    }),
   );
-  const own = joined(
-    ingress.rules.map((rule) => (yielding.includes(rule) ? NONE : ruleRoutes(rule, isAffected, work))),
-  );
-  const { model, closed } = ingress.rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
-  const further = furtherRoutes(own, model, !closed && !ingress.isQuarantined, work);
-  const withAliases = (some: readonly Route[]): readonly Route[] =>
-    isAffected ? [...some, ...aliasRoutes(some, model, work)] : some;
-  const routes = withAliases(further.length === 0 ? own : own.concat(further)).map((route) =>
-    Object.freeze(route),
-  );
-  const unserved = withAliases(yielding.map(({ route }) => route));
-  const hostTls = hostTlsOf(ingress.rules, unserved.length === 0 ? routes : routes.concat(unserved), tables);
+  const { model, closed } = rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
+  routes = plus(routes, furtherRoutes(routes, model, !closed && !isQuarantined, work));
+  const hasAliases =
+    isAffected &&
+    (model.rules?.aliases || plus(routes, unserved).some((route) => work.ask((all) => all.aliases(route))));
+  if (hasAliases) routes = plus(routes, aliasRoutes(routes, model, work));
+  const others = hasAliases ? plus(unserved, aliasRoutes(unserved, model, work)) : unserved;
+  for (const route of routes) Object.freeze(route);
+  const hostTls = hostTlsOf(rules, plus(routes, others), tables);
   const port = model.rules?.plainPort;
-  const served = port === undefined ? routes : routes.map((route) => onPlainPort(route, port));
-  return {
-    plain: ingress.plain,
-    routes: served,
-    warnings: orBefore(warnings),
-    hostTls,
-    isAffected,
-    answers: orBefore(answers),
-  };
+  if (port !== undefined) routes = routes.map((route) => onPlainPort(route, port));
+  return { plain, routes, warnings: orBefore(warnings), hostTls, isAffected, answers: orBefore(answers) };
+}
+
+function plus(routes: readonly Route[], more: readonly Route[]): readonly Route[] {
+  return more.length === 0 ? routes : routes.concat(more);
 }

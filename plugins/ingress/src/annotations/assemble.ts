@@ -1,22 +1,39 @@
 import { backendFeaturesProblem, featuresProblem } from '@haptic/routing';
 import type { Context } from './context.ts';
-import { evaluate, isOn, type Evaluated } from './evaluate.ts';
+import { conversion } from './conversion.ts';
+import { Evaluation, isOn, type Evaluated } from './evaluate.ts';
 import { setField, type Model } from './model.ts';
 import { readers } from './readers/index.ts';
-import type { AnnotationTables } from './tables.ts';
+import { appends } from './respell.ts';
+import { OWN_PREFIX } from './row.ts';
+import type { Translated } from './syntaxes/syntax.ts';
+import type { AnnotationTables, Dialect } from './tables.ts';
+
+const reading = conversion(({ content: { feature, syntax } }, value, sibling, context): unknown => {
+  if (feature === undefined) return undefined;
+  return syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context });
+});
 
 /** Builds the feature model from annotations of HAPTIC. A feature that the route compiler would refuse is left out. */
 export function assemble(
   tables: AnnotationTables,
-  own: ReadonlyMap<string, { readonly value: string }>,
+  sources: readonly Evaluated<Translated>[],
+  dialect: Dialect | undefined,
   context: Context,
 ): { readonly model: Model; readonly evaluated: readonly Evaluated<unknown>[] } {
-  const defaults = tables.followers('').filter(({ content }) => content.feature !== undefined);
-  const evaluated = evaluate(tables, own, defaults, (row, value, sibling) => {
-    const { feature, syntax } = row.content;
-    if (feature === undefined) return undefined;
-    return syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context });
-  });
+  const own = new Evaluation(tables, reading, context);
+  for (const short in dialect?.implies)
+    own.entryOf(tables.under(OWN_PREFIX, short)!).text = dialect.implies[short];
+  for (const { row, result } of sources) {
+    const spelling = result?.spelling;
+    for (const short in spelling) {
+      const entry = own.entryOf(tables.under(OWN_PREFIX, short)!);
+      const text = spelling[short]!;
+      entry.text = entry.text !== undefined && appends(row, entry.row) ? `${entry.text}\n${text}` : text;
+    }
+  }
+  for (const row of tables.defaults) if (row.field.length > 0) own.entryOf(row);
+  const evaluated = own.run();
   let model = modelOf(evaluated);
   if (problemOf(model) !== undefined) {
     dropRefused(evaluated, model);

@@ -23,6 +23,8 @@ export class Context {
    * object.
    */
   scope: 'all' | 'namespace' | 'none' = 'all';
+  /** Counts the uses of the namespace and of objects. */
+  reads = 0;
 
   constructor(subject: Subject, settings: AnnotationSettings) {
     this.#subject = subject;
@@ -30,11 +32,13 @@ export class Context {
   }
 
   get subject(): Subject {
+    this.reads += 1;
     this.scope = 'none';
     return this.#subject;
   }
 
   get namespace(): string {
+    this.reads += 1;
     if (this.scope === 'all') this.scope = 'namespace';
     return this.#subject.ingress.metadata.namespace ?? '';
   }

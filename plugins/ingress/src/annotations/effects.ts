@@ -17,13 +17,20 @@ function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
   };
 }
 
+interface Shared {
+  readonly effect: Effect;
+  readonly lookups: readonly Lookup[];
+  /** Undefined if the effect is the same in all namespaces. */
+  readonly namespace: string | undefined;
+}
+
 /** Size limit of the cache of parsed annotations, as the total length of its keys. */
 const SHARED_SIZE = 1_000_000;
 
 /** Ingresses with equal annotations share one model, which the route compiler then checks and encodes once. */
 export class Effects {
   readonly #tables: AnnotationTables;
-  readonly #shared = new Map<string, { readonly effect: Effect; readonly lookups: readonly Lookup[] }>();
+  readonly #shared = new Map<string, Shared>();
   /** A short id for each declared annotation, to keep cache keys small. */
   readonly #ids: ReadonlyMap<string, string>;
   #sharedSize = 0;
@@ -34,20 +41,23 @@ export class Effects {
   }
 
   of(subject: Subject): Effect {
-    const { ingress, find } = subject;
-    const key = `${this.#keyOf(ingress)}|${this.#keyOf(subject.service)}|${JSON.stringify(classOf(ingress))}`;
-    const inNamespace = `${key}/${ingress.metadata.namespace}`;
-    const shared = this.#shared.get(key) ?? this.#shared.get(inNamespace);
-    if (shared?.lookups.every(([kind, namespace, name, found]) => find(kind, namespace, name) === found))
+    const { ingress, service, find } = subject;
+    const key = `${this.#keyOf(ingress)}|${this.#keyOf(service)}|${JSON.stringify(classOf(ingress))}`;
+    const { namespace = '' } = ingress.metadata;
+    let shared = this.#shared.get(key);
+    if ((shared?.namespace ?? namespace) !== namespace) shared = this.#shared.get(`${key}/${namespace}`);
+    if (shared?.lookups.every(([kind, space, name, found]) => find(kind, space, name) === found))
       return shared.effect;
 
     const lookups: Lookup[] = [];
-    const context = new Context({ ...subject, find: recording(find, lookups) }, this.#tables.settings);
+    const context = new Context({ ingress, service, find: recording(find, lookups) }, this.#tables.settings);
     const read = readEffect(this.#tables, inputOf(this.#tables, subject), context);
     const effect = read.outcomes.length + Object.keys(read.model).length === 0 ? NO_EFFECT : read;
     if (context.scope === 'none') return effect;
     this.#makeRoom(key.length);
-    this.#shared.set(context.scope === 'all' ? key : inNamespace, { effect, lookups });
+    shared = { effect, lookups, namespace: context.scope === 'all' ? undefined : namespace };
+    this.#shared.set(key, shared);
+    if (context.scope !== 'all') this.#shared.set(`${key}/${namespace}`, shared);
     return effect;
   }
 

@@ -1,7 +1,9 @@
+import type { Context } from './context.ts';
+import type { Conversion, SiblingOf } from './conversion.ts';
 import { BadValue, type OutcomeKind } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import type { AnnotationTables } from './tables.ts';
-import type { Sibling, Value } from './value.ts';
+import type { Value } from './value.ts';
 
 export interface Problem {
   readonly kind: OutcomeKind;
@@ -10,83 +12,91 @@ export interface Problem {
 
 export interface Evaluated<T> {
   readonly row: Row;
+  /** Undefined if the annotation is not given. */
+  text?: string | undefined;
   /** The given value, or the default if none was given or it has a problem. */
   value?: Value | undefined;
   result?: T | undefined;
   problem?: Problem | undefined;
 }
 
-type Texts = ReadonlyMap<string, { readonly value: string }>;
-type Convert<T> = (row: Row, value: Value, sibling: Sibling) => T;
+interface Entry<T> extends Evaluated<T> {
+  isVisited: boolean;
+}
 
 export function isOn(value: Value | undefined): boolean {
   return value !== undefined && value.text !== 'false' && value.text !== 'off';
 }
 
-/**
- * Decides which annotations are in effect and with which values, by `needs`, `unless`, `required` and `default`.
- * @param texts By declared name.
- * @param defaults Rows that are in effect without being given.
- * @param convert May throw BadValue.
- */
-export function evaluate<T>(
-  tables: AnnotationTables,
-  texts: Texts,
-  defaults: readonly Row[],
-  convert: Convert<T>,
-): readonly Evaluated<T>[] {
-  return new Evaluation(tables, texts, convert).run(defaults);
-}
-
-class Evaluation<T> {
+/** Decides which annotations are in effect and with which values, by `needs`, `unless`, `required` and `default`. */
+export class Evaluation<T> {
   readonly #tables: AnnotationTables;
-  readonly #texts: Texts;
-  readonly #convert: Convert<T>;
-  /** The visited declarations and their results, as parallel arrays: they are too few to justify a Map. */
-  readonly #rows: Row[] = [];
-  readonly #entries: Evaluated<T>[] = [];
-  readonly #isOn = (name: string): boolean => isOn(this.#valueOf(name));
+  readonly #convert: Conversion<T>;
+  readonly #context: Context;
+  /** In the order of their first use. */
+  readonly #queue: Entry<T>[] = [];
+  /** The same entries by position. They are too few to justify a Map. */
+  readonly #sorted: Entry<T>[] = [];
+  readonly #isOn = (row: Row): boolean => isOn(this.#valueOf(row));
+  readonly #siblingOf: SiblingOf = ({ prefix }, short) => {
+    const row = this.#tables.under(prefix, short);
+    return row && this.#valueOf(row)?.text;
+  };
 
-  constructor(tables: AnnotationTables, texts: Texts, convert: Convert<T>) {
+  constructor(tables: AnnotationTables, convert: Conversion<T>, context: Context) {
     this.#tables = tables;
-    this.#texts = texts;
     this.#convert = convert;
+    this.#context = context;
   }
 
-  run(defaults: readonly Row[]): readonly Evaluated<T>[] {
-    for (const name of this.#texts.keys()) this.#valueOf(name);
-    for (const row of defaults) this.#visit(row);
-    // `#entries` grows during the loop, and the new entries are visited too.
-    for (const { row, value } of this.#entries)
-      if (isOn(value)) for (const follower of this.#tables.followers(row.name)) this.#visit(follower);
-    return this.#entries
-      .filter(({ value, problem }) => value ?? problem)
-      .sort((a, b) => a.row.position - b.row.position);
+  /** Finds or adds the entry of a declaration. Set its `text` before `run`; without one, its default applies. */
+  entryOf(row: Row): Entry<T> {
+    const sorted = this.#sorted;
+    let at = sorted.length;
+    while (at > 0 && sorted[at - 1]!.row.position >= row.position) at -= 1;
+    if (at < sorted.length && sorted[at]!.row === row) return sorted[at]!;
+    const entry = {
+      row,
+      text: undefined,
+      value: undefined,
+      result: undefined,
+      problem: undefined,
+      isVisited: false,
+    };
+    for (let to = this.#queue.push(entry) - 1; to > at; to -= 1) sorted[to] = sorted[to - 1]!;
+    return (sorted[at] = entry);
   }
 
-  #valueOf(name: string): Value | undefined {
-    const row = this.#tables.rows.get(name);
-    return row && this.#visit(row).value;
+  /** The entries with a value or a problem, by position. */
+  run(): readonly Evaluated<T>[] {
+    // `#queue` grows during the loop, and the new entries are visited too.
+    for (const entry of this.#queue) {
+      this.#visit(entry);
+      const { followers } = entry.row;
+      if (followers.length > 0 && isOn(entry.value)) for (const follower of followers) this.entryOf(follower);
+    }
+    return this.#sorted.filter(({ value, problem }) => value ?? problem);
   }
 
-  #visit(row: Row): Evaluated<T> {
-    const index = this.#rows.indexOf(row);
-    if (index >= 0) return this.#entries[index]!;
-    // Registered before it is evaluated, so that circular `needs` do not recurse forever.
-    const entry: Evaluated<T> = { row, value: undefined, result: undefined, problem: undefined };
-    this.#rows.push(row);
-    this.#entries.push(entry);
-    const text = this.#texts.get(row.name)?.value.trim();
-    const inactive = whyInactive(row, this.#isOn);
-    if (inactive === undefined) this.#decide(entry, text);
-    else if (text !== undefined) entry.problem = { kind: 'inactive', message: inactive };
-    return entry;
+  #valueOf(row: Row): Value | undefined {
+    const entry = this.entryOf(row);
+    this.#visit(entry);
+    return entry.value;
+  }
+
+  #visit(entry: Entry<T>): void {
+    if (entry.isVisited) return;
+    // Set first, so that circular `needs` do not recurse forever.
+    entry.isVisited = true;
+    const inactive = whyInactive(entry.row, this.#isOn);
+    if (inactive === undefined) this.#decide(entry, entry.text?.trim());
+    else if (entry.text !== undefined) entry.problem = { kind: 'inactive', message: inactive };
   }
 
   #decide(entry: Evaluated<T>, text: string | undefined): void {
     const { row } = entry;
     if (!text && !row.default && row.content.required) {
-      entry.problem = { kind: 'invalid', message: `it is required with ${row.needs.find(this.#isOn)}` };
+      entry.problem = { kind: 'invalid', message: `it is required with ${row.needs.find(this.#isOn)?.name}` };
     } else if (text === '') {
       // Other controllers treat an empty value as unset, and Helm charts rely on that. It is an error only in HAPTIC's own annotations.
       entry.problem = {
@@ -98,13 +108,9 @@ class Evaluation<T> {
   }
 
   #attempt(entry: Evaluated<T>, given: string | Value): void {
-    const { row } = entry;
     try {
-      const value = typeof given === 'string' ? row.parse(given) : given;
-      entry.result = this.#convert(row, value, (short) => {
-        const sibling = this.#tables.under(row.prefix, short);
-        return sibling && this.#visit(sibling).value?.text;
-      });
+      const { value, result } = this.#convert(entry.row, given, this.#siblingOf, this.#context);
+      entry.result = result;
       entry.value = value;
     } catch (error) {
       if (!(error instanceof BadValue)) throw error;
@@ -113,8 +119,8 @@ class Evaluation<T> {
   }
 }
 
-function whyInactive({ needs, unless }: Row, on: (name: string) => boolean): string | undefined {
-  if (needs.length > 0 && !needs.some(on)) return `it needs ${needs.join(' or ')}`;
+function whyInactive({ needs, unless }: Row, on: (row: Row) => boolean): string | undefined {
+  if (needs.length > 0 && !needs.some(on)) return `it needs ${needs.map(({ name }) => name).join(' or ')}`;
   const winner = unless.find(on);
-  return winner === undefined ? undefined : `${winner} wins`;
+  return winner === undefined ? undefined : `${winner.name} wins`;
 }

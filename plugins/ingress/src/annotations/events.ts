@@ -6,7 +6,7 @@ import type { ReadIngress } from './readings.ts';
 const MOST_EVENTS = 20;
 
 /** Events for the annotations that have a problem, the gravest first. */
-export function eventsOf({ object, rules }: ReadIngress): readonly RouteWarning[] {
+export function eventsOf({ object, rules }: ReadIngress): RouteWarning[] {
   if (rules.every(({ effect }) => effect.outcomes.length === 0)) return [];
   const byService = new Map(rules.map(({ service, effect }) => [service, effect.outcomes]));
   return [...byService].flatMap(([service, outcomes]) =>

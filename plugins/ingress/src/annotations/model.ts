@@ -67,7 +67,14 @@ export function setField(model: Model, path: readonly string[], value: unknown):
   const key = path.at(-1)!;
   const before = parent[key];
   if (Array.isArray(before)) parent[key] = before.concat(value);
-  else parent[key] = isRecord(value) ? { ...(isRecord(before) && before), ...value } : value;
+  else parent[key] = isRecord(value) ? { ...(isRecord(before) && before), ...copyOf(value) } : value;
+}
+
+/** Readings share the results of readers, so a later field must not be written into one. */
+function copyOf(fields: Fields): Fields {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, isRecord(value) ? copyOf(value) : value]),
+  );
 }
 
 function isRecord(value: unknown): value is Fields {

@@ -4,8 +4,9 @@ import { Context, type Subject } from './context.ts';
 import type { Evaluated } from './evaluate.ts';
 import type { Model } from './model.ts';
 import type { Outcome, Spelling } from './outcome.ts';
-import { outcomeOf, respell, type Respelt } from './respell.ts';
-import { OWN_PREFIX, targetsOf } from './row.ts';
+import { appends, outcomeOf, respell } from './respell.ts';
+import { OWN_PREFIX, targetsOf, type Row } from './row.ts';
+import type { Translated } from './syntaxes/syntax.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
 import { choose, writtenOn, type Written } from './written.ts';
 
@@ -32,14 +33,17 @@ export type Effect = Pick<Reading, 'model' | 'closed' | 'outcomes'>;
 
 export function readEffect(tables: AnnotationTables, input: ReadInput, context: Context): Effect {
   const steps = stepsOf(tables, input, context);
-  const { model, others, first, evaluated } = steps;
+  const { model, others, sources, evaluated } = steps;
   const isFaultless =
-    others.length === 0 &&
-    !first.some((one) => one.closes || isProblem(one)) &&
-    !evaluated.some(({ problem }) => problem);
+    others.length === 0 && !sources.some(hasFault) && !evaluated.some(({ problem }) => problem);
   if (isFaultless) return { model, closed: false, outcomes: [] };
   const { closed, outcomes } = explained(tables, steps);
   return { model, closed, outcomes: outcomes.filter(isProblem) };
+}
+
+function hasFault({ problem, result }: Evaluated<Translated>): boolean {
+  const verdict = result?.verdict;
+  return problem !== undefined || (verdict !== undefined && (verdict.closes || isProblem(verdict)));
 }
 
 /** The inputs for parsing annotations, apart from the `Context`. */
@@ -59,27 +63,28 @@ export function inputOf(tables: AnnotationTables, { ingress, service }: Subject)
 
 function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, context: Context) {
   const { chosen, others } = choose(tables, written, dialect);
-  const { own, outcomes: first } = respell(tables, chosen, dialect, context);
-  const { model, evaluated } = assemble(tables, own, context);
-  return { dialect, chosen, others, own, first, model, evaluated };
+  const sources = respell(tables, chosen, dialect, context);
+  const { model, evaluated } = assemble(tables, sources, dialect, context);
+  return { dialect, chosen, others, sources, model, evaluated };
 }
 
 /** Adds the outcome of each annotation. */
 function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>): Reading {
-  const { dialect, chosen, others, own, first, model, evaluated } = steps;
+  const { dialect, chosen, others, sources, model, evaluated } = steps;
+  const first = sources.map((source) => outcomeOf(source, chosen.get(source.row)));
+  const origins = originsOf(tables, sources, first);
   const revised = new Map(first.map((outcome) => [outcome, outcome]));
   const spelling: Record<string, string> = {};
   for (const entry of evaluated) {
-    const respelt = own.get(entry.row.name);
-    if (chosen.has(entry.row.name)) inheritMissing(entry, evaluated);
-    if (entry.problem) blame(tables, entry, respelt, revised);
+    if (chosen.has(entry.row)) inheritMissing(entry, evaluated);
+    if (entry.problem) blame(tables, entry, origins.get(entry.row), revised);
     // `haptic migrate` keeps an annotation if it is valid, controls access, or refers to a Secret that could not be
     // read.
     const stays =
       !entry.problem ||
       entry.problem.kind === 'missing' ||
       (entry.problem.kind !== 'inactive' && entry.row.content.security);
-    if (respelt && stays) spelling[entry.row.name.slice(OWN_PREFIX.length)] = respelt.value;
+    if (entry.text !== undefined && stays) spelling[entry.row.name.slice(OWN_PREFIX.length)] = entry.text;
   }
   const outcomes = [...others, ...revised.values()]
     .filter((outcome) => outcome.on !== 'default' || isProblem(outcome))
@@ -91,16 +96,31 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
 }
 
+/** For each annotation of HAPTIC, the outcomes of the sources of its text. */
+function originsOf(
+  tables: AnnotationTables,
+  sources: readonly Evaluated<Translated>[],
+  outcomes: readonly Outcome[],
+): ReadonlyMap<Row, readonly Outcome[]> {
+  const origins = new Map<Row, readonly Outcome[]>();
+  for (const [index, { row, result }] of sources.entries()) {
+    for (const short in result?.spelling) {
+      const target = tables.under(OWN_PREFIX, short)!;
+      const before = appends(row, target) ? origins.get(target) : undefined;
+      origins.set(target, [...(before ?? []), outcomes[index]!]);
+    }
+  }
+  return origins;
+}
+
 /** Reports an access check as "missing" rather than invalid if it only lacks a Secret, so that admission allows it. */
 function inheritMissing(entry: Evaluated<unknown>, all: readonly Evaluated<unknown>[]): void {
   if (entry.problem?.kind !== 'inactive' || !entry.row.content.security) return;
-  const need = all.find(
-    ({ row, problem }) => problem?.kind === 'missing' && entry.row.needs.includes(row.name),
-  );
+  const need = all.find(({ row, problem }) => problem?.kind === 'missing' && entry.row.needs.includes(row));
   if (need?.problem) entry.problem = need.problem;
 }
 
-export function isProblem({ kind }: Outcome): boolean {
+export function isProblem({ kind }: Pick<Outcome, 'kind'>): boolean {
   return kind !== 'exact' && kind !== 'differs' && kind !== 'unneeded';
 }
 
@@ -108,16 +128,16 @@ export function isProblem({ kind }: Outcome): boolean {
 function blame(
   tables: AnnotationTables,
   { row, problem }: Evaluated<unknown>,
-  respelt: Respelt | undefined,
+  origins: readonly Outcome[] | undefined,
   revised: Map<Outcome, Outcome>,
 ): void {
   const { kind, message } = problem!;
-  const sources = respelt?.sources.length ? respelt.sources : [outcomeOf({ row }, undefined)];
+  const sources = origins ?? [outcomeOf({ row }, undefined)];
   // Other controllers ignore an access check whose prerequisite is absent. An invalid prerequisite shows that the check was intended.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>
-      row.needs.includes(OWN_PREFIX + name),
+      row.needs.includes(tables.under(OWN_PREFIX, name)!),
     );
   for (const source of sources) {
     const isOwn = source.declared === row.name;

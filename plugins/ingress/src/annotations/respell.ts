@@ -1,6 +1,7 @@
-import { joined, perObject } from '@haptic/routing';
+import { perObject } from '@haptic/routing';
 import type { Context } from './context.ts';
-import { evaluate, isOn, type Evaluated, type Problem } from './evaluate.ts';
+import { conversion } from './conversion.ts';
+import { Evaluation, isOn, type Evaluated, type Problem } from './evaluate.ts';
 import { BadValue, type Outcome, type Spelling } from './outcome.ts';
 import { OWN_PREFIX, type Row } from './row.ts';
 import { syntaxes } from './syntaxes/index.ts';
@@ -9,82 +10,51 @@ import type { AnnotationTables, Dialect } from './tables.ts';
 import type { Sibling, Value } from './value.ts';
 import type { Written } from './written.ts';
 
-/** The text of an annotation of HAPTIC, and the annotations that it comes from. */
-export interface Respelt {
-  readonly value: string;
-  readonly sources: readonly Outcome[];
-}
+const isForeign = (row: Row): boolean => row.field.length === 0;
 
-const isForeign = (row: Row): boolean => row.content.feature === undefined;
-
-/** Caches the defaults and implied annotations of each dialect (another controller's set of annotations). */
+/** For each dialect (another controller's set of annotations): its defaults, and the declarations of the other dialects. */
 const basisOf = perObject((tables: AnnotationTables) => {
   const basis = (dialect: Dialect | undefined) => {
-    const others = new Set(
-      tables.dialects.filter((one) => one !== dialect).map(({ prefixes }) => prefixes[0]),
-    );
-    const isOfOther = ({ prefix }: Row): boolean => others.has(prefix);
-    const implied = Object.entries(dialect?.implies ?? {}).map(([short, value]): [string, Respelt] => [
-      tables.under(OWN_PREFIX, short)!.name,
-      { value, sources: [] },
-    ]);
-    return {
-      isOfOther,
-      implied,
-      defaults: tables.followers('').filter((row) => isForeign(row) && !isOfOther(row)),
-    };
+    const others = tables.dialects.filter((one) => one !== dialect).map(({ prefixes }) => prefixes[0]);
+    const ofOthers = new Set(tables.rows.values().filter(({ prefix }) => others.includes(prefix)));
+    return { ofOthers, defaults: tables.defaults.filter((row) => isForeign(row) && !ofOthers.has(row)) };
   };
   return new Map([undefined, ...tables.dialects].map((dialect) => [dialect, basis(dialect)]));
 });
 
-/**
- * Translates annotations into those of HAPTIC, by full name. Precedence: HAPTIC's own, the dialect's, other controllers', defaults.
- * Translated lists of lines, such as headers, are joined. HAPTIC's own replace them, except for rules, which are appended.
- */
+const translation = conversion(spell);
+
+/** Translates annotations into those of HAPTIC. The result rises in precedence: defaults, other controllers', the dialect's, HAPTIC's own. */
 export function respell(
   tables: AnnotationTables,
-  chosen: ReadonlyMap<string, Written>,
+  chosen: ReadonlyMap<Row, Written>,
   dialect: Dialect | undefined,
   context: Context,
-): { readonly own: ReadonlyMap<string, Respelt>; readonly outcomes: readonly Outcome[] } {
-  const { isOfOther, defaults, implied } = basisOf(tables).get(dialect)!;
-  const foreign = new Map<string, Written>();
-  for (const [name, written] of chosen) if (isForeign(tables.rows.get(name)!)) foreign.set(name, written);
-  const evaluated = evaluate(tables, foreign, defaults, (row, value, sibling) =>
-    spell(row, value, sibling, context),
-  );
-  const rank = ({ row, problem }: Evaluated<Translated>): number =>
-    2 * Number(chosen.has(row.name) && !problem) + Number(!isOfOther(row));
-
-  const own = new Map(implied);
-  const outcomes: Outcome[] = [];
+): readonly Evaluated<Translated>[] {
+  const { ofOthers, defaults } = basisOf(tables).get(dialect)!;
+  const foreign = new Evaluation(tables, translation, context);
+  const own: Evaluated<Translated>[] = [];
+  chosen.forEach(({ value }, row) => {
+    if (isForeign(row)) foreign.entryOf(row).text = value;
+    else own.push({ row, result: new Translated({ [row.name.slice(OWN_PREFIX.length)]: value }) });
+  });
+  for (const row of defaults) foreign.entryOf(row);
   const ranked: Evaluated<Translated>[][] = [[], [], [], []];
-  for (const entry of evaluated) ranked[rank(entry)]!.push(entry);
-  for (const entry of joined(ranked)) {
-    const outcome = outcomeOf(entry, chosen.get(entry.row.name));
-    outcomes.push(outcome);
-    const spelling = entry.result?.spelling;
-    for (const short in spelling) {
-      const { name, content } = tables.under(OWN_PREFIX, short)!;
-      const before = content.list === 'lines' || content.type === 'header-map' ? own.get(name) : undefined;
-      own.set(name, appended(before, spelling[short]!, outcome));
-    }
+  for (const entry of foreign.run()) {
+    const { row, problem } = entry;
+    ranked[(chosen.has(row) && !problem ? 2 : 0) + (ofOthers.has(row) ? 0 : 1)]!.push(entry);
   }
-  for (const [name, written] of chosen) {
-    if (foreign.has(name)) continue;
-    const result = new Translated({ [name.slice(OWN_PREFIX.length)]: written.value });
-    const outcome = outcomeOf({ row: tables.rows.get(name)!, result }, written);
-    outcomes.push(outcome);
-    // Append rules instead of replacing them: those translated from an nginx snippet may be access checks.
-    const before = tables.rows.get(name)!.content.syntax === 'rules' ? own.get(name) : undefined;
-    own.set(name, appended(before, written.value, outcome));
-  }
-  return { own, outcomes };
+  return ranked[0]!.concat(ranked[1]!, ranked[2]!, ranked[3]!, own);
 }
 
-function appended(before: Respelt | undefined, value: string, source: Outcome): Respelt {
-  if (before === undefined) return { value, sources: [source] };
-  return { value: `${before.value}\n${value}`, sources: [...before.sources, source] };
+/**
+ * Whether a source adds lines to an annotation of HAPTIC, instead of replacing its text. Translated lists of lines, such as headers,
+ * add up. HAPTIC's own replace them, except for rules: those of a snippet may be access checks.
+ */
+export function appends(source: Row, { content }: Row): boolean {
+  return isForeign(source)
+    ? content.list === 'lines' || content.type === 'header-map'
+    : content.syntax === 'rules';
 }
 
 function spell({ content }: Row, value: Value, sibling: Sibling, context: Context): Translated {
@@ -95,34 +65,25 @@ function spell({ content }: Row, value: Value, sibling: Sibling, context: Contex
   const translated = syntax === undefined || listed ? value.text : syntaxes[syntax]!(value, sibling, context);
   if (translated instanceof Translated) return translated;
   if (typeof translated !== 'string') return new Translated(translated);
-  return filler(listed ?? means ?? NOTHING)(translated, sibling);
+  return new Translated(filled(listed ?? means ?? {}, translated, sibling));
 }
 
-const NOTHING = {};
 const PLACEHOLDER = /\$\(([\w.-]+)\)/g;
 
-/**
- * Substitutes `$(value)` and `$(NAME)` in a translation. Cached, since most values are defaults that every Ingress
- * repeats.
- */
-const filler = perObject((templates: Spelling) => {
-  const entries = Object.entries(templates);
-  const namesOthers = entries.some(([, template]) => template.replaceAll('$(value)', '').includes('$('));
-  let last: { readonly text: string; readonly result: Translated } | undefined;
-  return (text: string, sibling: Sibling): Translated => {
-    if (last?.text === text && !namesOthers) return last.result;
-    const spelling: Record<string, string> = {};
-    for (const [name, template] of entries) {
-      spelling[name] =
-        template === '$(value)'
-          ? text
-          : template.replace(PLACEHOLDER, (_, other: string) =>
-              other === 'value' ? text : (sibling(other) ?? ''),
-            );
-    }
-    return (last = { text, result: new Translated(spelling) }).result;
-  };
-});
+/** Fills `$(value)` and `$(NAME)` into a spelling. */
+function filled(templates: Spelling, text: string, sibling: Sibling): Spelling {
+  const spelling: Record<string, string> = {};
+  for (const name in templates) {
+    const template = templates[name]!;
+    spelling[name] =
+      template === '$(value)'
+        ? text
+        : template.replace(PLACEHOLDER, (_, other: string) =>
+            other === 'value' ? text : (sibling(other) ?? ''),
+          );
+  }
+  return spelling;
+}
 
 export function outcomeOf(
   { row, problem, result }: Evaluated<Translated>,

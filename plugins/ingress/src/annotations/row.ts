@@ -13,9 +13,11 @@ export interface Row {
   readonly content: AnnotationContent;
   /** The declaration's `feature` path, split into segments. */
   readonly field: readonly string[];
-  /** The annotations that this one depends on, with their prefixes. */
-  readonly needs: readonly string[];
-  readonly unless: readonly string[];
+  /** `AnnotationTables` fills these three lists. */
+  readonly needs: Row[];
+  readonly unless: Row[];
+  /** The declarations that need this one, and that are required or have a default. */
+  readonly followers: Row[];
   /** The default value: from the settings, else from the declaration. */
   readonly default: Value | undefined;
   /** @throws BadValue */
@@ -33,8 +35,6 @@ export function rowOf(
   configured: string | undefined,
   position: number,
 ): Row {
-  const prefix = prefixOf(name);
-  const full = (names: readonly string[] = []): string[] => names.map((short) => prefix + short);
   // Strict checks apply only to annotations that this plugin reads. Those that only templates read may have any form.
   const isRead = content.feature ?? content.means ?? content.values ?? content.syntax ?? content.needs;
   const parse = valueParser(
@@ -46,11 +46,12 @@ export function rowOf(
   return {
     name,
     position,
-    prefix,
+    prefix: prefixOf(name),
     content,
     field: content.feature?.split('.') ?? [],
-    needs: full(content.needs),
-    unless: full(content.unless),
+    needs: [],
+    unless: [],
+    followers: [],
     parse,
     default: text === '' ? undefined : parse(text),
   };

@@ -24,12 +24,12 @@ export class AnnotationTables {
   readonly rows = new Map<string, Row>();
   /** The other controllers whose annotation library is enabled. */
   readonly dialects: readonly Dialect[];
+  /** The declarations that are in effect without any annotation. */
+  readonly defaults: Row[] = [];
   /** The declarations of `rows`, indexed by prefix and then by the rest of the name. */
-  readonly #byPrefix = new Map<string, Map<string, Row>>();
+  readonly #byPrefix: Record<string, Record<string, Row>> = Object.create(null);
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
-  /** Declarations that are required or have a default, keyed by the annotation that they depend on ('' for none). */
-  readonly #followers = new Map<string, Row[]>();
 
   /** @throws Refused for mistakes in declarations and settings */
   constructor(annotations: MergedConfig['annotations'], settings: JsonObject) {
@@ -42,10 +42,6 @@ export class AnnotationTables {
       refusing(`annotations.${name}`, () =>
         this.#add(rowOf(name, annotations[name]!, this.settings.defaults[name], position)),
       );
-    }
-    for (const [name, row] of this.rows) {
-      const rows = this.#byPrefix.get(row.prefix) ?? new Map<string, Row>();
-      this.#byPrefix.set(row.prefix, rows.set(name.slice(row.prefix.length), row));
     }
     const translated = new Set(
       this.rows
@@ -62,6 +58,7 @@ export class AnnotationTables {
       ...(hasLibrary ? [OWN_PREFIX] : []),
     ]);
     this.#check(Object.keys(annotations));
+    for (const row of new Set(this.rows.values())) this.#link(row);
   }
 
   /** Whether an annotation is declared, or has the prefix of HAPTIC or of an emulated controller. */
@@ -71,7 +68,8 @@ export class AnnotationTables {
 
   /** Picks the controller to emulate for an Ingress: by its annotation prefixes, then by its class, then by the setting. */
   dialectOf(names: readonly string[], className: unknown): Dialect | undefined {
-    const uses = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
+    const written = names.map((name) => this.rows.get(name)?.prefix ?? prefixOf(name));
+    const uses = (prefix: string): boolean => written.includes(prefix);
     const sure = this.dialects.filter(({ prefixes }) => uses(prefixes[0]!));
     const used = sure.length > 0 ? sure : this.dialects.filter(({ prefixes }) => prefixes.some(uses));
     if (used.length === 0 && !this.settings.useDefaults) return undefined;
@@ -103,41 +101,51 @@ export class AnnotationTables {
   }
 
   under(prefix: string, short: string): Row | undefined {
-    return this.#byPrefix.get(prefix)?.get(short);
-  }
-
-  followers(name: string): readonly Row[] {
-    return this.#followers.get(name) ?? [];
+    return this.#byPrefix[prefix]?.[short];
   }
 
   /** The group of features that an annotation belongs to, such as `cors`; else its name without the prefix. */
   featureOf({ name, declared = name, spelling }: Pick<Outcome, 'name' | 'declared' | 'spelling'>): string {
     const row = this.rows.get(declared);
-    const related = [row, this.rows.get(row?.needs[0] ?? '')].flatMap((one) =>
-      one ? targetsOf(one.content) : [],
-    );
+    const related = [row, row?.needs[0]].flatMap((one) => (one ? targetsOf(one.content) : []));
     const [target] = [...Object.keys(spelling), ...related];
     const feature = row?.content.feature ?? this.rows.get(OWN_PREFIX + target)?.content.feature;
     return feature?.split('.')[1] ?? name.slice(prefixOf(name).length);
   }
 
   #add(row: Row): void {
-    this.rows.set(row.name, row);
-    for (const alias of row.content.aliases ?? []) this.rows.set(row.prefix + alias, row);
-    if (row.needs.length === 0 && !this.settings.useDefaults) return;
-    if (row.default === undefined && row.content.required !== true) return;
-    for (const need of row.needs.length > 0 ? row.needs : [''])
-      this.#followers.set(need, [...this.followers(need), row]);
+    const { name, prefix, content } = row;
+    const siblings: Record<string, Row> = (this.#byPrefix[prefix] ??= Object.create(null));
+    siblings[name.slice(prefix.length)] = row;
+    this.rows.set(name, row);
+    for (const alias of content.aliases ?? []) {
+      siblings[alias] = row;
+      this.rows.set(prefix + alias, row);
+    }
+  }
+
+  #link(row: Row): void {
+    const { needs = [], unless = [], required } = row.content;
+    for (const short of needs) row.needs.push(this.rows.get(row.prefix + short)!);
+    for (const short of unless) row.unless.push(this.rows.get(row.prefix + short)!);
+    if (row.default === undefined && required !== true) return;
+    for (const need of row.needs) need.followers.push(row);
+    if (needs.length === 0 && this.settings.useDefaults) this.defaults.push(row);
   }
 
   #check(names: readonly string[]): void {
     const own = names
       .filter((name) => name.startsWith(OWN_PREFIX) && this.rows.get(name)!.content.feature)
       .map((name) => name.slice(OWN_PREFIX.length));
-    for (const { name, content, needs, unless } of this.rows.values()) {
-      const { feature, syntax } = content;
+    for (const { name, prefix, content } of this.rows.values()) {
+      const { feature, syntax, needs = [], unless = [] } = content;
       const where = `annotations.${name}`;
-      among(where, 'annotation', [...needs, ...unless], names);
+      among(
+        where,
+        'annotation',
+        [...needs, ...unless].map((short) => prefix + short),
+        names,
+      );
       among(where, 'annotation of HAPTIC', targetsOf(content), own);
       among(where, 'syntax', syntax ? [syntax] : [], Object.keys(feature ? readers : syntaxes));
       if (feature !== undefined && !(FEATURE.test(feature) && name.startsWith(OWN_PREFIX))) {

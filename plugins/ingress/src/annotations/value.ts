@@ -66,7 +66,7 @@ export function valueParser(form: Form): (text: string) => Value {
     const keepsText = typeof parsed === 'object' || form.type === 'duration' || form.type === 'size';
     return { parsed, text: keepsText ? text : String(parsed) };
   };
-  return rememberingLast((text) => {
+  return (text) => {
     if (text.length > LONGEST_VALUE) throw new BadValue(`expected at most ${LONGEST_VALUE} characters`);
     if (list === undefined) return one(text);
     const items = text
@@ -79,18 +79,12 @@ export function valueParser(form: Form): (text: string) => Value {
       parsed: items.map(({ parsed }) => parsed),
       text: items.map((item) => item.text).join(list === 'lines' ? '\n' : ', '),
     };
-  });
-}
-
-/** Caches the last result: most values are defaults, which repeat for every Ingress. */
-function rememberingLast(parse: (text: string) => Value): (text: string) => Value {
-  let last: readonly [string, Value] | undefined;
-  return (text) => (last = last?.[0] === text ? last : [text, parse(text)])[1];
+  };
 }
 
 /** The items of a list of texts. */
 export function itemsOf({ parsed }: Value): readonly string[] {
-  return [parsed].flat() as string[];
+  return (Array.isArray(parsed) ? parsed : [parsed]) as string[];
 }
 
 /** The lines of a `header-map`. */

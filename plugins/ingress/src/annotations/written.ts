@@ -15,7 +15,8 @@ export function writtenOn(
   object: KubeObject | undefined,
   on: Written['on'],
 ): Written[] {
-  const annotations = object?.metadata.annotations ?? {};
+  const annotations = object?.metadata.annotations;
+  if (!annotations) return [];
   return Object.keys(annotations)
     .filter((name) => tables.concerns(name))
     .toSorted()
@@ -27,8 +28,8 @@ export function choose(
   tables: AnnotationTables,
   written: readonly Written[],
   dialect: Dialect | undefined,
-): { readonly chosen: ReadonlyMap<string, Written>; readonly others: readonly Outcome[] } {
-  const chosen = new Map<string, Written>();
+): { readonly chosen: ReadonlyMap<Row, Written>; readonly others: readonly Outcome[] } {
+  const chosen = new Map<Row, Written>();
   const others: Outcome[] = [];
   for (const one of written) {
     const row = tables.find(one.name, dialect);
@@ -40,9 +41,10 @@ export function choose(
         closes,
       });
     } else {
-      const rival = chosen.get(row.name);
-      const [winner, loser] = rival && rank(rival, row) >= rank(one, row) ? [rival, one] : [one, rival];
-      chosen.set(row.name, winner);
+      const rival = chosen.get(row);
+      const winner = rival && rank(rival, row) >= rank(one, row) ? rival : one;
+      const loser = winner === one ? rival : one;
+      chosen.set(row, winner);
       if (loser) others.push(inactive(loser, row, `${winner.name} of the ${winner.on} wins`));
     }
   }

@@ -1,4 +1,4 @@
-import type { BackendRef, HostTls, Route, Target } from '@haptic/routing';
+import { NONE, type BackendRef, type HostTls, type Route, type Target } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import type { AnnotationTables } from '../tables.ts';
 import { hostName, isCanary } from './hosts.ts';
@@ -9,7 +9,7 @@ export function hostTlsOf(
   routes: readonly Route[],
   tables: AnnotationTables,
 ): readonly HostTls[] {
-  if (!rules.some(({ effect }) => effect.model.tls ?? effect.closed)) return [];
+  if (!rules.some(({ effect }) => effect.model.tls ?? effect.closed)) return NONE;
   const hasAnyHost = rules.some(({ route }) => route.host.kind === 'any');
   const served = routes.filter(({ host }) => hasAnyHost || host.kind !== 'any');
   return [...Map.groupBy(served, ({ host }) => hostName(host))].flatMap(([host, ofHost]) => {

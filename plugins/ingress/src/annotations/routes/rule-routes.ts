@@ -46,16 +46,16 @@ function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly
     : plain.targets;
   // List the fields instead of spreading: V8 is slow to copy a frozen object and to add a field to the copy.
   const { origin, host, listener, age } = plain;
-  const route: Route = {
+  const route: { -readonly [K in keyof Route]: Route[K] } = {
     origin,
     host,
     path,
     listener,
     conditions,
     targets,
-    ...(age !== undefined && { age }),
-    ...(features && { features }),
   };
+  if (age !== undefined) route.age = age;
+  if (features) route.features = features;
   const canary = isAffected ? work.ask((hosts) => hosts.canaryOf(plain)) : undefined;
   const target = canary?.route.targets[0];
   if (canary === undefined || target?.to.kind !== 'backend')

@@ -1,0 +1,56 @@
+import type { Context } from './context.ts';
+import type { Row } from './row.ts';
+import type { Sibling, Value } from './value.ts';
+
+export interface Converted<T> {
+  readonly value: Value;
+  readonly result: T;
+}
+
+/** As `Sibling`, for any declaration. */
+export type SiblingOf = (row: Row, name: string) => string | undefined;
+
+/** Parses a text, or takes a default, and converts the value. @throws BadValue */
+export type Conversion<T> = (
+  row: Row,
+  given: string | Value,
+  siblingOf: SiblingOf,
+  context: Context,
+) => Converted<T>;
+
+interface Known<T> extends Converted<T> {
+  readonly given: string | Value;
+  readonly siblings: readonly { readonly name: string; readonly text: string | undefined }[];
+}
+
+/**
+ * Most values are defaults, which repeat for every Ingress. So each declaration keeps its last result, which holds for the same value
+ * and the same siblings. A result that depends on the namespace or on an object is not kept.
+ */
+export function conversion<T>(
+  convert: (row: Row, value: Value, sibling: Sibling, context: Context) => T,
+): Conversion<T> {
+  const last = new WeakMap<Row, Known<T>>();
+  const convertAnew: Conversion<T> = (row, given, siblingOf, context) => {
+    const { reads } = context;
+    const siblings: Known<T>['siblings'][number][] = [];
+    const recording: Sibling = (name) => {
+      const text = siblingOf(row, name);
+      siblings.push({ name, text });
+      return text;
+    };
+    const value = typeof given === 'string' ? row.parse(given) : given;
+    const known = { given, siblings, value, result: convert(row, value, recording, context) };
+    if (context.reads === reads) last.set(row, known);
+    return known;
+  };
+  return (row, given, siblingOf, context) => {
+    const known = last.get(row);
+    const holds = known?.given === given && (known.siblings.length === 0 || areSame(known, row, siblingOf));
+    return holds ? known : convertAnew(row, given, siblingOf, context);
+  };
+}
+
+function areSame({ siblings }: Known<unknown>, row: Row, siblingOf: SiblingOf): boolean {
+  return siblings.every(({ name, text }) => siblingOf(row, name) === text);
+}
