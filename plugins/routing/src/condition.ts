@@ -6,6 +6,7 @@ const longestValue = 4096;
 
 /** A PCRE prefix that ends catastrophic backtracking early. It also keeps users from setting a limit of their own. */
 const matchLimit = '(*LIMIT_MATCH=5000)';
+const pathRegexStart = encodeText(`${matchLimit}^(?:`);
 
 /** Why a condition is invalid, or undefined. */
 export function conditionProblem(condition: Condition): string | undefined {
@@ -50,7 +51,7 @@ export function pathRegexText(pattern: string): string {
     /\\[^]|%(2[1246-9A-E]|3[0-9A-E]|[4-6][0-9A-F]|7[0-9A-E])/gi,
     (text, hex?: string) => (hex === undefined ? text : `\\x${hex}`),
   );
-  return `p~${encodeText(`${matchLimit}^(?:${decoded})`)}`;
+  return `p~${pathRegexStart}${encodeText(decoded)}%29`;
 }
 
 /** Marks the regular expressions in the conditions of a route with an access rule: `p!~regex`, `h!name~regex`. */
@@ -60,7 +61,9 @@ export function asGuarding(conditions: string): string {
 
 /** Percent-encodes all characters with a meaning in lists, map files or runtime commands. */
 export function encodeText(text: string): string {
-  return encodeURIComponent(text).replace(/[!'()*~]/g, percentEncode);
+  const encoded = encodeURIComponent(text);
+  // A replacement by a function is slow even without a match.
+  return /[!'()*~]/.test(text) ? encoded.replace(/[!'()*~]/g, percentEncode) : encoded;
 }
 
 function percentEncode(character: string): string {

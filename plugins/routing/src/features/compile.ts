@@ -1,8 +1,11 @@
 import { encodeText } from '../condition.ts';
+import { orBefore, perObject } from '../incremental/index.ts';
 import { callOf, type Call } from './callee.ts';
-import type { Features } from './model.ts';
+import { flagsOf } from './flags.ts';
+import type { Callee, Features } from './model.ts';
 import { programOf, type Program } from './program.ts';
 import { featuresProblem } from './schema.ts';
+import { longestDuration } from './value-schemas.ts';
 
 /** The compiled form of features. It does not depend on the route, so routes can share it. */
 export interface CompiledFeatures {
@@ -11,8 +14,11 @@ export interface CompiledFeatures {
   readonly protects: boolean;
   /** One letter for each group of rules in the library `features` that a request has to run. */
   readonly flags: string;
-  /** `<program>|<largest body>|<HSTS>` */
+  /** `<program>|<largest body>|<HSTS>|<server time-out>|<tunnel time-out>|<request time-out>` */
   readonly fields: string;
+  /** Follows the name of the route's object in the keys of counters. Undefined if no feature counts requests. */
+  readonly counters: string | undefined;
+  readonly replacesPrefix: boolean;
   /** The servers that get requests besides the route's targets. */
   readonly calls: readonly (Call & { readonly role: string })[];
 }
@@ -21,106 +27,74 @@ type Result = CompiledFeatures | { readonly problem: string };
 
 /** Limits a program to about 1 MB, because each thread of HAProxy parses it at its first request. */
 const mostParts = 80;
-/** HAProxy cannot see more of a body before it forwards the request. */
-const bufferBytes = 15 * 1024;
-
-const has =
-  (...names: readonly (keyof Features)[]) =>
-  (features: Features) =>
-    names.some((name) => features[name] !== undefined);
-const editsResponses = has(
-  'cors',
-  'rules',
-  'responseHeaders',
-  'locationRewrite',
-  'cookieDomain',
-  'cookiePath',
-);
-const replacesErrors = has('errorService', 'errorPages');
-const answersEarly = has('sourceHeader', 'appRoot', 'redirect', 'capture', 'plainBackend', 'wafApplication');
 
 /** Whether the host of the route has to refuse ambiguous paths. */
-export const protects = (features: Features): boolean =>
-  restricts(features) ||
-  features.rules?.some(({ action }) => action.kind === 'respond' && action.status >= 400) === true;
-const restricts = has('closed', 'limits', 'deny', 'allow', 'externalAuth', 'basicAuth');
-
-/** When each flag letter is set. The library `features` has an ACL for each letter. */
-const flags = Object.entries<(features: Features) => boolean>({
-  A: (features) => answersEarly(features) || editsResponses(features) || replacesErrors(features),
-  B: needsBody,
-  C: countsBody,
-  D: ({ waf }) => waf === 'deny',
-  E: replacesErrors,
-  H: ({ plainOnly }) => plainOnly === true,
-  K: has('backoff'),
-  L: has('limits'),
-  M: (features) => countsBody(features) && features.maxBody!.bytes < bufferBytes,
-  P: ({ proxyHeaders }) => proxyHeaders === true,
-  Q: ({ accessLog }) => accessLog === false,
-  R: has(
-    'rules',
-    'fallback',
-    'deny',
-    'allow',
-    'externalAuth',
-    'basicAuth',
-    'rewrites',
-    'requestHeaders',
-    'mirrors',
-    'bandwidth',
-  ),
-  S: has('httpsRedirect'),
-  T: ({ httpsRedirect }) => httpsRedirect?.when === 'always',
-  W: has('waf'),
-  Z: (features) =>
-    editsResponses(features) ||
-    (features.externalAuth?.cookies ?? features.externalAuth?.protocol) !== undefined,
-});
-
-function countsBody({ maxBody }: Features): boolean {
-  return maxBody !== undefined && maxBody.declaredOnly !== true && maxBody.bytes > 0;
-}
-
-function needsBody({ bufferRequest, mirrors = [], externalAuth, backoff }: Features): boolean {
+export function protects({ closed, limits, deny, allow, externalAuth, basicAuth, rules }: Features): boolean {
   return (
-    bufferRequest === true ||
-    backoff !== undefined ||
-    mirrors.some(({ body }) => body !== false) ||
-    (externalAuth?.maxBody ?? 0) > 0
+    (closed ?? limits ?? deny ?? allow ?? externalAuth ?? basicAuth) !== undefined ||
+    rules?.some(({ action }) => action.kind === 'respond' && action.status >= 400) === true
   );
 }
 
-const byIdentity = new WeakMap<Features, Result>();
 /** A cache of recent small results, since many objects have equal features. */
 const byContent = new Map<string, Result>();
 
-export function compileFeatures(features: Features): Result {
-  let result = byIdentity.get(features);
-  if (result === undefined) {
-    const content = JSON.stringify(features);
-    result = byContent.get(content) ?? compile(features);
-    if (byContent.size >= 256) byContent.clear();
-    if (content.length < 8192) byContent.set(content, result);
-    byIdentity.set(features, result);
-  }
+/** Undefined for an object without features. */
+export const compileFeatures = perObject((features: Features): Result | undefined => {
+  if (Object.keys(features).length === 0) return undefined;
+  const content = JSON.stringify(features);
+  const result = byContent.get(content) ?? compile(features);
+  if (byContent.size >= 256) byContent.clear();
+  if (content.length < 8192) byContent.set(content, result);
   return result;
-}
+});
 
 function compile(features: Features): Result {
   const problem = featuresProblem(features);
   if (problem !== undefined) return { problem };
   const program = programOf(features);
   if (program.entries.length > mostParts) return { problem: 'its features take more than 1 MB together' };
-  const { maxBody, hsts } = features;
+  const { maxBody, hsts, limits, basicAuth, rewrites } = features;
+  const calls = callsOf(features);
   return {
     features,
     program,
     protects: protects(features),
-    flags: flags.map(([letter, applies]) => (applies(features) ? letter : '')).join(''),
-    fields: [program.id, maxBody?.bytes, hsts === '' ? '-' : encodeText(hsts ?? '')].join('|'),
-    calls: callsOf(features),
+    flags: flagsOf(features),
+    fields: [
+      program.id,
+      maxBody?.bytes,
+      hsts === '' ? '-' : hsts && encodeText(hsts),
+      timesText(features),
+    ].join('|'),
+    counters: limits || basicAuth || calls.length > 0 ? ratesKey(features) : undefined,
+    replacesPrefix: rewrites?.some(({ kind }) => kind === 'prefix') === true,
+    calls,
   };
+}
+
+function timesText({ timeouts: { server, tunnel, request } = {} }: Features): string {
+  const attempt =
+    server === undefined || request === undefined
+      ? (server ?? request)
+      : Math.min(timeout(server), timeout(request));
+  return `${timeText(attempt)}|${timeText(tunnel)}|${timeText(request)}`;
+}
+
+function timeText(milliseconds: number | undefined): number | '' {
+  return milliseconds === undefined ? '' : timeout(milliseconds);
+}
+
+/** A key for the rate limit buckets, so that rules of one object with different rates do not share them. */
+function ratesKey({ limits }: Features): string {
+  return (limits?.rates ?? [])
+    .map(({ requests, period, burst }) => `/${requests}-${period}-${burst}`)
+    .join('');
+}
+
+function timeout(milliseconds: number): number {
+  // At most half of HAProxy's longest time-out: it compares times by their signed difference, which must not overflow.
+  return Math.min(milliseconds || Infinity, longestDuration >> 1);
 }
 
 function callsOf({
@@ -130,12 +104,12 @@ function callsOf({
   plainBackend,
   errorService,
 }: Features): CompiledFeatures['calls'] {
-  const callees = [
-    ['auth service', externalAuth?.to],
-    ['fallback', fallback && { backend: fallback }],
-    ['Service', plainBackend && { backend: plainBackend }],
-    ['error service', errorService],
-    ...mirrors.map(({ to }) => ['mirror', to] as const),
-  ] as const;
-  return callees.filter(([, callee]) => callee).map(([role, callee]) => ({ ...callOf(callee!)!, role }));
+  const calls: CompiledFeatures['calls'][number][] = [];
+  const add = (role: string, callee: Callee): void => void calls.push({ ...callOf(callee)!, role });
+  if (externalAuth) add('auth service', externalAuth.to);
+  if (fallback) add('fallback', { backend: fallback });
+  if (plainBackend) add('Service', { backend: plainBackend });
+  if (errorService) add('error service', errorService);
+  for (const { to } of mirrors) add('mirror', to);
+  return orBefore(calls);
 }

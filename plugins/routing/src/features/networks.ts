@@ -13,15 +13,22 @@ export function isNetwork(text: string): boolean {
 
 /** Sorted, disjoint ranges for a binary search: the first and the last address of each, in 32 hexadecimal digits. */
 export function rangesText(networks: Networks): string {
-  const included = networks.filter((text) => !text.startsWith('!'));
-  const excluded = networks.filter((text) => text.startsWith('!')).map((text) => text.slice(1));
+  const included: Range[] = [];
+  const excluded: Range[] = [];
+  for (const network of networks) {
+    if (network.startsWith('!')) excluded.push(...rangesOf(network.slice(1)));
+    else included.push(...rangesOf(network));
+  }
   // Exclusions alone mean "all but these".
-  const wanted = included.length === 0 && excluded.length > 0 ? [everything] : included.flatMap(rangesOf);
-  return gaps([...gaps(wanted), ...excluded.flatMap(rangesOf)])
-    .flat()
-    .map((address) => address.toString(16).padStart(32, '0').toUpperCase())
-    .join('');
+  if (included.length === 0 && excluded.length > 0) included.push(everything);
+  const ranges = included.length + excluded.length > 1 ? gaps([...gaps(included), ...excluded]) : included;
+  return ranges
+    .map(([first, last]) => hex(first) + hex(last))
+    .join('')
+    .toUpperCase();
 }
+
+const hex = (address: bigint): string => address.toString(16).padStart(32, '0');
 
 const everything: Range = [0n, (1n << 128n) - 1n];
 const ipv4: Range = [0xffff_0000_0000n, 0xffff_ffff_ffffn];

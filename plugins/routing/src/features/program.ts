@@ -1,11 +1,10 @@
-import { frozenRecord } from '@haptic/core/tools';
 import { backendName } from '../backend.ts';
 import { encodeText } from '../condition.ts';
 import { digest } from '../digest.ts';
 import { NONE } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import { callOf } from './callee.ts';
-import type { Callee, Cors, Features, Networks, Rule } from './model.ts';
+import type { Callee, Cors, Features, Rule } from './model.ts';
 import { rangesText } from './networks.ts';
 import { usersId } from './passwords.ts';
 
@@ -23,6 +22,8 @@ export interface Program {
 export function programOf(features: Features): Program {
   const text = encoded(lowered(features));
   const id = digest(text);
+  if (text.length <= longestPart)
+    return { id, entries: [Object.freeze({ key: id, value: text, objects: NONE })] };
   const entries: MapEntry[] = [];
   for (let start = 0; start < text.length; start += longestPart) {
     const key = start === 0 ? id : `${id}.${entries.length}`;
@@ -36,8 +37,10 @@ const PLAIN = /^[\w/.-]*$/;
 
 function encoded(value: unknown): string {
   if (typeof value === 'string') return `"${PLAIN.test(value) ? value : encodeText(value)}"`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);
+  if (typeof value !== 'object' || value === null)
+    return `${(value as number | boolean | undefined) ?? null}`;
   if (Array.isArray(value)) return `[${value.map(encoded).join()}]`;
+  if (value instanceof Set) return `{${[...value].map((key) => `${encoded(key)}:true`).join()}}`;
   let members = '';
   for (const name in value) {
     const member = (value as Record<string, unknown>)[name];
@@ -46,43 +49,44 @@ function encoded(value: unknown): string {
   return `{${members}}`;
 }
 
-/** Precomputes values for the Lua code, and drops those that the route's map value already has. */
-function lowered(features: Features): Partial<Record<keyof Features, unknown>> {
-  const { cors, rules, fallback, limits, externalAuth, basicAuth, mirrors, errorService } = features;
-  const replaced: Partial<Record<keyof Features, unknown>> = {
-    maxBody: undefined,
-    backoff: features.backoff && { ...features.backoff, statuses: setOf(features.backoff.statuses) },
-    timeouts: undefined,
-    hsts: undefined,
-    cors: cors && loweredCors(cors),
-    rules: rules?.map(loweredRule),
-    plainBackend: features.plainBackend && backendName(features.plainBackend),
-    fallback: fallback && backendName(fallback),
-    limits: limits?.exempt ? { ...limits, exempt: ranges(limits.exempt) } : limits,
-    deny: ranges(features.deny),
-    allow: ranges(features.allow),
-    externalAuth: externalAuth && { ...externalAuth, to: loweredCallee(externalAuth.to) },
-    basicAuth: basicAuth && { ...basicAuth, users: usersId(basicAuth.users) },
-    mirrors: mirrors?.map((mirror) => ({ ...mirror, to: loweredCallee(mirror.to) })),
-    errorService: errorService && {
-      to: loweredCallee({ backend: errorService.backend, uri: ['/', { from: 'search' }] }),
-      statuses: setOf(errorService.statuses),
-      ownOnly: errorService.ownOnly,
-      headers: errorService.headers,
-    },
-  };
-  const result: typeof replaced = { ...features };
-  for (const name of Object.keys(features) as (keyof Features)[])
-    if (name in replaced) result[name] = replaced[name];
+const dropped = (): undefined => undefined;
+
+/** Precomputes values for the Lua code, and drops those that the route's map value already has. Other features stay as they are. */
+const lowerings: { readonly [K in keyof Features]: (value: NonNullable<Features[K]>) => unknown } = {
+  maxBody: dropped,
+  timeouts: dropped,
+  hsts: dropped,
+  backoff: (backoff) => ({ ...backoff, statuses: setOf(backoff.statuses) }),
+  cors: loweredCors,
+  rules: (rules) => rules.map(loweredRule),
+  plainBackend: backendName,
+  fallback: backendName,
+  limits: (limits) => (limits.exempt ? { ...limits, exempt: rangesText(limits.exempt) } : limits),
+  deny: rangesText,
+  allow: rangesText,
+  externalAuth: (auth) => ({ ...auth, to: loweredCallee(auth.to) }),
+  basicAuth: (auth) => ({ ...auth, users: usersId(auth.users) }),
+  mirrors: (mirrors) => mirrors.map((mirror) => ({ ...mirror, to: loweredCallee(mirror.to) })),
+  errorService: ({ backend, statuses, ownOnly, headers }) => ({
+    to: loweredCallee({ backend, uri: ['/', { from: 'search' }] }),
+    statuses: setOf(statuses),
+    ownOnly,
+    headers,
+  }),
+};
+
+function lowered(features: Features): object {
+  const result: Partial<Record<keyof Features, unknown>> = { ...features };
+  let name: keyof Features;
+  for (name in features) {
+    const lower = lowerings[name];
+    if (lower && features[name] !== undefined) result[name] = lower(features[name] as never);
+  }
   return result;
 }
 
-function ranges(networks: Networks | undefined): string | undefined {
-  return networks && rangesText(networks);
-}
-
-function setOf(keys: readonly (string | number)[]): object {
-  return frozenRecord(keys.map((key) => [String(key), true]));
+function setOf(statuses: readonly number[]): ReadonlySet<string> {
+  return new Set(statuses.map(String).sort());
 }
 
 function loweredCallee(callee: Callee): object {
@@ -101,7 +105,7 @@ function loweredCors({ origins, originRegexes = [], methods, headers, expose, ..
   const isPattern = (origin: string): boolean => origin !== '*' && origin.includes('*');
   return Object.assign(rest, {
     echoes: rest.credentials === true && rest.allHeaders !== true,
-    origins: setOf(origins.filter((origin) => !isPattern(origin)).map((origin) => origin.toLowerCase())),
+    origins: new Set(origins.filter((origin) => !isPattern(origin)).map((origin) => origin.toLowerCase())),
     originRegexes: [...origins.filter(isPattern).map(originRegex), ...originRegexes],
     methods: methods?.join(', '),
     headers: headers?.join(', '),

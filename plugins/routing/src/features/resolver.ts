@@ -7,7 +7,15 @@ import {
 } from '@haptic/core/contract';
 import { z } from 'zod';
 import type { RoutedBackend } from '../backends.ts';
-import { Input, lastResult, ListInput, optionalWatch, WatchInput, type List } from '../incremental/index.ts';
+import {
+  Input,
+  lastResult,
+  ListInput,
+  NONE,
+  optionalWatch,
+  WatchInput,
+  type List,
+} from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
@@ -15,7 +23,7 @@ import { hasOwnErrorFiles, hasOwnProfileRules, isIncluded } from '../replaced-sn
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import type { FastcgiApplication } from './profile.ts';
-import { credentialEntries, programEntries, type CredentialEntries } from './route-entries.ts';
+import { credentialEntries, mayHaveCredentials, type CredentialEntries } from './route-entries.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
 /** `routing.features` in templates. */
@@ -83,14 +91,20 @@ export class FeatureResolver {
   readonly #lacksRules = new Input<boolean>();
   readonly #options = lastResult(optionsOf);
 
-  readonly #entries = this.#routes.map(credentialEntries);
-  readonly #programs = this.#routes.flatMap(programEntries).unique(({ key }) => key);
+  /** Most routes add only their programs. */
+  readonly #demanding = this.#routes.filter((route) => mayHaveCredentials(route) || mayWarn(route));
+  readonly #entries = this.#demanding.map(credentialEntries);
+  readonly #programs = this.#routes
+    .flatMap(({ features }) => features?.compiled ?? NONE)
+    .unique((one) => one?.program.id)
+    .flatMap((one) => one?.program.entries ?? NONE);
   readonly #users = this.#entriesOf('users');
   // Sorted, because these entries become lines of haproxy.cfg, where a change of order would cause a reload.
   readonly #userlist = this.#entriesOf('userlist').toSorted(byKey);
   readonly #authorities = this.#entriesOf('authorities').toSorted(byKey);
   readonly #certificates = this.#entriesOf('certificates').toSorted(byKey);
-  readonly #applications = this.#backends
+  readonly #unusual = this.#backends.filter(isUnusual);
+  readonly #applications = this.#unusual
     .map(({ features }) => features?.application)
     .unique(({ name }) => name)
     .toSorted((a, b) => compareText(a.name, b.name));
@@ -101,10 +115,9 @@ export class FeatureResolver {
       : withSelectedPods(backend, this.#pods),
   );
   readonly #warnings = this.#routes
-    .flatMap((route) => {
-      const permissions = this.#permissions.value;
-      return permissions && !mayWarn(route) ? [] : warningsOf(route, permissions, this.#services);
-    })
+    .when(() => !this.#permissions.value)
+    .concat(this.#demanding.filter(mayWarn).when(() => !!this.#permissions.value))
+    .flatMap((route) => warningsOf(route, this.#permissions.value, this.#services))
     .concat(this.#routes.when(() => this.#lacksRules.value).flatMap(notIncludedWarning));
   #features: RoutingFeatures | undefined;
 
@@ -138,7 +151,7 @@ export class FeatureResolver {
       this.#features = features;
     return {
       features: this.#features,
-      backends: routes.length === 0 ? backends : this.#served.toArray(),
+      backends: this.#unusual.toArray().length === 0 ? backends : this.#served.toArray(),
       warnings: this.#warnings.toArray(),
     };
   }
@@ -150,6 +163,11 @@ export class FeatureResolver {
 
 function byKey(a: MapEntry, b: MapEntry): number {
   return compareText(a.key, b.key);
+}
+
+/** False for most backends, which need no permission, no pods and no further section. */
+function isUnusual({ external, features }: RoutedBackend): boolean {
+  return (external ?? features?.application ?? features?.podLabels ?? features?.podWeights) !== undefined;
 }
 
 function withSelectedPods(backend: RoutedBackend, pods: WatchInput): RoutedBackend {

@@ -14,7 +14,14 @@ export function programEntries({ features }: PreparedRoute): readonly MapEntry[]
   return joined((features?.compiled ?? NONE).map((one) => one?.program.entries ?? NONE));
 }
 
-/** Undefined for most routes, which have neither users nor certificates for their servers. */
+/** False for most routes, which have neither users nor TLS to their servers. */
+export function mayHaveCredentials({ features, backends }: PreparedRoute): boolean {
+  return (
+    features?.compiled.some((one) => one?.features.basicAuth) === true ||
+    backends.some(({ ref }) => ref.features?.tls)
+  );
+}
+
 export function credentialEntries({
   objects,
   id,

@@ -4,7 +4,6 @@ import { backendFeaturesProblem } from './backend-schema.ts';
 import type { Call } from './callee.ts';
 import { compileFeatures, type CompiledFeatures } from './compile.ts';
 import type { Features } from './model.ts';
-import { longestDuration } from './value-schemas.ts';
 
 /** The features of all targets of a route. */
 export interface RouteFeatures {
@@ -32,22 +31,19 @@ export function featuresOf({ features: shared }: Route, target: Target | undefin
 /** Compiles a route's features, if any. A route with invalid ones still matches, so its requests cannot fall through. */
 export function routeFeatures(route: Route): RouteFeatures | undefined {
   if (route.features === undefined && route.targets.every(isPlain)) return undefined;
-  const compiled: (CompiledFeatures | undefined)[] = [];
-  for (const target of route.targets) {
+  const compiled = route.targets.map((): CompiledFeatures | undefined => undefined);
+  for (let index = 0; index < compiled.length; index += 1) {
+    const target = route.targets[index]!;
     const features = featuresOf(route, target);
     if (features?.closed !== undefined) return closed;
-    const result = features && Object.keys(features).length > 0 ? compileFeatures(features) : undefined;
+    const result = features && compileFeatures(features);
     if (result && 'problem' in result) return { ...closed, ...result };
     const ofBackend = backendOf(target)?.features;
     const problem = (ofBackend && backendFeaturesProblem(ofBackend)) ?? (result && misfit(route, result));
     if (problem !== undefined) return { ...closed, problem };
-    compiled.push(result);
+    compiled[index] = result;
   }
-  return {
-    isClosed: false,
-    protects: compiled.some((one) => one?.protects),
-    compiled: compiled.slice(),
-  };
+  return { isClosed: false, protects: compiled.some((one) => one?.protects), compiled };
 }
 
 function backendOf({ to }: Target): BackendRef | undefined {
@@ -58,9 +54,8 @@ function isPlain(target: Target): boolean {
   return target.features === undefined && backendOf(target)?.features === undefined;
 }
 
-function misfit({ host, path }: Route, { features, calls }: CompiledFeatures): string | undefined {
-  if (path.kind === 'regex' && replacesPrefix(features))
-    return 'a regular expression has no prefix to rewrite';
+function misfit({ host, path }: Route, { replacesPrefix, calls }: CompiledFeatures): string | undefined {
+  if (path.kind === 'regex' && replacesPrefix) return 'a regular expression has no prefix to rewrite';
   if (host.kind !== 'exact' && calls.some(goesToRequestHost)) {
     return "a URL with the request's host needs a rule with an exact host, or clients could choose the server";
   }
@@ -69,10 +64,6 @@ function misfit({ host, path }: Route, { features, calls }: CompiledFeatures): s
 
 function goesToRequestHost({ external }: Call): boolean {
   return typeof external?.name === 'object';
-}
-
-function replacesPrefix({ rewrites = [] }: Features): boolean {
-  return rewrites.some(({ kind }) => kind === 'prefix');
 }
 
 /**
@@ -87,35 +78,12 @@ export function featuredValue(
   names: { readonly id: string; readonly backend: string },
   compiled: CompiledFeatures,
 ): string {
-  const { features, flags, fields, calls } = compiled;
+  const { features, flags, fields, counters, replacesPrefix } = compiled;
   const { namespace, kind, name } = route.origin.object;
-  const { server, tunnel, request } = features.timeouts ?? {};
-  const attempt =
-    server === undefined || request === undefined
-      ? (server ?? request)
-      : Math.min(timeout(server), timeout(request));
-  const isCounted = features.limits !== undefined || features.basicAuth !== undefined || calls.length > 0;
   const relay = needsRelay(features, backendOf(target)) ? 'V' : '';
-  const times = `${timeText(attempt)}|${timeText(tunnel)}|${timeText(request)}`;
-  const segments = replacesPrefix(features) ? segmentCount(route.path.value) : '';
-  const owner = isCounted ? `${namespace}/${kind}/${name}${ratesKey(features)}` : '';
-  return ['_503', names.id, `F${flags}${relay}`, names.backend, fields, times, segments, owner].join('|');
-}
-
-function timeText(milliseconds: number | undefined): number | '' {
-  return milliseconds === undefined ? '' : timeout(milliseconds);
-}
-
-/** A key for the rate limit buckets, so that rules of one object with different rates do not share them. */
-function ratesKey({ limits }: Features): string {
-  return (limits?.rates ?? [])
-    .map(({ requests, period, burst }) => `/${requests}-${period}-${burst}`)
-    .join('');
-}
-
-function timeout(milliseconds: number): number {
-  // At most half of HAProxy's longest time-out: it compares times by their signed difference, which must not overflow.
-  return Math.min(milliseconds || Infinity, longestDuration >> 1);
+  const segments = replacesPrefix ? segmentCount(route.path.value) : '';
+  const owner = counters === undefined ? '' : `${namespace}/${kind}/${name}${counters}`;
+  return ['_503', names.id, `F${flags}${relay}`, names.backend, fields, segments, owner].join('|');
 }
 
 /**

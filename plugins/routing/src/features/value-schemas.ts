@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { fastSchema } from '../fast-schema.ts';
 import { perObject } from '../incremental/index.ts';
 import { isNetwork } from './networks.ts';
 
@@ -74,14 +73,26 @@ function problemOf(schema: z.ZodType, value: unknown): string | undefined {
   return issue && [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
 }
 
+/** Generating code for a schema costs as much as about this many checks without it. */
+const CHECKS_BEFORE_CODE = 50;
+
+function validator(schema: z.ZodType): (value: unknown) => boolean {
+  let checks = 0;
+  let generated: z.ZodType | undefined;
+  return (value) =>
+    ++checks < CHECKS_BEFORE_CODE
+      ? z.validate(schema, value, { jitless: true })
+      : z.validate((generated ??= z.compile(schema)), value);
+}
+
 /** Like `problemOf`, but cached per object, and faster because it checks only the fields that are present. */
 export function fieldsCheck(schema: z.ZodObject): (value: object) => string | undefined {
-  const fields = new Map<string, z.ZodType>(Object.entries(schema.shape));
+  const fields = new Map(
+    Object.entries<z.ZodType>(schema.shape).map(([name, field]) => [name, validator(field)]),
+  );
   return perObject((value) => {
     for (const name in value) {
-      const field = fields.get(name);
-      if (!field || !z.validate(fastSchema(field), (value as Record<string, unknown>)[name]))
-        return problemOf(schema, value);
+      if (!fields.get(name)?.((value as Record<string, unknown>)[name])) return problemOf(schema, value);
     }
     return undefined;
   });

@@ -48,7 +48,7 @@ test('after any edits, skipped reads and exceptions, lists hold what the methods
         divisor.set(one.divisor);
         failing = one.failing;
         try {
-          neighbours.toArray();
+          lists[failing % lists.length]!.toArray();
         } catch (error) {
           expect(error).toEqual(new Error('failed'));
         }

@@ -4,13 +4,14 @@ import { Grouping, type Reduce } from './grouping.ts';
 import { Mapping } from './mapping.ts';
 import { changes, Reader, Source } from './reads.ts';
 import { lastResult } from './reuse.ts';
+import { Unique } from './unique.ts';
 
 /**
  * A list that follows its inputs at the cost of their changes. Derive lists once, set the inputs in each render, and call `toArray`.
  * A list that is never read costs nothing.
  *
  * The functions of `map`, `filter` and `flatMap` run for new items, and again when something that they have read from an `Input` or
- * from `Groups` has changed. They must depend on no other changing state. Those of `groupBy` depend on the items alone.
+ * from `Groups` has changed. They must depend on no other changing state. Those of `groupBy` and `unique` depend on the items alone.
  */
 export class List<T> {
   readonly #update: () => Chunks<T>;
@@ -69,7 +70,8 @@ export class List<T> {
 
   /** The first item with each key. */
   unique(keyOf: (item: T) => unknown): List<T> {
-    return this.groupBy(keyOf, (items) => items.slice(0, 1)).map((items) => items[0]);
+    const unique = new Unique(keyOf);
+    return new List(() => unique.update(this.chunks()));
   }
 
   protected chunks(): Chunks<T> {
