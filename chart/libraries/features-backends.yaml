@@ -72,20 +72,17 @@ templateSnippets:
   features-cookie:
     template: |
       {% set inserts = (cookie.mode ?? "insert") === "insert" %}
-      {% set words = [
-        [cookie.mode ?? "insert"],
-        inserts ? cookie.options ?? ["indirect", "nocache"] : [],
-        cookie.value === "name" ? [] : ["dynamic"],
-        cookie.httpOnly ? ["httponly"] : [],
-        cookie.secure === true ? ["secure"] : [],
-        (cookie.domains ?? []).flatMap(domain => ["domain", domain]),
-        inserts && cookie.maxIdle ? ["maxidle", cookie.maxIdle + "ms"] : [],
-        inserts && cookie.maxLife ? ["maxlife", cookie.maxLife + "ms"] : [],
-        (cookie.path ?? "/") === "/" ? [] : ["attr", "Path=" + cookie.path],
-        cookie.maxAgeSeconds === undefined ? [] : ["attr", "Max-Age=" + cookie.maxAgeSeconds],
-        cookie.sameSite ? ["attr", "SameSite=" + cookie.sameSite] : []
-      ].flat() %}
-          cookie {{ cookie.name }}{% for word in words %} {{ word }}{% endfor %}
+          cookie {{ cookie.name }} {{ cookie.mode ?? "insert" }}
+            {%- for word in inserts ? cookie.options ?? ["indirect", "nocache"] : [] %} {{ word }}{% endfor %}
+            {%- if cookie.value !== "name" %} dynamic{% endif %}
+            {%- if cookie.httpOnly %} httponly{% endif %}
+            {%- if cookie.secure === true %} secure{% endif %}
+            {%- for domain in cookie.domains ?? [] %} domain {{ domain }}{% endfor %}
+            {%- if inserts && cookie.maxIdle %} maxidle {{ cookie.maxIdle + "ms" }}{% endif %}
+            {%- if inserts && cookie.maxLife %} maxlife {{ cookie.maxLife + "ms" }}{% endif %}
+            {%- if (cookie.path ?? "/") !== "/" %} attr {{ "Path=" + cookie.path }}{% endif %}
+            {%- if cookie.maxAgeSeconds !== undefined %} attr {{ "Max-Age=" + cookie.maxAgeSeconds }}{% endif %}
+            {%- if cookie.sameSite %} attr {{ "SameSite=" + cookie.sameSite }}{% endif %}
           {% if cookie.value !== "name" %}
           dynamic-cookie-key {{ settings.features.cookieKey }}
           {% endif %}

@@ -38,13 +38,13 @@ function nextMatch<T>(
       const key = keyOf(before[i]!);
       const found = inNext.get(key);
       if (found !== undefined && same(before[i]!, next[found]!)) return [i, found];
-      inBefore.set(key, i);
+      if (j < next.length) inBefore.set(key, i);
     }
     if (j < next.length) {
       const key = keyOf(next[j]!);
       const found = inBefore.get(key);
       if (found !== undefined && same(before[found]!, next[j]!)) return [found, j];
-      inNext.set(key, j);
+      if (i < before.length) inNext.set(key, j);
     }
   }
   return [before.length, next.length];

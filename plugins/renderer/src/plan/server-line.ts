@@ -23,15 +23,17 @@ function keywordFault(word: string): string | undefined {
   return word === '' ? 'is empty' : refusal(word);
 }
 
-/** Caches the last result: consecutive servers usually have the same keywords. */
-let last: Keywords | undefined;
+/** The latest results. Most servers have one of a few lists of keywords. */
+let recent: readonly Keywords[] = [];
+const MOST_RECENT = 8;
 
 export function keywordsOf({ keywords }: Server): Keywords {
-  if (last !== undefined && sameItems(last.words, keywords, Object.is)) return last;
+  for (const known of recent) if (sameItems(known.words, keywords, Object.is)) return known;
   const refused = keywords.find((word) => keywordFault(word) !== undefined);
   const text = keywords.map(bare).join(' ');
-  last = { words: [...keywords], text, refused, reason: whyNotAddable(keywords) };
-  return last;
+  const result = { words: [...keywords], text, refused, reason: whyNotAddable(keywords) };
+  recent = [result, ...recent].slice(0, MOST_RECENT);
+  return result;
 }
 
 /** The first problem of a declared server; undefined if it is valid. */

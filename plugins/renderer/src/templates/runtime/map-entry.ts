@@ -1,11 +1,11 @@
 import type { MapContent } from '@haptic/core/contract';
 import { isIp } from '../names/ip.ts';
-import { characters, holdsOnly } from './escape.ts';
 
 /** HAProxy splits lines that are longer than its buffer and reads the rest as another entry. */
 const LONGEST_LINE = 16_000;
 
-const visible = characters(/[!-~]/);
+/** Nearly all keys and values: visible ASCII. */
+const ordinary = /^(?!#)[!-~]+$/;
 const badInKey = /[\0-\x20\x7f]/;
 const badInValue = /[\0-\x1f\x7f]/;
 const integer = /^-?\d{1,15}$/;
@@ -13,7 +13,6 @@ const integer = /^-?\d{1,15}$/;
 function keyRefusal(key: string): string | undefined {
   if (key === '') return 'the key is empty';
   if (key.startsWith('#')) return 'the key begins with "#", which makes its line a comment';
-  if (holdsOnly(key, visible)) return undefined;
   if (badInKey.test(key)) return 'the key holds a blank or a control character';
   return key.isWellFormed() ? undefined : 'the key holds half a surrogate pair';
 }
@@ -47,7 +46,9 @@ export function mapEntryRefusal(
   key: string,
   value: string,
 ): string | undefined {
-  const why = keyRefusal(key) ?? valueRefusal(value) ?? typeRefusal(map.value, value);
+  const isOrdinary = ordinary.test(key) && ordinary.test(value);
+  const why =
+    (isOrdinary ? undefined : (keyRefusal(key) ?? valueRefusal(value))) ?? typeRefusal(map.value, value);
   if (why !== undefined) return why;
   const length = key.length + value.length + 1;
   // Fast path: a UTF-16 code unit takes at most three bytes in UTF-8.
