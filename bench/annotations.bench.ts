@@ -1,92 +1,64 @@
-import type { Fixtures } from '@haptic/core/contract';
-import { ingress, nginx, renderer, type Annotations } from '../test/annotations/world.ts';
-import { cleanUp } from '../test/haproxy/cleanup.ts';
-import { serviceObject, sliceObject } from '../test/routing/rules.ts';
-import { compared, type BenchResult } from './bench.ts';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { KINDS, measure, type Measured } from './annotations/measure.ts';
+import { middleOf, type BenchResult } from './bench.ts';
 
-const ROUNDS = 3;
-const CHANGES = 5;
+type Measure = (count: number, kind: string) => Measured | Promise<Measured>;
 
-/** Frequent annotations. A third of these Ingresses has a value that no other has. */
-const MIXED: readonly ((index: number) => Annotations)[] = [
-  (index) => ({ 'proxy-body-size': `${1 + (index % 50)}m`, 'proxy-read-timeout': '300' }),
-  () => ({ 'rewrite-target': '/', 'ssl-redirect': 'false' }),
-  (index) => ({ 'whitelist-source-range': `10.${index >> 8}.${index & 255}.0/24`, 'limit-rps': '20' }),
-  () => ({ 'backend-protocol': 'HTTPS', 'force-ssl-redirect': 'true', affinity: 'cookie' }),
-  () => ({ 'auth-type': 'basic', 'auth-secret': 'users' }),
-  (index) => ({ 'enable-cors': 'true', 'cors-allow-origin': `https://app-${index}.test` }),
-];
-
-const KINDS: Readonly<Record<string, (index: number) => Annotations>> = {
-  plain: () => ({}),
-  'with equal annotations': () => ({ ...MIXED[0]!(0), ...MIXED[2]!(0) }),
-  'with mixed annotations': (index) => MIXED[index % MIXED.length]!(index),
+/** A controller renders for the first time before V8 has optimised any code. The ratios differ, so both states are measured. */
+const PROCESSES: Readonly<Record<string, Measure>> = {
+  new(count, kind) {
+    const script = join(import.meta.dirname, 'annotations/measure.ts');
+    const args = [...process.execArgv, script, String(count), kind];
+    return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as Measured;
+  },
+  warm: measure,
 };
 
-function objectsOf(count: number, annotations: (index: number) => Annotations): Fixtures {
-  const names = Array.from({ length: count }, (_, index) => ({ namespace: 'shop', name: `app-${index}` }));
-  return {
-    ingresses: names.map(({ name }, index) => ingress(name, nginx(annotations(index)), { to: name })),
-    services: names.map((name) => serviceObject(name)),
-    endpointslices: names.map((name) => sliceObject(name, 8080)),
-  };
-}
-
-async function processorMs(work: () => Promise<unknown>): Promise<number> {
-  const before = process.threadCpuUsage();
-  await work();
-  const { user, system } = process.threadCpuUsage(before);
-  return (user + system) / 1000;
-}
-
-function heap(): number {
-  globalThis.gc!();
-  return process.memoryUsage().heapUsed / 2 ** 20;
-}
-
-const MEASURES = [
-  ['first render', 'ms'],
-  ['render after one more', 'ms'],
-  ['heap', 'MiB'],
+const FIGURES = [
+  ['first', 'first render', 'ms'],
+  ['later', 'render after one more', 'ms'],
+  ['heap', 'heap', 'MiB'],
 ] as const;
 
-async function measure(
+/** The speed of a machine drifts. So each annotated run is compared with the mean of the plain runs before and after it. */
+async function compare(
   count: number,
-  annotations: (index: number) => Annotations,
-): Promise<readonly number[]> {
-  const { render } = await renderer();
-  await render({});
-  const empty = heap();
-  const objects = objectsOf(count + CHANGES, annotations);
-  const upTo = (end: number) => () => render({ ...objects, ingresses: objects['ingresses']!.slice(0, end) });
-  const first = await processorMs(upTo(count));
-  const used = heap() - empty;
-  const later: number[] = [];
-  for (let added = 1; added <= CHANGES; added += 1) later.push(await processorMs(upTo(count + added)));
-  return [first, middle(later), used];
+  rounds: number,
+  kind: string,
+  state: string,
+): Promise<readonly BenchResult[]> {
+  const once = PROCESSES[state]!;
+  if (state === 'warm') await once(count, kind);
+  const plain = [await once(count, 'plain')];
+  const annotated: Measured[] = [];
+  while (annotated.length < rounds) {
+    annotated.push(await once(count, kind));
+    plain.push(await once(count, 'plain'));
+  }
+  return FIGURES.map(([figure, what, unit]) => ({
+    name: `${count} Ingresses, ${kind} annotations, ${state} process: ${what}`,
+    unit,
+    value: middleOf(annotated.map((one) => one[figure])),
+    baseline: middleOf(plain.map((one) => one[figure])),
+    ratio: middleOf(
+      annotated.map((one, at) => (2 * one[figure]) / (plain[at]![figure] + plain[at + 1]![figure])),
+    ),
+  }));
 }
 
-const middle = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
-
-/** Annotated Ingresses beside plain ones, from the store to the plan: medians of processor time and of the heap in use. */
-export async function run([count = 3_000]: readonly number[] = []): Promise<readonly BenchResult[]> {
-  const kinds = Object.entries(KINDS).map(([name, annotations]) => ({
-    name,
-    annotations,
-    rounds: [] as (readonly number[])[],
-  }));
-  for (let round = 0; round < ROUNDS; round += 1) {
-    for (const { annotations, rounds } of kinds) rounds.push(await measure(count, annotations));
-  }
-  await cleanUp();
-  const [plain, ...annotated] = kinds;
-  return annotated.flatMap(({ name, rounds }) =>
-    MEASURES.map(([what, unit], index) => {
-      const of = (all: typeof rounds): number => middle(all.map((values) => values[index]!));
-      return compared(
-        { name: `${count} Ingresses ${name}: ${what}`, value: of(rounds), unit },
-        of(plain!.rounds),
-      );
-    }),
-  );
+/** Annotated Ingresses beside plain ones, from the store to the plan: `annotations [INGRESSES [ROUNDS]] [equal|mixed] [new|warm]`. */
+export async function run(
+  [count = 3_000, rounds = 15]: readonly number[] = [],
+  cases: readonly string[] = [],
+): Promise<readonly BenchResult[]> {
+  const chosen = (names: readonly string[]): readonly string[] => {
+    const named = names.filter((name) => cases.includes(name));
+    return named.length > 0 ? named : names;
+  };
+  const results: BenchResult[] = [];
+  for (const kind of chosen(Object.keys(KINDS).filter((name) => name !== 'plain')))
+    for (const state of chosen(Object.keys(PROCESSES)))
+      results.push(...(await compare(count, rounds, kind, state)));
+  return results;
 }
