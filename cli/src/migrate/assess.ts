@@ -34,7 +34,7 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   };
 }
 
-/** How the former controller reacts to an invalid value, by the declaration's `invalidThere`. */
+/** How the controller being replaced reacts to an invalid annotation value, by the declaration's `invalidThere`. */
 const REFUSED_THERE = {
   default: 'silently uses the default',
   'ingress-ignored': 'ignores the whole Ingress',
@@ -45,7 +45,7 @@ const REFUSED_THERE = {
 /** Reasons of Events that the report ignores, because the migration reads no endpoints and no certificates. */
 const UNRELATED = /^(NoEndpoints|ServiceMissing|RouteContested|TlsOff|Certificate.*|Secret.*)$/;
 
-/** @param events Those of a render, on this Ingress. */
+/** Assesses how migration affects one Ingress. @param events The Events that a trial render produced for it. */
 export function assess(
   ingress: Read,
   events: readonly PlannedEvent[],
@@ -137,7 +137,7 @@ function openToday({ controller, readings }: Read): Item[] {
     }));
 }
 
-/** An annotation that only switches others on belongs to their feature. */
+/** The feature under which an annotation is reported. One that only enables other annotations counts under theirs. */
 function featureOf(outcome: Outcome, tables: AnnotationTables): string {
   const [follower] =
     Object.keys(outcome.spelling).length === 0

@@ -54,7 +54,7 @@ export function pathRegexText(pattern: string): string {
   return `p~${pathRegexStart}${encodeText(decoded)}%29`;
 }
 
-/** Marks the regular expressions in the conditions of a route with an access rule: `p!~regex`, `h!name~regex`. */
+/** Flags the regex conditions of an access-restricted route with `!` for the Lua router: `p!~regex`, `h!name~regex`. */
 export function asGuarding(conditions: string): string {
   return conditions.replace(/(?<=^|&)([phq]):?(?=[^&=]*~)/g, '$1!');
 }

@@ -71,7 +71,7 @@ export default definePlugin({
     const stopListening = kube.onKindsChanged(() => {
       objects.kick();
       resources.kindsChanged();
-      // A configuration that requires the kind can be tried again.
+      // The served kinds changed, so retry a configuration that was refused for a missing kind.
       changed();
     });
     context.onDispose(stopListening);

@@ -14,7 +14,7 @@ const reading = conversion(({ content: { feature, syntax } }, value, sibling, co
   return syntax === undefined ? value.parsed : readers[syntax]!(value, { sibling, context });
 });
 
-/** Builds the feature model from annotations of HAPTIC. A feature that the route compiler would refuse is left out. */
+/** Builds the feature model from HAPTIC annotations. A feature that the route compiler would refuse is left out. */
 export function assemble(
   tables: AnnotationTables,
   sources: readonly Evaluated<Translated>[],

@@ -6,7 +6,7 @@ import type { AnnotationSettings } from './settings.ts';
 
 export type NamedKind = 'Secret' | 'ConfigMap' | 'Service';
 
-/** The objects whose annotations are read together. */
+/** The Ingress, and optionally the Service, whose annotations are read together. */
 export interface Subject {
   readonly ingress: KubeObject;
   /** The Service of a rule. Its annotations win over those of the Ingress. */

@@ -29,7 +29,7 @@ export interface RuleOptions {
   readonly cookie?: { readonly pathOfRule?: boolean; readonly domainsOfRules?: boolean };
   /** Rules whose path begins with one of these need no authentication. */
   readonly openRules?: readonly string[];
-  /** The path of the rule whose Service gets the auth requests. */
+  /** The path of the Ingress rule whose Service acts as the external auth service. */
   readonly authRule?: string;
   /** The Service port for plain HTTP requests to a host with TLS passthrough. */
   readonly plainPort?: number;

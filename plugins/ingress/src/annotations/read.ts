@@ -10,7 +10,7 @@ import type { Translated } from './syntaxes/syntax.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
 import { choose, writtenOn, type Written } from './written.ts';
 
-/** What the annotations of an Ingress and of one of its Services mean. */
+/** The parsed annotations of an Ingress, combined with those of one of its Services. */
 export interface Reading {
   /** The ingress controller, such as ingress-nginx, whose defaults are emulated. */
   readonly dialect: string | undefined;
@@ -23,7 +23,7 @@ export interface Reading {
   readonly closed: boolean;
 }
 
-/** Reads annotations in two steps: into the annotations of HAPTIC, and from there into the feature model. Pure. */
+/** Reads annotations in two steps: into the HAPTIC annotations, and from there into the feature model. Pure. */
 export function readAnnotations(tables: AnnotationTables, subject: Subject): Reading {
   return explained(tables, stepsOf(tables, inputOf(tables, subject), new Context(subject, tables.settings)));
 }
@@ -133,7 +133,8 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = origins ?? [outcomeOf({ row }, undefined)];
-  // Other controllers ignore an access check whose prerequisite is absent. An invalid prerequisite shows that the check was intended.
+  // Other controllers ignore an access check if an annotation that it needs is absent. If that one is invalid instead,
+  // fail closed.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>

@@ -11,7 +11,7 @@ export interface Dialect {
   /** The controller's annotation prefixes. Declarations are written with the first one. */
   readonly prefixes: readonly string[];
   readonly classes: readonly string[];
-  /** Annotations of HAPTIC that reproduce that controller's defaults for every Ingress. */
+  /** HAPTIC annotations that reproduce that controller's defaults for every Ingress. */
   readonly implies: Spelling;
 }
 

@@ -9,7 +9,7 @@ export interface KeyPair {
   readonly keyType: string;
   /** DNS names of the certificate, in lower case. */
   readonly names: readonly string[];
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly expires: number;
   readonly serial: string;
   readonly issuer: string | undefined;
@@ -30,7 +30,7 @@ export function readKeyPair(secret: KubeObject): ReadKeyPair {
   return result;
 }
 
-/** Complete blocks. A block that begins on the line where another one ends is none, also for OpenSSL. */
+/** Matches a complete PEM block. Like OpenSSL, it ignores a block that begins on the line where another one ends. */
 const PEM_BLOCK = /^-----BEGIN ([A-Z0-9 ]+)-----[ \t]*$[^-]+^-----END \1-----[ \t]*$/gm;
 /** HAProxy's OpenSSL refuses shorter keys, also in the chain, and with them the whole configuration. */
 const SHORTEST_KEY = { rsa: 2048, ec: 224 };
@@ -45,7 +45,7 @@ function parse({ data }: KubeObject): ReadKeyPair {
   const blocks = Array.from(certificates.matchAll(PEM_BLOCK), ([pem, label = '']) => ({ pem, label }));
   const chain = blocks.filter(({ label }) => label.endsWith('CERTIFICATE'));
   if (chain.length === 0) return { problem: '"tls.crt" holds no certificate' };
-  // HAProxy reads both texts as one file, and takes the first key.
+  // HAProxy reads `tls.crt` and `tls.key` as one file and uses the first key, which may be in `tls.crt`.
   const hasKey = blocks.some(({ label }) => label.endsWith('PRIVATE KEY'));
   try {
     const parsed = chain.map(({ pem }, index) => (index === 0 ? new X509Certificate(pem) : readIssuer(pem)));

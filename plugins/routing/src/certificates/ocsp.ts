@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { getCACertificates } from 'node:tls';
 
-/** Who vouches for the address of an OCSP responder: a trusted authority, or only the author of the Secret. */
+/** Whether an OCSP responder's URL comes from a certificate of a trusted CA, or could be chosen by the Secret's author. */
 export type Responder = 'trusted' | 'unknown';
 
 let roots: readonly X509Certificate[] | undefined;
@@ -37,7 +37,7 @@ function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): bool
 /** `settings.ssl.ocsp` */
 export type OcspSetting = 'trusted' | 'all' | 'none';
 
-/** Whether HAProxy asks the responder. Tenants make their own certificates, and could so lead HAProxy to any address. */
+/** Whether to enable OCSP stapling. Restricted because a tenant's own certificate could point HAProxy at any URL. */
 export function isStapled(responder: Responder | undefined, setting: OcspSetting): boolean {
   return responder !== undefined && (setting === 'all' || setting === responder);
 }

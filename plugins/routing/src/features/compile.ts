@@ -12,23 +12,23 @@ export interface CompiledFeatures {
   readonly features: Features;
   readonly program: Program;
   readonly protects: boolean;
-  /** One letter for each group of rules in the library `features` that a request has to run. */
+  /** One letter for each group of frontend rules, in the template library `features`, that the route's requests must run. */
   readonly flags: string;
   /** `<program>|<largest body>|<HSTS>|<server time-out>|<tunnel time-out>|<request time-out>` */
   readonly fields: string;
   /** Follows the name of the route's object in the keys of counters. Undefined if no feature counts requests. */
   readonly counters: string | undefined;
   readonly replacesPrefix: boolean;
-  /** The servers that get requests besides the route's targets. */
+  /** Servers that HAProxy calls besides the route's targets, such as auth services and mirrors. */
   readonly calls: readonly (Call & { readonly role: string })[];
 }
 
 type Result = CompiledFeatures | { readonly problem: string };
 
-/** Limits a program to about 1 MB, because each thread of HAProxy parses it at its first request. */
+/** Limits a route's encoded features to about 1 MB, because each HAProxy thread parses them on first use. */
 const mostParts = 80;
 
-/** Whether the host of the route has to refuse ambiguous paths. */
+/** Whether the features restrict access. The host then refuses ambiguous paths, such as with `%2F`, that could bypass them. */
 export function protects({ closed, limits, deny, allow, externalAuth, basicAuth, rules }: Features): boolean {
   return (
     (closed ?? limits ?? deny ?? allow ?? externalAuth ?? basicAuth) !== undefined ||

@@ -33,7 +33,7 @@ const hex = (address: bigint): string => address.toString(16).padStart(32, '0');
 const everything: Range = [0n, (1n << 128n) - 1n];
 const ipv4: Range = [0xffff_0000_0000n, 0xffff_ffff_ffffn];
 
-/** The ranges between these, which may overlap. */
+/** The complement of the given address ranges, which may overlap. */
 function gaps(ranges: readonly Range[]): Range[] {
   const found: Range[] = [];
   let next = 0n;
@@ -51,7 +51,7 @@ function rangesOf(network: string): Range[] {
   const mask = (1n << BigInt(hostBits)) - 1n;
   const value = isV6 ? ipv6Value(address) : ipv4Value(address);
   const range: Range = [value & ~mask, value | mask];
-  // A network such as ::/0 holds no IPv4 client.
+  // Exclude IPv4-mapped addresses, so that an IPv6 network such as ::/0 matches no IPv4 client.
   return hostBits > 32 ? gaps([...gaps([range]), ipv4]) : [range];
 }
 
@@ -60,7 +60,7 @@ function ipv4Value(address: string): bigint {
 }
 
 function ipv6Value(address: string): bigint {
-  // URLs spell a dotted end as two groups.
+  // The URL parser normalises the address, turning a trailing dotted IPv4 part into two hex groups.
   const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
   const [head = '', tail = ''] = halves.map((half) =>
     half.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')),

@@ -18,7 +18,7 @@ export interface Program {
   readonly entries: readonly MapEntry[];
 }
 
-/** A program is JSON with percent-encoded strings, so it has no blanks and no backslashes. Expects valid features. */
+/** Encodes valid features for the Lua code: JSON with percent-encoded strings, so it has no blanks or backslashes. */
 export function programOf(features: Features): Program {
   const text = encoded(lowered(features));
   const id = digest(text);

@@ -109,7 +109,7 @@ export class FeatureResolver {
     .unique(({ name }) => name)
     .toSorted((a, b) => compareText(a.name, b.name));
   readonly #served = this.#backends.map((backend) =>
-    // A feature may name a Service that no source has checked.
+    // Check ExternalName here too: a Service named by a feature, such as an auth URL, bypasses the route source's check.
     backend.external && !this.#permissions.value?.externalNames
       ? undefined
       : withSelectedPods(backend, this.#pods),

@@ -4,7 +4,7 @@ import type { PreparedRoute } from '../prepared-route.ts';
 import { userEntries } from './passwords.ts';
 import { tlsFiles } from './tls-files.ts';
 
-/** `features-users.map`, the userlist, and PEM files by name. Entries with equal keys are equal. */
+/** Credentials for templates: entries of `features-users.map`, of the userlist, and PEM files. A key always has the same value. */
 export type CredentialEntries = Readonly<
   Record<'users' | 'userlist' | 'authorities' | 'certificates', readonly MapEntry[]>
 >;

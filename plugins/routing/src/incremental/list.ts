@@ -23,13 +23,13 @@ export class List<T> {
     this.#update = update;
   }
 
-  /** The same array while the items are the same objects. Not for the functions of other lists. */
+  /** Returns the same array as long as the items are unchanged. Must not be called from another list's callback. */
   toArray(): readonly T[] {
     this.#flat = ofChunks(this.chunks(), this.#flat);
     return this.#flat.items;
   }
 
-  /** Undefined results are left out. `before` is the former result for the item, which `compute` may return again. */
+  /** Undefined results are left out. `before` is the previous result for the item, which `compute` may return again. */
   map<U>(compute: (item: T, before: U | undefined) => U | undefined): List<U> {
     const mapping = new Mapping(compute, defined<U>);
     return new List(() => mapping.update(this.chunks()));
@@ -46,7 +46,7 @@ export class List<T> {
     return new List(() => mapping.update(this.chunks()));
   }
 
-  /** Empty, and without any cost, while the condition is false. The condition reads inputs. */
+  /** This list while `condition` is true, else an empty one that computes nothing. `condition` may read tracked `Input`s. */
   when(condition: () => boolean): List<T> {
     return new List(() => (condition() ? this.chunks() : NONE));
   }
