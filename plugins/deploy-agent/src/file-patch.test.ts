@@ -12,15 +12,20 @@ const pieces = new WeakMap<Part, Buffer>();
 const pieceOf = (part: Part): Buffer =>
   pieces.get(part) ?? pieces.set(part, Buffer.from(part.text)).get(part)!;
 
+const sectionOf = ({ name, text }: Part) => ({
+  kind: 'backend',
+  name,
+  digest: text,
+  length: Buffer.byteLength(text),
+});
+const shared = new WeakMap<Part, object>();
+const sharedSectionOf = (part: Part): object =>
+  shared.get(part) ?? shared.set(part, sectionOf(part)).get(part)!;
+
 /** A set with one file that consists of these sections. */
 function setOf(path: string, parts: readonly Part[], inPieces = false): Rendered {
   const text = parts.map((part) => part.text).join('');
-  const sections = parts.map((part) => ({
-    kind: 'backend',
-    name: part.name,
-    digest: part.text,
-    length: Buffer.byteLength(part.text),
-  }));
+  const sections = parts.map(inPieces ? sharedSectionOf : sectionOf);
   const file = { path, digest: text, size: Buffer.byteLength(text), kind: 'config', reloadOnChange: true };
   return {
     plan: { files: [file], sections: sections as unknown as Section[] },

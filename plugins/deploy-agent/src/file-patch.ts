@@ -52,7 +52,7 @@ function middlePart(next: Pieces, before: Pieces): FilePatch['parts'] {
   let [start, end] = [0, 0];
   while (start < most && fresh[start] === old[start]) start += 1;
   while (end < most - start && fresh[fresh.length - 1 - end] === old[old.length - 1 - end]) end += 1;
-  const head = lengthOf(before.slice(0, pieces.start));
+  const head = lengthOf(before, 0, pieces.start);
   const tail = head + old.length - end;
   return [
     [0, head + start],
@@ -67,9 +67,12 @@ function sectionParts(
   next: readonly Section[],
   before: readonly Section[],
 ): FilePatch['parts'] {
-  const digests = (sections: readonly Section[]): string[] => sections.map(({ digest }) => digest);
+  // The first section is the stamp, which always differs.
+  const same = commonEnds(next, before, 1);
+  const [now, old] = [spansOf(next, same), spansOf(before, same)];
+  const digests = (spans: readonly Span[]): string[] => spans.map(({ digest }) => digest);
   const offsets = [0];
-  for (const { length } of before) offsets.push(offsets.at(-1)! + length);
+  for (const { length } of old) offsets.push(offsets.at(-1)! + length);
   const parts: FilePatch['parts'] = [];
   /** The next section, its offset, and the number of new bytes before it. */
   let [index, at, fresh] = [0, 0, 0];
@@ -77,10 +80,10 @@ function sectionParts(
     if (fresh > 0) parts.push(toBase64(rangeOf(bytes, at - fresh, fresh)));
     fresh = 0;
   };
-  for (const part of chunkParts(digests(next), digests(before))) {
+  for (const part of chunkParts(digests(now), digests(old))) {
     if (typeof part === 'string') {
-      fresh += next[index]!.length;
-      at += next[index++]!.length;
+      fresh += now[index]!.length;
+      at += now[index++]!.length;
       continue;
     }
     const [from, count] = part;
@@ -94,16 +97,39 @@ function sectionParts(
   return parts;
 }
 
-function lengthOf(pieces: Pieces): number {
-  return pieces.reduce((sum, { length }) => sum + length, 0);
+type Span = Pick<Section, 'digest' | 'length'>;
+
+/** The sections, with each of the two unchanged ends as one span. */
+function spansOf(sections: readonly Section[], { start, end }: Ends): readonly Span[] {
+  const last = sections.length - end;
+  const joined = (digest: string, from: number, to: number): readonly Span[] =>
+    from < to ? [{ digest, length: lengthOf(sections, from, to) }] : [];
+  return [
+    ...sections.slice(0, 1),
+    ...joined('start', 1, start),
+    ...sections.slice(start, last),
+    ...joined('end', last, sections.length),
+  ];
 }
 
-/** Numbers of identical pieces at the beginning and at the end. */
-function commonEnds(next: Pieces, before: Pieces): { readonly start: number; readonly end: number } {
+function lengthOf(items: readonly { readonly length: number }[], from = 0, to = items.length): number {
+  let sum = 0;
+  for (let at = from; at < to; at += 1) sum += items[at]!.length;
+  return sum;
+}
+
+/** Two lists differ only from the index `start` on, and not in their last `end` items. */
+interface Ends {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** @param from Items before this index are ignored. */
+function commonEnds<T>(next: readonly T[], before: readonly T[], from = 0): Ends {
   const most = Math.min(next.length, before.length);
-  let [start, end] = [0, 0];
-  while (start < most && next[start] === before[start]) start += 1;
-  while (end < most - start && next.at(-1 - end) === before.at(-1 - end)) end += 1;
+  let [start, end] = [from, 0];
+  while (start < most && Object.is(next[start], before[start])) start += 1;
+  while (end < most - start && Object.is(next.at(-1 - end), before.at(-1 - end))) end += 1;
   return { start, end };
 }
 

@@ -15,8 +15,11 @@ const [SHORTEST, USUAL] = [8, 32];
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
 
-/** Remembers the chunks of each array that `ofChunks` built, so that a list which gets it as input need not compare its items. */
-const made = new WeakMap<readonly unknown[], Flat<unknown>>();
+/**
+ * Remembers the chunks of each array that `ofChunks` built, so that a list which gets it as input need not compare its items.
+ * A value must not refer to its key: only a full garbage collection would free the array.
+ */
+const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
 
 /** Keeps the array of `before` if the items are the same. */
 export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
@@ -26,19 +29,15 @@ export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
   const added = joined(range.added);
   const isSame = added.length === count && sameItems(added, before.items.slice(start, start + count));
   const items = isSame ? before.items : orBefore(replaced(before.items, start, count, added));
-  const flat = {
-    items,
-    chunks,
-    lengths: replaced(before.lengths, range.start, range.removed.length, lengthsOf(range.added)),
-  };
-  if (items.length <= chunks.length * USUAL * 4) made.set(items, flat);
-  return flat;
+  const lengths = replaced(before.lengths, range.start, range.removed.length, lengthsOf(range.added));
+  if (items.length <= chunks.length * USUAL * 4) made.set(items, { chunks, lengths });
+  return { items, chunks, lengths };
 }
 
 /** Keeps the chunks of `before` that the array still holds. */
 export function ofArray<T>(array: readonly T[], before: Flat<T>): Flat<T> {
   if (array.length === 0) return EMPTY;
-  if (made.has(array)) return made.get(array) as Flat<T>;
+  if (made.has(array)) return { items: array, ...made.get(array) } as Flat<T>;
   // The caller may change its array later, or has frozen it, which makes V8 slow.
   const items = [...array];
   const { start, removed, added } = difference(before.items, items);
