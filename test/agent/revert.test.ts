@@ -50,6 +50,29 @@ forEachVersion(({ binary }) => {
     expect((await pods[1]!.state()).applied).toBe(bad.plan.id);
   });
 
+  test('a pod with an outdated last known good goes straight to the newest valid plan', async () => {
+    const one = await origin('one');
+    const { pod } = await fleetPod(binary);
+    const controller = await startFleet([pod], { waves: { soak: 0 } });
+    const [old, valid, bad] = ['old', 'valid', 'bad'].map((name) =>
+      controller.render(world(one, { [`${name}.test`]: 'app' })),
+    );
+    for (const rendered of [old!, valid!, bad!]) {
+      controller.want(rendered, rendered === old);
+      await controller.settled(rendered.plan);
+    }
+    const { worker, lkg } = await pod.state();
+    expect(lkg).toBe(old!.plan.id);
+
+    const accepted = { rendered: valid!, trigger: { changes: [], since: 0 }, validated: true };
+    await controller.deployer.rollBack(bad!.plan, accepted, controller.term.signal);
+    await controller.settled(valid!.plan);
+    expect(await answerOf(pod, 'valid.test')).toBe('one');
+    expect(await answerOf(pod, 'bad.test')).toBe('404');
+    // Loading the old files would have started another worker.
+    expect(await pod.state()).toMatchObject({ worker: { pid: worker!.pid }, lkg: valid!.plan.id });
+  });
+
   test('an unreachable pod is rolled back when its agent answers again', async () => {
     const one = await origin('one');
     const { pod, agent } = await fleetPod(binary);

@@ -35,7 +35,8 @@ export interface Fleet {
    * proves more than the validator's check. An apply in progress ends first, and a queued one is dropped. An
    * unreachable pod is reverted when it answers again, unless it has a newer plan by then. Resolves with an outcome for
    * each pod that had the plan or did not answer.
+   * @param accepted The newest valid plan. Pods that report another last known good are left to the next deployment.
    */
-  revert(plan: Digest, signal: AbortSignal): Promise<readonly Outcome[]>;
+  revert(plan: Digest, signal: AbortSignal, accepted?: Digest): Promise<readonly Outcome[]>;
 }
 export const FLEET: ServiceKey<Fleet> = serviceKey('fleet');

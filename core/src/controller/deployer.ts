@@ -108,9 +108,9 @@ export class Deployer {
     this.#rollingBack.add(plan.id);
     if (this.#wanted?.rendered.plan.id === plan.id) this.#want(accepted, this.#ahead?.newer);
     try {
-      for (const { pod, result, message } of await fleet.revert(plan.id, signal)) {
+      const outcomes = await fleet.revert(plan.id, signal, accepted?.rendered.plan.id);
+      for (const { pod, result, message } of outcomes)
         log.warn({ pod, result, reason: message, planId: plan.id }, 'rolled back a plan on a pod');
-      }
     } catch (error) {
       if (!signal.aborted) log.error({ err: error, planId: plan.id }, 'a rollback failed');
     } finally {

@@ -71,8 +71,8 @@ export class AgentFleet implements Fleet {
     return () => void listeners.delete(listener);
   }
 
-  async revert(plan: string, signal: AbortSignal): Promise<readonly Outcome[]> {
-    return await this.#options.rollout.revert(plan, signal);
+  async revert(plan: string, signal: AbortSignal, accepted?: string): Promise<readonly Outcome[]> {
+    return await this.#options.rollout.revert(plan, signal, accepted);
   }
 }
 

@@ -99,9 +99,12 @@ export class Rollout {
     await Promise.all(sorted.map(async (order) => outcomes.add(await this.#deploy(order, kinds, signal))));
   }
 
-  async revert(plan: string, signal: AbortSignal): Promise<readonly Outcome[]> {
-    // Terminating pods must not reload.
-    const sessions = this.#options.registry.sessions.filter(({ stops }) => !stops);
+  async revert(plan: string, signal: AbortSignal, accepted?: string): Promise<readonly Outcome[]> {
+    const sessions = this.#options.registry.sessions
+      // Terminating pods must not reload.
+      .filter(({ stops }) => !stops)
+      // While changes come faster than checks, a pod's last known good grows old. It would bring back removed routes and endpoints.
+      .filter(({ state }) => accepted === undefined || state === undefined || state.lkg === accepted);
     this.#enterTerm();
     const answers = [plan, ...(this.#variants.get(plan) ?? [])].flatMap((id) => {
       this.#waves.rollBack(id);
