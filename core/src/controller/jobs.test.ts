@@ -76,7 +76,7 @@ describe('a job', () => {
   });
 
   it.each([false, true])(
-    'in the background is followed by a rest of the same length (fails: %s)',
+    'in the background is followed by a rest four times as long (fails: %s)',
     async (fails) => {
       const { clock, jobs, reporting } = start();
       expect(jobs.backgroundWait).toBe(0);
@@ -89,8 +89,8 @@ describe('a job', () => {
       );
       expect(jobs.backgroundWait).toBeGreaterThan(0);
       await clock.advance(40);
-      expect(jobs.backgroundWait).toBe(40);
-      await clock.advance(40);
+      expect(jobs.backgroundWait).toBe(160);
+      await clock.advance(160);
       expect(jobs.backgroundWait).toBe(0);
     },
   );

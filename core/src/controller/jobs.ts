@@ -52,8 +52,8 @@ export class Jobs {
   }
 
   /**
-   * Runs one background job at a time. After each job the next one waits as long as the job took, so that background work uses
-   * half of one core at most. Call it only while `backgroundWait` is 0.
+   * Runs one background job at a time. A pause after each job limits background work to a fifth of one core, or
+   * to half of it for long jobs. Call it only while `backgroundWait` is 0.
    */
   startInBackground<T>(name: JobName, options: JobOptions<T>): void {
     const start = this.#clock.now();
@@ -62,7 +62,7 @@ export class Jobs {
         return await options.run(signal);
       } finally {
         const end = this.#clock.now();
-        this.#restsUntil = end + (end - start);
+        this.#restsUntil = end + Math.min(4 * (end - start), end - start + 1_500);
       }
     };
     this.start(name, { ...options, run });

@@ -174,7 +174,7 @@ describe('while the gate is open', () => {
     await judge.answer();
     await rig.clock.advance(1_000);
     await judge.answer();
-    await rig.clock.advance(1_000);
+    await rig.clock.advance(3_000);
     expect(judge.asked).toEqual(['one,two', 'four,one,three,two', 'one,three,two']);
   });
 
@@ -207,7 +207,7 @@ describe('while the gate is open', () => {
     expect(rig.told.filter((line) => line === 'judged reconcile passed')).toHaveLength(3);
   });
 
-  it('it takes half of one core at most', async () => {
+  it('short checks take a fifth of one core at most', async () => {
     await using rig = await start();
     const times: number[] = [];
     rig.judge = async () => {
@@ -218,8 +218,24 @@ describe('while the gate is open', () => {
       await put(rig, name);
     await rig.clock.advance(1_000);
     const gaps = times.slice(1).map((time, index) => time - times[index]!);
-    expect(gaps.length).toBeGreaterThanOrEqual(2);
-    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(200);
+    expect(gaps.length).toBeGreaterThanOrEqual(1);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(500);
+  });
+
+  it('a check waits for the end of a burst, but not for ever', async () => {
+    await using rig = await start();
+    const asked: string[] = [];
+    rig.judge = async (candidate, _findings, signal) => {
+      asked.push(backends(candidate));
+      await rig.clock.sleep(1_000, signal);
+    };
+    await put(rig, 'two');
+    await rig.clock.advance(10_000);
+    for (const name of ['x', 'y', 'z']) await put(rig, name);
+    await rig.clock.advance(10_000);
+    expect(asked).toEqual(['one,two', 'one,two,x,y,z']);
+    for (const end = rig.clock.now() + 1_200; rig.clock.now() < end;) await put(rig, `at-${rig.clock.now()}`);
+    expect(asked).toHaveLength(3);
   });
 
   it('its checks say that nobody waits for them; those of others do not', async () => {
@@ -431,6 +447,7 @@ describe('when HAProxy refuses what is out', () => {
     await put(rig, 'good');
     await judge.answer();
     await rig.settle();
+    await rig.clock.advance(200);
     await judge.answer();
     await rig.settle();
     expect(sent(rig)).toEqual(['one', 'bad,one']);

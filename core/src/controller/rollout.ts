@@ -8,6 +8,8 @@ import type { RequeueAfter } from './work-queue.ts';
 
 /** How long `haproxy -c` waits for the first pod to respond, so that it does not compete with the deployment for CPU. */
 const HEAD_START_MS = 20;
+/** A check waits for the end of a burst of changes for as long as the previous check took, up to this limit. */
+const BURST_MS = 1_000;
 
 export type Origin = Omit<Release, 'rendered'>;
 
@@ -18,6 +20,9 @@ export class Rollout {
   readonly #deployer: Deployer;
   /** The last plan that the HAProxy of a pod refused. Refusals of the same plan by other pods are ignored. */
   #rejectedPlan: string | undefined;
+  #burstMs = 0;
+  /** When the next check could have begun, had there been no burst. */
+  #dueSince: number | undefined;
 
   constructor(context: Context) {
     const { queue, state } = context;
@@ -82,8 +87,9 @@ export class Rollout {
     const { signal, checks, isLeading } = this.#state;
     const next = isLeading ? checks.next() : undefined;
     if (next === undefined) return {};
-    const wait = Math.max(next.wait, this.#context.jobs.backgroundWait);
+    const wait = Math.max(next.wait, this.#context.jobs.backgroundWait) || this.#burstWait();
     if (wait > 0) return { check: wait };
+    this.#dueSince = undefined;
     const { pending, rendered } = next.release;
     const { id } = rendered.plan;
     checks.checked = id;
@@ -104,11 +110,20 @@ export class Rollout {
     await this.#deployer.idle();
   }
 
+  /** A burst has ended when no render began for a fifth of its limit. */
+  #burstWait(): number {
+    const now = this.#context.clock.now();
+    return (
+      Math.min(this.#state.lastRender + this.#burstMs / 5, (this.#dueSince ??= now) + this.#burstMs) - now
+    );
+  }
+
   #checked(id: string, evaluation: Evaluation): RequeueAfter {
     const { checks } = this.#state;
     const { verdict, haproxy, durations } = evaluation;
     if (haproxy.kind === 'interrupted') return this.#unanswered(id, haproxy.reason);
     checks.remember(evaluation);
+    this.#burstMs = Math.min(durations.judgeMs, BURST_MS);
     const release = checks.get(id);
     if (release === undefined) return {};
     const isNewest = checks.settle(id);
