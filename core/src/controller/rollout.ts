@@ -13,7 +13,7 @@ const BURST_MS = 1_000;
 
 export type Origin = Omit<Release, 'rendered'>;
 
-/** Deploys renders, publishes them once all judges passed them, and rolls back what HAProxy refuses afterwards. */
+/** Deploys renders, publishes them once all validators passed them, and rolls back what HAProxy refuses afterwards. */
 export class Rollout {
   readonly #context: Context;
   readonly #state: State;
@@ -47,7 +47,7 @@ export class Rollout {
     return { check: this.#deployer.isSending ? HEAD_START_MS : 0 };
   }
 
-  /** Accepts a render that every judge passed; a leader deploys it. */
+  /** Accepts a render that every validator passed; a leader deploys it. */
   deployValidated(evaluation: Evaluation, origin: Origin): void {
     const { releases, checks, signal, isLeading } = this.#state;
     const { rendered, verdict } = evaluation;
@@ -176,7 +176,7 @@ export class Rollout {
     return this.#findCulprit({ kind: 'verdict', rendered, verdict, view });
   }
 
-  /** The HAProxy of a pod refused a plan. This counts even if the judge passed it. */
+  /** The HAProxy of a pod refused a plan. This counts even if the validator passed it. */
   #rejected(rendered: Rendered, { stage, message = '' }: Outcome): RequeueAfter {
     const { id } = rendered.plan;
     const { deployed } = this.#state.releases;
@@ -192,7 +192,7 @@ export class Rollout {
     return { reconcile: 0 };
   }
 
-  /** Returns false for a release that is older than the accepted one. */
+  /** Records a render as accepted. Returns false if a newer one was accepted already. */
   #accept(release: Release, { findings }: Verdict): boolean {
     const warnings = this.#state.releases.accept(release, findings);
     if (warnings === undefined) return false;

@@ -21,7 +21,7 @@ export interface FleetOptions {
 /** Implements the core's `Fleet` interface, the set of HAProxy pods, on top of their agents. */
 export class AgentFleet implements Fleet {
   readonly #options: FleetOptions;
-  /** The last known facts. */
+  /** The HAProxy version and paths that pods last reported. */
   #last: { readonly paths: Facts['paths']; readonly haproxyVersion: string | undefined } = {
     paths: UNKNOWN_PATHS,
     haproxyVersion: undefined,
@@ -41,7 +41,7 @@ export class AgentFleet implements Fleet {
       });
   }
 
-  /** Silent and removed pods count with their last known facts: they get the current render when they come back. */
+  /** The pods' HAProxy version and paths. Unreachable or removed pods count with their last values, since they may return. */
   facts(): Facts {
     const { registry, paths } = this.#options;
     const { sessions } = registry;

@@ -21,7 +21,7 @@ const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length })
  */
 const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
 
-/** Keeps the array of `before` if the items are the same. */
+/** Flattens chunks into an array, reusing the array of `before` if the items are the same. */
 export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
   if (chunks === before.chunks) return before;
   const range = difference(before.chunks, chunks);
@@ -34,15 +34,15 @@ export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
   return { items, chunks, lengths };
 }
 
-/** Keeps the chunks of `before` that the array still holds. */
+/** Splits an array into chunks, reusing the unchanged chunks of `before`. */
 export function ofArray<T>(array: readonly T[], before: Flat<T>): Flat<T> {
   if (array.length === 0) return EMPTY;
   if (made.has(array)) return { items: array, ...made.get(array) } as Flat<T>;
-  // The caller may change its array later, or has frozen it, which makes V8 slow.
+  // Copy the array: the caller may mutate it later, or may have frozen it, which makes V8 slow.
   const items = [...array];
   const { start, removed, added } = difference(before.items, items);
   if (removed.length + added.length === 0) return before;
-  // The chunks from `first` up to `last` are cut anew; they hold the items from `from` up to `to`.
+  // Find the chunks to rebuild (`first` to `last`) and the range of items that they cover (`from` to `to`).
   const { lengths } = before;
   let [first, from] = [0, 0];
   while (first < lengths.length - 1 && from + lengths[first]! <= start) from += lengths[first++]!;
@@ -58,7 +58,7 @@ export function ofArray<T>(array: readonly T[], before: Flat<T>): Flat<T> {
   };
 }
 
-/** Cuts a list into chunks, and takes those of `before` that it still holds. */
+/** Splits a list into chunks, reusing the chunks of `before` whose items are unchanged. */
 function cut<T>(items: readonly T[], before: Chunks<T>): Chunks<T> {
   const chunks: (readonly T[])[] = [];
   const indexOf = finder(before.map((chunk) => chunk[0]));
