@@ -69,7 +69,9 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     return to.kind === 'redirect' ? [redirectText(to.redirect, path)] : [];
   });
   // Include the redirects in the id, which is their key in redirects.map, so that an entry there never changes its value.
-  const id = `=${digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]))}`;
+  const hash = digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]));
+  // Unlike `+`, `join` makes a flat string, which takes less memory and sorts faster.
+  const id = ['=', hash].join('');
   const features = routeFeatures(route);
   const target = targetValue(route, id, features);
   const result: PreparedRoute = {

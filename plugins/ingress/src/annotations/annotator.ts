@@ -14,7 +14,7 @@ import { eventsOf } from './events.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
 import { aliasRoutes, furtherRoutes } from './routes/further-routes.ts';
 import { hostTlsOf, onPlainPort } from './routes/host-tls.ts';
-import { Hosts, isCanary } from './routes/hosts.ts';
+import { Hosts, isCanary, type Impact } from './routes/hosts.ts';
 import { ruleRoutes } from './routes/rule-routes.ts';
 import type { Work } from './routes/work.ts';
 import { AnnotationTables } from './tables.ts';
@@ -29,7 +29,7 @@ export interface Annotated {
 }
 
 interface Kept extends Annotated {
-  readonly isAffected: boolean;
+  readonly impact: Impact;
   readonly answers: readonly (readonly [question: (hosts: Hosts) => unknown, answer: unknown])[];
 }
 
@@ -49,12 +49,12 @@ export class Annotator {
     });
     this.ingresses = read.map<Kept>((ingress, before) => {
       const { plain, routes, rules } = ingress;
-      const isAffected = rules.some(({ route }) => hosts.affects(route));
-      if (before?.isAffected === isAffected && before.answers.every(([ask, answer]) => ask(hosts) === answer))
+      const impact = hosts.impactOn(rules);
+      if (before?.impact === impact && before.answers.every(([ask, answer]) => ask(hosts) === answer))
         return before;
-      if (isAffected || rules.some(({ effect }) => effect !== NO_EFFECT))
-        return build(ingress, hosts, isAffected, tables);
-      return { plain, routes, warnings: NONE, hostTls: NONE, isAffected, answers: NONE };
+      if (impact !== 'none' || rules.some(({ effect }) => effect !== NO_EFFECT))
+        return build(ingress, hosts, impact, tables);
+      return { plain, routes, warnings: NONE, hostTls: NONE, impact, answers: NONE };
     });
   }
 
@@ -63,11 +63,12 @@ export class Annotator {
   }
 }
 
-function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: AnnotationTables): Kept {
+function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: AnnotationTables): Kept {
   const answers: Kept['answers'][number][] = [];
   const warnings = eventsOf(ingress);
   const work: Work = {
     ingress,
+    impact,
     ask(question) {
       const answer = question(hosts);
       answers.push([question, answer]);
@@ -80,24 +81,21 @@ function build(ingress: ReadIngress, hosts: Hosts, isAffected: boolean, tables: 
   const unserved: Route[] = [];
   let routes = joined(
     rules.map((rule) => {
-      if (!rule.isBare || !work.ask((all) => all.hasCatchAll(rule.route)))
-        return ruleRoutes(rule, isAffected, work);
+      if (!rule.isBare || !work.ask((all) => all.hasCatchAll(rule.route))) return ruleRoutes(rule, work);
       unserved.push(rule.route);
       return NONE;
     }),
   );
   const { model, closed } = rules.find((rule) => !isCanary(rule))?.effect ?? NO_EFFECT;
   routes = plus(routes, furtherRoutes(routes, model, !closed && !isQuarantined, work));
-  const hasAliases =
-    isAffected &&
-    (model.rules?.aliases || plus(routes, unserved).some((route) => work.ask((all) => all.aliases(route))));
-  if (hasAliases) routes = plus(routes, aliasRoutes(routes, model, work));
-  const others = hasAliases ? plus(unserved, aliasRoutes(unserved, model, work)) : unserved;
+  const mayHaveAliases = impact === 'routes';
+  if (mayHaveAliases) routes = plus(routes, aliasRoutes(routes, model, work));
+  const others = mayHaveAliases ? plus(unserved, aliasRoutes(unserved, model, work)) : unserved;
   for (const route of routes) Object.freeze(route);
   const hostTls = hostTlsOf(rules, plus(routes, others), tables);
   const port = model.rules?.plainPort;
   if (port !== undefined) routes = routes.map((route) => onPlainPort(route, port));
-  return { plain, routes, warnings: orBefore(warnings), hostTls, isAffected, answers: orBefore(answers) };
+  return { plain, routes, warnings: orBefore(warnings), hostTls, impact, answers: orBefore(answers) };
 }
 
 function plus(routes: readonly Route[], more: readonly Route[]): readonly Route[] {

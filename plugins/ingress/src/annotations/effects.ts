@@ -42,7 +42,7 @@ export class Effects {
 
   of(subject: Subject): Effect {
     const { ingress, service, find } = subject;
-    const key = `${this.#keyOf(ingress)}|${this.#keyOf(service)}|${JSON.stringify(classOf(ingress))}`;
+    const key = [this.#keyOf(ingress), this.#keyOf(service), JSON.stringify(classOf(ingress))].join('|');
     const { namespace = '' } = ingress.metadata;
     let shared = this.#shared.get(key);
     if ((shared?.namespace ?? namespace) !== namespace) shared = this.#shared.get(`${key}/${namespace}`);

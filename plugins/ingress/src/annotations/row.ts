@@ -13,6 +13,8 @@ export interface Row {
   readonly content: AnnotationContent;
   /** The declaration's `feature` path, split into segments. */
   readonly field: readonly string[];
+  /** `content.appliesTo` in lower case. */
+  readonly kinds: readonly string[];
   /** `AnnotationTables` fills these three lists. */
   readonly needs: Row[];
   readonly unless: Row[];
@@ -49,6 +51,7 @@ export function rowOf(
     prefix: prefixOf(name),
     content,
     field: content.feature?.split('.') ?? [],
+    kinds: content.appliesTo.map((kind) => kind.toLowerCase()),
     needs: [],
     unless: [],
     followers: [],

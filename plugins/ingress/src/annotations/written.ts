@@ -34,7 +34,7 @@ export function choose(
   for (const one of written) {
     const row = tables.find(one.name, dialect);
     if (row === undefined) others.push(unknown(tables, one, others.length < MOST_SUGGESTIONS));
-    else if (!row.content.appliesTo.some((kind) => kind.toLowerCase() === one.on)) {
+    else if (!row.kinds.includes(one.on)) {
       const closes = row.content.security && row.content.feature !== undefined;
       others.push({
         ...inactive(one, row, `it is read on ${row.content.appliesTo.join(' and ')} objects only`),

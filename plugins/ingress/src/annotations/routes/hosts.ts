@@ -48,6 +48,9 @@ interface Influence {
   readonly rule: ReadRule;
 }
 
+/** `paths`: only `host-regex`, which every `rewrite-target` of ingress-nginx sets. `routes`: canaries, aliases or `host-rules`. */
+export type Impact = 'none' | 'paths' | 'routes';
+
 interface HostIndex {
   has(name: string): boolean;
   get(name: string): Host | undefined;
@@ -75,8 +78,16 @@ export class Hosts {
     );
   }
 
-  affects({ host }: Route): boolean {
-    return this.#affecting.has(hostName(host));
+  /** The strongest effect of annotations on the hosts of these rules. */
+  impactOn(rules: readonly ReadRule[]): Impact {
+    let impact: Impact = 'none';
+    for (const { route } of rules) {
+      const host = this.#affecting.get(hostName(route.host));
+      if (host === undefined) continue;
+      if (host.rules.size > 0 || host.ruling || host.aliasing) return 'routes';
+      impact = 'paths';
+    }
+    return impact;
   }
 
   hasRegexes(route: Route): boolean {
@@ -195,7 +206,8 @@ function hostIndex<T>(groups: Groups<string, T>, include: (host: Host, item: T) 
     has: (name) => groups.has(name),
     get(name) {
       const items = groups.get(name);
-      if (items.length === 0 || known.has(items)) return known.get(items);
+      if (items.length === 0) return undefined;
+      if (known.has(items)) return known.get(items);
       const host: Host = { rules: new Map() };
       for (const item of items) include(host, item);
       known.set(items, host);

@@ -12,12 +12,12 @@ import type { Work } from './work.ts';
 const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, weight: 1 }];
 
 /** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
-export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
+export function ruleRoutes(rule: ReadRule, work: Work): readonly Route[] {
   const { model, closed } = rule.effect;
   // A rule with invalid access annotations still claims its TCP port, which would otherwise go to a newer Ingress.
   if (model.backend?.tcp && !isCanary(rule))
     return [onTcpPort(closed ? { ...rule.route, targets: UNAVAILABLE } : rule.route, model)];
-  const wanted = wantedRoutes(rule, isAffected, work);
+  const wanted = wantedRoutes(rule, work);
   const routes = model.rules?.tlsForHttpsOnly ? wanted.map(withPlainBackends) : wanted;
   const { path, conditions } = routes[0] ?? rule.route;
   if (routes.length <= 1 && path === rule.route.path && conditions.length === 0) return routes;
@@ -28,18 +28,18 @@ export function ruleRoutes(rule: ReadRule, isAffected: boolean, work: Work): rea
   return [{ ...rule.route, targets: UNAVAILABLE, security: true }];
 }
 
-function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly Route[] {
+function wantedRoutes(rule: ReadRule, work: Work): readonly Route[] {
   if (isCanary(rule)) {
     checkCanary(rule, work);
     return [];
   }
   const { route: plain, effect } = rule;
   const { conditions = plain.conditions, podGroups } = effect.model.rules ?? {};
-  const path = pathOf(rule, isAffected && work.ask((hosts) => hosts.hasRegexes(plain)), work);
+  const path = pathOf(rule, work.impact !== 'none' && work.ask((hosts) => hosts.hasRegexes(plain)), work);
   if (work.ingress.isQuarantined) return [{ ...plain, path, conditions }];
   if (effect.closed) return [{ ...plain, path, conditions, targets: UNAVAILABLE, security: true }];
   const ofRule = featuresOf(rule, path, work);
-  const features = isAffected ? withHostRules(ofRule, rule, work) : ofRule;
+  const features = work.impact === 'routes' ? withHostRules(ofRule, rule, work) : ofRule;
   const backend = backendFeaturesOf(rule, work);
   const targets = backend
     ? plain.targets.map((target) => withBackendFeatures(target, backend))
@@ -56,7 +56,7 @@ function wantedRoutes(rule: ReadRule, isAffected: boolean, work: Work): readonly
   };
   if (age !== undefined) route.age = age;
   if (features) route.features = features;
-  const canary = isAffected ? work.ask((hosts) => hosts.canaryOf(plain)) : undefined;
+  const canary = work.impact === 'routes' ? work.ask((hosts) => hosts.canaryOf(plain)) : undefined;
   const target = canary?.route.targets[0];
   if (canary === undefined || target?.to.kind !== 'backend')
     return podGroups ? withPodGroups(route, podGroups) : [route];
