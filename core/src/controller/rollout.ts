@@ -110,7 +110,7 @@ export class Rollout {
     await this.#deployer.idle();
   }
 
-  /** A burst has ended when no render began for a fifth of its limit. */
+  /** Milliseconds to delay `haproxy -c` in a burst of changes, which ends after a pause of a fifth of the longest delay. */
   #burstWait(): number {
     const now = this.#context.clock.now();
     return (

@@ -67,7 +67,7 @@ function sectionParts(
   next: readonly Section[],
   before: readonly Section[],
 ): FilePatch['parts'] {
-  // The first section is the stamp, which always differs.
+  // Skip the first section: it holds the config digest and so always differs.
   const same = commonEnds(next, before, 1);
   const [now, old] = [spansOf(next, same), spansOf(before, same)];
   const digests = (spans: readonly Span[]): string[] => spans.map(({ digest }) => digest);

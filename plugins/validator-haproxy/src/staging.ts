@@ -5,7 +5,7 @@ import { Retry, type FileSet } from '@haptic/core/contract';
 import { StagedTree } from './staged-tree.ts';
 import { WorkFolder } from './work-folder.ts';
 
-/** Sets of so many files have their own trees. The small set of a validation test would otherwise remove thousands of certificates. */
+/** File sets this large use separate folders, so that a small test render does not evict thousands of certificates. */
 const MANY_FILES = 100;
 
 /** Writes file sets to disk. Each running check has a tree of its own, which a later check takes over. */

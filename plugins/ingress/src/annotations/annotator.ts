@@ -77,7 +77,7 @@ function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: Annot
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
   const { plain, rules, isQuarantined } = ingress;
-  /** Rules without paths that yield to another rule. They still decide about TLS. */
+  /** Rules without paths that lose to another rule of their host. Their TLS annotations still apply. */
   const unserved: Route[] = [];
   let routes = joined(
     rules.map((rule) => {

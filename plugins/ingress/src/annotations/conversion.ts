@@ -7,7 +7,7 @@ export interface Converted<T> {
   readonly result: T;
 }
 
-/** As `Sibling`, for any declaration. */
+/** Looks up the effective value of another annotation with the same prefix as the declaration `row`. */
 export type SiblingOf = (row: Row, name: string) => string | undefined;
 
 /** Parses a text, or takes a default, and converts the value. @throws BadValue */

@@ -70,7 +70,7 @@ export function setField(model: Model, path: readonly string[], value: unknown):
   else parent[key] = isRecord(value) ? { ...(isRecord(before) && before), ...copyOf(value) } : value;
 }
 
-/** Readings share the results of readers, so a later field must not be written into one. */
+/** Copies parsed fields before they are modified, because cached parser results are shared between Ingresses. */
 function copyOf(fields: Fields): Fields {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [name, isRecord(value) ? copyOf(value) : value]),

@@ -96,7 +96,7 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
 }
 
-/** For each annotation of HAPTIC, the outcomes of the sources of its text. */
+/** For each HAPTIC annotation, the outcomes of the annotations that it was translated from. */
 function originsOf(
   tables: AnnotationTables,
   sources: readonly Evaluated<Translated>[],

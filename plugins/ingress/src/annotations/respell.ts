@@ -70,7 +70,7 @@ function spell({ content }: Row, value: Value, sibling: Sibling, context: Contex
 
 const PLACEHOLDER = /\$\(([\w.-]+)\)/g;
 
-/** Fills `$(value)` and `$(NAME)` into a spelling. */
+/** Substitutes `$(value)` and `$(NAME)` in the HAPTIC annotations that a declaration translates to. */
 function filled(templates: Spelling, text: string, sibling: Sibling): Spelling {
   const spelling: Record<string, string> = {};
   for (const name in templates) {

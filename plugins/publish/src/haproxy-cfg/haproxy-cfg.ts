@@ -83,7 +83,7 @@ export class HAProxyCfg {
       throw new Later('it was deleted meanwhile and is created again');
   }
 
-  /** An earlier write would compete with the deployment, and report the pods as behind for a whole interval. */
+  /** Delays the first write, which would compete with the deployment and show the pods as outdated for a whole interval. */
   async #awaitFirstDeployment({ plan }: Rendered, signal: AbortSignal): Promise<void> {
     const { pods, clock } = this.#options;
     const ended = this.#firstDeployment;

@@ -14,9 +14,12 @@ export interface CompiledFeatures {
   readonly protects: boolean;
   /** One letter for each group of frontend rules, in the template library `features`, that the route's requests must run. */
   readonly flags: string;
-  /** `<program>|<largest body>|<HSTS>|<server time-out>|<tunnel time-out>|<request time-out>` */
+  /**
+   * Part of the route's map value:
+   * `<id in features.map>|<body limit>|<HSTS>|<server timeout>|<tunnel timeout>|<request timeout>`.
+   */
   readonly fields: string;
-  /** Follows the name of the route's object in the keys of counters. Undefined if no feature counts requests. */
+  /** Suffix of the route's keys in rate and connection counters. Undefined if no feature counts requests. */
   readonly counters: string | undefined;
   readonly replacesPrefix: boolean;
   /** Servers that HAProxy calls besides the route's targets, such as auth services and mirrors. */

@@ -1,6 +1,6 @@
 import type { Features } from './model.ts';
 
-/** HAProxy cannot see more of a body before it forwards the request. */
+/** How much of a request body HAProxy can buffer before it forwards the request. */
 const bufferBytes = 15 * 1024;
 
 /** The flags that each feature sets. The library `features` has an ACL for each letter. */

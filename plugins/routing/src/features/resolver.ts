@@ -91,7 +91,7 @@ export class FeatureResolver {
   readonly #lacksRules = new Input<boolean>();
   readonly #options = lastResult(optionsOf);
 
-  /** Most routes add only their programs. */
+  /** The few routes that may need credentials or cause warnings. The others only add entries to `features.map`. */
   readonly #demanding = this.#routes.filter((route) => mayHaveCredentials(route) || mayWarn(route));
   readonly #entries = this.#demanding.map(credentialEntries);
   readonly #programs = this.#routes

@@ -7,11 +7,12 @@ import { lastResult } from './reuse.ts';
 import { Unique } from './unique.ts';
 
 /**
- * A list that follows its inputs at the cost of their changes. Derive lists once, set the inputs in each render, and call `toArray`.
- * A list that is never read costs nothing.
+ * An incrementally computed list: an update processes only the inputs that changed. Derive lists once, set the inputs
+ * in each render, and call `toArray`. A list that is never read costs nothing.
  *
- * The functions of `map`, `filter` and `flatMap` run for new items, and again when something that they have read from an `Input` or
- * from `Groups` has changed. They must depend on no other changing state. Those of `groupBy` and `unique` depend on the items alone.
+ * The functions of `map`, `filter` and `flatMap` run for new items, and again when something that they have read from
+ * an `Input` or from `Groups` has changed. They must depend on no other changing state. Those of `groupBy` and `unique`
+ * depend on the items alone.
  */
 export class List<T> {
   readonly #update: () => Chunks<T>;

@@ -10,7 +10,7 @@ interface Keyed<T> extends Part {
 export class Unique<T> {
   readonly #keyOf: (item: T) => unknown;
   readonly #parts = new Parts<T, Keyed<T>, T>(() => ({ position: NOWHERE, firsts: new Map() }));
-  /** The parts that have each key, in order. */
+  /** For each key, the chunks that contain it, in order. */
   readonly #holders = new Map<unknown, Keyed<T>[]>();
 
   constructor(keyOf: (item: T) => unknown) {
@@ -23,7 +23,7 @@ export class Unique<T> {
     const edits = changes.map(({ part, items }) => ({ part, firsts: this.#firstsOf(items) }));
     commit();
     const outdated = new Set(edits.map(({ part }) => part));
-    // Removals come first, because a part that has ended has no position to compare with.
+    // Process removals first, because a removed chunk has no position to compare with.
     for (const { part, firsts } of edits)
       for (const key of part.firsts.keys()) if (!firsts.has(key)) this.#remove(key, part, outdated);
     for (const { part, firsts } of edits) {
