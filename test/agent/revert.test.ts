@@ -73,6 +73,28 @@ forEachVersion(({ binary }) => {
     expect(await pod.state()).toMatchObject({ worker: { pid: worker!.pid }, lkg: valid!.plan.id });
   });
 
+  test('a pod that rejects the newest valid plan does not keep an older refused one', async () => {
+    const one = await origin('one');
+    const { pod } = await fleetPod(binary);
+    const controller = await startFleet([pod], { waves: { soak: 0 } });
+    const [good, bad] = [world(one), world(one, { 'bad.test': 'app' })].map((each) =>
+      controller.render(each),
+    );
+    for (const rendered of [good!, bad!]) {
+      controller.want(rendered, rendered === good);
+      await controller.settled(rendered.plan);
+    }
+    const app = { ...world(one).backends['app']!, body: 'unknown-to-this-pod\n' };
+    const newest = controller.render({ ...world(one), backends: { app } });
+    controller.want(newest);
+    await until(() => controller.log.records.some(({ fields }) => fields['result'] === 'rejected'), LONG);
+    expect(await answerOf(pod, 'bad.test')).toBe('one');
+
+    const accepted = { rendered: newest, trigger: { changes: [], since: 0 }, validated: true };
+    await controller.deployer.rollBack(bad!.plan, accepted, controller.term.signal);
+    expect(await answerOf(pod, 'bad.test')).toBe('404');
+  });
+
   test('an unreachable pod is rolled back when its agent answers again', async () => {
     const one = await origin('one');
     const { pod, agent } = await fleetPod(binary);

@@ -106,9 +106,11 @@ export class Deployer {
     const { fleet, log } = this.#parts;
     this.#refused.add(plan.id);
     this.#rollingBack.add(plan.id);
-    if (this.#wanted?.rendered.plan.id === plan.id) this.#want(accepted, this.#ahead?.newer);
+    const isNewest = this.#wanted?.rendered.plan.id === plan.id;
+    if (isNewest) this.#want(accepted, this.#ahead?.newer);
     try {
-      const outcomes = await fleet.revert(plan.id, signal, accepted?.rendered.plan.id);
+      // A pod that still has an older plan did not take the newest, so it cannot be left to a deployment.
+      const outcomes = await fleet.revert(plan.id, signal, isNewest ? accepted?.rendered.plan.id : undefined);
       for (const { pod, result, message } of outcomes)
         log.warn({ pod, result, reason: message, planId: plan.id }, 'rolled back a plan on a pod');
     } catch (error) {
