@@ -29,6 +29,7 @@ export class Jobs {
   readonly #clock: Clock;
   readonly #jobs = new Set<Job>();
   #restsUntil = -Infinity;
+  lastInBackground: JobName | undefined;
 
   constructor(queue: WorkQueue, clock: Clock) {
     this.#queue = queue;
@@ -56,6 +57,7 @@ export class Jobs {
    * to half of it for long jobs. Call it only while `backgroundWait` is 0.
    */
   startInBackground<T>(name: JobName, options: JobOptions<T>): void {
+    this.lastInBackground = name;
     const start = this.#clock.now();
     const run = async (signal: AbortSignal): Promise<T> => {
       try {

@@ -121,6 +121,8 @@ export class Reconciler {
     const retry = retrial(quarantine, input);
     if (retry === undefined) return this.#nextRetry(input, 0);
     if (jobs.backgroundWait > 0) return { retry: jobs.backgroundWait };
+    // Take turns with the checks of deployed plans, which a series of retries would starve.
+    if (jobs.lastInBackground === 'retry' && checks.next()?.wait === 0) return { retry: RETRY_PAUSE_MS };
     const evaluate: typeof pipeline.evaluate = async (...call) =>
       checks.remember(await pipeline.evaluate(...call));
     jobs.startInBackground('retry', {

@@ -373,6 +373,31 @@ describe('when HAProxy refuses what is out', () => {
     expect(rig.controller.status().gate).toMatchObject({ state: 'open' });
   });
 
+  it('retries of quarantined objects and checks of deployed plans take turns', async () => {
+    await using rig = await start();
+    let refusals = 0;
+    rig.judge = async (candidate, findings, signal) => {
+      await rig.clock.sleep(300, signal);
+      if (!backends(candidate).includes('bad')) return;
+      refusals++;
+      findings.add({ severity: 'error', message: 'no' });
+    };
+    const upserts = ['a', 'b', 'c', 'd', 'e'].map((namespace) => ({
+      ...ingress('bad'),
+      metadata: { namespace, name: `bad-${namespace}` },
+    }));
+    rig.source.watching.at(-1)!.sink.apply('ingresses', { upserts, deletes: [] });
+    await rig.clock.advance(1_000);
+    expect(rig.controller.status().quarantine).toHaveLength(5);
+    await put(rig, 'two');
+    expect(rig.controller.status().gate.pending).toHaveLength(1);
+    await rig.clock.advance(5_000);
+    expect(rig.controller.status().gate.pending).toEqual([]);
+    await rig.clock.advance(15_000);
+    // The refused plan, and one retry of each object.
+    expect(refusals).toBeGreaterThanOrEqual(6);
+  });
+
   it('a plan that a pod did not load leads to whom it is about', async () => {
     await using rig = await start();
     rig.fleet.deploy = async (deployment, outcomes) => {
