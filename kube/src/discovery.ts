@@ -167,7 +167,11 @@ export class Discovery {
     const known = this.#answers.get(path);
     const etag = known?.etag;
     const headers = { accept: ACCEPT, ...(etag === undefined ? {} : { 'if-none-match': etag }) };
-    const { code, headers: told, body } = await this.#options.api.answer({ path, headers, signal });
+    const {
+      code,
+      headers: responseHeaders,
+      body,
+    } = await this.#options.api.answer({ path, headers, signal });
     if (code === 304) return;
     const list = DiscoveryList.safeParse(body);
     if (!list.success) {
@@ -177,7 +181,7 @@ export class Discovery {
       );
     }
     const served = servedOf(list.data, known?.served);
-    const tag = told['etag'];
+    const tag = responseHeaders['etag'];
     this.#answers.set(path, { etag: typeof tag === 'string' ? tag : undefined, served });
     if (known === undefined || !isDeepStrictEqual(known.served, served)) this.#isChanged = true;
   }

@@ -15,7 +15,7 @@ import { createHooks, Host, offer, systemClock } from '@haptic/core/host';
 import { memoryLog, type MemoryLog } from '@haptic/core/testing';
 import deployAgent from '@haptic/deploy-agent';
 import { diff, PlanMemo, withEndpoints } from '@haptic/renderer/plan';
-import { Deployer, type DeployerParts } from '../../core/src/controller/deployer.ts';
+import { Deployer, type DeployerOptions } from '../../core/src/controller/deployer.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { until } from '../haproxy/until.ts';
 import { Pod } from './pod.ts';
@@ -111,7 +111,7 @@ export async function startFleet(
 }
 
 /** Retries like the reconcile loop. */
-function driven(parts: Pick<DeployerParts, 'hooks' | 'fleet' | 'log'>, signal: AbortSignal): Deployer {
+function driven(parts: Pick<DeployerOptions, 'hooks' | 'fleet' | 'log'>, signal: AbortSignal): Deployer {
   const timers = new Set<NodeJS.Timeout>();
   const refreshIn = (ms: number): void => {
     const timer = setTimeout(() => {
@@ -138,7 +138,7 @@ function driven(parts: Pick<DeployerParts, 'hooks' | 'fleet' | 'log'>, signal: A
 }
 
 /** Records outcomes with their time. */
-function listening({ plan, applied, deploy }: Hooks, told: Told[]): DeployerParts['hooks'] {
+function listening({ plan, applied, deploy }: Hooks, told: Told[]): DeployerOptions['hooks'] {
   const promise: Hooks['deploy']['promise'] = (deployment, ledger, context) => {
     const add = (outcome: Outcome): void => {
       told.push({ ...outcome, planId: deployment.rendered.plan.id, endedAt: performance.now() });

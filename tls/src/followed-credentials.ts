@@ -71,14 +71,14 @@ export class FollowedCredentials implements Disposable {
       await clock.sleep(interval, signal).catch(() => {});
       if (signal.aborted) return;
       try {
-        this.#look();
+        this.#refresh();
       } catch (error) {
         log.error({ err: error }, 'cannot take other certificates');
       }
     }
   }
 
-  #look(): void {
+  #refresh(): void {
     const { files, peerName, log } = this.#options;
     const texts = readCredentialTexts(files);
     const digest = digestOfTexts(texts);

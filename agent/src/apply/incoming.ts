@@ -29,7 +29,7 @@ export interface CompleteIncoming extends Incoming {
   readonly set: WantedSet;
   /** The result of the runtime operations, if they already ran ahead of the files. */
   readonly operated: RunResult | undefined;
-  /** True if runtime operations, of this or another apply, have changed the worker before their files were written. */
+  /** True if runtime operations, of this or another apply, have changed the worker and their files are not written yet. */
   readonly isWorkerAhead: boolean;
 }
 

@@ -132,7 +132,7 @@ export class Transactions {
       touchesWorker: changesNow || isWorkerAhead || (awaited && current?.record.touchesWorker === true),
       restoreTo,
     });
-    if (record.needsLoad && operated?.kind !== 'done') this.#keepWayBack(trees.tree(restoreTo ?? ''));
+    if (record.needsLoad && operated?.kind !== 'done') this.#prepareRollback(trees.tree(restoreTo ?? ''));
     this.#options.plans.write(incoming.chunks);
     this.#options.onStep('stored-plan');
     const tree = trees.stage({ record, contents });
@@ -142,10 +142,10 @@ export class Transactions {
   }
 
   /** Prepares the roll back before the commit: afterwards the disk may be full. */
-  #keepWayBack(former: Tree | undefined): void {
+  #prepareRollback(former: Tree | undefined): void {
     const { trees } = this.#options;
     const tree = former ?? trees.pointer('lkg');
-    if (tree !== undefined) trees.keepWayBack(tree);
+    if (tree !== undefined) trees.prepareRollback(tree);
   }
 
   /** Runs the operations of an apply without a reload, and reloads when that fails. */
@@ -221,7 +221,7 @@ export class Transactions {
     if (current?.id === lkg.id && runsIt) return { outcome: 'noop', committed: false };
     if (!runsIt && refusal !== undefined) return this.#knownBad(refusal);
     this.#options.reloads.cancel();
-    this.#keepWayBack(current);
+    this.#prepareRollback(current);
     if (!runsIt) this.#options.changes.forget();
     trees.point('current', lkg);
     this.#options.onStep('committed');

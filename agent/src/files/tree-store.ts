@@ -39,7 +39,7 @@ export interface StagedSet {
 export type Pointer = 'current' | 'lkg';
 
 /** Name of a symlink to the previous file tree. A rollback renames it to `current`. */
-const WAY_BACK = 'former';
+const ROLLBACK_LINK = 'former';
 
 /** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
@@ -180,18 +180,19 @@ export class TreeStore {
 
   point(name: Pointer, tree: Tree): void {
     if (this.#target(name) === tree.id) return;
-    if (this.#maker === 'agent' && name === 'current' && this.#target(WAY_BACK) === tree.id) this.#goBack();
+    if (this.#maker === 'agent' && name === 'current' && this.#target(ROLLBACK_LINK) === tree.id)
+      this.#rollBack();
     else this.#link(name, tree);
     this.#onStep('pointed');
   }
 
   /** Prepares a link to this file tree, so that a roll back succeeds on a full disk. Only for agents. */
-  keepWayBack(tree: Tree): void {
-    if (this.#target(WAY_BACK) !== tree.id) this.#link(WAY_BACK, tree);
+  prepareRollback(tree: Tree): void {
+    if (this.#target(ROLLBACK_LINK) !== tree.id) this.#link(ROLLBACK_LINK, tree);
   }
 
-  #goBack(): void {
-    renameSync(join(this.baseDir, WAY_BACK), this.workingDirectory);
+  #rollBack(): void {
+    renameSync(join(this.baseDir, ROLLBACK_LINK), this.workingDirectory);
     if (this.#durability === 'power') syncPath(this.baseDir);
   }
 
@@ -299,7 +300,7 @@ export class TreeStore {
     return spare.record.files;
   }
 
-  #target(name: Pointer | typeof WAY_BACK): string | undefined {
+  #target(name: Pointer | typeof ROLLBACK_LINK): string | undefined {
     try {
       return /^trees\/([^/]+)\/files$/.exec(readlinkSync(`${this.baseDir}/${name}`))?.[1];
     } catch {

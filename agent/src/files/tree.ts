@@ -12,7 +12,7 @@ export interface TreeRecord {
   readonly files: FileTable;
   /** Digests of the chunks of the serialised render plan. */
   readonly plan: readonly string[];
-  /** True if these files take effect only through a reload. */
+  /** True if the worker must change to match these files, by a reload or by runtime operations. */
   readonly needsLoad: boolean;
   /** True if runtime operations changed the worker before this file tree was loaded, so a rollback needs a reload too. */
   readonly touchesWorker: boolean;

@@ -24,12 +24,12 @@ export interface Reporting {
 
 /** Logs the warnings of plans. In a cluster they are Events. */
 class Warnings {
-  #said: ReadonlySet<string> = new Set();
+  #reported: ReadonlySet<string> = new Set();
 
   /** Logs the warnings that the last plan did not have. */
   report({ events }: RenderPlan, log: Log): void {
-    const before = this.#said;
-    this.#said = new Set(events.map((event) => JSON.stringify(event)));
+    const before = this.#reported;
+    this.#reported = new Set(events.map((event) => JSON.stringify(event)));
     for (const event of events.filter((candidate) => !before.has(JSON.stringify(candidate)))) {
       const { object, reason, message } = event;
       log.warn({ reason, why: message }, `${describeRef(object)}: ${reason}`);
@@ -106,8 +106,9 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
             return reportSecured(plan);
           }
           for (const outcome of outcomes) {
-            const isNoNews = outcome.result === 'noop' || (plan.id === takenBack && took.includes(outcome));
-            if (!isNoNews) reporter.applied({ plan, outcome, changes, durationMs: sinceChangeMs });
+            const isUnchanged =
+              outcome.result === 'noop' || (plan.id === takenBack && took.includes(outcome));
+            if (!isUnchanged) reporter.applied({ plan, outcome, changes, durationMs: sinceChangeMs });
           }
           if (took.length > 0) reportSecured(plan);
         },

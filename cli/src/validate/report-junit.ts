@@ -1,6 +1,6 @@
 import type { TestReport, TestResult } from '@haptic/core/validation-tests';
 import type { ValidatorStatus } from '../validator-status.ts';
-import { complaintLines } from './report-text.ts';
+import { problemLines } from './report-text.ts';
 
 type Outcome = {
   readonly kind: 'failure' | 'error' | 'skipped';
@@ -47,7 +47,7 @@ function attributes(values: Readonly<Record<string, string | number>>): string {
 }
 
 function outcomeOf({ status, reason, assertions }: TestResult, allowSkip: boolean): Outcome | undefined {
-  const lines = [...(reason === undefined ? [] : [reason]), ...complaintLines(assertions)].join('\n');
+  const lines = [...(reason === undefined ? [] : [reason]), ...problemLines(assertions)].join('\n');
   const first = reason ?? assertions.find(({ failure }) => failure !== undefined)?.failure;
   switch (status) {
     case 'passed':

@@ -21,17 +21,17 @@ function claim({ type, target, description }: AssertionResult): string {
 }
 
 /** Why an assertion failed or was skipped. */
-export function complaint({ failure, unjudged }: AssertionResult): string | undefined {
+export function problemOf({ failure, unjudged }: AssertionResult): string | undefined {
   return failure ?? (unjudged === undefined ? undefined : `not judged: ${unjudged}`);
 }
 
 /** Lists assertions that have the same message together, and prints the message once below them. */
-export function complaintLines(assertions: readonly AssertionResult[]): readonly string[] {
-  const complaints = Map.groupBy(
-    assertions.filter((assertion) => complaint(assertion) !== undefined),
-    (assertion) => complaint(assertion)!,
+export function problemLines(assertions: readonly AssertionResult[]): readonly string[] {
+  const byProblem = Map.groupBy(
+    assertions.filter((assertion) => problemOf(assertion) !== undefined),
+    (assertion) => problemOf(assertion)!,
   );
-  return [...complaints].flatMap(([text, those]) => [
+  return [...byProblem].flatMap(([text, those]) => [
     ...those.map((assertion) => `  ${claim(assertion)}`),
     text.replaceAll(/^/gm, '    '),
   ]);
@@ -44,7 +44,7 @@ function testLines(
   const head = `${style(tones[status], words[status])} ${name} (${source})`;
   return [
     reason === undefined ? head : `${head}: ${reason}`,
-    ...complaintLines(assertions),
+    ...problemLines(assertions),
     ...notes.map((note) => `  note: ${note.replaceAll('\n', '\n    ')}`),
   ];
 }

@@ -14,20 +14,20 @@ export interface Watched {
 }
 
 /** A notification that is kept until `next` is called. */
-class Bell {
-  #rung = false;
+class Notifier {
+  #isPending = false;
   #waiting: (() => void) | undefined;
 
-  ring(): void {
-    this.#rung = true;
+  notify(): void {
+    this.#isPending = true;
     this.#waiting?.();
   }
 
   /** Waits for a notification, or returns at once if there was one since the last call. */
   async next(): Promise<void> {
-    if (!this.#rung) await new Promise<void>((resolve) => (this.#waiting = resolve));
+    if (!this.#isPending) await new Promise<void>((resolve) => (this.#waiting = resolve));
     this.#waiting = undefined;
-    this.#rung = false;
+    this.#isPending = false;
   }
 }
 
@@ -40,9 +40,9 @@ export async function runOnChanges(
   { run, onChange, signal }: Watched,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const bell = new Bell();
-  onChange(() => bell.ring());
-  signal.addEventListener('abort', () => bell.ring(), { once: true });
+  const notifier = new Notifier();
+  onChange(() => notifier.notify());
+  signal.addEventListener('abort', () => notifier.notify(), { once: true });
   let last: ExitCode = EXIT.fine;
   while (!signal.aborted) {
     terminal.clear?.();
@@ -53,7 +53,7 @@ export async function runOnChanges(
       last = reportFailure(error, terminal);
     }
     terminal.err('waiting for changes');
-    await bell.next();
+    await notifier.next();
     await settle(signal);
   }
   return last;

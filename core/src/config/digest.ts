@@ -22,10 +22,10 @@ function contentsOf(contents: Readonly<Record<string, Originated>>): object {
 
 /** The digest of a configuration's content. It does not depend on which source supplied the content. */
 export function digestOf(config: Omit<MergedConfig, 'digest'>, hash: Hash): string {
-  const { overrides: _overrides, sources: _sources, ...said } = config;
+  const { overrides: _overrides, sources: _sources, ...effective } = config;
   return hash(
     canonicalJson({
-      ...said,
+      ...effective,
       haproxyConfig: withoutPosition(config.haproxyConfig),
       templateSnippets: contentsOf(config.templateSnippets),
       maps: contentsOf(config.maps),

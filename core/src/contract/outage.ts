@@ -7,7 +7,7 @@ const AGAIN_MS = 600_000;
 export class Outage {
   readonly #clock: Pick<Clock, 'now'>;
   /** When each failure reason was last logged. */
-  readonly #told = new Map<string, number>();
+  readonly #loggedAt = new Map<string, number>();
   #begun = 0;
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -16,7 +16,7 @@ export class Outage {
 
   /** True if a failure was logged and no success since. */
   get isTold(): boolean {
-    return this.#told.size > 0;
+    return this.#loggedAt.size > 0;
   }
 
   /**
@@ -24,17 +24,17 @@ export class Outage {
    * @param reason One of few values, such as the class of an error: all are kept until the next success.
    */
   isNews(reason: string): boolean {
-    const [now, last] = [this.#clock.now(), this.#told.get(reason)];
+    const [now, last] = [this.#clock.now(), this.#loggedAt.get(reason)];
     if (last !== undefined && now - last < AGAIN_MS) return false;
     if (!this.isTold) this.#begun = now;
-    this.#told.set(reason, now);
+    this.#loggedAt.set(reason, now);
     return true;
   }
 
   /** Call it after a success. Returns the milliseconds since the first logged failure, or undefined without one. */
   end(): number | undefined {
     if (!this.isTold) return undefined;
-    this.#told.clear();
+    this.#loggedAt.clear();
     return this.#clock.now() - this.#begun;
   }
 

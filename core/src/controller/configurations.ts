@@ -238,7 +238,7 @@ export class Configurations {
     return isVerdict ? { config: backoff(++this.#refusals, REFUSED_PAUSES) } : {};
   }
 
-  /** The accepted configuration is reported with the version of the object that holds it. */
+  /** Calls the `configAccepted` hook with the serving configuration and the version of its custom resource. */
   #reportAccepted(): void {
     const { config, version } = this.serving!;
     this.#reported = version;

@@ -19,7 +19,7 @@ import { asError } from './errors.ts';
 import { PodAttempts } from './pod-attempts.ts';
 import type { Release } from './releases.ts';
 
-export interface DeployerParts {
+export interface DeployerOptions {
   readonly hooks: Pick<Hooks, 'plan' | 'deploy' | 'applied'>;
   readonly renderer: Pick<Renderer, 'withEndpoints'>;
   readonly fleet: Fleet;
@@ -42,7 +42,7 @@ export interface Wanted extends Partial<Release> {
 
 /** Deploys the newest render to all pods. A pod that hangs delays no other pod. */
 export class Deployer {
-  readonly #parts: DeployerParts;
+  readonly #parts: DeployerOptions;
   readonly #attempts: PodAttempts;
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
@@ -64,7 +64,7 @@ export class Deployer {
   /** Refused plans. A pod whose own HAProxy loaded one keeps it until there is a newer plan. */
   readonly #refused = new Set<string>();
 
-  constructor(parts: DeployerParts) {
+  constructor(parts: DeployerOptions) {
     this.#parts = parts;
     this.#attempts = new PodAttempts(parts.clock);
     this.#endpoints = new EndpointPlans((next, pod) => this.#diff(next, pod), parts.renderer);

@@ -80,8 +80,8 @@ export class Reconciler {
 
   sendEndpoints(): RequeueAfter {
     const { serving, blocksRenders } = this.#configurations;
-    const isHeldUp = blocksRenders || this.#running.some(({ awaitsHaproxy }) => awaitsHaproxy);
-    return serving && isHeldUp ? sendEndpointsFirst(this.#context, serving, this.#rollout) : {};
+    const isBlocked = blocksRenders || this.#running.some(({ awaitsHaproxy }) => awaitsHaproxy);
+    return serving && isBlocked ? sendEndpointsFirst(this.#context, serving, this.#rollout) : {};
   }
 
   /** Validates the unchanged state again, because a validator may give another verdict. */

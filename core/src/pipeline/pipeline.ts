@@ -28,7 +28,7 @@ import { runJudges } from './judges.ts';
 import { SetCollector } from './set-collector.ts';
 import { sha256 } from '../tools/sha256.ts';
 
-export interface PipelineParts {
+export interface PipelineOptions {
   readonly hooks: Hooks;
   /** Pure. @throws Refused */
   readonly merge: (set: ConfigSet) => MergedConfig;
@@ -68,9 +68,9 @@ function check({ signal }: HookContext): void {
  * signal: cancelled work publishes nothing.
  */
 export class Pipeline {
-  readonly #parts: PipelineParts;
+  readonly #parts: PipelineOptions;
 
-  constructor(parts: PipelineParts) {
+  constructor(parts: PipelineOptions) {
     this.#parts = parts;
   }
 

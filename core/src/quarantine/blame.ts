@@ -1,11 +1,11 @@
 import { describeRef, refOf, type KubeObject, type StoreView } from '../contract/index.ts';
 import { problemsOf, type Problem, type Failure } from './problems.ts';
-import type { Accused, Draft } from './draft.ts';
+import type { Blamed, Draft } from './draft.ts';
 import { findObjects, keyOfObject, type WatchedObject } from './identity.ts';
 
 /** The cause of a refused render: objects, the configuration, or unknown. */
 export type Blame =
-  | { readonly kind: 'objects'; readonly accused: readonly Accused[] }
+  | { readonly kind: 'objects'; readonly blamed: readonly Blamed[] }
   /** The refused objects have changed since: the newest state must be validated instead. */
   | { readonly kind: 'outdated' }
   | { readonly kind: 'configuration'; readonly reason: string }
@@ -23,7 +23,7 @@ const LISTED = 5;
 
 /** One problem with the objects that may have caused it. */
 interface Traced extends Problem {
-  readonly guilty: readonly WatchedObject[];
+  readonly atFault: readonly WatchedObject[];
   /** Objects that the error names but that passed earlier with the same content, so they are not the cause. */
   readonly cleared: readonly WatchedObject[];
   readonly isOutdated: boolean;
@@ -43,16 +43,16 @@ export class Investigation {
   blame(failure: Failure): Blame {
     const traced = problemsOf(failure).map((problem) => this.#trace(problem, failure));
     const isUnproven = this.#isUnproven;
-    const cleared = traced.filter(({ guilty, cleared }) => guilty.length === 0 && cleared.length > 0);
+    const cleared = traced.filter(({ atFault, cleared }) => atFault.length === 0 && cleared.length > 0);
     if (isUnproven && cleared.length > 0) return this.#configuration(refusesAccepted(cleared));
-    const accused = accusedOf(traced);
-    if (accused.length === 0) {
+    const blamed = blamedIn(traced);
+    if (blamed.length === 0) {
       if (traced.some(({ isOutdated }) => isOutdated)) return { kind: 'outdated' };
       return isUnproven ? this.#configuration('no watched object is the cause') : this.#guess(traced);
     }
     const fault =
-      isUnproven || failure.kind === 'pod' ? this.#faultOfConfiguration(accused, traced) : undefined;
-    return fault === undefined ? { kind: 'objects', accused } : this.#configuration(fault);
+      isUnproven || failure.kind === 'pod' ? this.#faultOfConfiguration(blamed, traced) : undefined;
+    return fault === undefined ? { kind: 'objects', blamed } : this.#configuration(fault);
   }
 
   /** True before the first accepted render of a configuration, which may be the cause itself. */
@@ -66,33 +66,33 @@ export class Investigation {
 
   #trace(problem: Problem, failure: Failure): Traced {
     const named = problem.objects.flatMap((ref) => findObjects(this.#draft.subject.view, ref));
-    const current = named.filter((held) => this.#isAsRendered(held, failure.view));
-    const canHold = current.filter((held) => this.#draft.canHold(held));
-    const isCleared = (held: WatchedObject): boolean => failure.kind !== 'pod' && this.#wasGood(held);
-    const guilty = canHold.filter((held) => !isCleared(held));
-    const retried = guilty.filter((held) => this.#draft.isRetried(held));
+    const current = named.filter((item) => this.#isAsRendered(item, failure.view));
+    const canHold = current.filter((item) => this.#draft.canHold(item));
+    const isCleared = (item: WatchedObject): boolean => failure.kind !== 'pod' && this.#wasGood(item);
+    const atFault = canHold.filter((item) => !isCleared(item));
+    const retried = atFault.filter((item) => this.#draft.isRetried(item));
     return {
       ...problem,
-      guilty: retried.length > 0 ? retried : guilty,
+      atFault: retried.length > 0 ? retried : atFault,
       cleared: canHold.filter(isCleared),
       isOutdated: named.length > current.length,
     };
   }
 
   /** Whether the content that is rendered for the object was accepted before. */
-  #wasGood(held: WatchedObject): boolean {
+  #wasGood(item: WatchedObject): boolean {
     const { reference } = this.#draft;
-    const hold = this.#draft.holdOf(held);
-    if (hold === undefined) return reference.hasAccepted(held);
+    const hold = this.#draft.holdOf(item);
+    if (hold === undefined) return reference.hasAccepted(item);
     return hold.instead === 'accepted' && this.#isUnproven && reference.basis !== undefined;
   }
 
   /** Whether the refused render used the same version of the object as the next attempt would. */
-  #isAsRendered(held: WatchedObject, rendered: StoreView): boolean {
+  #isAsRendered(item: WatchedObject, rendered: StoreView): boolean {
     if (rendered === this.#draft.view) return true;
-    if (!rendered.watches.includes(held.watch)) return false;
-    const now = contentIn(this.#draft.view, held);
-    const then = contentIn(rendered, held);
+    if (!rendered.watches.includes(item.watch)) return false;
+    const now = contentIn(this.#draft.view, item);
+    const then = contentIn(rendered, item);
     return (
       now !== undefined &&
       then !== undefined &&
@@ -109,34 +109,34 @@ export class Investigation {
     this.#hasGuessed = true;
     const changed = this.#draft.reference
       .changed(view, GUESSED + this.#draft.subject.holds.length)
-      ?.filter((held) => this.#draft.holdOf(held) === undefined);
+      ?.filter((item) => this.#draft.holdOf(item) === undefined);
     if (changed === undefined || changed.length === 0 || changed.length > GUESSED)
       return { kind: 'unknown', reason };
     return {
       kind: 'objects',
-      accused: changed.map((held) => ({ ...held, reason, doubtful: changed.length > 1 })),
+      blamed: changed.map((item) => ({ ...item, reason, doubtful: changed.length > 1 })),
     };
   }
 
-  #faultOfConfiguration(accused: readonly Accused[], traced: readonly Traced[]): string | undefined {
-    for (const { line, message, guilty } of traced) {
+  #faultOfConfiguration(blamed: readonly Blamed[], traced: readonly Traced[]): string | undefined {
+    for (const { line, message, atFault } of traced) {
       if (line === undefined) continue;
       const namespaces = this.#namespaces.get(line) ?? new Set();
-      for (const { object } of guilty) namespaces.add(object.metadata.namespace ?? '');
+      for (const { object } of atFault) namespaces.add(object.metadata.namespace ?? '');
       this.#namespaces.set(line, namespaces);
       if (namespaces.size > 1) {
         return `one line of a template fails for objects of several namespaces (${[...namespaces].sort().join(', ')}): ${message}`;
       }
     }
-    const keys = [...this.#draft.fresh.keys(), ...accused.map(keyOfObject)];
-    const held = new Set(keys.filter((key) => this.#draft.before(key) === undefined));
-    const most = this.#allowance(accused);
-    if (held.size <= most) return undefined;
-    return `it refuses ${held.size} objects, more than ${most}: ${names(accused)}`;
+    const keys = [...this.#draft.fresh.keys(), ...blamed.map(keyOfObject)];
+    const added = new Set(keys.filter((key) => this.#draft.before(key) === undefined));
+    const most = this.#allowance(blamed);
+    if (added.size <= most) return undefined;
+    return `it refuses ${added.size} objects, more than ${most}: ${names(blamed)}`;
   }
 
-  #allowance(accused: readonly Accused[]): number {
-    const watches = new Set(accused.map(({ watch }) => watch));
+  #allowance(blamed: readonly Blamed[]): number {
+    const watches = new Set(blamed.map(({ watch }) => watch));
     const { view } = this.#draft.subject;
     const total = [...watches].reduce((sum, watch) => sum + view.watch(watch).list().length, 0);
     return Math.max(FEW, Math.floor(total * SHARE));
@@ -158,19 +158,19 @@ function contentIn(
 }
 
 /** Each object once, with the first problem that names it. */
-function accusedOf(traced: readonly Traced[]): readonly Accused[] {
-  const accused = new Map<string, Accused>();
-  for (const { guilty, message } of traced) {
-    const doubtful = guilty.length > 1;
-    for (const held of guilty) {
-      const key = keyOfObject(held);
-      const known = accused.get(key);
+function blamedIn(traced: readonly Traced[]): readonly Blamed[] {
+  const blamed = new Map<string, Blamed>();
+  for (const { atFault, message } of traced) {
+    const doubtful = atFault.length > 1;
+    for (const item of atFault) {
+      const key = keyOfObject(item);
+      const known = blamed.get(key);
       // A problem that names a single object proves its fault.
       if (known === undefined || (known.doubtful && !doubtful))
-        accused.set(key, { ...held, reason: message, doubtful });
+        blamed.set(key, { ...item, reason: message, doubtful });
     }
   }
-  return [...accused.values()];
+  return [...blamed.values()];
 }
 
 function refusesAccepted(traced: readonly Traced[]): string {

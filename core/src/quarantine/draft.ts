@@ -20,7 +20,7 @@ export interface Hold extends WatchedObject {
 }
 
 /** An object to quarantine. */
-export interface Accused extends WatchedObject {
+export interface Blamed extends WatchedObject {
   readonly reason: string;
   readonly doubtful: boolean;
 }
@@ -96,13 +96,13 @@ export class Draft {
   }
 
   /** Whether the object is being retried. If an error names several objects, the retried ones are suspected first. */
-  isRetried(held: WatchedObject): boolean {
-    const key = keyOfObject(held);
+  isRetried(item: WatchedObject): boolean {
+    const key = keyOfObject(item);
     return this.subject.retried.has(key) || this.subject.retry.has(key);
   }
 
-  holdOf(held: WatchedObject): Hold | undefined {
-    return this.#holds.get(keyOfObject(held));
+  holdOf(item: WatchedObject): Hold | undefined {
+    return this.#holds.get(keyOfObject(item));
   }
 
   revisionOf(object: KubeObject): string {
@@ -110,8 +110,8 @@ export class Draft {
   }
 
   /** Whether the object has a fallback left. The order is: accepted revision, 503, no routes. */
-  canHold(held: WatchedObject): boolean {
-    const hold = this.holdOf(held);
+  canHold(item: WatchedObject): boolean {
+    const hold = this.holdOf(item);
     return hold === undefined || nextInstead(hold.instead) !== undefined;
   }
 
@@ -119,23 +119,23 @@ export class Draft {
    * Widens the suspects to all unvalidated objects of the same watch and namespace; each is later retried alone. Does
    * nothing before a configuration's first accepted render, when all objects are unvalidated.
    */
-  withNeighbours(accused: readonly Accused[]): readonly Accused[] {
-    if (this.reference.basis !== this.subject.basis) return accused;
-    const all = new Map(accused.map((one) => [keyOfObject(one), one]));
-    for (const { watch, object: named, reason } of accused) {
+  withNeighbours(blamed: readonly Blamed[]): readonly Blamed[] {
+    if (this.reference.basis !== this.subject.basis) return blamed;
+    const all = new Map(blamed.map((one) => [keyOfObject(one), one]));
+    for (const { watch, object: named, reason } of blamed) {
       for (const object of this.subject.view.watch(watch).list()) {
-        const held = { watch, object };
-        const key = keyOfObject(held);
+        const item = { watch, object };
+        const key = keyOfObject(item);
         if (object.metadata.namespace !== named.metadata.namespace || all.has(key)) continue;
-        if (this.#holds.has(key) || this.reference.hasAccepted(held)) continue;
-        all.set(key, { ...held, reason: `others of its namespace are refused: ${reason}`, doubtful: true });
+        if (this.#holds.has(key) || this.reference.hasAccepted(item)) continue;
+        all.set(key, { ...item, reason: `others of its namespace are refused: ${reason}`, doubtful: true });
       }
     }
     return [...all.values()];
   }
 
-  hold(accused: readonly Accused[]): void {
-    for (const one of accused) {
+  hold(blamed: readonly Blamed[]): void {
+    for (const one of blamed) {
       const key = keyOfObject(one);
       const entry = this.#entryOf(one, this.#holds.get(key), this.subject.retried.get(key));
       const { watch, object } = one;
@@ -147,7 +147,7 @@ export class Draft {
   }
 
   #entryOf(
-    { watch, object, reason, doubtful }: Accused,
+    { watch, object, reason, doubtful }: Blamed,
     hold: Hold | undefined,
     retried: Entry | undefined,
   ): Entry {

@@ -26,7 +26,7 @@ export function isGone({ watch, object }: Entry, view: StoreView): boolean {
 }
 
 /** Whether the new entry must be reported: the revision, the reason or the replacement differs. */
-export function saysElse(before: Entry, now: Entry): boolean {
+export function reportDiffers(before: Entry, now: Entry): boolean {
   const sameServed =
     before.instead === now.instead &&
     before.accepted?.metadata.resourceVersion === now.accepted?.metadata.resourceVersion;

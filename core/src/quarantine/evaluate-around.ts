@@ -47,7 +47,7 @@ export async function evaluateAround<T>(
       if (blame.kind === 'configuration' || blame.kind === 'unknown')
         return { kind: 'refused', failure, culprit: blame };
       if (blame.kind === 'objects')
-        draft.hold(round < PATIENT_ROUNDS ? blame.accused : draft.withNeighbours(blame.accused));
+        draft.hold(round < PATIENT_ROUNDS ? blame.blamed : draft.withNeighbours(blame.blamed));
     }
     const attempted = { ...subject, view: draft.view };
     const outcome = await attemptOnce(attempted, attempt);

@@ -14,7 +14,7 @@ import { KeptDocument } from '../tools/kept-document.ts';
 import { Substitutions } from '../store/index.ts';
 import { describeQuarantine, parseQuarantine } from './document.ts';
 import { Draft, settledBy, type Settled } from './draft.ts';
-import { isGone, report, saysElse, type Entry } from './entry.ts';
+import { isGone, report, reportDiffers, type Entry } from './entry.ts';
 import { QuarantineGauge } from './gauge.ts';
 import { keyOf, Revisions } from './identity.ts';
 import { KnownRevisions } from './known-revisions.ts';
@@ -168,7 +168,7 @@ export class Quarantine {
       const known = next.get(key);
       if (known !== draft.before(key)) continue;
       if (known === undefined) added.push(entry);
-      else if (saysElse(known, entry)) changed.push(entry);
+      else if (reportDiffers(known, entry)) changed.push(entry);
       next.set(key, entry);
     }
     this.#countOffences([...added, ...changed]);
@@ -304,7 +304,7 @@ export class Quarantine {
     this.#lost = lost;
     this.#document.put(() => text);
     this.#gauge.set(next.values());
-    const told: QuarantineChange = Object.freeze({
+    const event: QuarantineChange = Object.freeze({
       added: added.map((entry) => this.#report(entry)),
       changed: changed.map((entry) => this.#report(entry)),
       released: [
@@ -313,13 +313,13 @@ export class Quarantine {
       ],
       all: this.held,
     });
-    for (const { object, reason, instead } of told.added) {
+    for (const { object, reason, instead } of event.added) {
       log.warn({ object: describeRef(object), instead, reason }, 'an object was put into quarantine');
     }
-    for (const { object, because } of told.released) {
+    for (const { object, because } of event.released) {
       log.info({ object: describeRef(object), because }, 'an object was let out of quarantine');
     }
-    if (told.added.length + told.changed.length + told.released.length > 0) onChange(told);
+    if (event.added.length + event.changed.length + event.released.length > 0) onChange(event);
   }
 
   #parse(document: string, text: string | undefined, take: (text: string) => void): void {

@@ -67,14 +67,14 @@ export class Reference {
   }
 
   /** Whether the object was accepted with its present content. */
-  hasAccepted(held: WatchedObject): boolean {
+  hasAccepted(item: WatchedObject): boolean {
     if (this.view === undefined) {
-      return this.#known?.has(keyOfObject(held), this.#revisions.of(held.object)) ?? false;
+      return this.#known?.has(keyOfObject(item), this.#revisions.of(item.object)) ?? false;
     }
-    const found = this.accepted(held);
+    const found = this.accepted(item);
     return (
-      found === held.object ||
-      (found !== undefined && this.#revisions.of(found) === this.#revisions.of(held.object))
+      found === item.object ||
+      (found !== undefined && this.#revisions.of(found) === this.#revisions.of(item.object))
     );
   }
 

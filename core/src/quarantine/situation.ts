@@ -79,7 +79,7 @@ export class Situation {
   }
 
   objectsOf(keys: ReadonlySet<string>): readonly WatchedObject[] {
-    return [...this.#placed(), ...this.#suspects()].filter((held) => keys.has(keyOfObject(held)));
+    return [...this.#placed(), ...this.#suspects()].filter((item) => keys.has(keyOfObject(item)));
   }
 
   #waiting(
@@ -129,23 +129,23 @@ export class Situation {
         .flatMap((watch) =>
           ofNamespace(view.watch(watch).list(), namespace).map((object) => ({ watch, object })),
         )
-        .filter((held) => this.#isSuspect(held)),
+        .filter((item) => this.#isSuspect(item)),
     );
   }
 
-  #isSuspect(held: WatchedObject): boolean {
+  #isSuspect(item: WatchedObject): boolean {
     const { entries, passed, reference, revisions } = this.#options;
-    const key = keyOf(held.watch, held.object.metadata);
-    if (entries.has(key) || reference.hasAccepted(held)) return false;
-    return passed.get(key) !== revisions.of(held.object);
+    const key = keyOf(item.watch, item.object.metadata);
+    if (entries.has(key) || reference.hasAccepted(item)) return false;
+    return passed.get(key) !== revisions.of(item.object);
   }
 }
 
-function holdOf(entry: Entry, held: WatchedObject): Hold {
+function holdOf(entry: Entry, item: WatchedObject): Hold {
   const { instead, accepted, object } = entry;
   // The object was deleted and created again: the revision of the old one is not served for the new one.
-  if (object.uid !== held.object.metadata.uid) return { ...held, instead: 'nothing', entry };
-  return { ...held, instead, entry, ...(accepted && { accepted }) };
+  if (object.uid !== item.object.metadata.uid) return { ...item, instead: 'nothing', entry };
+  return { ...item, instead, entry, ...(accepted && { accepted }) };
 }
 
 /** The objects of one namespace, by binary search: lists are ordered by namespace. */

@@ -31,7 +31,7 @@ export async function withDeadline<T>(
   { ms, signal, clock }: Limits,
 ): Promise<T> {
   if (signal?.aborted === true) throw cancelledBy(signal);
-  const told = new AbortController();
+  const aborter = new AbortController();
   const settled = new AbortController();
   const { promise: limit, reject } = Promise.withResolvers<never>();
   const expire = async (after: number, error: () => Error): Promise<void> => {
@@ -41,11 +41,11 @@ export async function withDeadline<T>(
       return; // the work finished first
     }
     const reason = error();
-    told.abort(reason);
+    aborter.abort(reason);
     reject(reason);
   };
   const onAbort = (): void => {
-    told.abort(signal?.reason);
+    aborter.abort(signal?.reason);
     void expire(CANCEL_GRACE_MS, () => cancelledBy(signal));
   };
   signal?.addEventListener('abort', onAbort, { once: true });
@@ -53,7 +53,7 @@ export async function withDeadline<T>(
     void expire(ms, () => new DeadlineExceeded(`did not finish within ${ms / 1000} s`));
   }
   try {
-    return await Promise.race([work(told.signal), limit]);
+    return await Promise.race([work(aborter.signal), limit]);
   } finally {
     settled.abort(NOT_NEEDED);
     signal?.removeEventListener('abort', onAbort);

@@ -15,7 +15,7 @@ export interface ProbeRender {
   readonly standIn: StandIn;
 }
 
-export interface RouteTrialParts {
+export interface RouteTrialOptions {
   readonly rendered: Rendered;
   readonly settings: JsonObject;
   readonly probe: TrafficProbe;
@@ -29,12 +29,12 @@ type Opened =
 
 /** The HAProxy that answers the requests of a test. The first request starts it. */
 export class RouteTrial implements AsyncDisposable {
-  readonly #parts: RouteTrialParts;
+  readonly #parts: RouteTrialOptions;
   readonly #addresses: readonly string[];
   #site: ProbeSite | undefined;
   #opened: Promise<Opened> | undefined;
 
-  constructor(parts: RouteTrialParts) {
+  constructor(parts: RouteTrialOptions) {
     this.#parts = parts;
     this.#addresses = parts.rendered.plan.binds.map(({ address }) => address);
   }
@@ -90,20 +90,20 @@ export class RouteTrial implements AsyncDisposable {
       rendered = await render({ settings: atAddresses(settings, moved), workerSocket, standIn });
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      return unjudgedOpening(`rendering with other addresses to listen on failed: ${error.message}`);
+      return inconclusive(`rendering with other addresses to listen on failed: ${error.message}`);
     }
     const left = rendered.plan.binds
       .map(({ address }) => address)
       .filter((address) => !binds.includes(address));
     return left.length === 0
       ? rendered
-      : unjudgedOpening(
+      : inconclusive(
           `no setting is ${left.map((address) => `"${address}"`).join(' or ')}: tests use other listen addresses, so templates must take their addresses from settings`,
         );
   }
 }
 
-function unjudgedOpening(reason: string): Exclude<Opened, { kind: 'open' }> {
+function inconclusive(reason: string): Exclude<Opened, { kind: 'open' }> {
   return { kind: 'unjudged', reason };
 }
 

@@ -27,6 +27,6 @@ function errorLines({ judge, path, line, message }: Finding, rendered: Rendered)
   if (path === undefined) return [`${judge}: ${message}`];
   if (line === undefined) return [`${judge}: ${path}: ${message}`];
   const lines = shownLines(rendered, path);
-  const said = `${judge}: ${path}:${line}: ${message}`;
-  return lines === undefined || line > lines.length ? [said] : [said, showLine(lines, line - 1)];
+  const heading = `${judge}: ${path}:${line}: ${message}`;
+  return lines === undefined || line > lines.length ? [heading] : [heading, showLine(lines, line - 1)];
 }

@@ -15,7 +15,7 @@ export interface ElectorOptions extends LeasePlace {
   readonly timing?: LeaseTiming;
 }
 
-interface Office {
+interface Leadership {
   readonly term: LeaseTerm;
   readonly work: Promise<void>;
 }
@@ -33,14 +33,14 @@ export class Elector {
   readonly #options: ElectorOptions;
   #timing: LeaseTiming;
   readonly #lease: LeaseAccess;
-  #office: Office | undefined;
+  #leadership: Leadership | undefined;
   /** Highest epoch reported by an agent; the term's own epoch must exceed it. */
   #outdated = 0;
   /** The `lead` callback of an ended term, if it is still running. */
   #leftover: Promise<void> | undefined;
   #wake = new AbortController();
   /** Signals waiters: resolved, and then replaced, whenever the Lease is renewed or leadership ends. */
-  #news = Promise.withResolvers<void>();
+  #termChanged = Promise.withResolvers<void>();
   readonly #outage: Outage;
   #problem: string | undefined;
 
@@ -53,7 +53,7 @@ export class Elector {
   }
 
   current(): Term {
-    const term = this.#office?.term;
+    const term = this.#leadership?.term;
     return term?.leader === true ? { leader: true, epoch: term.epoch, signal: term.signal } : nobody;
   }
 
@@ -88,7 +88,7 @@ export class Elector {
       const { leader, epoch } = this.current();
       if (!leader) throw new Cancelled('the term has ended');
       if (epoch > seen) return epoch;
-      await unlessAborted(this.#news.promise, signal);
+      await unlessAborted(this.#termChanged.promise, signal);
     }
   }
 
@@ -114,7 +114,7 @@ export class Elector {
     const { retryPeriod } = this.#timing;
     let pause = retryPeriod;
     try {
-      if (this.#office !== undefined) await this.#renew(this.#office.term);
+      if (this.#leadership !== undefined) await this.#renew(this.#leadership.term);
       else pause = await this.#apply(signal);
       this.#problem = undefined;
       this.#outage.logEnd(log, { lease: name }, 'the lease can be read and written again');
@@ -198,7 +198,7 @@ export class Elector {
     if (!term.leader) return;
     this.#outdated = 0;
     // If the process was stopped while acquiring the Lease, skip `lead` but record the term, so that the Lease is released.
-    this.#office = { term, work: signal.aborted ? Promise.resolve() : this.#lead(term) };
+    this.#leadership = { term, work: signal.aborted ? Promise.resolve() : this.#lead(term) };
     log.info({ lease: name, epoch }, 'this process leads');
   }
 
@@ -210,7 +210,7 @@ export class Elector {
       if (term.signal.aborted) return;
       this.#options.log.error({ lease: this.#options.name, error }, 'the work of a term failed');
       // Give up leadership if `lead` fails, so that another replica can take over.
-      if (this.#office?.term === term) this.#endTerm('its work failed');
+      if (this.#leadership?.term === term) this.#endTerm('its work failed');
     }
   }
 
@@ -231,7 +231,7 @@ export class Elector {
       try {
         await this.#write(identity, epoch, this.#lease.record, timing, term.left);
         term.renewed(epoch, sentAt, timing);
-        this.#tellNews();
+        this.#notifyWaiters();
         return;
       } catch (error) {
         const meddled = isApiError(error, 409) || isApiError(error, 404);
@@ -255,16 +255,16 @@ export class Elector {
   }
 
   #endTerm(why: string): void {
-    const office = this.#office;
-    if (office === undefined) return;
-    this.#office = undefined;
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
+    this.#leadership = undefined;
     this.#options.log.info(
-      { lease: this.#options.name, epoch: office.term.epoch, why },
+      { lease: this.#options.name, epoch: leadership.term.epoch, why },
       'the term has ended',
     );
-    office.term.end(new Cancelled(why));
-    this.#leftover = this.#windUp(office.work);
-    this.#tellNews();
+    leadership.term.end(new Cancelled(why));
+    this.#leftover = this.#windUp(leadership.work);
+    this.#notifyWaiters();
   }
 
   /** Waits for the work of an ended term. This process does not acquire the Lease again before that. */
@@ -273,9 +273,9 @@ export class Elector {
     this.#leftover = undefined;
   }
 
-  #tellNews(): void {
-    this.#news.resolve();
-    this.#news = Promise.withResolvers<void>();
+  #notifyWaiters(): void {
+    this.#termChanged.resolve();
+    this.#termChanged = Promise.withResolvers<void>();
   }
 
   #write(
@@ -294,7 +294,7 @@ export class Elector {
     const { clock } = this.#options;
     const { retryPeriod } = this.#timing;
     while (!signal.aborted) {
-      const term = this.#office?.term;
+      const term = this.#leadership?.term;
       if (term !== undefined && !term.leader) this.#endTerm('the lease was not renewed in time');
       const wait = term === undefined ? retryPeriod : Math.max(1, Math.min(term.left, retryPeriod));
       await clock.sleep(wait, signal).catch(() => undefined);
@@ -303,20 +303,20 @@ export class Elector {
 
   async #handOver(): Promise<void> {
     const { clock, log, name } = this.#options;
-    const office = this.#office;
-    if (office === undefined) return;
-    const until = clock.now() + office.term.left;
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
+    const until = clock.now() + leadership.term.left;
     this.#endTerm('the process hands over');
     const settled = new AbortController();
     const late = clock.sleep(Math.max(0, until - clock.now()), settled.signal).catch(() => undefined);
-    const inTime = await Promise.race([office.work.then(() => true), late.then(() => false)]);
+    const inTime = await Promise.race([leadership.work.then(() => true), late.then(() => false)]);
     settled.abort();
     // Work of the term is still running, so the Lease is left to expire: another leader must not work beside it.
     if (!inTime) return;
     try {
       const claim = {
         holder: '',
-        epoch: office.term.epoch,
+        epoch: leadership.term.epoch,
         released: true,
         duration: this.#timing.leaseDuration,
         deadline: this.#timing.renewDeadline,

@@ -185,7 +185,7 @@ export class PodSession {
     });
   }
 
-  /** Marks a plan that the pod must not keep, also if its agent is unreachable now; see `overdue`. */
+  /** Records that a plan was rolled back, so that an unreachable pod can be rolled back when its agent returns. */
   rollBack(plan: string): void {
     this.#rolledBack.add([plan]);
   }

@@ -2,14 +2,14 @@ import fastify, { type FastifyInstance } from 'fastify';
 import { type ControllerAccess, type Log, redactText, type HealthReport } from '@haptic/core/contract';
 import type { Build } from './build.ts';
 
-export interface ServerParts {
+export interface ServerOptions {
   readonly controller: ControllerAccess;
   readonly build: () => Promise<Build>;
   readonly log: Log;
 }
 
 /** Answers `/livez`, `/readyz` and `/build`. Contains no secrets. */
-export function createServer({ controller, build, log }: ServerParts): FastifyInstance {
+export function createServer({ controller, build, log }: ServerOptions): FastifyInstance {
   // Probes keep connections open, which must not delay the stop.
   const server = fastify({ forceCloseConnections: true, logger: false });
   server.get('/livez', () => 'ok\n');

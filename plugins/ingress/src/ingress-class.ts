@@ -39,7 +39,7 @@ export class IngressClasses {
   readonly #controllers: ReadonlyMap<string, string>;
   /** Controllers of default classes. */
   readonly #defaults: readonly string[];
-  /** The shadowed and adopted classes by name. The empty name stands for Ingresses without a class. */
+  /** Other controllers' classes that HAPTIC serves, by name. The empty name stands for Ingresses without a class. */
   readonly #takeovers = new Map<unknown, Takeover>();
 
   constructor(objects: readonly KubeObject[], options: ClassOptions) {

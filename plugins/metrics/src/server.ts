@@ -1,14 +1,14 @@
 import fastify, { type FastifyInstance } from 'fastify';
 import type { Log } from '@haptic/core/contract';
 
-export interface ServerParts {
+export interface ServerOptions {
   readonly contentType: string;
   readonly scrape: () => Promise<string>;
   readonly log: Log;
 }
 
 /** Answers `/metrics` only. */
-export function createServer({ contentType, scrape, log }: ServerParts): FastifyInstance {
+export function createServer({ contentType, scrape, log }: ServerOptions): FastifyInstance {
   // Prometheus keeps its connection open, which must not delay the stop.
   const server = fastify({ forceCloseConnections: true, logger: false });
   server.get('/metrics', async (_request, reply) => reply.type(contentType).send(await scrape()));

@@ -30,7 +30,7 @@ import { ServiceAddresses } from './addresses/service-addresses.ts';
 import { ConditionWriter, NO_CONDITIONS, publishedConditions } from './conditions/condition-writer.ts';
 import { ConfigStatusWriter } from './config-status/config-status.ts';
 import { acceptance, rejection, type ConfigVerdict } from './config-status/verdict.ts';
-import { configOccurrence, releasedOccurrence, NOTHING_TOLD, toldEvents } from './events/occurrences.ts';
+import { configOccurrence, releasedOccurrence, NONE_REPORTED, reportedEvents } from './events/occurrences.ts';
 import { TermEvents } from './events/term-events.ts';
 import { HAProxyCfg, type DesiredCfg } from './haproxy-cfg/haproxy-cfg.ts';
 import { appliedResources, NOTHING_APPLIED } from './resources/applied-resources.ts';
@@ -70,7 +70,7 @@ export class Publisher {
   readonly #conditions: Writer<readonly JsonObject[]>;
   readonly #resources: Writer<DesiredResources>;
   readonly #cfg: Writer<DesiredCfg>;
-  readonly #told: Writer<readonly string[]>;
+  readonly #reported: Writer<readonly string[]>;
   readonly #pluginStatuses: Writer<RenderInput>;
   readonly #pluginResources: Writer<ConfigVersion>;
   readonly #problems = new Map<'templates' | 'plugins', readonly Occurrence[]>();
@@ -85,8 +85,8 @@ export class Publisher {
     this.#options = parts;
     const { kube, clock, log, meter, signal, service } = parts;
     const wall = (): number => clock.wall();
-    const told = this.#inventory('told-events', toldEvents, NOTHING_TOLD);
-    this.#told = this.#writer({
+    const told = this.#inventory('told-events', reportedEvents, NONE_REPORTED);
+    this.#reported = this.#writer({
       what: 'the list of written Events',
       ofTerm: true,
       pace: () => STATUS_PACE_MS,
@@ -94,7 +94,7 @@ export class Publisher {
     });
     const memory = {
       recall: async (term: AbortSignal): Promise<readonly string[]> => (await told.read(term)).told,
-      keep: (digests: readonly string[]): void => this.#told.want(digests),
+      keep: (digests: readonly string[]): void => this.#reported.want(digests),
     };
     this.#events = new TermEvents({ ...parts, api: kube.api, memory }, signal);
     this.#haproxyCfg = new HAProxyCfg({ api: kube.api, pods: () => parts.fleet()?.pods() ?? [], clock });
@@ -103,7 +103,7 @@ export class Publisher {
     const configStatus = new ConfigStatusWriter({
       api: kube.api,
       wall,
-      news: (verdict) => this.#events.record(configOccurrence(verdict)),
+      onNewVerdict: (verdict) => this.#events.record(configOccurrence(verdict)),
     });
     this.#config = this.#writer({
       what: 'the status of the config',
@@ -251,7 +251,7 @@ export class Publisher {
       this.#conditions,
       this.#resources,
       this.#cfg,
-      this.#told,
+      this.#reported,
       this.#pluginStatuses,
       this.#pluginResources,
     ];

@@ -60,20 +60,20 @@ function isWhole({ name, base, text }: Pick<RetainedProfile, 'name' | 'base' | '
   return text.startsWith(head) && name === `be-${sha256(`${base}\n${text.slice(head.length)}`).slice(0, 16)}`;
 }
 
-export interface KeptProfilesParts extends Pick<PluginContext, 'clock' | 'log'> {
+export interface KeptProfilesOptions extends Pick<PluginContext, 'clock' | 'log'> {
   /** Without a store a restart forgets the `defaults` profiles. */
   readonly store: StateStore | undefined;
 }
 
 /** Recently used `defaults` profiles, remembered between renders and over restarts. */
 export class KeptProfiles implements ProfileStore {
-  readonly #parts: KeptProfilesParts;
+  readonly #options: KeptProfilesOptions;
   readonly #document: KeptDocument;
   #retention: ProfileRetention = NOTHING_RETAINED;
 
-  constructor(parts: KeptProfilesParts) {
-    this.#parts = parts;
-    this.#document = new KeptDocument({ ...parts, name: 'profiles', quietMs: QUIET_MS });
+  constructor(options: KeptProfilesOptions) {
+    this.#options = options;
+    this.#document = new KeptDocument({ ...options, name: 'profiles', quietMs: QUIET_MS });
   }
 
   get all(): readonly RetainedProfile[] {
@@ -92,7 +92,7 @@ export class KeptProfiles implements ProfileStore {
     try {
       this.#retention = parseRetention(text);
     } catch (error) {
-      this.#parts.log.error(
+      this.#options.log.error(
         { err: error, document: 'profiles' },
         'stored state cannot be used and is ignored',
       );
@@ -100,7 +100,7 @@ export class KeptProfiles implements ProfileStore {
   }
 
   accepted(rendered: Rendered): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const { profiles } = this.#retention;
     this.#retention = retainProfiles(this.#retention, rendered, clock.wall());
     if (this.#retention.profiles !== profiles) this.#put();

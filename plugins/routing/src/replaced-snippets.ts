@@ -15,8 +15,8 @@ const RULE = /\b(?:(?:http|tcp)-request|use-server|redirect|stick)\s/;
 const OTHER_TEXT = /\b(?:include|import|raw)\b/;
 
 /**
- * Whether operators have added rules to all backends. Such rules may read the client's connection, which a request lacks on its second
- * pass through HAProxy.
+ * Whether operators have added rules to all backends. Such rules may read the client's connection, which is unavailable if
+ * HAProxy proxies the request to itself to limit the body size.
  */
 export function hasOwnProfileRules({ templateSnippets }: MergedConfig): boolean {
   return Object.entries(templateSnippets).some(([name, { template }]) =>

@@ -24,7 +24,7 @@ const REQUESTS: MetricDefinition = {
   labels: ['validator', 'result'],
 };
 
-export type JudgeParts = Pick<PluginContext, 'clock' | 'log' | 'meter'>;
+export type JudgeOptions = Pick<PluginContext, 'clock' | 'log' | 'meter'>;
 
 /** The result of the request about one file. */
 type Asked = { readonly file: FileEntry } & (
@@ -33,15 +33,15 @@ type Asked = { readonly file: FileEntry } & (
 
 /** Asks each validator about each matching file, at every call. */
 export class ExternalJudge {
-  readonly #parts: JudgeParts;
+  readonly #options: JudgeOptions;
   readonly #inFlight = pLimit(MOST_IN_FLIGHT);
   /** The validators that currently have metric series. */
   readonly #measured = new Set<string>();
   /** Clients by all settings that affect the connection. */
   readonly #clients = new Map<string, Client>();
 
-  constructor(parts: JudgeParts) {
-    this.#parts = parts;
+  constructor(options: JudgeOptions) {
+    this.#options = options;
   }
 
   /** @throws Cancelled when the signal aborts */
@@ -63,7 +63,7 @@ export class ExternalJudge {
   measureOnly(names: readonly string[]): void {
     for (const validator of this.#measured) {
       if (names.includes(validator)) continue;
-      this.#parts.meter.remove(REQUESTS, { validator });
+      this.#options.meter.remove(REQUESTS, { validator });
       this.#measured.delete(validator);
     }
   }
@@ -122,7 +122,7 @@ export class ExternalJudge {
 
   #count(validator: string, result: string): void {
     this.#measured.add(validator);
-    this.#parts.meter.count(REQUESTS, { validator, result });
+    this.#options.meter.count(REQUESTS, { validator, result });
   }
 
   #clientOf(validator: Validator): Client {
@@ -130,8 +130,8 @@ export class ExternalJudge {
     const key = JSON.stringify([name, socketPath, maxConnections, timeoutMs]);
     const known = this.#clients.get(key);
     if (known !== undefined) return known;
-    const client = new Client(validator, this.#parts.clock, () => {
-      this.#parts.log.warn({ validator: name }, 'a validator sent an answer that it was not asked for');
+    const client = new Client(validator, this.#options.clock, () => {
+      this.#options.log.warn({ validator: name }, 'a validator sent an answer that it was not asked for');
     });
     this.#clients.set(key, client);
     return client;

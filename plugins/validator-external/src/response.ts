@@ -25,9 +25,9 @@ export function decodeResponse(body: Buffer): Response {
     );
   }
   const response = parse(responseSchema, json);
-  const said = resultOf(response);
-  if (said !== response.result) {
-    throw new Unanswered(`answered "${response.result}" with diagnostics that say "${said}"`);
+  const implied = resultOf(response);
+  if (implied !== response.result) {
+    throw new Unanswered(`answered "${response.result}" with diagnostics that say "${implied}"`);
   }
   return response;
 }

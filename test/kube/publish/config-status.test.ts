@@ -127,11 +127,11 @@ forEachCluster(
           { fieldManager: 'somebody', subresource: 'status' },
         );
         const said = async (about: Partial<ConfigVersion>): Promise<boolean> => {
-          let isNews = false;
-          const news = (): void => void (isNews = true);
-          const writer = new ConfigStatusWriter({ api, wall: Date.now, news });
+          let hasChanged = false;
+          const onNewVerdict = (): void => void (hasChanged = true);
+          const writer = new ConfigStatusWriter({ api, wall: Date.now, onNewVerdict });
           await writer.write(acceptance({ ...config, ...about }), { signal: AbortSignal.timeout(20_000) });
-          return isNews;
+          return hasChanged;
         };
         expect(await said({ generation: 8 })).toBe(false);
         expect(await said({ generation: 10, uid: 'another' })).toBe(false);
@@ -143,14 +143,14 @@ forEachCluster(
       test('may be deleted with the config during a write', async () => {
         await using namespace = await cluster().namespace();
         const config = await createConfig(cluster().api, namespace.name);
-        const news: unknown[] = [];
+        const verdicts: unknown[] = [];
         const writer = new ConfigStatusWriter({
           api: deletingBeforeChanges(cluster().api, namespace.name),
           wall: Date.now,
-          news: (verdict) => news.push(verdict),
+          onNewVerdict: (verdict) => verdicts.push(verdict),
         });
         await writer.write(acceptance(config), { signal: AbortSignal.timeout(20_000) });
-        expect([news, await statusOf(namespace.name)]).toEqual([[], undefined]);
+        expect([verdicts, await statusOf(namespace.name)]).toEqual([[], undefined]);
       });
     });
   },

@@ -59,7 +59,7 @@ withOwnClusters((start) => {
           term: signal,
           thorough: one,
           mayBeLate: false,
-          lookAgainAt: () => void passes.push(false),
+          requeueAt: () => void passes.push(false),
         });
       return sent.tried - before;
     };

@@ -1,4 +1,4 @@
-/** How long a reload slot stays reserved while the pod's deployment is planned again, milliseconds. */
+/** Concurrent reloads are limited. A queued pod has this many milliseconds to take the slot reserved for it. */
 export const SLOT_MS = 5_000;
 
 /** Limits how many pods reload at the same time. */

@@ -6,7 +6,7 @@ import { didYouMean, type ControllerAccess, type Pod, type StoreView } from '@ha
 import { loopbackOnly } from '../loopback-only.ts';
 import { shownFiles, shownObject, shownPlan, shownPod } from './redact.ts';
 
-export interface DebugParts {
+export interface DebugOptions {
   readonly controller: ControllerAccess;
   readonly fleet: () => readonly Pod[];
   /** Adds heap snapshots and CPU profiles. */
@@ -25,7 +25,7 @@ const PAGES: Readonly<Record<string, string>> = {
 };
 
 /** The pages below `/debug/`: only for this machine, and without secrets. */
-export function addDebugPages(server: FastifyInstance, { controller, fleet, memory }: DebugParts): void {
+export function addDebugPages(server: FastifyInstance, { controller, fleet, memory }: DebugOptions): void {
   void server.register(
     async (debug) => {
       debug.addHook('onRequest', loopbackOnly);

@@ -1,7 +1,7 @@
 import { unlessAborted } from '@haptic/core/tools';
 import type { ContentRequest, Contents, ContentSource } from '@haptic/core/contract';
 import { howSchema } from '../fetch-options.ts';
-import { verdictTotal, Refresher, type RefresherParts } from './refresher.ts';
+import { verdictTotal, Refresher, type RefresherOptions } from './refresher.ts';
 import { redacted } from '../network/url.ts';
 import { ContentState } from './content-state.ts';
 import type { KeptContents } from './kept-contents.ts';
@@ -10,13 +10,13 @@ import type { KeptContents } from './kept-contents.ts';
 const MOST_PARKED = 32;
 const LONGEST_REASON = 200;
 
-export interface HttpContentsParts extends RefresherParts {
+export interface HttpContentsOptions extends RefresherOptions {
   readonly kept: KeptContents;
 }
 
 /** The texts that templates fetch, by URL. Only URLs of the current configuration are fetched. */
 export class HttpContents implements ContentSource {
-  readonly #parts: HttpContentsParts;
+  readonly #options: HttpContentsOptions;
   readonly #wanted = new Map<string, Refresher>();
   readonly #parked = new Map<string, ContentState>();
   readonly #refusals = new Map<string, string>();
@@ -24,8 +24,8 @@ export class HttpContents implements ContentSource {
   readonly #stopping = new Set<Promise<void>>();
   #accepted: Contents = new Map();
 
-  constructor(parts: HttpContentsParts) {
-    this.#parts = parts;
+  constructor(options: HttpContentsOptions) {
+    this.#options = options;
   }
 
   accepted(): Contents {
@@ -50,7 +50,7 @@ export class HttpContents implements ContentSource {
       if (known !== undefined && JSON.stringify(known.how) === JSON.stringify(how)) continue;
       if (known !== undefined) this.#stop(known);
       const state = known?.state ?? this.#unpark(key);
-      this.#wanted.set(key, new Refresher(key, how, state, () => this.#tell(), this.#parts));
+      this.#wanted.set(key, new Refresher(key, how, state, () => this.#tell(), this.#options));
     }
     this.#publish();
   }
@@ -64,7 +64,7 @@ export class HttpContents implements ContentSource {
   }
 
   accept(contents: Contents): void {
-    const { log, meter } = this.#parts;
+    const { log, meter } = this.#options;
     let hasOvertaken = false;
     for (const [key, text] of contents) {
       const refresher = this.#wanted.get(key);
@@ -76,13 +76,13 @@ export class HttpContents implements ContentSource {
       log.info({ url: redacted(key), characters: text.length }, 'a new content was accepted');
     }
     this.#publish();
-    this.#parts.kept.keep(this.#accepted);
+    this.#options.kept.keep(this.#accepted);
     // The URL went back to its previous body while a newer one was being validated, so that body is pending again.
     if (hasOvertaken) this.#tell();
   }
 
   refuse(contents: Contents, reason: Error): void {
-    const { log, meter } = this.#parts;
+    const { log, meter } = this.#options;
     for (const [key, text] of contents) {
       const refresher = this.#wanted.get(key);
       if (refresher === undefined) continue;
@@ -123,7 +123,7 @@ export class HttpContents implements ContentSource {
   async close(): Promise<void> {
     for (const refresher of this.#wanted.values()) this.#stop(refresher);
     await Promise.all(this.#stopping);
-    await this.#parts.kept.close();
+    await this.#options.kept.close();
   }
 
   #tell(): void {
@@ -147,7 +147,7 @@ export class HttpContents implements ContentSource {
   #unpark(key: string): ContentState {
     const parked = this.#parked.get(key);
     this.#parked.delete(key);
-    return parked ?? new ContentState(this.#parts.kept.take(key));
+    return parked ?? new ContentState(this.#options.kept.take(key));
   }
 
   /** Creates a new map only if a text changed. It includes the texts of unused URLs, which a later render may need. */

@@ -27,7 +27,7 @@ export const verdictTotal: MetricDefinition = {
   labels: ['verdict'],
 };
 
-export interface RefresherParts extends Pick<PluginContext, 'clock' | 'log' | 'meter'> {
+export interface RefresherOptions extends Pick<PluginContext, 'clock' | 'log' | 'meter'> {
   readonly fetcher: Fetcher;
   readonly random: Random;
 }
@@ -39,7 +39,7 @@ export class Refresher {
   /** Resolves after the first attempt, however it ended. */
   readonly attempted: Promise<void>;
   readonly #url: URL;
-  readonly #parts: RefresherParts;
+  readonly #options: RefresherOptions;
   readonly #onPending: () => void;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
@@ -48,12 +48,12 @@ export class Refresher {
   #failures = 0;
   #problem: string | undefined;
 
-  constructor(key: string, how: How, state: ContentState, onPending: () => void, parts: RefresherParts) {
+  constructor(key: string, how: How, state: ContentState, onPending: () => void, options: RefresherOptions) {
     this.#url = new URL(key);
     this.how = how;
     this.state = state;
     this.#onPending = onPending;
-    this.#parts = parts;
+    this.#options = options;
     const first = Promise.withResolvers<void>();
     this.attempted = first.promise;
     this.#running = this.#run(first.resolve).finally(first.resolve);
@@ -72,7 +72,7 @@ export class Refresher {
 
   async #run(attempted: () => void): Promise<void> {
     const { signal } = this.#stop;
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     try {
       for (;;) {
         const delay = await this.#attempt();
@@ -82,28 +82,28 @@ export class Refresher {
     } catch (error) {
       if (!signal.aborted && !(error instanceof Cancelled)) {
         this.#problem = 'is no longer refreshed after a bug';
-        this.#parts.log.error({ err: error, url: redacted(this.#url) }, 'a content is no longer refreshed');
+        this.#options.log.error({ err: error, url: redacted(this.#url) }, 'a content is no longer refreshed');
       }
     }
   }
 
   /** Returns the milliseconds until the next attempt. */
   async #attempt(): Promise<number> {
-    const { clock, random } = this.#parts;
+    const { clock, random } = this.#options;
     const { signal } = this.#stop;
     const { intervalMs, timeoutMs, maxSize } = this.how;
     const limits = { timeoutMs, maxSize };
     const start = clock.now();
     try {
-      const fetched = await this.#parts.fetcher.fetch(this.#url, limits, this.#validators, signal);
+      const fetched = await this.#options.fetcher.fetch(this.#url, limits, this.#validators, signal);
       if (fetched.kind === 'content') this.#validators = fetched.validators;
       const changed = fetched.kind === 'content' && this.state.fetched(fetched.text);
       this.#measure(changed ? 'changed' : 'unchanged', start);
       this.#succeeded();
       // Always report the first fetch, even if unchanged: the URL may have been unused, and its body never validated.
-      const isNews = changed || !this.#hasFetched;
+      const shouldReport = changed || !this.#hasFetched;
       this.#hasFetched = true;
-      if (isNews && this.state.pending !== undefined) this.#onPending();
+      if (shouldReport && this.state.pending !== undefined) this.#onPending();
       return refreshDelay(intervalMs, random);
     } catch (error) {
       signal.throwIfAborted();
@@ -115,14 +115,14 @@ export class Refresher {
   }
 
   #measure(result: FetchResult, start: number): void {
-    const { meter, clock } = this.#parts;
+    const { meter, clock } = this.#options;
     meter.count(fetchTotal, { result });
     meter.observe(fetchDuration, (clock.now() - start) / 1_000, { result });
   }
 
   #succeeded(): void {
     if (this.#failures > 0)
-      this.#parts.log.info({ url: redacted(this.#url) }, 'a content can be fetched again');
+      this.#options.log.info({ url: redacted(this.#url) }, 'a content can be fetched again');
     this.#failures = 0;
     this.#problem = undefined;
   }
@@ -130,7 +130,7 @@ export class Refresher {
   /** Logs a repeated failure only once. */
   #failed({ message }: FetchFailure): void {
     this.#failures++;
-    const { log } = this.#parts;
+    const { log } = this.#options;
     const fields = { url: redacted(this.#url), why: message, failures: this.#failures };
     if (message === this.#problem) log.debug(fields, 'a content could not be fetched');
     else log.warn(fields, 'a content could not be fetched');

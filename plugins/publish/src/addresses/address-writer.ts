@@ -36,7 +36,7 @@ export interface AddressWriterOptions extends Pick<PluginContext, 'clock' | 'log
 const LANES = 4;
 const PAUSE_MS = 20;
 /** An object that differs from the accepted version is checked again after this time, since no event follows if it is changed back. */
-const LOOK_AGAIN_MS = 30_000;
+const REQUEUE_MS = 30_000;
 
 interface Target extends Place {
   readonly object: KubeObject;
@@ -44,7 +44,7 @@ interface Target extends Place {
   readonly isAdopted: boolean;
 }
 
-interface Look {
+interface LastSync {
   readonly object: KubeObject;
   readonly addresses: string;
   /** When to check the object's status again; Infinity if it is up to date. */
@@ -55,7 +55,7 @@ interface Look {
 export class AddressWriter {
   readonly #options: AddressWriterOptions;
   readonly #attempts: Attempts;
-  readonly #looks = new Map<string, Look>();
+  readonly #lastSyncs = new Map<string, LastSync>();
   readonly #keys = new WeakMap<KubeObject, string>();
   readonly #list: AddressList;
   readonly #gone = new Gone();
@@ -73,7 +73,7 @@ export class AddressWriter {
   async write({ kinds, addresses }: DesiredAddresses, pass: Pass): Promise<void> {
     const list = this.#list;
     const { signal, term, thorough } = pass;
-    if (thorough) this.#looks.clear();
+    if (thorough) this.#lastSyncs.clear();
     const written = await list.open(term, addresses.map(addressText));
     const text = JSON.stringify(addresses);
     const { due, lost } = await this.#survey(kinds, addresses.length === 0 ? undefined : text);
@@ -81,8 +81,8 @@ export class AddressWriter {
     await inLanes(due, LANES, async (target) => {
       await this.#attempts.make(placeKey(target), async () => {
         const made = await this.#put(target, addresses, written, signal);
-        const again = made === 'skipped' ? this.#options.clock.now() + LOOK_AGAIN_MS : Infinity;
-        this.#looks.set(placeKey(target), { object: target.object, addresses: text, again });
+        const again = made === 'skipped' ? this.#options.clock.now() + REQUEUE_MS : Infinity;
+        this.#lastSyncs.set(placeKey(target), { object: target.object, addresses: text, again });
       });
     });
     await inLanes(this.#gone.due(lost, pass), LANES, async ([key, place]) => {
@@ -90,8 +90,8 @@ export class AddressWriter {
       if (isGone && this.#gone.add(key, pass)) list.delete(key);
     });
     await list.save(signal);
-    await inSlices(this.#looks.values(), ({ again }) => {
-      if (again < Infinity) pass.lookAgainAt(again);
+    await inSlices(this.#lastSyncs.values(), ({ again }) => {
+      if (again < Infinity) pass.requeueAt(again);
     });
     this.#attempts.end();
   }
@@ -117,7 +117,7 @@ export class AddressWriter {
     const lost = new Map<string, Place>();
     await inSlices(this.#list.places, ([key, place]) => {
       if (served.has(key)) return;
-      this.#looks.delete(key);
+      this.#lastSyncs.delete(key);
       if (!held.has(key)) lost.set(key, place);
     });
     return { due, lost };
@@ -134,7 +134,7 @@ export class AddressWriter {
     written: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<'right' | 'skipped'> {
-    const live = await this.#look(target, signal);
+    const live = await this.#readLive(target, signal);
     // Skip an object that changed since it was rendered; it is handled after the next render.
     if (live === undefined || !isAsAccepted(live, target.object, target.ignored)) return 'skipped';
     const replaced = target.isAdopted ? new Set(entriesOf(live).map(wordOf)) : written;
@@ -148,18 +148,18 @@ export class AddressWriter {
   }
 
   #isDue(key: string, object: KubeObject, addresses: string): boolean {
-    const last = this.#looks.get(key);
-    const isNews = last?.object !== object || last.addresses !== addresses;
-    return isNews || last.again <= this.#options.clock.now();
+    const last = this.#lastSyncs.get(key);
+    const hasChanged = last?.object !== object || last.addresses !== addresses;
+    return hasChanged || last.again <= this.#options.clock.now();
   }
 
   async #take(place: Place, written: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
-    const live = await this.#look(place, signal);
+    const live = await this.#readLive(place, signal);
     if (live !== undefined)
       await this.#change(place, live, entriesWith(entriesOf(live), [], written), signal);
   }
 
-  async #look(place: Place, signal: AbortSignal): Promise<KubeObject | undefined> {
+  async #readLive(place: Place, signal: AbortSignal): Promise<KubeObject | undefined> {
     await this.#options.clock.sleep(PAUSE_MS, signal);
     return await getObject(this.#options.api, keyOf(place), { signal });
   }

@@ -8,7 +8,7 @@ import {
 } from '@haptic/core/contract';
 
 /** Fields to ignore when comparing objects. `generation` is one, since it also rises when ignored fields change. */
-const SAYS_NOTHING = [
+const IGNORED_FIELDS = [
   ['metadata', 'generation'],
   ['metadata', 'managedFields'],
   ['metadata', 'resourceVersion'],
@@ -32,7 +32,7 @@ export function isAsAccepted(
   ignored: readonly (readonly string[])[],
 ): boolean {
   const [now, then] = [live, accepted].map((object) => {
-    const { metadata, spec } = [...SAYS_NOTHING, ...ignored].reduce(
+    const { metadata, spec } = [...IGNORED_FIELDS, ...ignored].reduce(
       (kept, path) => withoutField(kept, path),
       object,
     );

@@ -111,7 +111,7 @@ export class ConditionWriter {
     const types = new Set(known.get(key)?.types);
     let conditions: readonly DeclaredCondition[] = [];
     const isSeen = await this.#attempts.make(key, async () => {
-      const there = new Set((await this.#look(one.object, signal)).map(({ type }) => type));
+      const there = new Set((await this.#readLive(one.object, signal)).map(({ type }) => type));
       conditions = one.conditions.filter(({ type }) => types.has(type) || !there.has(type));
     });
     if (!isSeen) return undefined;
@@ -130,7 +130,7 @@ export class ConditionWriter {
     this.#right.set(key, wanted);
   }
 
-  async #look(object: ObjectRef, signal: AbortSignal): Promise<readonly LiveCondition[]> {
+  async #readLive(object: ObjectRef, signal: AbortSignal): Promise<readonly LiveCondition[]> {
     const live = await getObject(this.#options.kube.api, this.#keyOf(object), { signal });
     return live === undefined ? [] : conditionsOf(live);
   }

@@ -13,7 +13,7 @@ const LONGEST_MESSAGE = 4_000;
 export interface ConfigStatusOptions {
   readonly api: KubeApi;
   readonly wall: () => number;
-  readonly news: (verdict: ConfigVerdict) => void;
+  readonly onNewVerdict: (verdict: ConfigVerdict) => void;
 }
 
 /** Writes the latest validation result into the status of the HAProxyTemplateConfig. */
@@ -31,7 +31,7 @@ export class ConfigStatusWriter {
    * name.
    */
   async write(verdict: ConfigVerdict, { signal }: Pick<Pass, 'signal'>): Promise<void> {
-    const { api, wall, news } = this.#options;
+    const { api, wall, onNewVerdict } = this.#options;
     const { namespace, name, uid } = verdict.version;
     const key = { resource: configResource, namespace, name };
     const live = await getObject(api, key, { signal });
@@ -45,7 +45,7 @@ export class ConfigStatusWriter {
         throw error;
       }
     }
-    if (this.#sent === verdict) news(verdict);
+    if (this.#sent === verdict) onNewVerdict(verdict);
     this.#sent = undefined;
   }
 }

@@ -1,18 +1,23 @@
 import { expect, test } from 'vitest';
-import { configOccurrence, heldOccurrence, plannedOccurrence, releasedOccurrence } from './occurrences.ts';
+import {
+  configOccurrence,
+  quarantinedOccurrence,
+  plannedOccurrence,
+  releasedOccurrence,
+} from './occurrences.ts';
 
 const object = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', namespace: 'shop', name: 'web' };
 const held = { watch: 'ingresses', object, revision: 'r', reason: 'unknown keyword "x"', since: 0 };
 
 test('the Event of a quarantined object begins with what is served instead', () => {
-  expect(heldOccurrence({ ...held, instead: 'unavailable' })).toEqual({
+  expect(quarantinedOccurrence({ ...held, instead: 'unavailable' })).toEqual({
     regarding: object,
     type: 'Warning',
     reason: 'Quarantined',
     action: 'Validate',
     note: 'refused, its routes answer 503: unknown keyword "x"',
   });
-  expect(heldOccurrence({ ...held, instead: 'accepted', lostAtRestart: true }).note).toBe(
+  expect(quarantinedOccurrence({ ...held, instead: 'accepted', lostAtRestart: true }).note).toBe(
     'refused, its last accepted revision is served; after a restart its routes would answer 503: unknown keyword "x"',
   );
 });
@@ -28,7 +33,7 @@ test('an accepted object gets an Event, a deleted one does not', () => {
 test('secrets are redacted', () => {
   const secret = 'password=hunter2';
   const notes = [
-    heldOccurrence({ ...held, reason: secret, instead: 'nothing' }).note,
+    quarantinedOccurrence({ ...held, reason: secret, instead: 'nothing' }).note,
     plannedOccurrence({ object, reason: 'Ignored', message: secret }).note,
   ];
   expect(notes.join()).not.toContain('hunter2');

@@ -15,7 +15,7 @@ const INSTEAD = {
   nothing: 'nothing of it is served',
 } as const;
 
-export function heldOccurrence({
+export function quarantinedOccurrence({
   object,
   reason,
   instead,
@@ -52,8 +52,8 @@ export function configOccurrence({ version, reason, errors }: ConfigVerdict): Oc
 }
 
 /** The persisted digests of Events already emitted for ongoing problems, newest last. */
-export const toldEvents = z.strictObject({ version: z.literal(1), told: z.array(z.string()) });
-export const NOTHING_TOLD: z.output<typeof toldEvents> = { version: 1, told: [] };
+export const reportedEvents = z.strictObject({ version: z.literal(1), told: z.array(z.string()) });
+export const NONE_REPORTED: z.output<typeof reportedEvents> = { version: 1, told: [] };
 
 /** Remembers written Events over terms, so that a new leader does not repeat them. */
 export interface EventMemory {

@@ -15,7 +15,13 @@ import {
   type Occurrence,
 } from '@haptic/kube';
 import { backoff } from '@haptic/core/tools';
-import { heldOccurrence, plannedOccurrence, digestOf, latest, type EventMemory } from './occurrences.ts';
+import {
+  quarantinedOccurrence,
+  plannedOccurrence,
+  digestOf,
+  latest,
+  type EventMemory,
+} from './occurrences.ts';
 
 export interface TermEventsOptions extends EventRecorderOptions {
   readonly memory?: EventMemory;
@@ -44,7 +50,7 @@ export class TermEvents {
   /** Events for ongoing problems, by digest: render warnings, failures of declared resources, and quarantined objects. */
   #planned: Standing | undefined;
   #problems: Standing | undefined;
-  #held: Standing = new Map();
+  #quarantined: Standing = new Map();
   /** Digests of Events already emitted for ongoing problems; undefined until they are loaded from the state store. */
   #written: Set<string> | undefined;
   /** Digests of Events that are queued in the recorder or were refused by the API server. */
@@ -65,7 +71,7 @@ export class TermEvents {
     this.#recorder = undefined;
     this.#planned = undefined;
     this.#problems = undefined;
-    this.#held = new Map();
+    this.#quarantined = new Map();
     this.#written = this.#options.memory === undefined ? new Set() : undefined;
     this.#queued = new Set();
     this.#refusals = new Refusals(this.#options.clock);
@@ -98,8 +104,8 @@ export class TermEvents {
    */
   held(all: readonly QuarantinedObject[]): void {
     if (this.#recorder === undefined) return;
-    const told = all.map((one) => [one.revision, heldOccurrence(one)] as const);
-    this.#held = new Map(told.map(([revision, one]) => [digestOf(one, revision), one]));
+    const reported = all.map((one) => [one.revision, quarantinedOccurrence(one)] as const);
+    this.#quarantined = new Map(reported.map(([revision, one]) => [digestOf(one, revision), one]));
     this.#forget();
     this.#recordAll(this.#recorder);
   }
@@ -130,8 +136,8 @@ export class TermEvents {
     const backoff = new Backoff({ first: FIRST_RETRY_MS, most: LONGEST_RETRY_MS, random: Math.random });
     while (!signal.aborted) {
       try {
-        const told = await memory.recall(term);
-        if (!signal.aborted) this.#written = new Set(told);
+        const reported = await memory.recall(term);
+        if (!signal.aborted) this.#written = new Set(reported);
         this.#forget();
         break;
       } catch (error) {
@@ -168,17 +174,17 @@ export class TermEvents {
     this.#measure();
   }
 
-  #recordStanding(recorder: EventRecorder, told: Set<string>): void {
+  #recordStanding(recorder: EventRecorder, reported: Set<string>): void {
     this.#unwritten = 0;
     this.#refusals.keepOnly((digest) => this.#isStanding(digest));
-    const standing = [...this.#held, ...(this.#problems ?? []), ...(this.#planned ?? [])];
+    const standing = [...this.#quarantined, ...(this.#problems ?? []), ...(this.#planned ?? [])];
     for (const [digest, occurrence] of standing) {
-      if (told.has(digest) || this.#queued.has(digest)) continue;
+      if (reported.has(digest) || this.#queued.has(digest)) continue;
       const settled = (isWritten: boolean): void => this.#settled(recorder, digest, isWritten);
       if (!this.#refusals.isPaused(digest) && recorder.record(occurrence, settled)) this.#queued.add(digest);
       else this.#unwritten += 1;
     }
-    this.#options.memory?.keep(latest(told));
+    this.#options.memory?.keep(latest(reported));
   }
 
   /** Marks an Event as emitted if it was written. One that was refused or interrupted stays due. */
@@ -197,7 +203,7 @@ export class TermEvents {
   }
 
   #isStanding(digest: string): boolean {
-    return [this.#held, this.#problems, this.#planned].some((standing) => standing?.has(digest));
+    return [this.#quarantined, this.#problems, this.#planned].some((standing) => standing?.has(digest));
   }
 
   /** Forgets resolved problems, so that they get a new Event if they recur. Does nothing before the first render is published. */

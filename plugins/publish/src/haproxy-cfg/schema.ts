@@ -13,7 +13,7 @@ const condition = z.strictObject({
 /** Upper bound for each list. */
 export const MOST_LINES = 4_096;
 
-/** The spec of a HAProxyCfg: digests of the last deployed render, and optionally its texts. Never anything secret. */
+/** The spec of a HAProxyCfg: digests of the last validated and deployed render, and optionally its texts. Never anything secret. */
 export const haproxyCfgSpec = z.strictObject({
   planId: digest.describe('Digest of the released files.'),
   releaseId: digest.describe(

@@ -79,7 +79,7 @@ export function pluginResources(options: Options): Writer<ConfigVersion> {
       const lists = publications
         .map((one) => input && one.resources(input))
         .filter((list) => list !== undefined);
-      if (input === undefined || lists.length > 0) pass.lookAgainAt(clock.now() + FOLLOW_MS);
+      if (input === undefined || lists.length > 0) pass.requeueAt(clock.now() + FOLLOW_MS);
       // No plugin manages resources in this configuration. Skip the clean-up too: the controller lacks the RBAC rights for it.
       if (lists.length === 0) return;
       const versions = new Map(

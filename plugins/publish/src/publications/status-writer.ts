@@ -46,7 +46,7 @@ export class StatusWriter {
   }
 
   /** @throws Later if objects could not be written */
-  async write(statuses: readonly PluginStatus[], { signal, thorough, lookAgainAt }: Pass): Promise<void> {
+  async write(statuses: readonly PluginStatus[], { signal, thorough, requeueAt }: Pass): Promise<void> {
     // A retried resync continues where it stopped, so that one failing object does not cause all others to be listed again.
     if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
     const due: PluginStatus[] = [];
@@ -63,7 +63,7 @@ export class StatusWriter {
     );
     this.#isCheckUnfinished = thorough && !signal.aborted;
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
-    if (due.length > BATCH) lookAgainAt(this.#options.clock.now());
+    if (due.length > BATCH) requeueAt(this.#options.clock.now());
     this.#attempts.end();
     this.#isCheckUnfinished = false;
   }

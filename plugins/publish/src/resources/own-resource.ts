@@ -8,7 +8,7 @@ import { type AppliedResource, keyOf } from './applied-resources.ts';
 import type { DeclaredResource } from './declared-resources.ts';
 
 /** Maximum number of attempts when writes keep conflicting with another client. */
-const MOST_LOOKS = 5;
+const MOST_ATTEMPTS = 5;
 
 /** The object, or one of its fields, belongs to another manager. */
 export class Foreign extends Error {}
@@ -24,7 +24,7 @@ export async function applyOwn(
   signal: AbortSignal,
 ): Promise<void> {
   let before: { readonly error: Error; readonly over: object } | undefined;
-  for (let looks = 0; looks < MOST_LOOKS; looks++) {
+  for (let attempts = 0; attempts < MOST_ATTEMPTS; attempts++) {
     const live = await getObject(api, keyOf(place), { signal });
     if (live !== undefined) checkOurs(live, config);
     const over = onlyOver(live);

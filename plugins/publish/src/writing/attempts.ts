@@ -12,26 +12,26 @@ export interface AttemptsOptions {
 /** Writes many objects. A failure of one does not stop the others. */
 export class Attempts {
   readonly #options: AttemptsOptions;
-  readonly #complaints: Complaints;
+  readonly #failureLog: FailureLog;
   #failed: string[] = [];
   #unanswered = false;
   #refusal: ApiError | undefined;
 
   constructor(parts: AttemptsOptions) {
     this.#options = parts;
-    this.#complaints = new Complaints(parts.log);
+    this.#failureLog = new FailureLog(parts.log);
   }
 
   /** Returns whether it succeeded. @throws Cancelled, or the error of a server that asks to wait, which ends the pass */
   async make(about: string, work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
-      this.#complaints.settled(about);
+      this.#failureLog.clear(about);
       return true;
     } catch (error) {
       if (error instanceof Cancelled || asksToWait(error)) throw error;
       const { sentence, failed } = this.#options;
-      this.#complaints.complain(about, error, sentence);
+      this.#failureLog.report(about, error, sentence);
       failed?.(about, error);
       this.#failed.push(about);
       this.#unanswered ||= isUnanswered(error);
@@ -68,25 +68,25 @@ export function isPassing(error: unknown): boolean {
 }
 
 /** Logs a repeated failure once, until it changes or ends. */
-export class Complaints {
+export class FailureLog {
   readonly #log: Log;
-  readonly #said = new Map<string, string>();
+  readonly #logged = new Map<string, string>();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
   /** @param about Subject of the failure. @param sentence Constant message for the log. */
-  complain(about: string, error: unknown, sentence: string): void {
+  report(about: string, error: unknown, sentence: string): void {
     const text = error instanceof Error ? error.message : String(error);
     // Treat all conflicts as the same failure, since their messages differ in the resourceVersion.
     const key = isApiError(error, 409) ? 'conflict' : text;
-    if (this.#said.get(about) === key) return;
-    this.#said.set(about, key);
+    if (this.#logged.get(about) === key) return;
+    this.#logged.set(about, key);
     this.#log[isPassing(error) ? 'warn' : 'error']({ err: error, object: about }, sentence);
   }
 
-  settled(about: string): void {
-    this.#said.delete(about);
+  clear(about: string): void {
+    this.#logged.delete(about);
   }
 }

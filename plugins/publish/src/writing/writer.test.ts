@@ -234,9 +234,9 @@ test('all objects are checked at intervals, even under constant changes', async 
 
 test('unfinished objects are checked again, and all objects still at intervals', async () => {
   const { writer, clock, passes, work, begin } = start();
-  work((_, { lookAgainAt }) => {
-    lookAgainAt(clock.now() + 45_000);
-    lookAgainAt(clock.now() + 30_000);
+  work((_, { requeueAt }) => {
+    requeueAt(clock.now() + 45_000);
+    requeueAt(clock.now() + 30_000);
     return Promise.resolve();
   });
   await begin();

@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { Clock, Log, Term } from '@haptic/core/contract';
 import { NOT_NEEDED } from '@haptic/core/tools';
 import { Backoff, refusalOf } from '@haptic/kube';
-import { Complaints } from './attempts.ts';
+import { FailureLog } from './attempts.ts';
 import { isUnanswered } from './later.ts';
 
 /** The context of one write pass, which syncs the desired state to the cluster. */
@@ -16,7 +16,7 @@ export interface Pass {
   /** True while delayed requests, of this or a previous leader, may still take effect. Deleted objects must stay tracked. */
   readonly mayBeLate: boolean;
   /** Schedules another write pass for this time, even if nothing changes. */
-  readonly lookAgainAt: (time: number) => void;
+  readonly requeueAt: (time: number) => void;
 }
 
 export interface WriterOptions<T> {
@@ -49,7 +49,7 @@ const FOREVER_MS = 2 ** 31 - 1;
  */
 export class Writer<T> {
   readonly #options: WriterOptions<T>;
-  readonly #complaints: Complaints;
+  readonly #failureLog: FailureLog;
   readonly #backoff: Backoff;
   #desired: { readonly value: T } | undefined;
   /** The authentication or RBAC error of the last pass, if any. */
@@ -58,7 +58,7 @@ export class Writer<T> {
   #thorough = true;
   /** Times of the next full resync, and of the next check of unfinished objects. */
   #resyncAt = Infinity;
-  #lookAgainAt = Infinity;
+  #requeueAt = Infinity;
   /** Until this time, the API server may still apply a request that got no response. */
   #lateUntil: number;
   #wake = new AbortController();
@@ -70,7 +70,7 @@ export class Writer<T> {
       most: parts.longestRetry ?? LONGEST_RETRY_MS,
       random: Math.random,
     });
-    this.#complaints = new Complaints(parts.log);
+    this.#failureLog = new FailureLog(parts.log);
     this.#lateUntil = parts.clock.now() + LATE_MS;
   }
 
@@ -116,23 +116,23 @@ export class Writer<T> {
     this.#thorough = false;
     const mayBeLate = clock.now() < this.#lateUntil;
     if (thorough) this.#resyncAt = mayBeLate ? this.#lateUntil : clock.now() + RESYNC_MS;
-    this.#lookAgainAt = Infinity;
-    const lookAgainAt = (time: number): void => {
-      this.#lookAgainAt = Math.min(this.#lookAgainAt, time);
+    this.#requeueAt = Infinity;
+    const requeueAt = (time: number): void => {
+      this.#requeueAt = Math.min(this.#requeueAt, time);
     };
     let pause = pace?.(desired) ?? 0;
     try {
-      await write(desired, { signal, term, thorough, mayBeLate, lookAgainAt });
+      await write(desired, { signal, term, thorough, mayBeLate, requeueAt });
       this.#backoff.reset();
       this.#refusal = undefined;
-      this.#complaints.settled(what);
+      this.#failureLog.clear(what);
     } catch (error) {
       this.#dirty = true;
       this.#thorough ||= thorough;
       if (signal.aborted) return;
       if (isUnanswered(error)) this.#expectLate();
       this.#refusal = refusalOf(error)?.message;
-      this.#complaints.complain(what, error, 'could not be published, it is tried again');
+      this.#failureLog.report(what, error, 'could not be published, it is tried again');
       pause = Math.max(pause, this.#backoff.next(error));
     }
     if (pause > 0) await clock.sleep(pause, signal).catch(() => undefined);
@@ -145,7 +145,7 @@ export class Writer<T> {
 
   async #waitForTime(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    const next = Math.min(this.#resyncAt, this.#lookAgainAt);
+    const next = Math.min(this.#resyncAt, this.#requeueAt);
     if (!(await this.#wait(Math.max(0, next - clock.now()), signal))) return;
     this.#dirty = true;
   }

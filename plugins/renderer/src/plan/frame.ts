@@ -13,7 +13,7 @@ export interface Frame {
   /** Names of the proxies that `{% section %}` blocks declare. */
   readonly names: readonly string[];
   readonly digest: Digest;
-  /** The `named defaults …` sections, which are hoisted, and the position that they move to. */
+  /** Named `defaults` sections. They are emitted before `movedBefore`: the first other `defaults` section or the profiles. */
   readonly moved: readonly Piece[];
   readonly movedBefore: Piece | undefined;
 }

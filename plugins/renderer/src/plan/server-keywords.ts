@@ -74,7 +74,7 @@ export function whyNotAddable(keywords: readonly string[]): string | undefined {
 }
 
 /** Whether the keywords set weight or state. Keywords come last in the line and override the values of the server. */
-export function saidByKeywords(keywords: readonly string[]): {
+export function setByKeywords(keywords: readonly string[]): {
   readonly weight: boolean;
   readonly state: boolean;
 } {

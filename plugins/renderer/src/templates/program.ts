@@ -145,8 +145,8 @@ export class Program {
       const expression = source.text.slice(start, end).replaceAll(/\s+/g, ' ');
       const short =
         expression.length > EXPRESSION_WIDTH ? `${expression.slice(0, EXPRESSION_WIDTH - 1)}…` : expression;
-      const said = withoutSecretValues(error.message, view, rt.declarations.isSecret);
-      const message = said.replace('{}', () => short);
+      const redacted = withoutSecretValues(error.message, view, rt.declarations.isSecret);
+      const message = redacted.replace('{}', () => short);
       const isRule = error instanceof RuleError;
       const problem = { ...source.problem(start, message), ...(isRule && { isRule }) };
       const requests = rt.contents.list();
@@ -155,7 +155,7 @@ export class Program {
       // The cause is dropped if the message was redacted, because it may contain the secret.
       return new RenderError(problem, rt.declarations.objects, {
         requests,
-        ...(said === error.message && { cause }),
+        ...(redacted === error.message && { cause }),
       });
     }
     if (error instanceof DeadlinePassed) {

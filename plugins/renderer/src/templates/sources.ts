@@ -144,10 +144,10 @@ export function extensionPoints(templates: Templates): readonly ExtensionPoint[]
   return allTemplates(templates).flatMap(({ source, body }) =>
     includesOf(body)
       .filter(({ snippet }) => snippet.value.includes('*'))
-      .map(({ snippet, handed }) => ({
+      .map(({ snippet, passed }) => ({
         pattern: snippet.value,
         source,
-        given: handed.map(({ name }) => name),
+        given: passed.map(({ name }) => name),
       })),
   );
 }

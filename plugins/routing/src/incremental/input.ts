@@ -13,7 +13,7 @@ export class Input<S> {
     return this.ask(whole);
   }
 
-  /** Runs a query and records a dependency on its result. The query runs again after a `set` with its key, or without keys. */
+  /** Selects a value from the state and tracks it as a dependency. With `key`, updates of other keys skip the re-check. */
   ask<T>(question: (state: S) => T, key?: string): T {
     return this.#source.ask(question, key);
   }

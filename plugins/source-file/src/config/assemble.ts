@@ -163,9 +163,9 @@ export class FileConfig {
       return true;
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      const said = this.#refused?.message;
+      const lastMessage = this.#refused?.message;
       this.#refused = error;
-      if (said !== error.message)
+      if (lastMessage !== error.message)
         log.error({ problem: error.message }, 'the config set is refused, the last complete one stays');
       return false;
     }

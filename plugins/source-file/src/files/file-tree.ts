@@ -1,12 +1,12 @@
 import { watch, type BigIntStats, type FSWatcher } from 'node:fs';
 import { Cancelled, Refused, type Problem } from '@haptic/core/contract';
 import { listFiles, UNREADABLE, type Listing, type Root } from './list-files.ts';
-import { QUIET_MS, TrackedFile, type Look, type TrackedFileOptions } from './tracked-file.ts';
+import { QUIET_MS, TrackedFile, type ScanResult, type TrackedFileOptions } from './tracked-file.ts';
 
 /** Longest delay of a rescan while files keep changing. */
 const LONGEST_QUIET_MS = 50;
 /** Interval of rescans without a file event, since network file systems and full queues lose events. */
-const LOOK_AGAIN_MS = 10_000;
+const RESYNC_MS = 10_000;
 /** Interval of rescans for folders that cannot be watched or do not exist. */
 const POLL_MS = 1000;
 
@@ -37,7 +37,7 @@ export class FileTree<T> {
   #passedOver: ReadonlyMap<string, string> = new Map();
   #rootMissing = false;
   readonly #watches: FolderWatches;
-  #lookAgainMs = LOOK_AGAIN_MS;
+  #resyncMs = RESYNC_MS;
   #events = 0;
   #alarm = new AbortController();
 
@@ -80,20 +80,20 @@ export class FileTree<T> {
   async start(signal: AbortSignal): Promise<void> {
     const listing = await this.#list();
     refuseBroken(listing);
-    for (let look = await this.#compare(listing); look.waitMs !== undefined; look = await this.#look()) {
-      await this.#options.clock.sleep(look.waitMs, signal);
+    for (let scan = await this.#compare(listing); scan.waitMs !== undefined; scan = await this.#rescan()) {
+      await this.#options.clock.sleep(scan.waitMs, signal);
     }
   }
 
   /** Calls `onChange` whenever a value has changed; ends at the signal. */
   async follow(onChange: () => void, signal: AbortSignal): Promise<void> {
     try {
-      for (let waitMs = this.#lookAgainMs; ;) {
+      for (let waitMs = this.#resyncMs; ;) {
         if (await this.#rest(waitMs, signal)) await this.#quiet(signal);
-        const look = await this.#look();
+        const scan = await this.#rescan();
         signal.throwIfAborted();
-        if (look.changed) onChange();
-        waitMs = look.waitMs ?? (this.#rootMissing ? POLL_MS : this.#lookAgainMs);
+        if (scan.changed) onChange();
+        waitMs = scan.waitMs ?? (this.#rootMissing ? POLL_MS : this.#resyncMs);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -103,8 +103,8 @@ export class FileTree<T> {
   }
 
   #poll(error: unknown): void {
-    if (this.#lookAgainMs === POLL_MS) return;
-    this.#lookAgainMs = POLL_MS;
+    if (this.#resyncMs === POLL_MS) return;
+    this.#resyncMs = POLL_MS;
     this.#options.log.warn({ error, everyMs: POLL_MS }, 'folders cannot be watched and are polled');
   }
 
@@ -137,29 +137,29 @@ export class FileTree<T> {
     return listing;
   }
 
-  async #look(): Promise<Look> {
+  async #rescan(): Promise<ScanResult> {
     return this.#compare(await this.#list());
   }
 
-  async #compare(listing: Listing): Promise<Look> {
+  async #compare(listing: Listing): Promise<ScanResult> {
     this.#report(listing);
-    const looks: Look[] = [];
+    const scans: ScanResult[] = [];
     for (const [path, stats] of listing.files) {
       const file = this.#files.get(path) ?? new TrackedFile<T>(path, this.#options);
       this.#files.set(path, file);
-      looks.push(await file.present(stats));
+      scans.push(await file.present(stats));
     }
     for (const [path, file] of this.#files) {
-      if (!listing.files.has(path) && !this.#isHidden(path)) looks.push(this.#lookAtAbsent(path, file));
+      if (!listing.files.has(path) && !this.#isHidden(path)) scans.push(this.#checkAbsent(path, file));
     }
-    const waits = looks.flatMap(({ waitMs }) => waitMs ?? []);
-    const changed = looks.some((look) => look.changed);
+    const waits = scans.flatMap(({ waitMs }) => waitMs ?? []);
+    const changed = scans.some((scan) => scan.changed);
     return waits.length === 0 ? { changed } : { changed, waitMs: Math.min(...waits) };
   }
 
-  #lookAtAbsent(path: string, file: TrackedFile<T>): Look {
-    const look = file.absent();
-    if (look !== undefined) return look;
+  #checkAbsent(path: string, file: TrackedFile<T>): ScanResult {
+    const scan = file.absent();
+    if (scan !== undefined) return scan;
     this.#files.delete(path);
     return { changed: file.value !== undefined || file.problems.length > 0 };
   }

@@ -15,15 +15,15 @@ const INCOMPLETE_QUIET_MS = 500;
 const PATIENCE_MS = 5_000;
 
 /** Result of comparing one file, or all of them, with what was read before. */
-export interface Look {
+export interface ScanResult {
   /** Whether the parsed content changed or, for a file that never parsed, its errors. */
   readonly changed: boolean;
   /** The file is being changed: compare again after so many milliseconds. */
   readonly waitMs?: number;
 }
 
-const UNCHANGED: Look = { changed: false };
-const CHANGED: Look = { changed: true };
+const UNCHANGED: ScanResult = { changed: false };
+const CHANGED: ScanResult = { changed: true };
 
 export interface Parsed<T> {
   readonly value: T;
@@ -81,7 +81,7 @@ export class TrackedFile<T> {
   }
 
   /** Compares the existing file with the last accepted content. */
-  async present(stats: BigIntStats): Promise<Look> {
+  async present(stats: BigIntStats): Promise<ScanResult> {
     const wasMissing = this.missing;
     this.#missingSince = undefined;
     const stamp = stampOf(stats);
@@ -97,7 +97,7 @@ export class TrackedFile<T> {
   }
 
   /** Handles a missing file. Returns undefined when it has been missing long enough to be forgotten. */
-  absent(): Look | undefined {
+  absent(): ScanResult | undefined {
     const now = this.#options.clock.now();
     this.#missingSince ??= now;
     const left = ABSENT_QUIET_MS - (now - this.#missingSince);
@@ -171,7 +171,7 @@ export class TrackedFile<T> {
     return now === undefined || stampOf(now) !== stampOf(stats);
   }
 
-  #accept({ stamp, parsed }: Draft<T>): Look {
+  #accept({ stamp, parsed }: Draft<T>): ScanResult {
     this.#stamp = stamp;
     this.#draft = undefined;
     this.#waitingSince = undefined;

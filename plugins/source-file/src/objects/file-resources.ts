@@ -47,7 +47,7 @@ export class FileResources implements ResourceSource, ObjectFiles {
   #wanted: readonly WatchContent[] = [];
   readonly #subscriptions = new Map<StoreSink, Subscription>();
   #objects: ReadonlyMap<string, OwnedObject> = new Map();
-  #said: ReadonlySet<string> = new Set();
+  #reported: ReadonlySet<string> = new Set();
   #unwatched = '';
 
   constructor({ tree, log, start }: FileResourcesOptions) {
@@ -171,14 +171,14 @@ export class FileResources implements ResourceSource, ObjectFiles {
 
   /** Logs once when an object is in two files, and once when that ends. */
   #report(problems: readonly string[]): void {
-    const before = this.#said;
-    this.#said = new Set(problems);
-    for (const problem of this.#said) {
+    const before = this.#reported;
+    this.#reported = new Set(problems);
+    for (const problem of this.#reported) {
       if (!before.has(problem))
         this.#log.error({ problem }, 'object is in two files, the first known one stays');
     }
     for (const problem of before) {
-      if (!this.#said.has(problem)) this.#log.warn({ problem }, 'object is no longer in two files');
+      if (!this.#reported.has(problem)) this.#log.warn({ problem }, 'object is no longer in two files');
     }
   }
 }

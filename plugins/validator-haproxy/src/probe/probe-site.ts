@@ -28,7 +28,7 @@ const POLL_MS = 3;
 /** The limit for socket paths, without the suffix that HAProxy adds while it starts. */
 const LONGEST_SOCKET = 92;
 
-export interface SiteParts {
+export interface ProbeSiteOptions {
   readonly binary: string;
   readonly maxOutput: number;
   readonly staging: Staging;
@@ -45,7 +45,7 @@ export class HaproxySite implements ProbeSite {
   readonly binds: readonly string[];
   readonly workerSocket: string;
   readonly standIn: StandIn;
-  readonly #parts: SiteParts;
+  readonly #options: ProbeSiteOptions;
   /** An additional stats socket, because the files need not have one. */
   readonly #socket: string;
   readonly #extra: string;
@@ -54,20 +54,20 @@ export class HaproxySite implements ProbeSite {
   #process: HaproxyProcess | undefined;
   #asking: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: SiteParts) {
+  constructor(options: ProbeSiteOptions) {
     const id = randomBytes(4).toString('hex');
-    this.#parts = parts;
-    this.binds = parts.ports.map(({ port }) => `${LOOPBACK}:${port}`);
-    this.workerSocket = join(parts.folder, `w-${id}`);
-    this.#socket = join(parts.folder, `c-${id}`);
-    this.#extra = join(parts.folder, `x-${id}.cfg`);
-    this.standIn = parts.standIn;
+    this.#options = options;
+    this.binds = options.ports.map(({ port }) => `${LOOPBACK}:${port}`);
+    this.workerSocket = join(options.folder, `w-${id}`);
+    this.#socket = join(options.folder, `c-${id}`);
+    this.#extra = join(options.folder, `x-${id}.cfg`);
+    this.standIn = options.standIn;
   }
 
   async start(rendered: Rendered, signal: AbortSignal): Promise<void> {
     if (this.#running !== undefined) throw new Bug('a test HAProxy can start only once');
     if (this.#socket.length > LONGEST_SOCKET)
-      throw new Retry(`the name of the temp folder is too long for sockets: ${this.#parts.folder}`);
+      throw new Retry(`the name of the temp folder is too long for sockets: ${this.#options.folder}`);
     await writeFile(this.#extra, `global\n    stats socket ${asWord(this.#socket)} mode 600 level admin\n`, {
       mode: 0o600,
     });
@@ -89,17 +89,17 @@ export class HaproxySite implements ProbeSite {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    releasePorts(this.#parts.ports);
+    releasePorts(this.#options.ports);
     await this.#process?.kill();
     this.#over.resolve();
     await this.#running;
     for (const path of [this.workerSocket, this.#socket, this.#extra]) await rm(path, { force: true });
-    this.#parts.disposed();
+    this.#options.disposed();
   }
 
   /** Keeps the staged files while HAProxy runs. */
   async #run({ files }: Rendered, signal: AbortSignal, onStarted: () => void): Promise<void> {
-    await this.#parts.staging.withTree(files, signal, async (tree) => {
+    await this.#options.staging.withTree(files, signal, async (tree) => {
       try {
         await this.#launch(tree, signal);
         onStarted();
@@ -111,7 +111,7 @@ export class HaproxySite implements ProbeSite {
   }
 
   async #launch(tree: string, signal: AbortSignal): Promise<void> {
-    const { binary, maxOutput, ports } = this.#parts;
+    const { binary, maxOutput, ports } = this.#options;
     const process = await startProcess({
       binary,
       args: ['-db', '-dr', '-C', tree, '-f', MAIN_CONFIG, '-f', this.#extra],
@@ -145,7 +145,7 @@ export class HaproxySite implements ProbeSite {
 
   async #ask(bind: number, request: RouteRequest, signal: AbortSignal): Promise<ProbeAnswer> {
     const before = await this.#sessions();
-    const answer = await sendRequest(this.#parts.ports[bind]!.port, request, signal);
+    const answer = await sendRequest(this.#options.ports[bind]!.port, request, signal);
     if (signal.aborted) throw new Cancelled('the test was cancelled', { cause: signal.reason });
     const after = await this.#sessions();
     const backends = [...after].filter(([name, count]) => count > (before.get(name) ?? 0));

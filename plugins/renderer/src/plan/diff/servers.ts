@@ -1,5 +1,5 @@
 import type { Backend, Operation, RuntimeServer, Server } from '@haptic/core/contract';
-import { hasHealthChecks, saidByKeywords, whyNotAddable } from '../server-keywords.ts';
+import { hasHealthChecks, setByKeywords, whyNotAddable } from '../server-keywords.ts';
 import type { Steps } from './steps.ts';
 import { compareSorted } from './changes.ts';
 
@@ -35,7 +35,7 @@ type ServerSettings = Extract<Operation, { readonly op: 'server.set' }>;
 /** Arguments of `server.set` for the difference; undefined if there is none. */
 function settings(backend: string, next: Server, before: Server): ServerSettings | undefined {
   const moved = next.address !== before.address || next.port !== before.port;
-  const { weight: hasWeight, state: hasState } = saidByKeywords(next.keywords);
+  const { weight: hasWeight, state: hasState } = setByKeywords(next.keywords);
   const weight = weightOf(next);
   const state = stateOf(next);
   const changes = {

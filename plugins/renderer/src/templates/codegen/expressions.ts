@@ -112,7 +112,7 @@ export class ExpressionCompiler implements OperandCompiler {
     }
     if (this.context.names.helpers.has(name) || this.context.macros.has(name)) {
       this.context.problem(expression, `"${name}" is a function: it can be called, but is no value`);
-    } else if (!this.context.mayBeHanded) {
+    } else if (!this.context.allowsUnknownNames) {
       this.context.problem(
         expression,
         `there is no variable "${name}"${nameHint(name) ?? didYouMean(name, [...this.context.visibleNames(scope), 'true', 'false', 'null'])}`,

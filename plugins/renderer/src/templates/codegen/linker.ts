@@ -31,7 +31,7 @@ interface Unit {
   /** True for an entry point, such as the main template, which no other template calls. */
   readonly isRoot: boolean;
   /** Whether no template includes the snippet, so its parameters are unknown. */
-  readonly mayBeHanded?: true;
+  readonly allowsUnknownNames?: true;
 }
 
 /** Limit of compiler passes over one template. The escaping states converge sooner, so reaching it is a bug. */
@@ -94,7 +94,7 @@ export class Linker implements UnitLinker {
       const place = this.#declaresSections(template.body, new Set()) ? 'main' : 'body';
       const from: UnitSource = { body: template.body, place, shape: 'lines' };
       const unit = { template, from, mode, parameters: [], macro: undefined, isRoot: false };
-      this.#unit(`unused ${name}`, { ...unit, mayBeHanded: true });
+      this.#unit(`unused ${name}`, { ...unit, allowsUnknownNames: true });
       this.code();
     }
     return unused;
@@ -206,8 +206,8 @@ export class Linker implements UnitLinker {
   #pass(unit: Unit, flow: Flow, problems: Problems): { code: string; context: UnitContext } {
     const { template, from, mode, macro } = unit;
     const { source, macros } = template;
-    const mayBeHanded = unit.mayBeHanded === true;
-    const parts = { source, macros, mode, problems, pool: this.pool, linker: this, mayBeHanded };
+    const allowsUnknownNames = unit.allowsUnknownNames === true;
+    const parts = { source, macros, mode, problems, pool: this.pool, linker: this, allowsUnknownNames };
     const context = new UnitContext({ ...parts, config: this.#config, names: this.#names });
     const compiler = new UnitCompiler(context, flow, from.place);
     const scope = new Scope();

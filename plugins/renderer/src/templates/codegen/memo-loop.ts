@@ -24,9 +24,9 @@ interface Loop {
 }
 
 /** Wraps a loop's code so that it runs only for items without a cached result; see `MemoLoop`. */
-export function overMissingItems(turns: string, { id, key, site, isText }: Loop): string {
+export function overMissingItems(iterations: string, { id, key, site, isText }: Loop): string {
   const end = `rt.memo.endLoop(k${id}, m${id}, ${site});`;
   return `if (n${id} > 0) { const k${id} = ${key}, m${id} = rt.memo.loop(k${id}, l${id});
-{ const l${id} = m${id}.missing, n${id} = l${id}.length; ${turns} }
+{ const l${id} = m${id}.missing, n${id} = l${id}.length; ${iterations} }
 ${isText ? `o += ${end} ${checkOutput(site)}` : end} }`;
 }

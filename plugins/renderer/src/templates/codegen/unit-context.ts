@@ -51,7 +51,7 @@ export class UnitContext {
   readonly mode: TextMode;
   readonly pool: Pool;
   /** True if no template includes this snippet, so an unknown name may be a parameter that an include would pass. */
-  readonly mayBeHanded: boolean;
+  readonly allowsUnknownNames: boolean;
   readonly #linker: UnitLinker;
   readonly #problems: Problems;
   /** The names that the template reads, then those of each open `{% memo %}` block, outermost first. */
@@ -69,7 +69,7 @@ export class UnitContext {
     readonly pool: Pool;
     readonly linker: UnitLinker;
     readonly problems: Problems;
-    readonly mayBeHanded: boolean;
+    readonly allowsUnknownNames: boolean;
   }) {
     this.source = parts.source;
     this.config = parts.config;
@@ -77,7 +77,7 @@ export class UnitContext {
     this.macros = parts.macros;
     this.mode = parts.mode;
     this.pool = parts.pool;
-    this.mayBeHanded = parts.mayBeHanded;
+    this.allowsUnknownNames = parts.allowsUnknownNames;
     this.#linker = parts.linker;
     this.#problems = parts.problems;
   }

@@ -229,13 +229,13 @@ export class UnitCompiler {
       node.otherwise === undefined ? '' : `if (n${id} === 0) ${this.#block(node.otherwise, scope)}`;
     if (node.otherwise !== undefined) this.#join(node, [after, this.#state()]);
     else this.#setState(after);
-    const turns = `for (let i${id} = 0; i${id} < n${id}; i${id}++) { if (++rt.steps >= rt.check && rt.tick(${site})) yield; ${grows}
+    const iterations = `for (let i${id} = 0; i${id} < n${id}; i${id}++) { if (++rt.steps >= rt.check && rt.tick(${site})) yield; ${grows}
 let ${binding}; ${body} }`;
     const others = memo?.keys.filter(({ name }) => name !== node.names[0]!.name);
     const isText = this.#writer !== undefined;
     const loop = others
-      ? overMissingItems(turns, { id, key: this.#memoKey(others, scope), site, isText })
-      : turns;
+      ? overMissingItems(iterations, { id, key: this.#memoKey(others, scope), site, isText })
+      : iterations;
     return `{ const l${id} = ${list}, n${id} = l${id}.length; ${loop} ${otherwise} }`;
   }
 
@@ -280,14 +280,14 @@ let ${binding}; ${body} }`;
   }
 
   #include(node: IncludeNode, scope: Scope): string {
-    const handed = node.handed.map(({ name, value }) => ({
+    const passed = node.passed.map(({ name, value }) => ({
       name,
       ...this.#expressions.compile(value, scope),
     }));
-    const parameters = handed.map(({ name, type }) => ({ name, type }));
+    const parameters = passed.map(({ name, type }) => ({ name, type }));
     const shape = node.alone ? 'lines' : 'inline';
     const place = this.#isMain() ? 'main' : this.#place === 'main' ? 'body' : this.#place;
-    const args = handed.map(({ code }) => code).join(', ');
+    const args = passed.map(({ code }) => code).join(', ');
     const units = this.#context.includeUnits(node, { place, shape, parameters });
     return units
       .map((unit) => {

@@ -12,7 +12,7 @@ export interface KnownGlobal {
 
 export type KnownHelper = TemplateHelper | EffectHelper;
 
-/** Names that may follow a path of a global; undefined if any name may follow. */
+/** The valid property names at `path` inside a global template variable; undefined if any name is valid there. */
 export function membersBelow(
   members: readonly MemberDoc[],
   path: readonly string[],

@@ -6,14 +6,14 @@ import { merged } from './declared.ts';
 /** The cached output of a loop: for each item, for chunks of items, and for the whole list. */
 export interface LoopResults {
   readonly items: readonly unknown[];
-  readonly turns: readonly Turn[];
+  readonly iterations: readonly Iteration[];
   readonly chunks: readonly Chunk<Kept>[];
   readonly all: Kept;
   /** Number of loop iterations executed over all renders. */
   readonly made: number;
 }
 
-interface Turn extends Kept {
+interface Iteration extends Kept {
   readonly endsChunk: boolean;
 }
 
@@ -29,8 +29,8 @@ function sum(parts: readonly Kept[]): Kept {
   return { text, runs: merged(joined(parts.map(({ runs }) => runs))), written, steps };
 }
 
-const TURNS: Chunking<Turn, Kept> = { ends: ({ endsChunk }) => endsChunk, build: sum };
-const NO_RESULTS: LoopResults = { items: [], turns: [], chunks: [], all: sum([]), made: 0 };
+const ITERATIONS: Chunking<Iteration, Kept> = { ends: ({ endsChunk }) => endsChunk, build: sum };
+const NO_RESULTS: LoopResults = { items: [], iterations: [], chunks: [], all: sum([]), made: 0 };
 
 const NEGATIVE_ZERO = Symbol('-0');
 
@@ -46,7 +46,7 @@ export class MemoLoop {
   readonly #items: readonly unknown[];
   readonly #edits: readonly Splice<unknown>[];
   /** Results by item, for added items and for removed ones, which may only have moved. */
-  readonly #turns = new Map<unknown, Turn>();
+  readonly #iterations = new Map<unknown, Iteration>();
   readonly #log: DeclarationLog;
   readonly #start: Mark;
   #made: number;
@@ -60,14 +60,14 @@ export class MemoLoop {
     this.#items = [...list];
     this.#edits = splices(known.items, this.#items);
     for (const { at, removed } of this.#edits)
-      removed.forEach((item, index) => this.#turns.set(asKey(item), known.turns[at + index]!));
-    this.missing = changesIn(this.#edits).added.filter((item) => !this.#turns.has(asKey(item)));
+      removed.forEach((item, index) => this.#iterations.set(asKey(item), known.iterations[at + index]!));
+    this.missing = changesIn(this.#edits).added.filter((item) => !this.#iterations.has(asKey(item)));
   }
 
   /** Records the body's result for one item. The iteration itself counts as one more step. */
   add(item: unknown, { text, runs, written, steps }: Kept): void {
     const endsChunk = ++this.#made % CHUNK_LENGTH === 0;
-    this.#turns.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });
+    this.#iterations.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });
   }
 
   /** Emits the declarations of all iterations in order. */
@@ -79,12 +79,12 @@ export class MemoLoop {
 
   #results(): LoopResults {
     const known = this.#known;
-    const edits = mapSplices(this.#edits, known.turns, (item) => this.#turns.get(asKey(item))!);
-    const turns = spliced(known.turns, edits);
-    const chunks = rechunk(known.chunks, edits, turns, TURNS);
+    const edits = mapSplices(this.#edits, known.iterations, (item) => this.#iterations.get(asKey(item))!);
+    const iterations = spliced(known.iterations, edits);
+    const chunks = rechunk(known.chunks, edits, iterations, ITERATIONS);
     return {
       items: this.#items,
-      turns,
+      iterations,
       chunks,
       all: sum(chunks.map(({ value }) => value)),
       made: this.#made,

@@ -85,7 +85,7 @@ export interface IncludeNode extends Tag {
   readonly kind: 'include';
   readonly snippet: Quoted;
   /** Parameters of the include: `with {a, b: e}`. */
-  readonly handed: readonly { readonly name: string; readonly value: Expression }[];
+  readonly passed: readonly { readonly name: string; readonly value: Expression }[];
 }
 
 export interface SectionNode extends Tag {

@@ -93,16 +93,16 @@ const macroTag: TagParser = (reader, context) => {
 
 const includeTag: TagParser = (reader, context) => {
   const snippet = reader.quoted('the name of a snippet');
-  const handed: IncludeNode['handed'][number][] = [];
+  const passed: IncludeNode['passed'][number][] = [];
   if (reader.eat('with')) {
     const start = reader.at;
     const keys = literalKeys(reader.expression());
     if (keys === undefined)
       throw new SyntaxProblem(start, 'expected what is handed over: with {a, b: value}');
-    for (const [name, { value }] of keys) handed.push({ name, value });
+    for (const [name, { value }] of keys) passed.push({ name, value });
   }
   reader.expectEnd();
-  return { kind: 'include', snippet, handed, ...at(context) };
+  return { kind: 'include', snippet, passed, ...at(context) };
 };
 
 const importTag: TagParser = (reader, context) => {
