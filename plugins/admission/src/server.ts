@@ -10,7 +10,7 @@ import { redacted, reviewBody, reviewSchema, type ReviewAnswer, type ReviewReque
 export interface ServerOptions {
   readonly credentials: FollowedCredentials;
   readonly judge: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer>;
-  /** Shorter than the timeout of the API server. Milliseconds. */
+  /** Time limit for validating one request, in milliseconds. It must be shorter than the API server's webhook timeout. */
   readonly deadline: number;
   readonly log: Log;
   readonly meter: Meter;

@@ -11,11 +11,9 @@ import {
 const services: Resource = { apiVersion: 'v1', resource: 'services', kind: 'Service', namespaced: true };
 
 /**
- * Decides whether the Service of the webhook also sends requests to controllers that are not ready. Mostly it must not, since a controller
- * that just starts does not answer yet. But if all controllers were started on a refused configuration, none is ready, although they
- * validate changes by the configuration that was accepted last.
- *
- * @returns whether it changed the Service
+ * Sets `publishNotReadyAddresses` of the webhook's Service to `isWanted`, and returns whether the Service changed. Normally it is false,
+ * since a starting controller does not answer yet. It must be true if all controllers started on a refused configuration: then none is
+ * ready, although they still validate changes against the last accepted configuration.
  */
 export async function askUnready(
   api: KubeApi,
