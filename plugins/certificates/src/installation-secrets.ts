@@ -19,7 +19,7 @@ const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';
 
 const TIMEOUT_MS = 5_000;
 
-/** The secrets of an installation by their use. */
+/** Identifies one of the installation's Secrets: that of the CA, of the agents, of the controllers, or of the HTTPS defaults. */
 export type SecretUse = Renewal['secret'] | 'https';
 
 type SecretChange = Pick<Renewal, 'texts' | 'trustedSince'> & { readonly secret: SecretUse };
@@ -176,7 +176,7 @@ export class InstallationSecrets {
   }
 }
 
-/** Milliseconds since the Unix epoch. */
+/** Parses the API server's `Date` header to milliseconds since the Unix epoch. Falls back to the local clock. */
 function serverTime(date: string | string[] | undefined): number {
   const time = typeof date === 'string' ? Date.parse(date) : Number.NaN;
   return Number.isNaN(time) ? Date.now() : time;

@@ -15,7 +15,7 @@ import {
 export const SIDES = ['agent', 'controller'] as const;
 export type Side = (typeof SIDES)[number];
 
-/** Milliseconds. */
+/** How long CAs and certificates are valid, in milliseconds. */
 export interface Lifetimes {
   readonly authority: number;
   readonly certificate: number;
@@ -62,9 +62,8 @@ export interface RenewalRules {
 const AGED = 'two thirds of its life are over';
 
 /**
- * The next change that the Secrets need; undefined if they are complete. Each change leaves the Secrets in a state in which agents and
- * controllers trust each other, and the one after it follows from the contents alone. So it does not matter which controller makes it,
- * or when.
+ * The next write that the certificate Secrets need; undefined if they are up to date. After each write, agents and controllers still trust
+ * each other. The next step follows from the Secrets' contents, so any controller can continue a rotation at any time.
  */
 export async function nextRenewal(situation: Situation, rules: RenewalRules): Promise<Renewal | undefined> {
   const { now, leads, authority } = situation;

@@ -30,8 +30,9 @@ export function certificatesIn(text = ''): readonly X509Certificate[] {
 }
 
 /**
- * @param peerName DNS name in certificates of the other side, which this one must not have
- * @throws Refused with everything that prevents its use now
+ * Parses and checks the TLS Secret of the agents or of the controllers.
+ * @param peerName A DNS name that the certificate must not have: for the agents' certificate that of the controllers, and vice versa.
+ * @throws Refused if the certificate cannot be used now
  */
 export function readSideCertificate(texts: Texts, peerName: string, now: number): SideCertificate {
   const missing = Object.values(FILES).filter((file) => (texts[file] ?? '') === '');
