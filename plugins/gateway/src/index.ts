@@ -53,7 +53,7 @@ export default definePlugin({
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
-        // Use the same store view as the render, whose model is cached. Another view would repeat the lookups of all routes.
+        // Read the same snapshot as the render did, whose translation is cached. Another one would repeat the lookups of all routes.
         const model = reader.read(previews?.asRendered(input) ?? input);
         return model ? statuses.of(model) : [];
       },

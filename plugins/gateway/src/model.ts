@@ -58,7 +58,8 @@ function modelOf(topology: Topology, lists: TranslatedRoutes, budget: number): M
     ...[...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
     ...gateways.flatMap((gateway) => gatewayWarnings(gateway, topology)),
   ];
-  // Only statuses need reachability. It is computed during the render so that a change of a Gateway's Service triggers a new render.
+  // Only statuses need the addresses of Gateways. Reading them during the render makes it depend on each Gateway's Service, so that a
+  // change of that Service triggers a new render.
   const reachability = new Map(
     gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
   );

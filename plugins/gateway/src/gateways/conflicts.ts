@@ -18,7 +18,10 @@ export function isConflict(fault: Fault | undefined): fault is Fault {
   return fault?.reason === 'ProtocolConflict' || fault?.reason === 'HostnameConflict';
 }
 
-/** Whether a listener reserves its hosts. Invalid ones may too, so that no listener with fewer checks serves those hosts. */
+/**
+ * Whether a listener reserves its hostnames. An invalid one does too, unless it is conflicted or its protocol is unknown. Otherwise a
+ * listener with fewer checks, such as a wildcard without client certificates, could serve those hosts.
+ */
 export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
   return transport !== undefined && !isConflict(refusal);
 }

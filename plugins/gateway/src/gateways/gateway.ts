@@ -17,7 +17,7 @@ export interface Parent {
   readonly refusal: Fault | undefined;
 }
 
-/** A port of a Gateway, with its listeners by the keys of their hosts. */
+/** A port of a Gateway, with its listeners indexed by hostname pattern. */
 export interface Port {
   /** Such as `tls-443`. It also names the port in the Gateway's Service. */
   readonly name: string;

@@ -23,7 +23,7 @@ export function bindsOf({ addresses, port }: Socket): readonly string[] {
   return addresses.map((address) => `${address.includes(':') ? `[${address}]` : address}:${port}`);
 }
 
-/** Without Services, HAProxy binds the ports of Gateways itself. The oldest Gateway gets an address and port. */
+/** Assigns the addresses and ports that HAProxy binds when Gateways get no Services. If two Gateways collide, the older one wins. */
 export function directSockets(gateways: readonly Gateway[], settings: Settings): Sockets {
   const plain = configured(settings.listeners);
   const taken = { tcp: [...plain, ...configured(settings.ssl.listeners)], udp: [] as Socket[] };

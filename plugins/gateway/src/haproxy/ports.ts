@@ -25,7 +25,7 @@ export interface ConnectionPort extends BoundPort {
   readonly objects: readonly ObjectRef[];
 }
 
-/** The sockets that only Gateways use. */
+/** The ports of Gateways that need a bind of their own, because they do not share one with Ingresses. */
 export function ownSockets({ sockets }: Topology): readonly (readonly [Port, Socket])[] {
   return [...sockets].flatMap(([port, socket]) =>
     isFault(socket) || socket.isShared ? [] : [[port, socket] as const],

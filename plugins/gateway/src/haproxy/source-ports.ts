@@ -3,7 +3,7 @@ import type { Model } from '../model.ts';
 import { ownSockets } from './ports.ts';
 import { nameOf, winners } from './streams.ts';
 
-/** The ports of Gateways and their routes for connections, as `haptic routes` and `haptic why` show them. */
+/** The ports of Gateways with their TCP, TLS and UDP routes, as `haptic routes` and `haptic why` show them. */
 export function sourcePorts({ topology, streams }: Model): readonly SourcePort[] {
   const byPort = Map.groupBy(winners(streams), ({ port }) => port);
   return ownSockets(topology).flatMap(([port, socket]) => {

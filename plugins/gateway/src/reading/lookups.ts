@@ -4,7 +4,10 @@ import { watchOf, type Cluster } from './cluster.ts';
 
 /** Tracked reads of other objects while one is translated. The cached translation is valid while they return the same results. */
 export interface Lookups<out C extends Cluster = Cluster> {
-  /** @param key Names the objects that the answer depends on: one by `objectKey`, or all of a namespace by its name. */
+  /**
+   * Runs `question` and records its result as a dependency of the current translation.
+   * @param key The objects that `question` reads: the `objectKey` of one object, or a namespace's name for all objects in it.
+   */
   ask<T>(question: (cluster: C) => T, key?: string): T;
 }
 

@@ -15,7 +15,7 @@ export interface Place {
   readonly port: Port;
   readonly portKey: string;
   readonly isShared: boolean;
-  /** Whether a TLS listener for Ingresses shares this listener's routing tables. */
+  /** Whether an HTTPS listener for Ingresses uses the same routing tables. The route must then be limited to plain HTTP. */
   readonly hasTlsTwin: boolean;
   /** The port that clients connect to. */
   readonly publicPort: number;
@@ -82,7 +82,7 @@ export function placesOn(
   });
 }
 
-/** A lookup of a port's socket. It returns primitive values, which compare equal across renders; socket objects do not. */
+/** Returns a query for where HAProxy listens for a port. Its results are primitives, which compare equal across renders. */
 function socketOf(port: Port) {
   return ({ sockets, settings }: Topology) => {
     const socket = sockets.get(port);

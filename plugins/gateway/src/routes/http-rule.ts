@@ -77,7 +77,10 @@ export function httpRule(
   };
 }
 
-/** Strips a route's targets so that it answers 500. An over-long match with access checks is widened, or the compiler would drop it. */
+/**
+ * Strips a route's targets so that it answers 500. If the route checks access and its match is too long for the route compiler, the match
+ * is widened: a dropped route would let its requests fall through to an unprotected one.
+ */
 function closed({ features: _features, ...route }: Route): Route {
   const same = Object.freeze({ ...route, targets: [] });
   if (!route.security || !('problem' in prepareRoute(same))) return same;

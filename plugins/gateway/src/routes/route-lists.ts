@@ -52,7 +52,8 @@ export class RouteLists {
   readonly #warnings = this.#translated.flatMap(({ warnings }) => warnings);
 
   read(topology: Topology): TranslatedRoutes {
-    // A dummy lookup in each watch: while a watch has no recorded lookup, every change in it triggers a render.
+    // Look up a nonexistent object in each watch. If a render has looked up nothing in a watch, every change in that watch triggers a new
+    // render; after one lookup, only changes of the objects that were looked up do.
     for (const name of [...BY_NAME, ...BY_NAMESPACE]) watchOf(topology, name).get('', '');
     this.#topology.set(topology, changedObjects(topology, this.#topology.value));
     for (const { watch, objects, quarantined } of this.#kinds) {
@@ -78,7 +79,7 @@ function changedObjects(now: Topology, before: Topology | undefined): readonly s
   return keys.every((some) => some !== undefined) ? joined(keys) : undefined;
 }
 
-/** The inputs that are not tracked by key. A change of any of them invalidates all lookups. */
+/** The inputs that all routes depend on, such as settings and Gateways. If one changes, the references of every route are rechecked. */
 function unkeyed(topology: Topology): readonly unknown[] {
   const { settings, gateways, sockets } = topology;
   const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));

@@ -89,8 +89,8 @@ export class GatewayStatus {
   }
 
   /**
-   * Why a parent is not accepted. A missing certificate does not count, since its issuer may wait for acceptance. A missing
-   * ReferenceGrant counts only for a ListenerSet.
+   * Why a Gateway or ListenerSet is not `Accepted`; undefined if it is. A missing certificate is no reason, since its issuer may wait for
+   * acceptance. A missing ReferenceGrant is a reason only for a ListenerSet.
    */
   #refusal(parent: Parent): Fault | undefined {
     const lacksGrant = (listener: GatewayListener): boolean =>
