@@ -9,7 +9,7 @@ export interface Build extends BuildFacts {
   /** Version of the validator's HAProxy. */
   readonly haproxyVersion: string;
   readonly plugins: readonly (LoadedPlugin & {
-    /** Of the file, where the plugin is one. */ readonly digest?: string;
+    /** Hash of the file, for a plugin mounted as a file. */ readonly digest?: string;
   })[];
 }
 
