@@ -77,7 +77,7 @@ export class HttpContents implements ContentSource {
     }
     this.#publish();
     this.#options.kept.keep(this.#accepted);
-    // The URL went back to its previous body while a newer one was being validated, so that body is pending again.
+    // A URL went back from body B to body A while B was being validated. B is accepted now, so A needs validation again.
     if (hasOvertaken) this.#tell();
   }
 

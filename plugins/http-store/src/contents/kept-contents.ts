@@ -12,8 +12,8 @@ const PATIENCE_MS = 2_000;
 const schema = z.strictObject({ version: z.literal(1), texts: z.record(z.string(), z.string()) });
 
 /**
- * Serialises fetched bodies up to the size limit: the smallest first, then unused ones from before the restart. The
- * keys are digests, since URLs may contain tokens.
+ * Serialises fetched bodies until the size limit is reached: first `contents`, smallest first; then `unasked`, the bodies from before the
+ * restart that no template has requested yet. The keys are digests, since URLs may contain tokens.
  */
 function documentOf(contents: Contents, unasked: ReadonlyMap<string, string>): string {
   const current = Array.from(contents, ([key, text]) => [sha256(key), text] as const);

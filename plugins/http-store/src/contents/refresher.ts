@@ -100,7 +100,7 @@ export class Refresher {
       const changed = fetched.kind === 'content' && this.state.fetched(fetched.text);
       this.#measure(changed ? 'changed' : 'unchanged', start);
       this.#succeeded();
-      // Always report the first fetch, even if unchanged: the URL may have been unused, and its body never validated.
+      // Report the first fetch even if the body is unchanged: it may date from an earlier use of the URL and still lack validation.
       const shouldReport = changed || !this.#hasFetched;
       this.#hasFetched = true;
       if (shouldReport && this.state.pending !== undefined) this.#onPending();
