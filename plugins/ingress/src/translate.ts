@@ -97,8 +97,8 @@ function pathPattern({ path, pathType }: IngressPath): PathPattern | undefined {
 }
 
 /**
- * The default backend answers requests for the hosts of the Ingress that its rules do not match. In an Ingress without hosts it
- * answers for all hosts without rules.
+ * Catch-all rules for `spec.defaultBackend`: one for each host of the Ingress that has no catch-all path. If the Ingress names no host, the
+ * default backend serves every host that has no rules.
  */
 function defaultRules({ defaultBackend, rules }: IngressSpec): readonly Rule[] {
   if (defaultBackend === undefined || defaultBackend === null) return [];

@@ -22,7 +22,7 @@ import { AnnotationTables } from './tables.ts';
 /** An Ingress after applying its own annotations and those of other Ingresses on the same hosts. */
 export interface Annotated {
   readonly plain: PlainIngress;
-  /** The same array as the routes of the spec (`plain.routes`) if no annotation affects the Ingress. */
+  /** The routes with annotations applied. If no annotation affects the Ingress, this is the same array as `plain.routes`. */
   readonly routes: readonly Route[];
   readonly hostTls: readonly HostTls[];
   readonly warnings: readonly RouteWarning[];
@@ -77,7 +77,7 @@ function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: Annot
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
   const { plain, rules, isQuarantined } = ingress;
-  /** Rules without paths that lose to another rule of their host. Their TLS annotations still apply. */
+  /** Routes of Ingress rules that have only a host, where another rule serves that host. Their TLS annotations still apply. */
   const unserved: Route[] = [];
   let routes = joined(
     rules.map((rule) => {

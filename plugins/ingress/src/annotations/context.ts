@@ -19,11 +19,11 @@ export class Context {
   readonly settings: AnnotationSettings;
   readonly #subject: Subject;
   /**
-   * Which Ingresses with equal annotations may share the cached result. Narrows when a parser reads the namespace or
-   * object.
+   * Which Ingresses with equal annotations may reuse the parsed result: `all` at first, those of the same `namespace` once a parser has
+   * read the namespace, and `none` once a parser has read the Ingress or Service itself.
    */
   scope: 'all' | 'namespace' | 'none' = 'all';
-  /** Counts the uses of the namespace and of objects. */
+  /** How often parsers have read the namespace or an object. If it does not rise during a parse, the result suits any Ingress. */
   reads = 0;
 
   constructor(subject: Subject, settings: AnnotationSettings) {

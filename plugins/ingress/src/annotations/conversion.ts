@@ -24,8 +24,9 @@ interface Known<T> extends Converted<T> {
 }
 
 /**
- * Most values are defaults, which repeat for every Ingress. So each declaration keeps its last result, which holds for the same value
- * and the same siblings. A result that depends on the namespace or on an object is not kept.
+ * Wraps `convert` with a cache of the last result for each annotation, since most values are defaults that repeat for every Ingress. The
+ * result is reused while the value, and the other annotations that `convert` read, are the same. A result that depends on the namespace or
+ * on a Kubernetes object is not cached.
  */
 export function conversion<T>(
   convert: (row: Row, value: Value, sibling: Sibling, context: Context) => T,

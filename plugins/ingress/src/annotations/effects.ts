@@ -20,7 +20,7 @@ function recording(find: Subject['find'], lookups: Lookup[]): Subject['find'] {
 interface Shared {
   readonly effect: Effect;
   readonly lookups: readonly Lookup[];
-  /** Undefined if the effect is the same in all namespaces. */
+  /** The only namespace whose Ingresses may reuse this cache entry; undefined if all may. */
   readonly namespace: string | undefined;
 }
 

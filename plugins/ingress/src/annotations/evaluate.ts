@@ -33,9 +33,9 @@ export class Evaluation<T> {
   readonly #tables: AnnotationTables;
   readonly #convert: Conversion<T>;
   readonly #context: Context;
-  /** In the order of their first use. */
+  /** The annotations to evaluate, in the order in which they were added. */
   readonly #queue: Entry<T>[] = [];
-  /** The same entries by position. They are too few to justify a Map. */
+  /** The annotations to evaluate, sorted by name. They are too few to justify a Map. */
   readonly #sorted: Entry<T>[] = [];
   readonly #isOn = (row: Row): boolean => isOn(this.#valueOf(row));
   readonly #siblingOf: SiblingOf = ({ prefix }, short) => {
@@ -67,7 +67,7 @@ export class Evaluation<T> {
     return (sorted[at] = entry);
   }
 
-  /** The entries with a value or a problem, by position. */
+  /** Evaluates all annotations. Returns those that have a value or a problem, sorted by name. */
   run(): readonly Evaluated<T>[] {
     // `#queue` grows during the loop, and the new entries are visited too.
     for (const entry of this.#queue) {

@@ -25,7 +25,10 @@ function gravity(outcome: Outcome): number {
   return 2 * Number(reasonOf(outcome) === ANNOTATION_INVALID) + Number(outcome.closes);
 }
 
-/** The Event reason. Missing objects get their own, which admission allows: a Secret may be created just after its Ingress. */
+/**
+ * The Event reason for an annotation's problem. A reference to a missing object has a separate reason, which the admission webhook lets
+ * pass: a Secret may be created just after its Ingress.
+ */
 function reasonOf({ kind, closes }: Outcome): string {
   if (kind === 'missing') return 'AnnotationObjectMissing';
   return kind === 'invalid' || closes ? ANNOTATION_INVALID : 'AnnotationIgnored';

@@ -68,7 +68,7 @@ function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, cont
   return { dialect, chosen, others, sources, model, evaluated };
 }
 
-/** Adds the outcome of each annotation. */
+/** Completes parsed annotations with a report: whether each one took effect, and the equivalent HAPTIC annotations. */
 function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>): Reading {
   const { dialect, chosen, others, sources, model, evaluated } = steps;
   const first = sources.map((source) => outcomeOf(source, chosen.get(source.row)));
@@ -113,7 +113,10 @@ function originsOf(
   return origins;
 }
 
-/** Reports an access check as "missing" rather than invalid if it only lacks a Secret, so that admission allows it. */
+/**
+ * If an access annotation is inactive because another that it needs names a missing Secret, reports it as `missing` too. The admission
+ * webhook lets that kind of problem pass.
+ */
 function inheritMissing(entry: Evaluated<unknown>, all: readonly Evaluated<unknown>[]): void {
   if (entry.problem?.kind !== 'inactive' || !entry.row.content.security) return;
   const need = all.find(({ row, problem }) => problem?.kind === 'missing' && entry.row.needs.includes(row));
@@ -133,8 +136,8 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = origins ?? [outcomeOf({ row }, undefined)];
-  // Other controllers ignore an access check if an annotation that it needs is absent. If that one is invalid instead,
-  // fail closed.
+  // Whether `other` is an invalid annotation that this one needs. An access check then fails closed with 503. If the needed annotation is
+  // merely absent, the check is ignored, as other controllers do.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>

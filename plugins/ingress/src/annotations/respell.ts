@@ -12,7 +12,7 @@ import type { Written } from './written.ts';
 
 const isForeign = (row: Row): boolean => row.field.length === 0;
 
-/** For each dialect (another controller's set of annotations): its defaults, and the declarations of the other dialects. */
+/** For each emulated controller: the annotations whose defaults apply, and (`ofOthers`) those that belong to other controllers. */
 const basisOf = perObject((tables: AnnotationTables) => {
   const basis = (dialect: Dialect | undefined) => {
     const others = tables.dialects.filter((one) => one !== dialect).map(({ prefixes }) => prefixes[0]);
@@ -24,7 +24,10 @@ const basisOf = perObject((tables: AnnotationTables) => {
 
 const translation = conversion(spell);
 
-/** Translates annotations into those of HAPTIC. The result rises in precedence: defaults, other controllers', the dialect's, HAPTIC's own. */
+/**
+ * Translates annotations into those of HAPTIC. Later items of the result override earlier ones. The order is: defaults, annotations of
+ * other controllers, those of the emulated controller (`dialect`), HAPTIC's own.
+ */
 export function respell(
   tables: AnnotationTables,
   chosen: ReadonlyMap<Row, Written>,
@@ -48,8 +51,9 @@ export function respell(
 }
 
 /**
- * Whether a source adds lines to an annotation of HAPTIC, instead of replacing its text. Translated lists of lines, such as headers,
- * add up. HAPTIC's own replace them, except for rules: those of a snippet may be access checks.
+ * Whether the annotation `source` appends to the HAPTIC annotation that it translates to, instead of replacing its value. Annotations of
+ * other controllers append to lists of lines, such as headers. HAPTIC's own append only to request rules, because the rules translated from
+ * an nginx snippet may be access checks.
  */
 export function appends(source: Row, { content }: Row): boolean {
   return isForeign(source)

@@ -15,7 +15,7 @@ export interface Row {
   readonly field: readonly string[];
   /** `content.appliesTo` in lower case. */
   readonly kinds: readonly string[];
-  /** `AnnotationTables` fills these three lists. */
+  /** The annotations without which this one has no effect. `AnnotationTables` fills `needs`, `unless` and `followers`. */
   readonly needs: Row[];
   readonly unless: Row[];
   /** The declarations that need this one, and that are required or have a default. */

@@ -56,7 +56,7 @@ function regex(text: string): string | undefined {
   return text.length <= 1000 && LINE.test(text) && isWellFormedRegex(text) ? text : undefined;
 }
 
-/** The types of the `annotations` section, except `enum`. Of `cidr-list` and `header-map` these parse one item. */
+/** Parsers by the `type` of an annotation's declaration, except `enum`. Those for `cidr-list` and `header-map` parse one item. */
 export const valueTypes: Readonly<Record<string, ValueType>> = {
   bool: { accepts: 'true or false', parse: boolean },
   'cidr-list': { accepts: 'an address or a network such as 10.0.0.0/8', parse: network },

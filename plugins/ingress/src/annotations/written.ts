@@ -23,7 +23,10 @@ export function writtenOn(
     .map((name) => ({ name, value: annotations[name] ?? '', on }));
 }
 
-/** Matches annotations to declarations, one for each. Duplicates and unknown annotations are reported in `others`. */
+/**
+ * Finds the declaration of each annotation. If two have the same one, such as a name and its alias, only one is `chosen`. `others` reports
+ * the overridden, misplaced and unknown annotations.
+ */
 export function choose(
   tables: AnnotationTables,
   written: readonly Written[],

@@ -61,7 +61,10 @@ function alwaysSecure(route: Route): Route {
   };
 }
 
-/** `app-root`, `host-rules` and `redirect-unknown-paths` also answer where no rule of the Ingress matches. */
+/**
+ * Extra routes for `/` or for all paths, so that the redirects of `app-root`, `host-rules` and `redirect-unknown-paths` also apply to
+ * requests that no path of the Ingress matches.
+ */
 function rootRoutes(
   routes: readonly Route[],
   { route: features = {}, rules }: Model,

@@ -36,9 +36,9 @@ interface Host {
   regexes?: Set<string>;
   /** The oldest rule with `host-rules`, by the namespace that it affects. The empty key stands for all namespaces. */
   ruling?: Map<string, ReadRule>;
-  /** The oldest rule with host aliases, keyed like `ruling`. */
+  /** The oldest rule with host aliases, by the namespace that it affects. The empty key stands for all namespaces. */
   aliasing?: Map<string, ReadRule>;
-  /** The host's access checks, keyed like `ruling`. Filled on demand. */
+  /** The host's access checks by namespace, filled on demand. The empty key stands for all namespaces. */
   protections?: Map<string, Protections>;
 }
 
@@ -48,7 +48,11 @@ interface Influence {
   readonly rule: ReadRule;
 }
 
-/** `paths`: only `host-regex`, which every `rewrite-target` of ingress-nginx sets. `routes`: canaries, aliases or `host-rules`. */
+/**
+ * How far annotations affect the other Ingress rules of the same host.
+ * `paths`: their paths become regular expressions (`host-regex`, which every `rewrite-target` of ingress-nginx sets).
+ * `routes`: canaries, aliases or `host-rules` change their routes.
+ */
 export type Impact = 'none' | 'paths' | 'routes';
 
 interface HostIndex {

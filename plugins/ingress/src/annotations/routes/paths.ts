@@ -10,8 +10,8 @@ import type { Work } from './work.ts';
 const TOO_LONG = 1024;
 
 /**
- * The path of a rule by `path-type`.
- * @param isRegexHost Whether any rule of the host has `host-regex`.
+ * The path pattern of an Ingress rule after applying the annotation `path-type`.
+ * @param isRegexHost Whether any rule of the host has `host-regex`, which makes all paths of the host regular expressions.
  */
 export function pathOf(rule: ReadRule, isRegexHost: boolean, { ask, warn }: Work): PathPattern {
   const { path } = rule.route;

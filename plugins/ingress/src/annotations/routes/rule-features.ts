@@ -27,7 +27,7 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
   return authRule === undefined ? features : askingRule(features, authRule, rule, work);
 }
 
-/** Caches the last result per model, so that rules with the same path share one features object, which is validated only once. */
+/** Caches `withRewrite`, so that rules with equal annotations and path share one features object, which is validated only once. */
 const lastRewritten = perObject((model: Model) =>
   lastResult((written: string, kind: PathPattern['kind'], value: string) =>
     withRewrite(model, written, { kind, value }),

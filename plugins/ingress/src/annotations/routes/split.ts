@@ -18,7 +18,10 @@ function cookie(name: string, value: string): Condition {
   };
 }
 
-/** Creates one route for each choice. Order matters: routes with equally many conditions are tried in this order. */
+/**
+ * Creates a route for each pair of condition and target, such as a canary header, then one that sends other requests to `targets`. Order
+ * matters: routes with equally many conditions are tried in this order.
+ */
 function split(route: Route, choices: readonly Choice[], targets: readonly Target[]): readonly Route[] {
   const chosen = choices.map(([condition, target]) => ({
     ...route,

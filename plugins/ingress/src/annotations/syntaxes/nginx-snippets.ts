@@ -39,7 +39,10 @@ function headerLines(rules: readonly Rule[]): string {
     .join('\n');
 }
 
-/** Values of nginx variables such as `$namespace`. Reads the Ingress only if the snippet uses them, so other results stay shareable. */
+/**
+ * Values of nginx variables such as `$namespace`. Reads the Ingress only if the snippet uses one, because a translation that has read its
+ * Ingress cannot be cached for other Ingresses.
+ */
 function constantsOf(text: string, context: Context): Record<string, string> {
   if (!/\$\{?(namespace|ingress_name|service_)/.test(text)) return {};
   const { ingress, service } = context.subject;
