@@ -25,7 +25,7 @@ export function shellWord(word: string): string {
   return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The short form of what a request gets: `served`, `404`, `10 % 503`. */
+/** A short label for the result of a request: `served`, `404`, or `10 % 503` for one share of a weighted route. */
 export function endingLabel({
   status,
   backend,

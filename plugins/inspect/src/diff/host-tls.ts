@@ -1,7 +1,7 @@
 import { coveringTables, type Route } from '@haptic/routing';
 import type { Served } from '../served.ts';
 
-/** Tells for a route how the check of client certificates or the passthrough of its host changes. */
+/** Returns a function that describes how the TLS settings of a route's host change, such as client certificates or passthrough. */
 export function hostTlsChanges(before: Served, after: Served): (route: Route) => readonly string[] {
   const [old, next] = [entriesOf(before), entriesOf(after)];
   // Exclude the ports of Gateways, which have their own TLS settings.

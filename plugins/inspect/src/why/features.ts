@@ -22,7 +22,7 @@ const UNDECIDED: Readonly<Record<string, string>> = {
   externalAuth: 'the auth service may refuse the request',
 };
 
-/** Adds a step for each feature. Returns the features; `closed` is also set for invalid ones. */
+/** Adds each feature of a route, such as auth, to the trace, and returns them. If they are invalid, returns only `closed`: why. */
 export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
   const described = describeFeatures(route, target);
   for (const { name, value } of described) {

@@ -26,7 +26,10 @@ export function redirects(trace: Trace, portKey: string): boolean {
   );
 }
 
-/** Whether an HTTP listener redirects to HTTPS. It does if it shares its `portKey` with a TLS listener, or if none does. */
+/**
+ * Whether the HTTPS redirect of the settings covers this HTTP listener. If some HTTP listeners share their routes (`portKey`) with a TLS
+ * listener, it covers only those; otherwise it covers all.
+ */
 function isPaired({ served }: Trace, portKey: string): boolean {
   const [plain = [], secure = []] = [false, true].map((tls) =>
     listenersOf(served, tls).map((listener) => listener.portKey),

@@ -36,7 +36,7 @@ export function findRoute(trace: Trace, tables: readonly string[], path: string)
 }
 
 function routeOfEntry(trace: Trace, table: string, entry: Entry, path: string): Route | undefined {
-  // Several paths of one Ingress rule may have the same map value.
+  // The map value alone does not identify the route, since several paths may share it. So filter by the request's path too.
   const routes = routesOf(trace, table)
     .filter(({ route, pathKey }) => route.path.kind === 'regex' || `${path}/?`.startsWith(pathKey))
     .sort((a, b) => b.pathKey.length - a.pathKey.length)

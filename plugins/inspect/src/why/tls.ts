@@ -27,7 +27,7 @@ export function handshake(trace: Trace, list: string): void {
   }
 }
 
-/** 421 where the connection was made for a name with other TLS settings than those of the request's host. */
+/** The answer 421 (Misdirected Request) if the SNI name and the Host header belong to different listeners; else undefined. */
 export function misdirected(trace: Trace, portKey: string, host: Entry | undefined): Ending | undefined {
   if (!trace.isSecure || trace.sni === trace.host) return undefined;
   const named = hostEntry(trace, portKey, trace.sni);
