@@ -15,7 +15,7 @@ export interface CandidacyOptions extends Pick<PluginContext, 'clock' | 'log' | 
   readonly leaseName: string;
   readonly settings: ElectionSettings;
   readonly identity: string;
-  /** Highest epoch that any pod has seen. */
+  /** Returns the highest epoch (number of a leader term) that any HAProxy pod has seen. A new term must get a higher one. */
   readonly floor: (signal: AbortSignal) => Promise<number>;
   /** Called when a term begins or ends. */
   readonly changed: () => void;
@@ -64,7 +64,10 @@ export class Candidacy {
   }
 }
 
-/** A leader's work is cancelled by the term's signal or fenced by its epoch, so releasing the Lease need not wait for it. */
+/**
+ * Calls `changed` when the leader term begins and when it ends. The Lease can be released without waiting for running work: the term's
+ * signal cancels that work, or agents refuse its outdated epoch.
+ */
 async function lead(term: LeaseTerm, changed: () => void): Promise<void> {
   changed();
   if (!term.signal.aborted) await once(term.signal, 'abort');
