@@ -28,10 +28,7 @@ export function measureState(meter: Meter, { status, fleet, term }: State): void
   if (leads) measureReleases(meter, status, pods);
 }
 
-/**
- * Sets gauges of the leader. Other controllers accept and deploy nothing, so their values would be outdated and look like a
- * fault.
- */
+/** Sets the gauges about deployed renders. Only for the leader: a standby's values would be outdated and look like a fault. */
 function measureReleases(
   meter: Meter,
   { plan, input, dispatched }: ControllerStatus,
