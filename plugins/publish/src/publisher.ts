@@ -58,7 +58,7 @@ export interface PublisherOptions extends Pick<PluginContext, 'clock' | 'log' | 
   readonly signal: AbortSignal;
 }
 
-/** Pause between writes of the state while objects arrive one by one. Milliseconds. */
+/** Minimum interval between two write passes, so that objects that arrive one by one are handled in batches. Milliseconds. */
 const STATUS_PACE_MS = 1_000;
 
 /** Turns the events of the core into the desired state of each kind of output; the writers apply it. */
@@ -277,7 +277,7 @@ export class Publisher {
     this.#cfg.want({ ...released, config });
   }
 
-  /** Follows the pods and the plans that they report. */
+  /** Updates the HAProxyCfg whenever the HAProxy pods, or the configurations that they run, change. */
   #follow(): void {
     this.#stopFollowing ??= this.#options.fleet()?.onChange(() => this.#cfg.touch());
   }

@@ -26,7 +26,7 @@ export class AddressList {
     return this.#places;
   }
 
-  /** Starts a sync with the current addresses. Returns all addresses that this controller may have written. */
+  /** Loads the persisted list and adds the addresses now `used`. Returns all addresses that this controller may have written. */
   async open(term: AbortSignal, used: readonly string[]): Promise<ReadonlySet<string>> {
     const stored = await this.#inventory.read(term);
     if (term !== this.#term) {

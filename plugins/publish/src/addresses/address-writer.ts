@@ -35,7 +35,10 @@ export interface AddressWriterOptions extends Pick<PluginContext, 'clock' | 'log
  */
 const LANES = 4;
 const PAUSE_MS = 20;
-/** An object that differs from the accepted version is checked again after this time, since no event follows if it is changed back. */
+/**
+ * Delay before retrying an object that was skipped because it changed since the render. If that change is reverted, no event would trigger
+ * the retry.
+ */
 const REQUEUE_MS = 30_000;
 
 interface Target extends Place {

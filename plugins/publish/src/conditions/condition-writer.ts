@@ -33,7 +33,7 @@ export interface ConditionWriterOptions extends Pick<PluginContext, 'clock' | 'l
 
 type Known = z.output<typeof entry>;
 
-/** The conditions to write for one declaration. */
+/** The conditions that templates declare for one object, without the types that another controller owns. */
 interface Wanted extends DeclaredConditions {
   /** The whole declaration as text, to detect changes. */
   readonly text: string;

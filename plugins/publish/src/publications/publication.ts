@@ -18,7 +18,10 @@ export interface StatusStamp {
 /** A plugin's part of the status of an object. */
 export interface PluginStatus {
   readonly object: KubeObject;
-  /** The status is written when this text or the generation changes. Empty if the plugin only removes its former entries. */
+  /**
+   * A fingerprint of the desired status, which is written when this or the object's generation changes. Empty if the plugin only removes
+   * entries that it wrote earlier.
+   */
   readonly content: string;
   /** The fields to replace in the live status. Pure. */
   fields(live: Fields, stamp: StatusStamp): Fields;

@@ -13,7 +13,7 @@ import { applyOwn, deleteOwn, Foreign } from './own-resource.ts';
 export interface DesiredResources {
   readonly declared: readonly JsonObject[];
   readonly config: ConfigVersion;
-  /** The versions of live objects, where a watch knows them. An object is applied again when its version changes. */
+  /** The live resourceVersion of each declared object, if a watch knows it. An object is applied again when its version changes. */
   readonly versions?: ReadonlyMap<JsonObject, string | undefined>;
 }
 

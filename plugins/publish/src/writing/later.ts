@@ -1,7 +1,7 @@
 import { Retry } from '@haptic/core/contract';
 import { apiErrorOf } from '@haptic/kube';
 
-/** Thrown to request another write pass because work remains. No request's outcome is unknown, unless `cause` says so. */
+/** Thrown to request another write pass. `unanswered` is true if a request got no response and may still take effect. */
 export class Later extends Retry {
   readonly unanswered: boolean;
 

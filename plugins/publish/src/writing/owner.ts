@@ -22,8 +22,8 @@ export function isOwnedBy(live: KubeObject, { uid }: ConfigVersion): boolean {
 }
 
 /**
- * No object has this resourceVersion: etcd counts from 1, and its first write gets 2. Server-side apply compares the version only with an
- * existing object. So a request with it can only create.
+ * A resourceVersion that no object has, since etcd's first write gets 2. Server-side apply compares the version only if the object exists,
+ * so an apply with this version can create an object but never update one.
  */
 const OF_NO_OBJECT = '1';
 
