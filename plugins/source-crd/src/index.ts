@@ -35,7 +35,8 @@ export default definePlugin({
   setup(context, { config, ...waits }) {
     const { log, clock, meter, signal } = context;
     const kube = context.use(KUBE);
-    // The first load waits for the first lists. Reporting them as a change would cancel its validation and repeat it.
+    // Report no change before the config is first loaded. That load already waits for the watches' initial lists; reporting them as a
+    // change would cancel its validation and repeat it.
     let isRead = false;
     const changed = (): void => {
       if (isRead) context.tryUse(CONFIG_CHANGES)?.changed();

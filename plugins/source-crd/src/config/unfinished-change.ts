@@ -7,7 +7,7 @@ const EXTENSIONS = 'haproxy-haptic.org/extensions';
 export interface UnfinishedChangeOptions extends Pick<PluginContext, 'clock' | 'log'> {
   /** The digest of the custom plugins and validators that this controller runs with. */
   readonly extensions?: string | undefined;
-  /** Milliseconds. */
+  /** How long to wait for a library that is missing or has another revision than the config names. Milliseconds. */
   readonly libraryWait: number;
   readonly successorWait: number;
 }
