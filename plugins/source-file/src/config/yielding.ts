@@ -17,8 +17,9 @@ function groupOf({ apiVersion, apiVersions }: JsonObject): string | undefined {
 }
 
 /**
- * The name in an operator's source that clashes with a shipped library, which is then left out. A clash is a name that their
- * library defines differently, or a watch that their config has for another API group. Other names override as usual.
+ * Returns the name by which an operator's library or config (`own`) clashes with an optional shipped library, which is then left out. A
+ * library clashes if it defines the same name differently; a config, if it has a watch of the same name for another API group. Other names
+ * override as usual.
  */
 export function yieldsTo(shipped: ConfigSource, own: ConfigSource): string | undefined {
   if (!YIELDING.has(shipped.name)) return undefined;

@@ -52,7 +52,7 @@ interface Draft<T> {
 export class TrackedFile<T> {
   readonly #path: string;
   readonly #options: TrackedFileOptions<T>;
-  /** Identifies the content that was last accepted; undefined: the file has to be read. */
+  /** Fingerprint (inode, size, times) of the file when its content was last accepted; undefined if the file must be read again. */
   #stamp: string | undefined;
   #value: T | undefined;
   #problems: readonly Problem[] = [];
@@ -112,7 +112,7 @@ export class TrackedFile<T> {
 
   #quietLeft({ ctimeMs }: BigIntStats, quietMs: number): number {
     const left = quietMs - (this.#options.clock.wall() - Number(ctimeMs));
-    // A remaining time above the limit means that the clocks of the file system and of this machine differ.
+    // Do not wait if the file's ctime is in the future: the clocks of the file system and of this machine differ.
     return left > quietMs ? 0 : Math.max(0, Math.ceil(left));
   }
 

@@ -204,7 +204,7 @@ function precedes(a: OwnedObject, b: OwnedObject, files: Files, owner: string | 
   return a.path < b.path;
 }
 
-/** The objects of all files. An object that is in two files keeps the file that it had in `before`. */
+/** Merges the objects of all files. If two files define the same object, the file that provided it in `before` wins. */
 export function uniteObjects(files: Files, before: ReadonlyMap<string, OwnedObject>): United {
   const objects = new Map<string, OwnedObject>();
   const problems: Problem[] = [];
