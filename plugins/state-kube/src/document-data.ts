@@ -29,7 +29,10 @@ export function documentData(name: string, document: string): DocumentData {
   return { [name]: packed.toString('base64') };
 }
 
-/** Replaces a document; one that a newer release wrote is kept under another name in the same change. @throws Refused */
+/**
+ * The Secret data that replaces a document. If a newer HAPTIC release wrote `current`, it is also saved under another key.
+ * @throws Refused for a document that is too large
+ */
 export function replacingData(name: string, current: string | undefined, document: string): DocumentData {
   const newer = nameOfNewer(name, current, document);
   return { ...(newer !== undefined && documentData(newer, current!)), ...documentData(name, document) };

@@ -23,8 +23,8 @@ interface CallLimits {
 }
 
 /**
- * The ConfigMap in which releases up to 0.1.0 kept the state. The leader moves its documents into the Secret and deletes it. So a
- * ConfigMap that exists was written by such a release since, for example after a rollback.
+ * The ConfigMap in which releases up to 0.1.0 kept the state. The leader moves its documents into the Secret and deletes it. If it exists
+ * again later, such a release has run in between, for example after a rollback.
  */
 export class FormerConfigMap {
   readonly #options: FormerConfigMapOptions;

@@ -66,7 +66,7 @@ export class TermStore implements StateStore {
     this.#seen.set(name, document);
   }
 
-  /** Handles the begin or end of a leader term. Resolves when the kept documents are written, or the term has ended. */
+  /** On becoming the leader, writes the documents buffered while on standby. Resolves when they are written or the term has ended. */
   async termChanged(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     const current = this.#currentTerm();
