@@ -131,7 +131,7 @@ export class Connection {
     this.close();
   }
 
-  /** The progress of the current request, as the end of a sentence. */
+  /** A suffix for error messages that says how far the request got, such as ", it did not read all of the request". */
   #progress(): string {
     if (this.#pending === undefined) return '';
     const { reader, written } = this.#pending;
