@@ -15,7 +15,7 @@ import type { Options } from './options.ts';
 import { Staging } from './staging.ts';
 import { parseMessages, type Message, placeOf } from './messages.ts';
 
-/** `binary` is an absolute path. */
+/** The plugin's options, with `binary` resolved to an absolute path. */
 export type JudgeOptions = Omit<Options, 'optional'>;
 
 /** Signals that indicate a crash of HAProxy. A crash is reproducible, so it counts as an invalid configuration. */

@@ -51,7 +51,7 @@ function withoutSummaries(messages: readonly Message[]): readonly Message[] {
   return particular.some(({ level }) => level === 'alert') ? particular : messages;
 }
 
-/** The position in a message. `text` is the message without it. */
+/** A message of HAProxy, split into the file position that it names and the remaining `text`. */
 interface Placed {
   readonly text: string;
   readonly path?: string;

@@ -39,8 +39,8 @@ export class StagedTree {
   }
 
   /**
-   * Takes intact files out of `missing`, and removes all others. It reads the disk, because a Lua script of the configuration that was
-   * checked before can have written to the folder.
+   * Compares a folder with the wanted files: drops those that are intact on disk from `missing`, and deletes all other files on disk. It
+   * reads the disk, because a Lua script of the previously checked configuration may have written to the folder.
    */
   async #sweep(prefix: string, missing: Map<string, FileEntry>, folders: ReadonlySet<string>): Promise<void> {
     const inner: string[] = [];

@@ -8,7 +8,7 @@ import { WorkFolder } from './work-folder.ts';
 /** File sets this large use separate folders, so that a small test render does not evict thousands of certificates. */
 const MANY_FILES = 100;
 
-/** Writes file sets to disk. Each running check has a tree of its own, which a later check takes over. */
+/** Writes file sets to disk for `haproxy -c`. Each running check has a folder of its own, which a later check reuses. */
 export class Staging {
   readonly #folder: WorkFolder;
   /** Folders that no check is using, the most recently used one last. */

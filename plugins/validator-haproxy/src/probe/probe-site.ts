@@ -239,7 +239,10 @@ function isElsewhere(address: string): boolean {
   return family !== 0 && !loopback.check(address, family === 4 ? 'ipv4' : 'ipv6');
 }
 
-/** Puts all remote servers into maintenance. Literal `server` lines in templates are not redirected to the stub server. */
+/**
+ * Disables remote servers, so that test requests cannot reach them. Such servers come from literal `server` lines in templates, which are
+ * not redirected to the test's stub server.
+ */
 async function disableServersElsewhere(socket: string): Promise<void> {
   const table = rows(await runtimeCommand(socket, 'show servers state'), ' ');
   const commands = table
