@@ -40,7 +40,7 @@ interface Started {
 async function startLocked(options: AgentOptions): Promise<Started> {
   const { log, clock = systemClock, plugins } = options;
   const stop = new AbortController();
-  // A relay, because the modules are created before the `metrics` plugin provides the real meter.
+  // Forwards measurements to the meter of the `metrics` plugin, which starts only after the modules below are created.
   const meter = new RelayMeter(noMeter, log, clock);
   const hooks = createAgentHooks();
   const modules = agentModules(options, { hooks, clock, meter, signal: stop.signal });

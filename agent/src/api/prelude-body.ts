@@ -4,7 +4,10 @@ import { LIMITS, preludeSchema, type Prelude } from '../protocol/index.ts';
 
 const LINE_END = 10;
 
-/** Reads a body of two lines, and returns the second one. `begin` gets the first one as soon as it has arrived. */
+/**
+ * Parses the two JSON lines of an apply request. Passes the first (the runtime operations) to `begin` as soon as it arrives, and returns
+ * the second (the complete request).
+ */
 export async function readAfterPrelude(
   body: Readable,
   begin: (prelude: Prelude) => Promise<void>,
@@ -32,7 +35,7 @@ function parse(chunks: readonly Buffer[]): unknown {
   try {
     return JSON.parse(Buffer.concat(chunks).toString());
   } catch {
-    // The message of the parser may quote a private key.
+    // Do not pass on the JSON parser's error: it may quote a private key from the request.
     throw Object.assign(new Error('expected two lines of JSON: a prelude and an apply'), { statusCode: 400 });
   }
 }

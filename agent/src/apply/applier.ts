@@ -61,7 +61,7 @@ export class Applier {
     return this.#serially(() => this.#apply(request));
   }
 
-  /** After a start: completes an apply that a killed agent put in place but did not load. */
+  /** Called when the agent starts. Schedules a reload if the previous agent activated new files but ended before HAProxy loaded them. */
   recover(): void {
     const { trees, changes } = this.#options;
     const current = trees.pointer('current');
@@ -215,7 +215,7 @@ export class Applier {
     this.#options.log.error({ err: error }, message);
   }
 
-  /** Files and chunks that were not sent and are not stored. */
+  /** The files and plan chunks that the request needs, but that are neither in it nor on disk. Undefined if none is missing. */
   #missing({
     request,
     chunks,
@@ -262,7 +262,7 @@ function messageOf(result: ApplyResult): Pick<ApplyAnswer, 'message'> {
   return message === undefined ? {} : { message };
 }
 
-/** Operations that this HAProxy version lacks. In-place operations are optional, so they do not count. */
+/** The request's runtime operations that the running HAProxy version lacks. Ignores `inPlaceOps`: a reload follows them anyway. */
 function unsupported({ ops }: Incoming, { worker }: Observation): string[] {
   const supported = new Set<string>(supportedOperations(worker?.version));
   return [...new Set(ops.map(({ op }) => op))].filter((op) => !supported.has(op)).map((op) => `op ${op}`);

@@ -14,7 +14,7 @@ const FILES_MS = 5_000;
 export interface EarlyOptions extends Omit<TransactionOptions, 'reloads'> {
   readonly fence: Fence;
   readonly clock: Clock;
-  /** Whether a plugin must see each complete apply first. */
+  /** Whether a plugin taps the `verify` hook. It may reject the complete request, so no operation may run before the files arrive. */
   readonly hasVerifiers: () => boolean;
 }
 
@@ -87,7 +87,7 @@ export class EarlyOperations {
     return request.mode === 'auto' && this.#last?.key === keyOf(request) ? this.#last : undefined;
   }
 
-  /** Called after each apply. */
+  /** Called after each apply. If it was rejected after its runtime operations had run, undoes them by reloading the previous files. */
   ended({ outcome, stage }: ApplyAnswer): void {
     if (outcome !== 'noop') this.#isFailing = stage === 'stage';
     this.#deadline.cancel();

@@ -75,7 +75,10 @@ export class Fence {
     this.#write(this.#entered(request));
   }
 
-  /** Like `enter`, but not persisted. Enough for operations that run ahead of their files: a restart undoes them. */
+  /**
+   * Records the request as the newest one, in memory only. That is enough while only its runtime operations have run and no file is
+   * written: after an agent restart, a reload undoes them.
+   */
   enterInMemory(request: Fenced): void {
     this.#record = this.#entered(request);
   }
@@ -90,7 +93,7 @@ export class Fence {
     if (last !== undefined) this.#keep(last, answer, isSame(request, last));
   }
 
-  /** Stores the result of a scheduled reload. It replaces the answer `scheduled` for retries of the newest request. */
+  /** Stores the result of a delayed reload. If the newest request was waiting for that reload, a retry of it now gets this result. */
   loadEnded(planId: string | null, answer: ApplyAnswer): void {
     const last = this.#record;
     if (last === undefined) return;

@@ -44,7 +44,7 @@ export class FilePatcher {
   }
 }
 
-/** False when the source cannot be read, or the parts do not have the length of the target. */
+/** Writes the patched content of the file `source` into `target`. False if the file is unreadable or the result has another length. */
 function fill(target: Buffer, source: string, { parts }: FilePatch): boolean {
   let handle: number | undefined;
   try {

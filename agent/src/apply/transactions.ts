@@ -141,7 +141,7 @@ export class Transactions {
     return tree;
   }
 
-  /** Prepares the roll back before the commit: afterwards the disk may be full. */
+  /** Creates the symlink that a rollback needs before the new files are written, since they may fill the disk. */
   #prepareRollback(former: Tree | undefined): void {
     const { trees } = this.#options;
     const tree = former ?? trees.pointer('lkg');
@@ -179,7 +179,7 @@ export class Transactions {
     return { ...result, fellBack: reason };
   }
 
-  /** Schedules a reload, and changes endpoints at once. */
+  /** Schedules a reload for when the rate limit allows it. Endpoint changes do not wait: they go through the runtime API now. */
   async #schedule(tree: Tree, operations: readonly Operation[], observed: Observation): Promise<ApplyResult> {
     const result = this.#scheduled();
     const inPlace = operations.filter(({ op }) => IN_PLACE_OPS.has(op));

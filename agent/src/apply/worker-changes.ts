@@ -47,7 +47,10 @@ export class WorkerChanges {
     return await this.#run(operations, texts, worker).catch(unknownResult);
   }
 
-  /** Records the result of `run` once the files are committed. A worker that started meanwhile may have missed operations. */
+  /**
+   * After successful runtime operations, records that the worker matches the files of `tree`. Returns `unknown` if the worker was replaced
+   * meanwhile, since the new one may have missed operations.
+   */
   async finish(result: RunResult, tree: Tree, { worker, record }: Observation): Promise<RunResult> {
     if (result.kind !== 'done') return result;
     const answering = await this.#options.ready.renew(worker?.version ?? '');
@@ -76,8 +79,8 @@ export class WorkerChanges {
   }
 
   /**
-   * Resumes pending deletes after an agent restart, but only if no operation can have run since they were stored: a
-   * killed agent may have returned an object to service without storing that.
+   * After an agent restart, resumes the pending deletes of servers, backends and map entries. Skips them if runtime operations may have run
+   * since the list was stored: those may have put a listed object back into service.
    */
   resume(tree: Tree): void {
     const { record, deferred } = this.#options;

@@ -96,13 +96,17 @@ function isPending(pending: readonly DeferredDelete[], backend: string, name: st
 /** The maps, certificates and servers that a worker should have, according to the files. */
 type ExpectedInventory = Pick<WorkerInventory, 'maps' | 'certificates'> & {
   /**
-   * `backend/server` by backend. A backend with a `server-template` is missing: HAProxy names its servers. Undefined where `haproxy.cfg`
-   * alone does not tell the servers.
+   * The expected `backend/server` names, by backend. Omits backends with a `server-template`, whose server names HAProxy generates.
+   * Undefined if `haproxy.cfg` alone does not determine the servers, e.g. because of an `.if` block.
    */
   readonly servers: ReadonlyMap<string, ReadonlySet<string>> | undefined;
 };
 
-/** Reads all files at once, since a later apply reuses their folder. @throws when a file cannot be read. */
+/**
+ * Lists the maps, certificates and servers that the files declare. Reads all files before the first `await`, since a later apply may
+ * overwrite their folder.
+ * @throws when a file cannot be read.
+ */
 async function expectedInventory(tree: Tree, slowly: InBackground): Promise<ExpectedInventory> {
   const text = (path: string): string => readFileSync(join(tree.folder, path), 'utf8');
   const files = [...tree.record.files];

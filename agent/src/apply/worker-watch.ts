@@ -32,7 +32,7 @@ export interface WatchOptions {
 /** A busy or reloading HAProxy may leave its socket unanswered for this long without losing its readiness, milliseconds. */
 const SILENCE_MS = 3_000;
 
-/** Finds out which worker runs, and which tree it runs. */
+/** Tracks which HAProxy worker process is running, and which set of configuration files it matches. */
 export class WorkerWatch {
   readonly #options: WatchOptions;
   #last: WorkerIdentity | undefined;
@@ -113,7 +113,7 @@ export class WorkerWatch {
     if (this.pid !== before) this.#options.changed(this.pid);
   }
 
-  /** After a cold start, takes the worker's file tree from the supervisor's record, provided that it never reloaded. */
+  /** Records which files a freshly started HAProxy loaded, as noted by the supervisor. Does nothing once HAProxy has reloaded. */
   #learnColdStart(worker: WorkerIdentity, processes: Processes | undefined): void {
     const { layout, record, trees } = this.#options;
     if (processes === undefined || processes.reloads > 0 || isWorker(record.value, worker)) return;

@@ -53,7 +53,7 @@ export class FileTable implements Iterable<FileFacts> {
     for (const bucket of this.#buckets) yield* bucket.values();
   }
 
-  /** Whether a file below this path fulfils the condition. */
+  /** Whether `path` is a folder with at least one file, at any depth, for which `counts` returns true. */
   hasFolder(path: string, counts: (path: string) => boolean): boolean {
     if (!this.#folders.has(path)) return false;
     return [...this].some((file) => file.path.startsWith(`${path}/`) && counts(file.path));

@@ -24,7 +24,7 @@ export interface Filling {
   readonly former: FileTable | undefined;
   /** The content, where the controller sent it. */
   readonly contentOf: (digest: string) => Uint8Array | undefined;
-  /** The path of a file with the same content. */
+  /** Finds a file on disk with the same content, to hard-link or copy when the controller did not send the content. */
   readonly sourceOf: (file: FileFacts) => string | undefined;
   readonly durability: Durability;
   /** Called before each file. */

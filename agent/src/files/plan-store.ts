@@ -26,7 +26,7 @@ export class PlanStore {
   readonly #file: AppendedFile;
   #places = new Map<string, Place>();
   #baseline = 0;
-  /** Whether chunks of the applied plan may be missing from the file. If so, `missing` checks all chunks, not only added ones. */
+  /** True while chunks of the applied plan may be absent from the disk. All chunks of a request are then checked, not only new ones. */
   #mayLack = true;
 
   constructor(baseDir: string, durability: Durability = 'process', log?: Log) {

@@ -70,13 +70,13 @@ export class TreeLog {
     this.#read();
   }
 
-  /** Reads the file again for an unknown id: the other process may have added the file tree. */
+  /** The record of a file tree. Rereads the log for an unknown id, since the agent and the supervisor read each other's logs. */
   get(id: string): TreeRecord | undefined {
     if (!this.#records.has(id)) this.#read();
     return this.#records.get(id);
   }
 
-  /** @param alive The file trees that a rewritten log keeps. */
+  /** Appends a file tree to the log. @param alive The trees to keep if the log is too long or damaged and must be rewritten. */
   add(id: string, record: TreeRecord, alive: () => readonly Tree[]): void {
     const text = `${recordText(lineOf(id, record, this.#last))}\n`;
     const isShort = this.#file.size + text.length <= Math.max(LONGEST, 2 * this.#baseline);

@@ -44,7 +44,10 @@ const ROLLBACK_LINK = 'former';
 /** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
 
-/** How many unused file trees are kept for reuse. With fewer, trees would be rebuilt whenever the last known good lags. */
+/**
+ * How many unused file trees are kept, so that an apply can recycle a folder and write only the changed files. With fewer, whole trees
+ * would be rebuilt whenever the last known good tree is older than the applied one.
+ */
 const UNUSED_TREES = 2;
 
 /** Free disk space and inodes needed for folders, links and records, on top of an apply's files. */
@@ -186,7 +189,7 @@ export class TreeStore {
     this.#onStep('pointed');
   }
 
-  /** Prepares a link to this file tree, so that a roll back succeeds on a full disk. Only for agents. */
+  /** Creates a symlink to `tree` in advance, so that a rollback is only a rename and works on a full disk. Not for the supervisor. */
   prepareRollback(tree: Tree): void {
     if (this.#target(ROLLBACK_LINK) !== tree.id) this.#link(ROLLBACK_LINK, tree);
   }
@@ -219,8 +222,8 @@ export class TreeStore {
   }
 
   /**
-   * Reads the files of a file tree and returns the paths of changed ones. Hard links share a change, so other trees are
-   * checked as well.
+   * Records and returns the paths of files that no longer match their digests. Checks the same paths in all other file trees, which may
+   * share the modified files through hard links.
    */
   check(tree: Tree, drift = driftedPaths(tree)): readonly string[] {
     this.#drift.set(tree.id, new Set(drift));

@@ -10,7 +10,7 @@ export interface ExchangeOptions {
   /** Longest reply in bytes, 1 MiB; a longer one is a failure. */
   readonly maxBytes?: number;
   readonly signal?: AbortSignal | undefined;
-  /** Tells that a reply is complete where HAProxy keeps the connection open. */
+  /** Returns true once the reply is complete. Needed for replies after which HAProxy does not close the connection. */
   readonly isComplete?: (reply: string) => boolean;
 }
 

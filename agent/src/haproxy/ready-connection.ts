@@ -20,7 +20,7 @@ export class ReadyConnection {
     this.#signal = signal;
   }
 
-  /** The caller closes the connection. */
+  /** Hands over the connection, which the caller must close. Undefined if there is none, or it is closed or too old. */
   take(): WorkerConnection | undefined {
     const ready = this.#ready;
     this.#ready = undefined;

@@ -114,7 +114,7 @@ class Stream {
     if (blocks(this.#received).length >= this.#waiting.replies) this.#settle();
   }
 
-  /** HAProxy closes the connection after a line that it cannot read. */
+  /** Handles a connection that HAProxy closed, as after an unreadable command line: the waiting caller gets the reply so far. */
   #ended(): void {
     this.#settle();
     this.#fail('HAProxy closed the connection');

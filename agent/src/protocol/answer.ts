@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { tokenSchema } from './apply.ts';
 
 /**
- * Where an apply was rejected. `reload`: HAProxy refused the files. `no_verdict`: HAProxy did not answer in time, so a repeat may
- * succeed. `bind`: HAProxy could not bind an address.
+ * The step at which an apply was rejected. `verify`: a plugin refused it. `stage`: the files could not be written. `bind`: an address could
+ * not be bound. `reload`: HAProxy refused the files. `no_verdict`: HAProxy did not answer in time, so a retry may succeed. `lkg`: the last
+ * known good files for a rollback are missing or damaged.
  */
 export const stageSchema = z.enum(['verify', 'stage', 'bind', 'reload', 'no_verdict', 'lkg']);
 export type Stage = z.output<typeof stageSchema>;

@@ -120,7 +120,7 @@ export const applyRequestSchema = z.object({
     })
     .optional(),
   ops: z.array(opSchema).max(LIMITS.ops).default([]),
-  /** Changes of endpoints that run at once while a reload is scheduled. */
+  /** Endpoint changes that the agent makes through the runtime API right away if the rate limit delays the reload. */
   inPlaceOps: z.array(opSchema).max(LIMITS.ops).default([]),
   /** Every address that the new configuration binds. Before a reload the agent tests the new ones. */
   binds: z
@@ -128,8 +128,8 @@ export const applyRequestSchema = z.object({
     .max(4_096)
     .default([]),
   /**
-   * A plan that passed validation. It becomes the last known good if it equals `planId` or `expect`. Older agents, whose state lacks
-   * `prelude`, compare it only with `planId`.
+   * Id of a plan that passed validation. The agent marks it last known good if it is this request's plan (`planId`) or the one being
+   * replaced (`expect`). Older agents, which do not report the capability `prelude`, do so only for `planId`.
    */
   validated: planIdSchema.optional(),
   /** Asks for the state after the apply as part of the answer, without plan and files. */

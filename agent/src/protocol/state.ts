@@ -9,8 +9,8 @@ export const stateSchema = z.object({
   /** Names of the supported operations. */
   ops: z.array(z.string()),
   /**
-   * Capability flag: the agent supports two-line requests (`WITH_PRELUDE`), `withState`, and `validated` naming
-   * `expect`.
+   * True if the agent supports three additions to apply requests: runtime operations sent ahead of the files (`WITH_PRELUDE`), its state in
+   * the response (`withState`), and marking the plan being replaced as `validated`.
    */
   prelude: z.boolean().optional(),
   /** Full version of the running worker; null while HAProxy does not answer. */

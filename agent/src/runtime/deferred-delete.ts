@@ -10,7 +10,7 @@ export const deferredDeleteSchema = z.discriminatedUnion('kind', [
     keywords: z.array(z.string()).optional(),
     guid: z.string().optional(),
   }),
-  /** `servers`: those that may still be in the backend. */
+  /** A backend to delete. `servers` names the servers that it may still have, which are deleted first. */
   z.object({ kind: z.literal('backend'), name: z.string(), servers: z.array(z.string()) }),
   z.object({
     kind: z.literal('map'),
@@ -34,7 +34,7 @@ export function mapKeyId(map: string, key: string): string {
   return `map ${map} ${key}`;
 }
 
-/** The name in `pendingDeletes` of the agent's state. */
+/** Identifies a pending delete, e.g. `server shop/s1`. The agent's state lists these ids in `pendingDeletes`. */
 export function idOf(item: DeferredDelete): string {
   if (item.kind === 'server') return serverId(item.backend, item.name);
   return item.kind === 'backend' ? backendId(item.name) : mapKeyId(item.map, item.key);

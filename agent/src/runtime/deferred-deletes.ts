@@ -55,8 +55,8 @@ export class DeferredDeletes {
   }
 
   /**
-   * The lock for all other changes and listings of the worker. Each worker has its own lock, so that no command waits
-   * for a previous worker.
+   * The lock that keeps background deletes, the runtime operations of applies and the listings of drift checks from overlapping. Each
+   * HAProxy worker gets a new lock, so that no command waits for one that was sent to a previous worker.
    */
   get lock(): ReadWriteLock {
     return this.#lock;
@@ -197,7 +197,7 @@ const WAIT = '500ms';
 
 interface DeleteOptions {
   readonly worker: WorkerAccess;
-  /** Interrupts a `wait`. A delete command is never interrupted, so that its result is known. */
+  /** Aborts HAProxy's `wait` for an object's last connection. A running delete command is never aborted, so that its result is known. */
   readonly stopWaiting: AbortSignal;
   readonly lock: ReadWriteLock;
 }

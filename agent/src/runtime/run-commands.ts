@@ -16,7 +16,7 @@ export interface WorkerAccess {
   readonly socket: string;
   readonly limits: CommandLimits;
   readonly signal: AbortSignal;
-  /** Carries all commands; without it each line gets a new connection. */
+  /** An open connection to use for all commands. If absent, each command line opens its own. */
   readonly connection?: WorkerConnection | undefined;
 }
 

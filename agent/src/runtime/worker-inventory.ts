@@ -14,7 +14,7 @@ export interface WorkerInventory {
 const QUERIES = [
   query(['show', 'map'], /^# id \(file\) /),
   query(['show', 'servers', 'state'], /^1\n# be_id /),
-  // Empty where no certificate is loaded.
+  // The reply is empty if HAProxy has loaded no certificate.
   query(['show', 'ssl', 'cert'], /^#|^$/),
 ] as const;
 

@@ -113,7 +113,7 @@ class Supervisor {
     const applied = this.#trees.pointer('current');
     const start: Start = { applied, placed: applied };
     const loadable = new Set<Tree>();
-    // The second tree is checked only if the first one fails: a check with thousands of certificates takes seconds.
+    // Run `haproxy -c` on the last known good files only if the applied ones fail: with thousands of certificates it takes seconds.
     for (const tree of new Set([applied, this.#trees.pointer('lkg')])) {
       if (tree === undefined || this.#stop.aborted || !(await this.#loads(tree))) continue;
       loadable.add(tree);
@@ -158,8 +158,8 @@ class Supervisor {
   }
 
   /**
-   * Whether an address that failed before still cannot be bound. Each start of HAProxy would retry it for two seconds. The first start does
-   * not check this: a former HAProxy may just be releasing the address.
+   * Whether a bind address of a configuration that failed to start is still unavailable. Starting HAProxy would waste two seconds retrying
+   * it. No address is tested before the first failure, since a previous HAProxy may be just releasing it.
    */
   async #lacksAddress({ record: { planId, binds } }: Tree): Promise<boolean> {
     const suspects = binds.filter((address) => this.#failedBinds.has(address));

@@ -7,7 +7,7 @@ import { UdpListener, type FlowLimits } from './udp-listener.ts';
 const LIMITS = { idleMs: 60_000, flows: 8_192 };
 const RETRY_MS = 2_000;
 
-/** Keeps one listener for each port of a file. */
+/** Keeps one UDP listener open for each port that the rendered ports file lists. */
 export class UdpForwarder {
   readonly #file: string;
   readonly #log: Log;

@@ -25,7 +25,7 @@ const MOST_QUEUED = 256;
 export class UdpListener {
   readonly #socket: Socket;
   readonly #limits: FlowLimits;
-  /** By client, the one with the oldest datagram first. */
+  /** The session of each client, least recently used first. */
   readonly #flows = new Map<string, Flow>();
   #targets: readonly UdpTarget[] = [];
   #turn = 0;
