@@ -7,8 +7,8 @@ const library = shippedLibraries.find((path) => path.endsWith('gateway.yaml'));
 type Options = Readonly<Record<string, unknown>>;
 
 /**
- * Handles an operator's plugin named `gateway` that is unrelated to the shipped plugin which it replaces. If it does not know the option
- * `serveWithoutClasses`, that option and the template library `gateway` are removed.
+ * Keeps an operator's plugin working if it happens to be named `gateway` and so replaces the shipped Gateway API plugin. Unless it accepts
+ * the shipped plugin's option `serveWithoutClasses`, that option and the shipped template library `gateway` are removed.
  */
 export function withOwnGateway(plugins: readonly EnabledPlugin<Hooks>[]): readonly EnabledPlugin<Hooks>[] {
   const own = plugins.find(({ plugin, origin }) => plugin.name === 'gateway' && origin?.from === 'config');

@@ -108,7 +108,10 @@ function common(
   ];
 }
 
-/** Options that enable these annotation libraries. `required` rejects a config whose own `libraryRefs` omit one of them. */
+/**
+ * Plugin options that add the annotation libraries of `dialects`, e.g. `ingress-nginx`. They are also marked as required, so that a config
+ * whose own `libraryRefs` omit one is rejected.
+ */
 function libraryOptions(dialects: readonly string[] = [], settings: object = {}): Record<string, unknown> {
   const required = dialects.length === 0 ? {} : { annotations: { required: dialects } };
   return { libraries: librariesWith(dialects), settings: mergeJson(settings as JsonObject, required) };

@@ -16,7 +16,10 @@ const AGENT: Memory = {
   env: { MALLOC_ARENA_MAX: '1', MALLOC_TRIM_THRESHOLD_: '131072', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
-/** By default V8 lets the heap grow to four times the live data. Below the initial size it skips full collections, which speeds up the start. */
+/**
+ * Lets V8's heap grow only 20% beyond the live data; by default it may grow to four times that data. V8 runs no full collection below the
+ * initial size of 96 MiB, which speeds up the start.
+ */
 const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=96'];
 
 /**
@@ -42,7 +45,7 @@ export function missingFlags(
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
   // Skip `--lite-mode` when running from source: it disables WebAssembly, which Node.js needs to strip types.
   if (main.endsWith('.ts')) given.add('--lite-mode');
-  // An operator's heap size disables our heap flags, because NODE_OPTIONS cannot override them directly.
+  // Omit our old-generation flags if the operator sets a heap size: NODE_OPTIONS could not override them on the command line.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   return COMMANDS.get(command ?? '')?.flags.filter((flag) => !given.has(nameOf(flag))) ?? [];
 }

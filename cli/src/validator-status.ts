@@ -3,7 +3,10 @@ import { systemClock } from '@haptic/core/host';
 import { socketProblem, validatorsOf } from '@haptic/validator-external';
 import type { Style } from './terminal.ts';
 
-/** Whether an external validator was reachable, skipped or unreachable. A test fails if the validator refuses it or does not answer. */
+/**
+ * Whether an external validator's socket was reachable, skipped or unreachable (`not judged`). Its verdicts are part of the test results: a
+ * validation test fails if the validator refuses the rendered files or does not answer.
+ */
 export type ValidatorStatus =
   | { readonly name: string; readonly status: 'reachable' | 'skipped' }
   | { readonly name: string; readonly status: 'not judged'; readonly problem: string };

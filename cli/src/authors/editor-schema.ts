@@ -11,7 +11,7 @@ const KINDS = { HAProxyTemplateConfig: 'config', HAProxyTemplateLibrary: 'librar
 
 /** A JSON Schema for the files of a configuration: configs, libraries, and bare libraries without `kind`. */
 export function editorSchema({ settings, owned }: MergedConfig): object {
-  // Keys of an operator's own plugins may have any value.
+  // The editor accepts any value for top-level config keys that belong to an operator's own plugins.
   const keys = [
     ...Object.keys(owned).map((key) => ({ plugin: key, key, schema: z.unknown().optional() })),
     ...ownedKeys(clusterPreset({}, {})),
@@ -60,7 +60,7 @@ function specSchema(schema: z.ZodType, name: string): object {
     target: 'draft-7',
     unrepresentable: 'any',
   });
-  // Rewrite the `$ref`s of recursive types, which are relative to the root of the schema file.
+  // This schema is embedded under `#/definitions/<name>`, so prefix its root-relative `$ref`s with that path.
   const moved = JSON.parse(
     JSON.stringify(json).replaceAll('"$ref":"#', `"$ref":"#/definitions/${name}`),
   ) as typeof json;

@@ -67,7 +67,7 @@ const oneCase = z.object({
 });
 export type Case = z.output<typeof oneCase>;
 
-/** Makes the client a trusted proxy if the test case sets a source header, which HAProxy reads only from trusted proxies. */
+/** Trusts loopback clients as proxies if an annotation takes the client IP from a header, which only trusted proxies may set. */
 function behindProxy(one: Case): Case {
   const names = one.objects.flatMap(({ annotations }) => Object.keys(annotations));
   const hasHeader = names.some((name) => /(?:source|src-ip)-header$/.test(name));

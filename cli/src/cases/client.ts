@@ -74,7 +74,7 @@ async function targetOf(
       ...Object.fromEntries(new Headers(request.headers)),
     },
     servername: host.replace(/:\d+$/, ''),
-    // Hosts without a certificate get the self-signed one.
+    // Skip verification: HAProxy serves a self-signed certificate for hosts that have none of their own.
     rejectUnauthorized: false,
     ...(cert !== undefined && (await authority.issue([cert.replace(/^CN=/, '')]))),
   };

@@ -96,7 +96,7 @@ function fits(name: string, wanted: string, seen: string): boolean {
 const CORS_LIST = /^access-control-\w+-(?:headers|methods)$/i;
 const listAsRead = (list: string): string => list.replaceAll(/ *, */g, ',');
 
-/** Browsers ignore the order of attributes and the case of their names, and keep the last of one name. */
+/** Normalises a Set-Cookie value as browsers read it: attribute order and name case are ignored, and the last duplicate wins. */
 function cookieAsStored(cookie: string): string {
   const [pair, ...rest] = cookie.split(/;\s*/);
   const attributes = new Map(

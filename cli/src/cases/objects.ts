@@ -7,7 +7,7 @@ import type { Pods } from './pods.ts';
 const APR1 = '$apr1$haptic$Imm8fuBJ4bCFKjJ8s4Pd/.';
 const CRYPT = '$5$haptic$6BpAXRV5MNoMF9jq9MNWofYaVlruANUbTGsQuLrRaU9';
 
-/** The Secret `users` in the form that each controller reads. */
+/** The data of the basic-auth Secret `users`, in the format that each ingress controller expects. */
 const USERS: Readonly<Record<CaseController, Record<string, string>>> = {
   'ingress-nginx': { auth: `jane:${APR1}\n` },
   'haproxy-ingress': { auth: `jane:${CRYPT}\n` },

@@ -12,7 +12,7 @@ export interface Arrival {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** A pod puts this name and the request's index in `arrivals` into a response header and at the start of the body. */
+/** The response header in which a mock pod returns the index of the request it recorded. The body repeats it: `x-arrival 3`. */
 export const ARRIVAL = 'x-arrival';
 
 /** Servers on the loopback interface that stand in for the pods of Services and for hosts outside the cluster. */

@@ -90,7 +90,7 @@ async function runCase(site: Site, one: Case, signal: AbortSignal): Promise<Row[
   return rows;
 }
 
-/** Replaces `<value>` by the value of the last cookie that was set. */
+/** Replaces the placeholder `<value>` or `<hash>` in request headers by the value of the last cookie that a response set. */
 function withCookie(
   headers: CaseRequest['headers'] = {},
   earlier: readonly Answer[],

@@ -104,7 +104,7 @@ function configOf(settings: JsonObject, namePort: number): object {
       settings,
       templateSnippets: {
         'section-resolvers': { template },
-        // Use a loopback placeholder address, because the test HAProxy disables all other servers.
+        // Send calls to hosts outside the cluster to loopback: the test HAProxy disables servers at any other address.
         'features-external-address': { template: '127.0.0.1' },
       },
     },

@@ -67,7 +67,7 @@ export function configKind(owned: readonly OwnedKey[]): KindDefinition {
   };
 }
 
-/** The HAProxyTemplateLibrary. The config refers to its revision. */
+/** The spec of a HAProxyTemplateLibrary: a library plus the revision by which a config pins it. */
 const clusterLibrary = z.strictObject({ ...librarySchema.shape, revision });
 
 export const libraryKind: KindDefinition = {

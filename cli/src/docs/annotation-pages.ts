@@ -7,7 +7,7 @@ function prose(text: string): string {
   return text.replace(/`[^`]*`|[*_~<$[]/g, (found) => (found.length > 1 ? found : `\\${found}`));
 }
 
-/** A table for each prefix. */
+/** The annotation reference as Markdown, with one table for each annotation prefix. */
 export function annotationsMarkdown(entries: readonly AnnotationEntry[]): string {
   return Array.from(
     Map.groupBy(entries, ({ prefix }) => prefix),

@@ -38,7 +38,7 @@ export interface ControllerPod {
   readonly release: string;
   readonly image: string;
   readonly port: number;
-  /** `Running`, or why it does not run. */
+  /** `Running`, or the reason why the controller pod is not running. */
   readonly state: string;
 }
 

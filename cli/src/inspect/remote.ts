@@ -15,7 +15,7 @@ export interface RemoteStatus {
 /** A running controller. */
 export class Remote implements AsyncDisposable {
   readonly name: string;
-  /** Opens a connection to its port. */
+  /** Opens a connection to the controller's inspection API. */
   readonly connect: () => Promise<Duplex>;
   readonly #close: () => Promise<void>;
 

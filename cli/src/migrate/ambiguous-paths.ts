@@ -1,7 +1,10 @@
 import { prepareRoute, refusesAmbiguousPaths, type Route } from '@haptic/routing';
 import { nameOf, remark, type Item } from './report.ts';
 
-/** Warnings, by `namespace/name`, for Ingresses on hosts where HAPTIC refuses ambiguous paths that other controllers forward. */
+/**
+ * Warnings, by `namespace/name`, for Ingresses on hosts where HAPTIC answers 400 to paths with `%2F`, `;` or a backslash. Such paths could
+ * bypass an access rule; other controllers forward them.
+ */
 export function ambiguousPathRemarks(routes: readonly Route[]): ReadonlyMap<string, Item> {
   const item = remark(
     'ambiguousPaths',

@@ -21,7 +21,7 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   const readingOf = (name: string): Reading => {
     const service = name === '' ? undefined : find('Service', candidate.namespace, name);
     const reading = readAnnotations(tables, { ingress: asRead(candidate), service, find });
-    // Services in URLs may be in a namespace that was not listed.
+    // Look up Services that annotation URLs name (`//auth.infra.svc`), so that they are fetched even from namespaces not yet read.
     for (const [, called, namespace] of Object.values(reading.spelling)
       .join()
       .matchAll(/\/\/([\w-]+)\.([\w-]+)\.svc\b/g))
@@ -34,7 +34,7 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   };
 }
 
-/** How the controller being replaced reacts to an invalid annotation value, by the declaration's `invalidThere`. */
+/** Report wording for each way in which the controller being replaced reacts to an invalid annotation value. */
 const REFUSED_THERE = {
   default: 'silently uses the default',
   'ingress-ignored': 'ignores the whole Ingress',
@@ -64,7 +64,7 @@ export function assess(
         value,
         feature: featureOf(outcome, tables),
         kind,
-        // An annotation whose ConfigMap was not read has no translation, so the written objects are incomplete.
+        // If the annotation names an object that was not read, it is `incomplete` when no translation is possible without that object.
         verdict: isUnchecked
           ? Object.keys(outcome.spelling).length > 0
             ? 'differs'
@@ -137,7 +137,7 @@ function openToday({ controller, readings }: Read): Item[] {
     }));
 }
 
-/** The feature under which an annotation is reported. One that only enables other annotations counts under theirs. */
+/** The feature under which the report lists an annotation. A switch that only enables other annotations takes their feature. */
 function featureOf(outcome: Outcome, tables: AnnotationTables): string {
   const [follower] =
     Object.keys(outcome.spelling).length === 0
@@ -172,7 +172,10 @@ function ofPaths({ spec, readings }: Read): Item[] {
     );
 }
 
-/** Adds `respond 503` if an access check has no translation. A check that only lacks its Secret answers 503 without this rule. */
+/**
+ * The translated annotations, plus the rule `respond 503` if an access check could not be translated, so that the route is not left open. A
+ * translated check whose Secret is missing needs no such rule: it answers 503 by itself.
+ */
 function safeSpelling({ spelling, outcomes }: Reading): Spelling {
   const isLost = outcomes.some(
     ({ closes, kind, spelling: own }) => closes && (kind !== 'missing' || Object.keys(own).length === 0),

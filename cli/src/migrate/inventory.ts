@@ -57,7 +57,7 @@ export class Inventory {
     this.#objects.set([object.kind, object.metadata.namespace, object.metadata.name].join('/'), object);
   }
 
-  /** By namespace and name. */
+  /** All objects of a kind, sorted by namespace and name. */
   list(kind: Kind): KubeObject[] {
     const keys = [...this.#objects.keys()].filter((key) => key.startsWith(`${kind}/`));
     return keys.toSorted().flatMap((key) => this.#objects.get(key) ?? []);

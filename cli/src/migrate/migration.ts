@@ -118,7 +118,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   };
 }
 
-/** The shipped plugins with the libraries of all controllers. */
+/** Starts an in-process controller with the annotation libraries of all emulated ingress controllers, and loads its configuration. */
 async function configured(stack: AsyncDisposableStack, options: MigrationOptions, more: JsonObject) {
   const { config: folder, resources, log, signal } = options;
   // Declare a TLS listener so that the render includes TLS. No port is actually opened.

@@ -14,7 +14,7 @@ export interface Capabilities {
   readonly resources: readonly Omit<Resource, 'namespaced'>[];
   /** Whether the kinds of an API version are assumed to exist although no schema for them is available. */
   readonly isAssumed: (apiVersion: string) => boolean;
-  /** @throws Error if they cannot be read */
+  /** The schemas of all kinds of an API version. @throws Error if they cannot be read */
   readonly schemas: (apiVersion: string) => Promise<readonly KindSchema[]>;
 }
 
@@ -43,7 +43,7 @@ export async function clusterCapabilities(
 /** Matches built-in API groups. CRD groups under `k8s.io`, such as `gateway.networking.k8s.io`, have one more DNS label. */
 const BUILT_IN = /^(?:v1$|[a-z]+\/|(?:[a-z]+|rbac\.authorization|flowcontrol\.apiserver)\.k8s\.io\/)/;
 
-/** A cluster with the kinds of Kubernetes and those of a folder, which has CustomResourceDefinitions and OpenAPI documents. */
+/** Describes a cluster without contacting one: Kubernetes' built-in kinds, plus the CRDs and OpenAPI documents in `folder`. */
 export async function folderCapabilities(folder: string, kubeVersion: string): Promise<Capabilities> {
   const definitions: KubeObject[] = [];
   const schemas: KindSchema[] = [];
@@ -52,7 +52,7 @@ export async function folderCapabilities(folder: string, kubeVersion: string): P
     const file = join(folder, name);
     for (const object of await readObjects(file)) {
       if (isDefinition(object)) definitions.push(object);
-      // Skip other kinds: CRD bundles often include further objects.
+      // A document without `kind` is read as OpenAPI. Other objects, which CRD bundles often include, are skipped.
       else if (object.kind === '') schemas.push(...openApiKinds(object, file));
     }
   }

@@ -28,11 +28,11 @@ const HOST_CONFIG = 'haptic.config.yaml';
 const MOUNT = '/etc/haptic';
 
 /**
- * A controller with the plugins of a host ConfigMap that renders and validates this config set, and acts on nothing.
+ * Starts a controller that only renders and validates, with the plugins that the ConfigMap `host` configures.
  *
- * @param sources Undefined: the config set and the objects of the cluster.
- * @param folder Takes the files of the ConfigMap.
- * @throws Refused if no controller can start with them
+ * @param sources The config and its libraries. If undefined, they and the watched objects are read from the cluster.
+ * @param folder The ConfigMap's files are written here.
+ * @throws Refused if no controller can start with these files
  */
 export async function judgingController(
   host: KubeObject | undefined,
@@ -59,7 +59,10 @@ export async function judgingController(
   }
 }
 
-/** Whether a plugin error would also occur in the controller's pods. A failed set-up, or a missing file of a volume, may not. */
+/**
+ * Whether a plugin error in this preflight would also occur in the controller's pods, as invalid options would. A failed `setup`, or a
+ * failed import from a volume that only those pods mount, may be specific to this process.
+ */
 function failsEverywhere(error: unknown, folder: string): boolean {
   if (!(error instanceof PluginError)) return false;
   if (error.code === 'PLUGIN_IMPORT')

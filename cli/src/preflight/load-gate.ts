@@ -34,8 +34,8 @@ export interface GatePassed {
 const paths = { base: '/var/lib/haptic', workerSocket: '/run/haptic/worker.sock' };
 
 /**
- * An added validation test that shows the whole configuration to all validators, even if all other tests are skipped.
- * It replaces the controller's render of live objects.
+ * A validation test that preflight adds, so that all validators check the whole configuration even if every other test is skipped. A real
+ * controller gets that check from rendering the live objects; this check uses only fixtures.
  */
 const WHOLE = {
   validationTests: { 'preflight-whole-configuration': { assertions: [{ type: 'haproxy_valid' }] } },

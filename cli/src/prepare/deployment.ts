@@ -46,7 +46,7 @@ async function unchanged(known: Workload, options: DeploymentOptions): Promise<W
   throw new Retry(`Deployment ${name} was changed during the preparation; try again`);
 }
 
-/** Changes the image and the pull policy of a container, if the Deployment is still the known one. */
+/** Sets a container's image and pull policy. @throws Retry if more than the Deployment's status has changed since `known` was read */
 export async function setImage(
   known: Workload,
   { name, image, imagePullPolicy }: Container,

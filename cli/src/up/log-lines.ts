@@ -27,7 +27,7 @@ export function logLines(
   };
 }
 
-/** The reporter of `haptic up` already prints quarantined objects and rolled back changes. */
+/** Whether a log line is about a quarantined object or a rolled back change, which `haptic up` already prints in its own output. */
 export function isReported({ component, object, takenBack }: LogLine): boolean {
   return (component === 'quarantine' && object !== undefined) || takenBack === true;
 }

@@ -18,7 +18,7 @@ export interface Serving {
 export interface AppliedChange {
   readonly plan: RenderPlan;
   readonly outcome: Outcome;
-  /** `updated ingresses default/shop`; empty for a change of the configuration. */
+  /** The object changes behind this deployment, e.g. `updated ingresses default/shop`. Empty for a configuration change. */
   readonly changes: readonly string[];
   /** From the first change event to the outcome. */
   readonly durationMs: number;

@@ -41,7 +41,7 @@ export class RuleDraft {
   /** The rule's filters by field name, such as `requestRedirect`. */
   readonly filters: Record<string, object> = {};
   readonly fields: Record<string, object> = {};
-  /** The spec of its HAProxyRoutePolicy. */
+  /** The spec of the HAProxyRoutePolicy for this rule. */
   readonly policy: { backend?: object; [feature: string]: unknown } = {};
   isClosed = false;
 

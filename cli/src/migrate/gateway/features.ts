@@ -26,7 +26,7 @@ function duration(ms: number): string {
   return ms < 99_999_000 ? `${Math.ceil(ms / 1000)}s` : `${Math.ceil(ms / 3_600_000)}h`;
 }
 
-/** `appRoot` and `httpsRedirect` become rules of their own. */
+/** How each route feature is translated into an HTTPRoute rule. `appRoot` and `httpsRedirect` are absent: they need separate rules. */
 const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'httpsRedirect' | 'rules'>> = {
   closed: (rule, why, name) => rule.close(name, why),
   redirect: (rule, { status, location }) => redirect(rule, status, location),

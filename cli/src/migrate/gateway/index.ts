@@ -23,7 +23,7 @@ export function toGateway(
   options: { readonly gateway: Named; readonly toClass: string; readonly settings: JsonObject },
 ): Pick<Report, 'ingresses' | 'values'> & { readonly objects: readonly KubeObject[] } {
   const hosts = hostsOf(all, routes, options.gateway);
-  // The written objects already include the default annotations, so their settings are dropped.
+  // Drop `settings.annotations` from the Helm values: the Gateway API objects already include the effect of default annotations.
   const { annotations: _, ...settings } = options.settings;
   const objects = new Map<string, KubeObject>();
   const ingresses = all.map((ingress, index) => {

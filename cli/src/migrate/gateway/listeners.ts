@@ -32,7 +32,7 @@ export class Listeners {
     return { ...this.#gateway, sectionName: 'http' };
   }
 
-  /** The parentRef for TLS connections to a host, if they are of this kind. */
+  /** The parentRef of the TLS listener for a host. Undefined if there is none, or if its TLS mode is not `kind`. */
   secure(host: string, kind: 'terminate' | 'passthrough'): object | undefined {
     const found = this.#secure.get(host) ?? this.#secure.get(host.replace(/^[^.]+/, '*'));
     if (found === undefined || (found.secret === undefined) !== (kind === 'passthrough')) return undefined;

@@ -9,7 +9,7 @@ import { backendRefsOf, httpsRuleOf, ruleOf } from './rules.ts';
 
 const MOST_RULES = 16;
 
-/** Facts about hosts that depend on all Ingresses. */
+/** The listeners, routes and client-certificate use of each host, collected from all Ingresses because several may share a host. */
 export interface Hosts {
   readonly listeners: Listeners;
   readonly routes: ReadonlyMap<string, readonly Route[]>;
