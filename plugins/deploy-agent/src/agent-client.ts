@@ -21,7 +21,7 @@ import { AgentConnections, type AgentResponse, type ConnectionTarget } from './a
 
 export interface AgentEndpoint extends ConnectionTarget {
   readonly name: string;
-  /** Optional with TLS. */
+  /** The file with the agent's bearer token. Optional with TLS. */
   readonly tokenFile?: string | undefined;
 }
 

@@ -88,7 +88,7 @@ const REACHABLE_MS = 300;
 /** Placeholder paths until a pod reports its own. Nothing is deployed before then. */
 const UNKNOWN_PATHS = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
 
-/** Compares versions without parsing them, as an agent may report any string. Equal ones skip loading the collator. */
+/** Orders versions by numeric collation, since an agent may report an unparsable string. `a === b` avoids loading the collator. */
 function byVersion(a: string, b: string): number {
   return a === b ? 0 : a.localeCompare(b, 'en', { numeric: true });
 }

@@ -20,9 +20,12 @@ export interface PollerOptions extends Pick<PluginContext, 'clock' | 'log' | 'me
 
 /** Pauses after requests without an answer, milliseconds. */
 export const PAUSES = { first: 100, most: 5_000 };
-/** Long-poll timeout while the agent is still identifying a new worker's config. Short, because finishing that does not wake the poll. */
+/**
+ * Long-poll timeout while the agent has not confirmed that its HAProxy worker matches the applied plan, as after a restart of HAProxy.
+ * Short, because that confirmation does not end a waiting poll.
+ */
 const UNSETTLED_MS = 1_000;
-/** Timeout for an agent that blocks the rollout to other pods, milliseconds. Exceeds the agent's own HAProxy timeout. */
+/** Timeout of a state request while other pods wait for this one, milliseconds. Longer than the agent itself waits for HAProxy. */
 const BRIEF_MS = 10_000;
 
 export const DRIFT_REPAIRS = {
@@ -158,7 +161,7 @@ export class AgentPoller {
   async #readPlan(signal: AbortSignal): Promise<void> {
     const { plans } = this.#options;
     await plans.reading(async () => {
-      // Check again: the pod may have received another plan during the wait.
+      // While this download waited for its turn, the pod may have received a plan that this process already knows.
       if (this.#recall()) return;
       const { plan, ...state } = await this.client.state({ plan: true }, signal);
       const { applied } = state;
@@ -168,7 +171,7 @@ export class AgentPoller {
     });
   }
 
-  /** Whether the plan of the pod is known. */
+  /** Looks up the pod's applied plan among the plans in memory. Returns false if it must be downloaded from the agent. */
   #recall(): boolean {
     const { knowledge } = this;
     if (!knowledge.isForeign) return true;
@@ -191,7 +194,7 @@ export class AgentPoller {
     this.#options.changed();
   }
 
-  /** Prevents a notification about changes that this process made. */
+  /** Marks the pod's current state as reported, so that the core is not notified of a change that this controller made itself. */
   noteSeen(): void {
     this.#seen = this.knowledge.signature();
   }

@@ -10,7 +10,7 @@ export class ApplyAttempt {
   full = false;
   sendAll = false;
   outbid = false;
-  /** Only the first attempt sends its runtime operations ahead: a retry may reach another agent. */
+  /** True for the first attempt. Only that one sends its runtime operations ahead of the files, since a retry may reach another agent. */
   isFirst = true;
 
   constructor(order: Order) {

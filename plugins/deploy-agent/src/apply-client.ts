@@ -125,8 +125,8 @@ export class ApplyClient {
   }
 
   /**
-   * Rolls a plan back: the pod returns to its last known good files. Undefined when the pod has another plan, or its
-   * HAProxy has loaded this one.
+   * Returns the pod from `plan` to its last known good files. Does nothing and returns undefined if the pod has another plan, or if its
+   * HAProxy has loaded `plan`, which proves it valid.
    */
   async revert(plan: string, signal: AbortSignal): Promise<Result | undefined> {
     const { poller, tokens } = this.#options;
@@ -144,7 +144,7 @@ export class ApplyClient {
       const reply = await poller.client.apply(JSON.stringify(revertMessage(plan, token)), signal);
       if (reply.kind === 'answer') return await this.#reverted(reply.answer, reasons, signal);
       if (reply.kind !== 'conflict') return overLimits(reply.message, reasons);
-      // A concurrent write won, so the next attempt starts from the new state.
+      // Another write reached the agent first. Retry on the new state, and raise our epoch once if the agent has seen a newer token.
       if (reply.conflict.reason === 'stale_epoch') {
         if (outbid || !(await tokens.outbid(reply.conflict.token, signal))) return { ...TAKEN_OVER, reasons };
         outbid = true;
@@ -209,7 +209,8 @@ export class ApplyClient {
     const before = this.#accepted;
     const isBase = !attempt.sendAll && before !== undefined && state.applied === before.plan.id;
     const base = isBase && attempt.missing.size === 0 && !poller.knowledge.hasDrifted ? before : undefined;
-    // Normally only contents that the agent reported missing are sent. A delta, or a message to an empty pod, includes all of its files.
+    // Whether every listed file is sent with its content, as for a pod without files or a request that lists only changed files. Otherwise
+    // only the contents that the agent reported missing are sent.
     const sendsAll = attempt.sendAll || state.applied === null || base !== undefined;
     const loads = attempt.full || order.plan.mode === 'reload';
     const kept = new Set(
@@ -245,7 +246,7 @@ export class ApplyClient {
       attempt.outbid = true;
     }
     await poller.ask(signal);
-    // This apply only confirmed a validation, which is obsolete because the pod has another plan by now.
+    // A `noop` request only tells the pod that its plan passed validation. The pod has another plan by now, so do not retry.
     if (mode === 'noop' && conflict.reason !== 'stale_epoch') return { result: 'noop', reasons };
     // The agent has other files than expected, so fall back to sending all files and reloading.
     attempt.full = mode !== 'noop';

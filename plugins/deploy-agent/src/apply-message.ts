@@ -26,7 +26,7 @@ export interface MessageOptions {
   readonly chunks: PlanChunks;
   readonly lacksChunk: (digest: string) => boolean;
   readonly lacks: (file: { readonly path: string; readonly digest: string }) => boolean;
-  /** The plan that the agent has. If it is the expected one, only the difference is sent. */
+  /** The render that the agent last accepted. If its plan id equals `expect`, the message holds only the difference from it. */
   readonly before: Rendered | undefined;
 }
 

@@ -2,7 +2,7 @@ import { backoff } from '@haptic/core/tools';
 import { MAIN_CONFIG, type Rendered } from '@haptic/core/contract';
 import type { ApplyAnswer } from '@haptic/agent/protocol';
 
-/** Back-off before a failed bind address is retried, milliseconds. The agent's test bind does not affect traffic. */
+/** First back-off before a failed bind address is retried, milliseconds. A retry is harmless if the agent can test the bind first. */
 const FIRST_MS = 10_000;
 const LONGEST_MS = 5 * 60_000;
 /** Backoff multiplier for addresses that the agent cannot test first: a failed bind stops HAProxy accepting connections for two seconds. */
@@ -21,7 +21,7 @@ export class BindFailures {
     return new Set([...this.#failures].flatMap(([address, { retryAt }]) => (now < retryAt ? [address] : [])));
   }
 
-  /** @param isTested The agent found the problem before the reload. */
+  /** Starts or extends the back-off of addresses. @param isTested True if the agent's test bind failed, not HAProxy's reload. */
   note(addresses: readonly string[], isTested: boolean, now: number): void {
     for (const address of addresses) {
       const count = (this.#failures.get(address)?.count ?? 0) + 1;

@@ -51,7 +51,7 @@ export class Confirmations {
       for (let pending = this.#pending; pending !== undefined; pending = this.#pending) {
         const { signal, notBefore } = pending;
         const wait = Math.max(notBefore, this.#last + PACE_MS) - clock.now();
-        // A newer confirmation may replace this one meanwhile.
+        // After sleeping, read `#pending` again: a newer confirmation may have replaced it.
         if (wait > 0 && !signal.aborted) {
           await clock.sleep(wait, signal).catch(() => {});
           continue;
@@ -70,7 +70,7 @@ export class Confirmations {
     try {
       return await send(order, signal);
     } catch {
-      // `send` checks the state of the pod again before it repeats the confirmation.
+      // Unless aborted, the confirmation stays pending. A retry is safe, since `send` first checks that the pod still runs the plan.
       return signal.aborted;
     }
   }

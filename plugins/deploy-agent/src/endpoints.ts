@@ -7,7 +7,7 @@ import { isSecure, type DiscoverOptions, type StaticOptions, type TlsOptions } f
 
 /** A pod and the address of its agent. */
 export interface PodEndpoint extends AgentEndpoint {
-  /** Unique for a pod at an address. Another pod may take over the name. */
+  /** The pod's uid and URL, since a later pod may reuse its name. For a statically configured pod, its name. */
   readonly id: string;
   /** Uid of the Pod object, in a cluster. */
   readonly uid?: string;

@@ -15,7 +15,7 @@ export class Epoch {
   #own = 1;
   #last: Token = { epoch: 0, seq: 0 };
 
-  /** @param terms Called each time, since the `leader` plugin may start later. */
+  /** @param terms Looks up the leader election service, if any. Called on each use, since the `leader` plugin may start later. */
   constructor(terms: () => Terms | undefined) {
     this.#terms = terms;
   }

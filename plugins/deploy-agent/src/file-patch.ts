@@ -99,7 +99,7 @@ function sectionParts(
 
 type Span = Pick<Section, 'digest' | 'length'>;
 
-/** The sections, with each of the two unchanged ends as one span. */
+/** The digest and length of each haproxy.cfg section. The runs of unchanged sections at the start and the end become one span each. */
 function spansOf(sections: readonly Section[], { start, end }: Ends): readonly Span[] {
   const last = sections.length - end;
   const joined = (digest: string, from: number, to: number): readonly Span[] =>
@@ -124,7 +124,7 @@ interface Ends {
   readonly end: number;
 }
 
-/** @param from Items before this index are ignored. */
+/** Finds the common prefix and suffix of two lists, comparing by identity. @param from Items before this index are ignored. */
 function commonEnds<T>(next: readonly T[], before: readonly T[], from = 0): Ends {
   const most = Math.min(next.length, before.length);
   let [start, end] = [from, 0];

@@ -45,7 +45,7 @@ const podSchema = z
       })
       .optional(),
     socketPath: z.string().startsWith('/', 'expected an absolute path').optional(),
-    /** Optional with https://. */
+    /** The file with the agent's bearer token. Optional if `url` is https://. */
     tokenFile: z.string().min(1).optional(),
   })
   .refine(({ url, socketPath }) => (url === undefined) !== (socketPath === undefined), {

@@ -7,7 +7,7 @@ const ownLimit = (): string => `an agent takes at most ${bytes(LIMITS.body)}`;
 /** The message as text, or an error message when it exceeds the limit of every agent. */
 export function encoded(message: ApplyMessage): { readonly text: string } | { readonly tooLarge: string } {
   const contents = message.files.map(sentLength).reduce((sum, length) => sum + length, 0);
-  // Checked first, since the text could exceed the longest string of Node.js.
+  // Check the size of the file contents before serialising: the JSON could exceed the maximum string length of Node.js.
   if (contents > LIMITS.body)
     return { tooLarge: tooLargeMessage(message, `contents of ${bytes(contents)}`, ownLimit()) };
   const text = JSON.stringify(message);
@@ -15,7 +15,7 @@ export function encoded(message: ApplyMessage): { readonly text: string } | { re
   return size > LIMITS.body ? { tooLarge: tooLargeMessage(message, bytes(size), ownLimit()) } : { text };
 }
 
-/** The error message, with the largest files. */
+/** The error text for an apply request that exceeds the size limit. Names the request's largest files. */
 export function tooLargeMessage(message: ApplyMessage, size: string, limit: string): string {
   const sent = message.files.filter((file) => sentLength(file) > 0);
   const largest = sent.toSorted((a, b) => sentLength(b) - sentLength(a)).slice(0, MOST_NAMED);

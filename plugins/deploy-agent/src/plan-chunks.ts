@@ -6,7 +6,7 @@ import { planParts, type PlanPart, type Row } from './plan-parts.ts';
 /** A part of a plan as agents store it. */
 export interface PlanChunk {
   readonly digest: string;
-  /** Compressed. */
+  /** The chunk as gzipped JSON. */
   readonly bytes: Buffer;
 }
 

@@ -1,14 +1,14 @@
 import type { Pod, RenderPlan } from '@haptic/core/contract';
 import type { AgentState } from '@haptic/agent/protocol';
 
-/** Number of recent plans that a pod may report. */
+/** How many recent plans are kept for each pod, to resolve the plan ids that its agent reports. */
 const REMEMBERED_PLANS = 4;
 
 /** The reported state of one pod, with the plans that the state refers to. */
 export class PodKnowledge {
   readonly #plans = new Map<string, RenderPlan>();
   #state: AgentState | undefined;
-  /** Profiles in the configuration that the worker loaded, if this process knows the plan. */
+  /** The shared `defaults` sections (profiles) that the HAProxy worker loaded at its start, if this process knows that plan. */
   #loaded: { readonly planId: string; readonly profiles: ReadonlySet<string> } | undefined;
   #version: string | undefined;
   #paths: AgentState['paths'] | undefined;

@@ -179,7 +179,7 @@ export class PodSession {
     this.#rolledBack.delete(order.rendered.plan.id);
     return await this.#write(signal, async (bounded) => {
       const result = await this.#client.apply({ ...order, confirms: this.#confirmations.planId }, bounded);
-      // Pending rollbacks are obsolete: the agent has seen a newer fencing token and refuses older requests in flight.
+      // The agent answered this newer request, so it refuses any delayed one with a rolled-back plan. Pending rollbacks can be dropped.
       if (result.result !== 'unreachable') this.#rolledBack.clear();
       return result;
     });

@@ -20,7 +20,7 @@ function piecesOf({ plan, files }: Rendered): Piece[] {
   });
 }
 
-/** The `bind` lines of an address in the sections of templates, each as the text before and behind the address. */
+/** Finds the `bind` lines for an address in the sections that templates wrote. `rest` is the line without the address. */
 function bindLines(
   pieces: readonly Piece[],
   address: string,
@@ -36,11 +36,12 @@ function bindLines(
 }
 
 /**
- * The same render without listeners that a pod cannot bind. A listener that only moves to such an address stays at its former address.
- * Undefined when that is impossible: no listener would remain, or an address would be given up without a replacement.
+ * A copy of the render without the listeners on `addresses`, which a pod cannot bind. A listener whose only change is its address, say from
+ * :80 to an occupied :81, stays on :80. Undefined if no listener would remain, or if the pod would lose a bound address without a
+ * replacement.
  *
- * @param former What the pod runs; undefined when its text is unknown.
- * @param held Addresses that the pod binds.
+ * @param former The render that the pod runs; undefined if its files are unknown.
+ * @param held The addresses that the pod has bound now.
  */
 export function withoutBinds(
   next: Rendered,
@@ -108,7 +109,7 @@ function rebuilt(
   return Object.freeze({ ...next, plan: reduced, files: Object.freeze({ entries: reduced.files, read }) });
 }
 
-/** Replaces the config digest in the stamp section. The digest has a fixed length, so offsets stay valid. */
+/** Replaces the config digest if this is the haproxy.cfg section that embeds it. Digests have one length, so offsets stay valid. */
 function stamped({ section, text }: Piece, before: string, textId: string): string {
   return section.kind === 'stamp' ? text.replace(before, textId) : text;
 }

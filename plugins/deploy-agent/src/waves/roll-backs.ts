@@ -23,7 +23,10 @@ export class RollBacks {
     this.#log = log;
   }
 
-  /** Undefined when the pod has another plan, or its HAProxy has loaded this one. */
+  /**
+   * Returns a pod from `plan` to its last known good files once a reload slot is free. Does nothing and returns undefined if the pod has
+   * another plan, or if its HAProxy has loaded `plan`, which proves it valid.
+   */
   async revert(session: PodSession, plan: string, signal: AbortSignal): Promise<Outcome | undefined> {
     const { id, name } = session;
     const { lane } = this.#waves;

@@ -40,7 +40,7 @@ const FIRST_ANSWERS_MS = 2_000;
 /** Time between two checks of a scheduled reload, milliseconds. */
 const PENDING_MS = 100;
 
-/** For how many plans `#variants` is remembered. */
+/** For how many plans the rollout remembers their variants: copies without the listeners that some pod could not bind. */
 const MOST_VARIANTS = 16;
 
 /** Deploys to the pods. A risky change goes to one canary pod first. */
@@ -103,7 +103,8 @@ export class Rollout {
     const sessions = this.#options.registry.sessions
       // Terminating pods must not reload.
       .filter(({ stops }) => !stops)
-      // While changes come faster than checks, a pod's last known good grows old. It would bring back removed routes and endpoints.
+      // Skip pods whose last known good is not the newest valid plan (`accepted`), as when changes arrive faster than they are validated.
+      // Reverting those pods would bring back removed routes and endpoints.
       .filter(({ state }) => accepted === undefined || state === undefined || state.lkg === accepted);
     this.#enterTerm();
     const answers = [plan, ...(this.#variants.get(plan) ?? [])].flatMap((id) => {
@@ -131,7 +132,7 @@ export class Rollout {
     this.#hasMetPods = true;
   }
 
-  /** @param kinds Version and paths of each pod when the deployment was planned. */
+  /** Deploys to one pod, or queues it. @param kinds Each pod's HAProxy version and paths at the time the deployment was planned. */
   async #deploy(
     complete: Order,
     kinds: ReadonlyMap<string, string | undefined>,
@@ -221,7 +222,7 @@ export class Rollout {
     }
   }
 
-  /** Sends only changes of endpoints, for the plan that the pod runs. */
+  /** Keeps the endpoints of a pod current while it cannot take the new plan, by applying only their changes to the plan that it runs. */
   async #sendEndpoints(session: PodSession, { plan }: Order, signal: AbortSignal): Promise<void> {
     const meanwhile = plan.meanwhile?.();
     if (meanwhile === undefined || session.state?.applied !== meanwhile.plan.from) return;

@@ -15,7 +15,7 @@ export interface WaveOrder {
   readonly version: string | undefined;
   readonly planId: string;
   readonly loads: boolean;
-  /** Kinds of changes; see `kindsOf`. */
+  /** The kinds of runtime operations, e.g. `map.set`. A kind that has not yet succeeded on a pod goes to a canary first. */
   readonly kinds: readonly string[];
 }
 
@@ -101,7 +101,7 @@ export class WaveGroup {
     const isTaken = result !== 'rejected' && result !== 'unreachable';
     if (isTaken) this.#taken.set(pod, planId);
     else this.#taken.delete(pod);
-    // The pod has another plan by now, or its state is unknown.
+    // Lift a halt caused by this pod rejecting an earlier deployment: the new outcome supersedes that rejection.
     if (this.#halt?.pod === pod && !this.#halt.isUnhealthy) this.#halt = undefined;
     if (kind === 'alone' && isTaken) this.#seen.add(kinds);
     if (kind !== 'lead' || !this.#isTried(pod, planId)) return undefined;
