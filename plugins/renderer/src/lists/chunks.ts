@@ -22,9 +22,9 @@ export function isOneIn(count: number, key: string): boolean {
 }
 
 /**
- * Cuts a list into chunks, and builds only those that the splices have touched. The result does not depend on earlier lists.
+ * Splits `items` into chunks and builds only the chunks that `edits` touched. The result equals that of a build from scratch.
  *
- * @param known The chunks of the list before the splices.
+ * @param known The chunks of the list before the edits.
  */
 export function rechunk<T, V>(
   known: readonly Chunk<V>[],

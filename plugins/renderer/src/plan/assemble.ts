@@ -26,7 +26,7 @@ import { layOut } from './sections.ts';
 import { assignSpareBackends, SPARES_MAP } from './spare-backends.ts';
 import { encoded } from './text-facts.ts';
 
-/** These closures are created outside `assemble`, so that they do not keep its cache or earlier plans in memory. */
+/** The closures of `reader` and `locator` are created outside `assemble`, so that they do not keep its cache or earlier plans in memory. */
 
 function reader(parts: readonly FilePart[], declared: DeclaredFiles): Contents['piecesOf'] {
   return (path) => {
@@ -56,7 +56,7 @@ export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current
   readonly spareBackends?: number;
 }
 
-/** Runs the assembly steps that validate the templates' output. @throws Refused with all problems. */
+/** Builds the parts of a plan, such as files and crt-lists, from the templates' output. @throws Refused with all problems found in it. */
 function buildParts(
   output: RenderOutput,
   config: Pick<MergedConfig, 'maps'>,

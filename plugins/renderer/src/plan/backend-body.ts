@@ -2,7 +2,7 @@ import { directiveReason, harmToServers, judgeDirective } from './backend-direct
 
 /** The directives of a backend block, analysed. Many backends share one body. */
 export interface Body {
-  /** Lines with uniform indentation and without comments, so that equal directives give equal texts. */
+  /** The directive lines, uniformly indented and without comments, so that equal directives give equal texts. */
   readonly text: string;
   /** Errors: directives that a backend block must not contain. */
   readonly refusals: readonly string[];

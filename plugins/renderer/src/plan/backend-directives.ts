@@ -64,7 +64,7 @@ const ownActions: Readonly<Record<string, string>> = {
   'set-bandwidth-limit': 'names a filter, which cannot be inherited',
 };
 
-/** Directives that harm a runtime backend or have no effect on it, with the reason. */
+/** Directives that harm a backend added at run time, or have no effect on it, each with the reason. */
 const harmful: Readonly<Record<string, string>> = {
   compression: 'has no effect on a runtime backend',
   'default-server': 'has no effect on servers added at run time',
@@ -77,7 +77,7 @@ const reserved: ReadonlySet<string> = new Set(['guid', 'mode', 'server']);
 
 export type DirectiveVerdict =
   | { readonly kind: 'inherited' }
-  /** Stays in the backend's own body: the backend cannot be added at run time. */
+  /** The directive cannot move to a shared `defaults` section, so a backend that has it cannot be added at run time. */
   | { readonly kind: 'own'; readonly reason: string }
   /** Not allowed in a backend block. */
   | { readonly kind: 'refused'; readonly reason: string };
@@ -110,7 +110,7 @@ function own(line: string, why: string): DirectiveVerdict {
   return { kind: 'own', reason: directiveReason(line, why) };
 }
 
-/** Why a runtime backend must not inherit the directive; undefined if no reason is known. */
+/** Why a backend that is added at run time must not inherit this directive from `defaults`; undefined if no reason is known. */
 export function harmWhenInherited(line: string, consistent: boolean): string | undefined {
   const [first = '', second] = words(line);
   const action = plainWord(second) ?? '';

@@ -17,7 +17,7 @@ export interface BuiltProfile extends BuiltSection {
   readonly base: string;
 }
 
-/** A profile (a `defaults` section shared by backends) without provenance, which comes from the first backend that uses it. */
+/** A profile: a `defaults` section shared by backends. Its template location is not stored here, but taken from its first backend. */
 export interface SharedProfile extends TextFacts {
   readonly name: string;
   readonly text: string;
@@ -39,7 +39,7 @@ export function isBackend(built: BuiltSection | undefined): built is BuiltBacken
 /** HAProxy's limit for the length of a guid. */
 const LONGEST_GUID = 127;
 
-/** Caches shared by all backends; see `PlanMemo`. */
+/** Caches that all backends share, so that an equal list of directives is analysed only once. */
 export interface BackendMemo {
   readonly bodies: Recent<Body>;
   readonly profiles: Recent<SharedProfile>;
@@ -104,8 +104,8 @@ function buildProfile(piece: BackendPiece, body: string, memo: BackendMemo): Sha
 }
 
 /**
- * Builds a backend and its profile. A `static` backend keeps its whole body, because moving a part into a `defaults`
- * profile would change the order of its rules.
+ * Builds a backend section and its profile, the shared `defaults` section with its directives. A backend that cannot be added at run
+ * time keeps all directives in its own section, because moving only some would change the order of its rules.
  *
  * @param base Restrictions on runtime changes that the backend inherits from its `defaults` section.
  */

@@ -15,7 +15,7 @@ export const CRT_LINES: Equality<CrtListLine> = { keyOf: keyOfLine, same: sameLi
 /** An index of the certificates, option words and SNI filters in a crt-list. */
 export interface CrtIndex {
   readonly certificates: Table<string>;
-  /** Words of the options, among them the paths of CA files. */
+  /** The words in the `[…]` options of all crt-list lines, among them the paths of CA files. */
   readonly words: Table<string>;
   readonly filters: Table<string>;
 }
@@ -52,7 +52,7 @@ export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtLis
   return index;
 }
 
-/** Whether no server name can match the SNI filters of two lines equally. The first line, the default, counts as `*`. */
+/** Whether it is certain that no two crt-list lines have the same SNI filter. The first line, HAProxy's default, counts as `*`. */
 export function hasDistinctFilters(lines: readonly CrtListLine[]): boolean {
   const { filters } = crtIndex(lines);
   return !filters.hasRepeats && !filters.has(UNCLEAR) && (!filters.has('*') || lines[0]!.sni.includes('*'));

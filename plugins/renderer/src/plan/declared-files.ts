@@ -66,7 +66,7 @@ function declareFile(file: FileDeclaration, problems: Problems): Declared {
   const text = file.kind === 'ca' ? normalizePem(file.text) : file.text;
   const fault = file.kind === 'ca' ? pemRefusal(text) : undefined;
   if (fault !== undefined) problems.add(file.provenance, `CA file "${file.name}" ${fault}`);
-  // Use only file kinds that older agents know. TLS ticket keys are recognised by their path.
+  // TLS ticket keys get the kind `file`, because older agents know no kind for them. They are recognised by their path.
   const kind = file.kind === 'ca' ? 'ca' : 'file';
   return declare({ ...file, kind, text, path: filePath(file.kind, file.name) }, problems);
 }

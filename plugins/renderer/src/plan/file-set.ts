@@ -3,7 +3,7 @@ import { Table } from '../lists/table.ts';
 import type { MainText } from './main-text.ts';
 import type { TextFacts } from './text-facts.ts';
 
-/** A file that is written from declarations, with the provenance of its lines. */
+/** A generated file, such as a map or a crt-list. `locate` finds the template and the Kubernetes objects behind one of its lines. */
 export interface FilePart {
   readonly entry: FileEntry;
   pieces(): readonly Uint8Array[];

@@ -13,7 +13,7 @@ export interface Frame {
   /** Names of the proxies that `{% section %}` blocks declare. */
   readonly names: readonly string[];
   readonly digest: Digest;
-  /** Named `defaults` sections. They are emitted before `movedBefore`: the first other `defaults` section or the profiles. */
+  /** The sections called `named defaults …`. They are moved above all other `defaults` sections, which may inherit from them. */
   readonly moved: readonly Piece[];
   readonly movedBefore: Piece | undefined;
 }

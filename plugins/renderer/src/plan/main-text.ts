@@ -16,7 +16,7 @@ interface Written {
   bytes: Uint8Array | undefined;
 }
 
-/** The main configuration. Its text is never joined unless a reader asks for it. */
+/** The rendered haproxy.cfg, kept in chunks. They are concatenated only when the whole file is read. */
 export interface MainText {
   /** All sections except the stamp, the first section, which holds the digest of the others. */
   readonly built: readonly BuiltSection[];
@@ -76,7 +76,7 @@ export function mainText(built: readonly BuiltSection[], known?: MainText): Main
     before,
     mapSplices(afterStamp, before, ({ section }) => section),
   ).with(0, stamp.section);
-  // Reuse the previous file if its text is unchanged, as when only a section's provenance changed.
+  // Reuse the previous file if its text is unchanged, e.g. when a section only moved to another line of its template.
   const { pieces, entry } = known?.textId === textId ? known : fileOf(stamp.text, chunks);
   return { built, chunks, textId, sections, pieces, entry };
 }

@@ -33,7 +33,7 @@ function parseProxyLine(line: string, provenance: Provenance): ProxyLine | undef
   return { kind: kind as ProxyLine['kind'], name, provenance, harm: {}, ...(from !== undefined && { from }) };
 }
 
-/** `haproxy -c` accepts this directive, but the worker crashes. So it is refused here. */
+/** In a `defaults` section this directive passes `haproxy -c`, but crashes the worker. So the renderer refuses it there. */
 const CRASHES_EVERYBODY = /^[ \t]*http-request[ \t]+cache-use\b/;
 
 function harmOf(line: string, consistent: boolean, { name }: ProxyLine): BaseHarm {

@@ -11,8 +11,8 @@ import type {
 } from '../templates/output.ts';
 
 /**
- * Comparison of declarations by value. Templates without a memo create new objects in each render, and equal ones need not be
- * built again.
+ * Compares the declarations of two renders by value. Outside `{% memo %}` blocks, templates create new objects in each render, and the
+ * output for an equal one need not be built again.
  */
 
 export function sameItems<T>(a: readonly T[], b: readonly T[], same: (a: T, b: T) => boolean): boolean {
@@ -31,7 +31,7 @@ function sameProvenance(a: Provenance, b: Provenance): boolean {
   return samePlace && sameItems(a.objects, b.objects, sameObject);
 }
 
-/** Compares by identity, because model plugins return identical objects for unchanged servers. Copies are built again. */
+/** Identity suffices: plugins such as `routing` return the same object for an unchanged server. An equal copy only costs a rebuild. */
 function sameServer(a: Server, b: Server): boolean {
   return a === b;
 }

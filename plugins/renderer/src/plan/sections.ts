@@ -38,7 +38,7 @@ export interface LaidOut extends Layout {
 }
 
 interface LayoutMemo extends BackendMemo {
-  /** The last layout without problems. */
+  /** The sections of haproxy.cfg from the last render in which they had no errors. The next render rebuilds only the changed ones. */
   layout: LaidOut | undefined;
 }
 
@@ -136,7 +136,7 @@ function sectionsOf(built: readonly Built[], frame: Frame, profiles: BuiltProfil
   ) as readonly BuiltSection[];
 }
 
-/** Orders the pieces of the file and checks rules that concern several of them. */
+/** Builds and orders the sections of haproxy.cfg, and checks rules across sections, such as unique proxy names. */
 export function layOut(
   pieces: readonly Piece[],
   keeping: Keeping,

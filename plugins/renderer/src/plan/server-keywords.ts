@@ -73,7 +73,7 @@ export function whyNotAddable(keywords: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** Whether the keywords set weight or state. Keywords come last in the line and override the values of the server. */
+/** Whether a server's extra keywords set its weight or state. They come last in the `server` line, and so override these two fields. */
 export function setByKeywords(keywords: readonly string[]): {
   readonly weight: boolean;
   readonly state: boolean;

@@ -23,7 +23,7 @@ function keywordFault(word: string): string | undefined {
   return word === '' ? 'is empty' : refusal(word);
 }
 
-/** The latest results. Most servers have one of a few lists of keywords. */
+/** A small cache of checked and formatted `server` keyword lists. Most servers share one of a few lists. */
 let recent: readonly Keywords[] = [];
 const MOST_RECENT = 8;
 

@@ -17,7 +17,7 @@ export interface SpareOptions {
   readonly current: RenderPlan | undefined;
 }
 
-/** Assigned spare backends by the name of the backend that they serve for. */
+/** Maps a backend's name to the name of the pre-declared spare backend that stands in for it. */
 type Slots = ReadonlyMap<string, string>;
 
 /** Caches backends that were renamed to a spare, so that their sections keep their identity across renders. */
@@ -93,7 +93,7 @@ function slotsOf(
 
 type Row = Layout['rows'][number];
 
-/** Compares backends while ignoring changes, such as of servers, that need no spare backend. */
+/** Compares backends by name, `defaults` section, shape and spare assignment. Servers are ignored: changing them needs no spare backend. */
 const LOADED: Equality<Row> = {
   keyOf: keyOfRow,
   same: ([name, a], [other, b]) =>
@@ -144,7 +144,10 @@ function findSlots(laidOut: LaidOut, { count, current }: SpareOptions): Slots {
   return slots;
 }
 
-/** Adds spare backends to the layout, with the map entries for assigned slots. */
+/**
+ * Adds spare backends: empty ones that can later stand in for new backends without a reload. Also returns the map entries that lead
+ * from a backend's name to its spare.
+ */
 export function assignSpareBackends(
   laidOut: LaidOut,
   options: SpareOptions,

@@ -10,7 +10,10 @@ import type { PlanMemo } from './memo.ts';
 import { planOf } from './plan-of.ts';
 import { noteProfileUse, profileUse } from './retained-profiles.ts';
 
-/** Whether the pod's files suffice for every server of `next`: its keywords are known from a previous server, or name no file. */
+/**
+ * Whether the servers of `next` need no file, such as a CA, that the pod may lack. True if each has the same keywords as a server of
+ * `before`, or, if `before` has no servers, names no path.
+ */
 function areUsual(next: Backend, before: Backend): boolean {
   const usual = new Set(before.servers.map(({ keywords }) => keywords.join(' ')));
   return next.servers.every(
@@ -73,8 +76,8 @@ const SECTIONS: Equality<BuiltSection> = {
 const locate = (): undefined => undefined;
 
 /**
- * The earlier render with the endpoints of the next one, in backends that are otherwise equal. A pod receives it while it must
- * not load the next render. Undefined if no endpoints changed.
+ * Returns the render `before` with the servers of `next`, in backends that are otherwise equal. It keeps the endpoints of a pod current
+ * while the pod may not load `next` yet. Undefined if no endpoints changed.
  */
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;

@@ -78,7 +78,7 @@ function withStandIn(piece: Piece, { address, port }: StandIn): Piece {
   return { ...piece, servers };
 }
 
-/** The same declarations with all servers replaced by one stand-in that speaks plain HTTP. */
+/** For validation tests: the same render output, with all servers pointing to one stub server that speaks plain HTTP. */
 function atStandIn(output: RenderOutput, standIn: StandIn): RenderOutput {
   return { ...output, pieces: output.pieces.map((piece) => withStandIn(piece, standIn)) };
 }

@@ -56,8 +56,8 @@ export class TemplateLines {
   }
 
   /**
-   * The innermost snippet that wrote a line, for a line of the section that `declared` declares. If several snippets may have
-   * written the line, the result is `declared` itself, because a wrong name would mislead.
+   * Finds the snippet that wrote the rendered line `text`, among `declared.snippet` and all that it includes. If several snippets may
+   * have written the line, returns `declared` unchanged, because a wrong name would mislead.
    */
   innermost(declared: Provenance, text: string): Provenance {
     const found = this.#reachable(declared.snippet).flatMap(({ lines }) =>
@@ -101,8 +101,8 @@ export class TemplateLines {
 }
 
 /**
- * The same render, whose lines of the main configuration are traced to the innermost snippet. Lines of secret sections keep the provenance of
- * their section, by which messages about them are withheld.
+ * Wraps a render so that `locate` names the included snippet that wrote a line of haproxy.cfg, not just its section. Lines of secret
+ * sections keep the section's location, because messages about them are withheld by that location.
  */
 export function tracedToSnippets(rendered: Rendered, templates: TemplateLines): Rendered {
   let lines: readonly string[] | undefined;

@@ -1,8 +1,8 @@
 import type { ContentRequest, JsonObject, PlannedEvent, Provenance, Server } from '@haptic/core/contract';
 
 /**
- * The result of running the templates: all declarations in order, neither hashed nor sorted. The plan assembly builds a
- * `Rendered` from it. Parts that a memo reuses are identical objects.
+ * The result of running the templates: all declared sections, map entries, files and so on, neither hashed nor sorted. `assemble`
+ * builds the files and the plan from it. Cached `{% memo %}` blocks yield the same objects as in the previous render.
  */
 export interface RenderOutput {
   readonly pieces: readonly Piece[];
@@ -41,7 +41,7 @@ export interface SectionPiece {
 export interface BackendPiece {
   readonly kind: 'backend';
   readonly name: string;
-  /** The `defaults` section that its profile inherits from. */
+  /** The `defaults` section that the backend inherits from, directly or through a generated `defaults` section that it shares. */
   readonly from: string;
   readonly mode: 'http' | 'tcp';
   readonly servers: readonly Server[];
@@ -50,7 +50,7 @@ export interface BackendPiece {
   readonly provenance: Provenance;
 }
 
-/** `{% profiles %}`: where the shared `defaults` of backends stand. */
+/** `{% profiles %}`: marks the place in haproxy.cfg for the generated `defaults` sections that backends share. */
 export interface ProfilesPiece {
   readonly kind: 'profiles';
   readonly provenance: Provenance;

@@ -26,8 +26,8 @@ class LinesBehind {
 }
 
 /**
- * HAProxy appends lines that are added at run time. Returns whether that would be wrong for one of these: among equal filters the
- * first line wins.
+ * Whether an added line may share an SNI filter with an existing line below it. The added line should then win, but would lose at run
+ * time: HAProxy appends new lines to the crt-list, and uses the first of two equal filters.
  */
 function placeMatters({ lines }: CrtList, added: readonly CrtListLine[]): boolean {
   if (added.length === 0 || hasDistinctFilters(lines)) return false;
@@ -47,7 +47,7 @@ function hasOtherDefault(next: CrtList, before: CrtList): boolean {
   return a === undefined || b === undefined || !sameLine(a, b);
 }
 
-/** Whether one of these lines occurs in the list more often than once. An operation could not tell them apart. */
+/** Whether a changed line occurs more than once in the crt-list. A runtime command could not tell the copies apart. */
 function occursTwice({ lines }: CrtList, changed: readonly CrtListLine[]): boolean {
   if (changed.length === 0 || hasDistinctFilters(lines)) return false;
   const certificates = new Set(changed.map(({ certificate }) => certificate));

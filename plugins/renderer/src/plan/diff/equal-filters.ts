@@ -3,15 +3,15 @@ import { hasDistinctFilters } from '../crt-index.ts';
 
 type CrtLists = RenderPlan['crtLists'];
 
-/** The certificate that later crt-list lines use for a server name; null if they use several. */
+/** The one certificate that a group of crt-list lines uses; null if they use several. */
 type Owner = string | null;
 
-/** Tracks which certificates the later lines of a crt-list use for each SNI filter. */
+/** Collects the crt-list lines below a given position, and tracks which certificate they use for each SNI filter. */
 class Behind {
   readonly #byFilter = new Map<string, Owner>();
-  /** The certificate used by the later lines, whatever their SNI filters. */
+  /** The certificate of all crt-list lines added so far, whatever their SNI filters; null if they use several. */
   #any: Owner | undefined;
-  /** Certificate of later lines without filters. They answer for the names in the certificate, which are not known here. */
+  /** The certificate of the added lines that have no SNI filter. Such lines match the certificate's names, which are unknown here. */
   #unclear: Owner | undefined;
 
   add(line: CrtListLine, isFirst: boolean): void {
@@ -22,7 +22,7 @@ class Behind {
       this.#byFilter.set(filter, joined(this.#byFilter.get(filter), certificate));
   }
 
-  /** Certificates of later lines that may answer for the same names. */
+  /** The certificates of the crt-list lines below `line` that may match one of its server names. */
   equalTo(line: CrtListLine, isFirst: boolean): readonly Owner[] {
     const found = line.sni.length === 0 ? [this.#any] : [this.#unclear];
     for (const filter of filtersOf(line, isFirst)) found.push(this.#byFilter.get(filter));
@@ -43,7 +43,7 @@ function filtersOf({ sni }: CrtListLine, isFirst: boolean): readonly string[] {
 /** A line that may answer for the same name as a later line. */
 export interface LineBeforeEqual {
   readonly line: CrtListLine;
-  /** Whether one of the later lines has another certificate. */
+  /** Whether a later crt-list line that may match the same server name uses a different certificate. */
   readonly ofAnother: boolean;
 }
 

@@ -10,7 +10,7 @@ import { isUnordered } from '../map-file.ts';
 
 const TICKET_KEYS = filePath('ticket-keys', '');
 
-/** Compares two files by digest. That is expensive for haproxy.cfg, so `differingFiles` compares its `textId` first. */
+/** Compares two files by digest. Hashing haproxy.cfg is expensive, so `differingFiles` first compares `textId`, a cheaper digest. */
 function sameContent(a: FileEntry, b: FileEntry | undefined): boolean {
   return a.kind !== 'config' && a.digest === b?.digest;
 }
@@ -35,7 +35,7 @@ export function missingFiles({ removed, added }: Changes<FileEntry>): readonly F
   return added.filter((file) => !sameContent(file, present.get(file.path)));
 }
 
-/** Compares a file by digest only. For maps, crt-lists and TLS files the plan knows the content. */
+/** Handles a changed file for which there is no runtime command: records a reload if it has `reloadOnChange`, else only a file update. */
 function compareWhole(next: FileEntry | undefined, before: FileEntry | undefined, steps: Steps): void {
   const { kind, path } = (next ?? before)!;
   const reason = `${kind}_${changeOf(next, before)}:${path}`;
@@ -85,7 +85,7 @@ function differingEntries(next: MapFile, before: MapFile): Changes<Entry> {
   return changesIn(splices<Entry>(before.entries, next.entries, { keyOf: keyOfRow, same: sameEntry }));
 }
 
-/** Whether deletions from this map must be deferred, because running requests may hold a reference to its entries. */
+/** Whether deletions from this map must be deferred: a running request may have read a key from another map and look it up here later. */
 function isReadLater({ layer }: MapFile): boolean {
   return layer === 'leaf' || layer === 'list';
 }
@@ -95,7 +95,7 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
   const { layer, match } = next;
   const reason = `map_changed:${map}`;
   const deferred = isReadLater(before);
-  // In the path layer, exact-match keys rank as the longest prefix (added first, removed last), since they may restrict access.
+  // In maps of request paths, exact keys are added before all prefixes and removed after them, since they may restrict access.
   const whole = layer === 'path' ? Number.MAX_SAFE_INTEGER : 0;
   const rank = (key: string): number => (match === 'beg' ? key.length : whole);
   const changes = differingEntries(next, before);
@@ -116,7 +116,7 @@ function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps):
   );
 }
 
-/** Replaces the whole map at once, because the order of entries matters. Runs late if entries are only removed. */
+/** Replaces a whole map whose order of entries matters. If entries are only removed, this runs in the later phase for deletions. */
 function replaceAll(map: string, next: MapFile, before: MapFile, steps: Steps): void {
   const { added: now } = differingEntries(next, before);
   const phase = now.length > 0 ? (`map-${next.layer}` as const) : (`map-${next.layer}-gone` as const);

@@ -59,7 +59,7 @@ export function compareSections(next: RenderPlan, before: RenderPlan, worker: Wo
   );
 }
 
-/** The changes for a pod, and the `defaults` profiles that its worker has loaded. */
+/** The collected operations and reload reasons for a pod, and the `defaults` sections that its HAProxy worker has loaded. */
 interface Worker {
   readonly steps: Steps;
   readonly isLoaded: (profile: string) => boolean;

@@ -32,7 +32,7 @@ function sameWords(a: readonly string[], b: readonly string[]): boolean {
 
 type ServerSettings = Extract<Operation, { readonly op: 'server.set' }>;
 
-/** Arguments of `server.set` for the difference; undefined if there is none. */
+/** The `server.set` operation for a server's changed address, weight or state; undefined if none of them changed. */
 function settings(backend: string, next: Server, before: Server): ServerSettings | undefined {
   const moved = next.address !== before.address || next.port !== before.port;
   const { weight: hasWeight, state: hasState } = setByKeywords(next.keywords);

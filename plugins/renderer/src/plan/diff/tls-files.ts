@@ -34,9 +34,9 @@ function unless(isNamed: boolean): { readonly ifLoaded?: true } {
 }
 
 /**
- * Compares certificates and CA files. The worker has loaded the files that crt-lists or the main configuration mention. The plan
- * does not know the latter. So a file that no crt-list mentions is added and removed by a reload, and its content changes at run
- * time if it is loaded.
+ * Plans the changes of certificates and CA files. HAProxy has loaded only the files that a crt-list or haproxy.cfg refers to, and the
+ * plan does not know the references in haproxy.cfg. So adding or removing a file that is in no crt-list needs a reload, and new content
+ * for it is set at run time only if HAProxy has loaded the file.
  */
 export class TlsFiles {
   readonly #next: RenderPlan;
@@ -54,7 +54,7 @@ export class TlsFiles {
     const reason = `certificate_${changeOf(now, old)}:${path}`;
     const [named, namedBefore] = [names(this.#next, path), names(this.#before, path)];
     if (now === undefined || old === undefined) {
-      // Files that a crt-list refers to are handled by `mentions()`.
+      // A new or removed certificate needs a reload, unless a crt-list refers to it: then `mentions()` plans a runtime command.
       if (!(now === undefined ? namedBefore : named)) this.#steps.reload(reason);
     } else if (now.digest === old.digest) {
       return;

@@ -60,7 +60,10 @@ export class DeclarationCompiler {
     );
   }
 
-  /** The calls that open and close a section or backend. `opened` is the variable that connects them; `o` holds the text. */
+  /**
+   * Generates the calls around the body of a `{% section %}` or `{% backend %}`. `close` expects the result of `open` in the variable
+   * named by `opened`, and the body's text in the variable `o`.
+   */
   container(node: SectionNode | BackendNode, scope: Scope, opened: string): { open: string; close: string } {
     const provenance = this.#context.pool.provenance(this.#context.source, node.start);
     const site = this.#context.site({ start: node.start, end: node.start });

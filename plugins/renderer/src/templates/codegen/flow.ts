@@ -6,7 +6,10 @@ interface Exits {
   readonly continues: TextState[];
 }
 
-/** The escaping states in which each loop body can begin. Compilation is repeated until no pass adds a state. */
+/**
+ * Tracks the escaping states, such as "inside quotes", in which each loop body can begin. The template is compiled repeatedly until a
+ * pass adds no state.
+ */
 export class Flow {
   readonly #starts = new Map<ForNode, TextState>();
   #exits = new Map<ForNode, Exits>();

@@ -6,7 +6,7 @@ import type { UnitContext } from './unit-context.ts';
 
 const paths: ReadonlySet<string> = new Set(['haproxy.paths.base', 'haproxy.paths.workerSocket']);
 
-/** Members of globals whose values are paths of files that templates may name. */
+/** Whether the expression, such as `haproxy.paths.base`, yields a trusted path that templates may use as a file name. */
 export function isKnownPath({ name }: GlobalPath): boolean {
   return paths.has(name);
 }
@@ -24,11 +24,14 @@ function literalPath(expression: Expression): readonly string[] | undefined {
 export interface GlobalPath {
   /** The dotted path, such as `resources.ingresses.list`. */
   readonly name: string;
-  /** Whether the path ends at a declared member, which may be a function. Members below that are plain data. */
+  /** Whether the global declares this member, which may then be a function. False for properties inside a member, which are plain data. */
   readonly declared: boolean;
 }
 
-/** The path of members below a global; undefined for other expressions. Reports undeclared members. */
+/**
+ * Resolves an access to a template global, such as `resources.ingresses.list`; undefined for other expressions. Reports members that
+ * the global does not declare.
+ */
 export function globalPath(
   expression: MemberExpression | MethodCall,
   scope: Scope,

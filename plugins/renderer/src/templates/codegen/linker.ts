@@ -26,7 +26,7 @@ interface Unit {
   readonly from: UnitSource;
   readonly mode: TextMode;
   readonly parameters: IncludeTarget['parameters'];
-  /** The macro, whose default values are compiled with its body. */
+  /** Set if a macro is being compiled: the default values of its parameters are compiled into the same function as its body. */
   readonly macro: Macro | undefined;
   /** True for an entry point, such as the main template, which no other template calls. */
   readonly isRoot: boolean;
@@ -38,8 +38,8 @@ interface Unit {
 const PASSES = 50;
 
 /**
- * Compiles templates and macros into functions ("units") and links them into one program. A template gets one unit for
- * each combination of escaping mode, `UnitPlace`, `TextShape` and parameters that it is used with.
+ * Compiles templates and macros into functions ("units") and links them into one program. A template gets one function for each way in
+ * which it is used: by output format, place (e.g. inside a section), as whole lines or inline, and by parameters.
  */
 export class Linker implements UnitLinker {
   readonly pool = new Pool();
@@ -100,7 +100,7 @@ export class Linker implements UnitLinker {
     return unused;
   }
 
-  /** Whether the snippet or one that it includes declares sections. Such a snippet belongs between sections. */
+  /** Whether a snippet, or one that it includes, declares sections or backends. Such a snippet cannot be included inside a section. */
   #declaresSections(body: Body, seen: Set<Body>): boolean {
     if (seen.has(body)) return false;
     seen.add(body);

@@ -26,12 +26,12 @@ export interface MemoBody {
   readonly reads: Reads;
 }
 
-/** Globals that stay constant while the configuration and the pods' HAProxy version and paths do. */
+/** Template globals whose values depend only on the configuration and on the pods' HAProxy version and paths. */
 const constants: ReadonlySet<string> = new Set(['settings', 'haproxy', 'files']);
 
 /**
- * Refuses memos that could return outdated results. Everything that the body reads, also through macros and includes, must be a
- * key or a constant.
+ * Refuses `{% memo %}` blocks whose cached output could become stale. Everything that a block reads, also through macros and includes,
+ * must be one of its cache keys or a constant such as `settings`.
  */
 export function checkMemos(
   memos: readonly MemoBody[],

@@ -47,7 +47,7 @@ export class Scope {
     this.#variables.set(name, variable);
   }
 
-  /** All visible names, for hints. */
+  /** The names of all visible variables, for "did you mean" hints. */
   names(): string[] {
     return [...this.#variables.keys(), ...(this.#parent?.names() ?? [])];
   }

@@ -58,7 +58,7 @@ export class UnitCompiler {
     return this.#captured(body, scope, shape, true);
   }
 
-  /** Compiles a body that collects its text in a separate variable `o`. */
+  /** Compiles a body to code that declares its own output variable `o` and appends the body's text to it. */
   #captured(body: Body, scope: Scope, shape: TextShape, isTop = false): string {
     const outer = { writer: this.#writer, loop: this.#loop };
     this.#writer = new TextWriter(this.#context, this.#expressions, this.#context.mode.start(shape));

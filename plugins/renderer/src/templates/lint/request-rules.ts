@@ -6,7 +6,7 @@ import { callsIn, included } from './uses.ts';
 
 /** A line of a template that begins with `http-request`, or begins a proxy. */
 export interface RequestRule extends Spot {
-  /** `deny`, `allow`, `set-var`, …; empty at the beginning of a proxy. */
+  /** The `http-request` action, such as `deny` or `set-var`. Empty for a line that begins a proxy, such as `frontend web`. */
   readonly action: string;
   /** The rest of the line, with its tags. */
   readonly rest: string;

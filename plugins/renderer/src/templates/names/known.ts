@@ -1,7 +1,7 @@
 import type { GlobalInput, MemberDoc, MergedConfig, RenderPlan, TemplateHelper } from '@haptic/core/contract';
 import type { EffectHelper } from './effects.ts';
 
-/** The declared members of a global. They may depend on the configuration. */
+/** A global variable of templates, such as `resources`. Its members may depend on the configuration. */
 export interface KnownGlobal {
   readonly name: string;
   readonly doc: string;

@@ -65,12 +65,12 @@ function servers(value: unknown, site: number): readonly Server[] {
   if (checked.has(value)) return value as readonly Server[];
   const result = value.map((item) => server(item, site));
   if (result.some((item, i) => item !== value[i])) return result;
-  // Results are cached for frozen objects only.
+  // Only a frozen list of frozen servers may skip validation next time; any other could change.
   if (Object.isFrozen(value) && result.every(Object.isFrozen)) checked.add(value);
   return value as readonly Server[];
 }
 
-/** Returns the given object if it is complete, so that unchanged servers stay identical objects. */
+/** Validates a server. Returns the same object if it needs no default values, so that renders can compare servers by identity. */
 function server(value: unknown, site: number): Server {
   if (typeof value !== 'object' || value === null) {
     throw new SiteError(site, `a server is ${kindOf(value)}, expected an object {name, address, port, …}`);

@@ -15,7 +15,10 @@ export interface Mark {
   readonly steps: number;
 }
 
-/** The cached result of a part of a render. Reuse is charged like running it, so that limits do not depend on caching. */
+/**
+ * The cached text and declarations of a part of a template. Reusing it counts `written` and `steps` towards the render's limits again,
+ * so that a render passes or fails alike with and without the cache.
+ */
 export interface Kept {
   readonly text: string;
   readonly runs: readonly Run[];
@@ -27,7 +30,7 @@ export interface Kept {
 export class DeclarationLog {
   readonly runs: Run[] = [];
   readonly #rt: StepCounter & { steps: number };
-  /** The batches that new declarations are appended to. A checkpoint, or reusing a cached batch, closes them. */
+  /** For each output list, the array that new declarations are appended to. Reset by `mark` and when cached declarations are replayed. */
   #open: Map<Run['list'], unknown[]> | undefined;
   #written = 0;
 
@@ -80,7 +83,9 @@ export class DeclarationLog {
     };
   }
 
-  /** Replaces all declarations since the checkpoint. `kept` must count at least as much towards the limits as they did. */
+  /**
+   * Replaces everything declared since the checkpoint by `kept`, whose size and step counts must be at least those of the replaced part.
+   */
   replace({ runs, written, steps }: Mark, kept: Kept, site: number): void {
     this.runs.length = runs;
     this.#written = written;

@@ -38,7 +38,7 @@ export class Declarations {
     this.#memo = memo;
   }
 
-  /** The provenance of a tag, with the objects of the current block. */
+  /** Adds the Kubernetes objects of the enclosing section or backend to a tag's template location. */
   #from(provenance: Provenance, objects: readonly ObjectRef[] = this.objects): Provenance {
     const { snippet, source, line } = provenance;
     return objects.length === 0 ? provenance : { snippet, source, line, objects };

@@ -12,7 +12,7 @@ import { kindOf, text } from './values.ts';
 export interface EntryList {
   /** The input array if it and its items are frozen, so that an identity check shows that nothing changed. */
   readonly frozen?: unknown;
-  /** `MUTABLE` stands for an item that is not frozen, which is read again in each render. */
+  /** The input items, for comparison with the next render. One that is not frozen is stored as `MUTABLE`, so that it is read again. */
   readonly items: readonly unknown[];
   readonly entries: readonly EntryDeclaration[];
   /** Total length of all keys and values. */

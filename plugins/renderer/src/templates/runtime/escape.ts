@@ -44,14 +44,14 @@ function named(char: string): string {
   return `U+${code}`;
 }
 
-/** Why a value is not allowed in any line; undefined if it is. */
+/** Why a value cannot be written anywhere in haproxy.cfg, even with escaping; undefined if it can. */
 export function refusal(value: string): string | undefined {
   const found = control.exec(value);
   if (found !== null) return `holds the control character ${named(found[0])}`;
   return value.isWellFormed() ? undefined : 'holds half a surrogate pair';
 }
 
-/** The text of a value that goes into a line. @throws SiteError */
+/** Converts an interpolated value to text. @throws SiteError if haproxy.cfg cannot hold it even with escaping */
 export function clean(value: unknown, site: number): string {
   const result = text(value, site);
   const why = refusal(result);

@@ -16,9 +16,9 @@ export const guards = {
   brace: 8,
   /** A keyword whose argument is a file name. */
   keyword: 16,
-  /** An address that names a file. Checked for single values only. */
+  /** An address that names a file or socket, such as `unix@/run/x`. Checked on the value alone, not on the whole word. */
   address: 32,
-  /** A word that follows a literal `!` in the template. */
+  /** Condition syntax formed with a literal `!` before the value: a lone `!`, `!{` or `!!…`. */
   negated: 64,
 } as const;
 
@@ -50,7 +50,10 @@ export function guard(value: string, bits: number, site: number): string {
   throw new SiteError(site, `"{}" is ${shown(value)}, which HAProxy would ${why}`);
 }
 
-/** Checks the last word of `output`, which consists of values and template text. @throws SiteError */
+/**
+ * Refuses the last word of `output` if its values and literal text together form HAProxy syntax of the kinds in `bits`.
+ * @throws SiteError
+ */
 export function guardWord(output: string, bits: number, rt: StepCounter, site: number): void {
   const line = output.slice(output.lastIndexOf('\n') + 1);
   // Charge for the output's length too: V8 flattens a concatenated string when its end is read.

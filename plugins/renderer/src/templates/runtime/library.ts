@@ -36,7 +36,10 @@ function withoutLineEnd(text: string): string {
 
 type Unit = (rt: Runtime, site: number) => Generator<undefined, string | undefined, undefined>;
 
-/** Memoises a snippet that reads only constants. Not inside a block tied to Kubernetes objects, where each result differs. */
+/**
+ * Caches the output of a snippet that reads only constants. The cache is bypassed inside a section or backend that names Kubernetes
+ * objects, because the snippet's declarations then refer to these objects.
+ */
 function remembered(unit: Unit): Unit {
   const key = [unit];
   return function* (rt, site) {

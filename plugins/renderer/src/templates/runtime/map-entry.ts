@@ -4,7 +4,7 @@ import { isIp } from '../names/ip.ts';
 /** HAProxy splits lines that are longer than its buffer and reads the rest as another entry. */
 const LONGEST_LINE = 16_000;
 
-/** Nearly all keys and values: visible ASCII. */
+/** Fast path for nearly all map keys and values: visible ASCII that does not begin with `#`. */
 const ordinary = /^(?!#)[!-~]+$/;
 const badInKey = /[\0-\x20\x7f]/;
 const badInValue = /[\0-\x1f\x7f]/;

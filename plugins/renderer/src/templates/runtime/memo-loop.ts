@@ -45,7 +45,7 @@ export class MemoLoop {
   readonly #known: LoopResults;
   readonly #items: readonly unknown[];
   readonly #edits: readonly Splice<unknown>[];
-  /** Results by item, for added items and for removed ones, which may only have moved. */
+  /** The loop body's results for newly added items, and for removed items, in case they reappear elsewhere in the list. */
   readonly #iterations = new Map<unknown, Iteration>();
   readonly #log: DeclarationLog;
   readonly #start: Mark;

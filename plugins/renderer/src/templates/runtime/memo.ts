@@ -39,7 +39,7 @@ function isSameBasis(a: Basis, b: Basis): boolean {
   );
 }
 
-/** The results of one render. Later renders only read them. */
+/** The cached output of one render's `{% memo %}` blocks, loops and `{% entries %}` tags. Later renders only read it. */
 export interface MemoResults extends Basis {
   readonly bodies: Results<Kept>;
   readonly loops: Results<LoopResults>;
@@ -47,8 +47,8 @@ export interface MemoResults extends Basis {
 }
 
 /**
- * The memos of one render. It reuses results of the previous render and passes on only those that it used, so unused results are
- * freed.
+ * The `{% memo %}` cache of one render. It reuses results of the previous render and keeps only those that it used, so that unused
+ * results are freed.
  */
 export class Memo {
   readonly results: MemoResults;

@@ -22,7 +22,7 @@ import { callMethod } from './methods.ts';
 import { DeadlinePassed, RuleError, SiteError } from './site-error.ts';
 import { bounded, boundedList, kindOf, text } from './values.ts';
 
-/** Steps between two checks of the clock. */
+/** A render reads the clock once in this many steps (units of work, such as loop iterations and calls). */
 const STRIDE = 2_000;
 /** Milliseconds after which a render pauses for other work. */
 const PATIENCE = 10;
@@ -45,7 +45,7 @@ export class Runtime implements StepCounter {
   readonly declarations: Declarations;
   readonly contents: ContentRequests;
   readonly memo: Memo;
-  /** Used steps. When they reach `check`, compiled code calls `tick`. */
+  /** Units of work done so far, such as loop iterations. When they reach `check`, compiled code calls `tick` to check limits and time. */
   steps = 0;
   check = STRIDE;
   #depth = 0;

@@ -49,8 +49,8 @@ function escapeJson(value: string): string {
 }
 
 /**
- * Compiled code counts the characters of values in the current word; -1 means no value yet. A word that consists only of values
- * must not be empty, because HAProxy would skip it and all later words would shift.
+ * Adds a value's length to the number of interpolated characters in the current word; -1 means no value yet. The count detects a word
+ * that consists only of empty values: HAProxy would skip it, and all later words would shift.
  */
 
 export function grow(length: number, value: string): number {

@@ -36,7 +36,7 @@ function remove({ token, start, end }: Line['parts'][number]): void {
 const opensCapture = /^\s*(?:set\s+[\w$]+|macro\b[^]*)\s*$/;
 const closesCapture = /^\s*end(?:set|macro)\s*$/;
 
-/** The line without captured text: bodies of set blocks and macros that begin and end on the line are not written there. */
+/** The line without the bodies of one-line `{% set %}` blocks and macros, whose text is stored and not printed on this line. */
 function withoutCaptured(text: string, line: Line): Line {
   const spans: { start: number; end: number }[] = [];
   let start: number | undefined;

@@ -27,7 +27,7 @@ function at({ start, end, alone }: TagContext) {
   return { start, end, alone };
 }
 
-/** A body with one closing tag. */
+/** Parses a block's body up to `closer`, for blocks that have no branches such as `else`. */
 function wholeBody(context: TagContext, closer: string): readonly Node[] {
   return context.body(closer).nodes;
 }

@@ -13,7 +13,7 @@ export interface Word {
 
 /** The meaning of the next word for HAProxy. */
 export interface ArgumentRole {
-  /** `first`: the directive itself. */
+  /** How HAProxy parses the word, e.g. as a log-format or a file name. `first` is the line's first word, the directive's name. */
   readonly kind: Argument | 'first';
   /** True if an interpolated value that begins with `-` would be read as an ACL flag. */
   readonly dash: boolean;
@@ -46,7 +46,7 @@ function actionOf(word: Word | undefined): string | undefined {
   return exact(word);
 }
 
-/** The arguments of a directive and the index of the first one. The words before it belong to the name of the directive. */
+/** Looks up the kinds of arguments of a line's directive. `from` is the index of its first argument: 2 for `http-request deny …`. */
 function directiveOf(words: readonly Word[]): { directive: Directive; from: number } | undefined {
   const name = exact(words[0]);
   if (name === undefined) return undefined;
@@ -112,7 +112,7 @@ function byKeyword(
   return { kind: 'plain', keyword: hasKeywords };
 }
 
-/** The role within a condition, undefined before one. Everything after `if` or `unless` is plain. */
+/** How HAProxy reads the next word inside an `if` or `unless` condition, where no word is a log-format. Undefined before a condition. */
 function inCondition(words: readonly Word[], from: number): ArgumentRole | undefined {
   const start = words.findIndex((word, i) => i >= from && (exact(word) === 'if' || exact(word) === 'unless'));
   if (start === -1) return undefined;
@@ -129,7 +129,7 @@ function inCondition(words: readonly Word[], from: number): ArgumentRole | undef
 
 const flagsWithArgument = new Set(['-m', '-u', '-f']);
 
-/** The role among the flags and patterns of an ACL, which begin at `from`, after the sample fetch. */
+/** How HAProxy reads the next word of an ACL: as a pattern, or possibly as a flag. `from` is the index after the sample fetch. */
 function pattern(words: readonly Word[], from: number, anonymous: boolean): ArgumentRole {
   const flags = words.slice(from);
   let first = true;

@@ -217,7 +217,7 @@ function guardsAtEnd({ word, words }: WordState): number {
   const all = guardsOfRole(roleOf(words));
   const { text } = word;
   if (all === 0 || text === '') return all;
-  // Whether the word begins with text of the template.
+  // Whether the word's literal beginning could be completed to one of these keywords.
   const begins = (list: Iterable<string>): boolean => [...list].some((item) => item.startsWith(text));
   const negated = text.startsWith('!') && (all & guards.operator) !== 0;
   const possible =

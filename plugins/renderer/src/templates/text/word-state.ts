@@ -73,13 +73,13 @@ const KEPT = 200;
 /** HAProxy's limit of words on one configuration line. */
 const MOST_WORDS = 64;
 
-/** An odd number of "%" at the end. */
+/** Matches text that ends in an unescaped `%`, so that a following `[` opens a log-format expression. */
 const opensExpression = /(?:^|[^%])(?:%%)*%$/;
 
 /** `%[` in a log-format begins an expression, independent of parentheses and quotes before it. */
 function beginExpression(nesting: Nesting, kind: ArgumentRole['kind']): Nesting {
   const isSure = kind === 'format' || nesting.parens === 0;
-  // It is unknown whether this is a log-format or a quoted argument, so interpolation is refused here.
+  // Inside parentheses, `%[` may also be text in a converter's argument. If unsure, act as if in single quotes, where values are refused.
   return { parens: 0, quote: isSure ? '' : "'", escaped: false, expression: true };
 }
 
@@ -237,7 +237,7 @@ function escaped(state: WordState, char: string): WordState {
   return append(append(state, '\\'), char);
 }
 
-/** A lone "%" or a `%alias` that a value would continue. */
+/** Matches text that ends in `%` or a log-format alias such as `%ci`. A value after it would become part of the alias. */
 export const openPercent = /(?:^|[^%])(?:%%)*%(?:[-+]*[a-zA-Z]*|\{[^}]*\}?[a-zA-Z]*)$/;
 
 /** Counts the ways in which a value after this text could be misread, e.g. as a log-format alias or a file name. */
@@ -256,7 +256,7 @@ export function mergeStates(a: WordState, b: WordState): WordState | undefined {
 }
 
 function mergeWords(a: OpenWord, b: OpenWord): OpenWord | undefined {
-  // Whether a value would need different escaping in the two states.
+  // With different open parentheses or inner quotes, a value would need different escaping in each branch.
   if (JSON.stringify(a.nesting) !== JSON.stringify(b.nesting)) return undefined;
   const isSame = a.text === b.text && a.exact === b.exact && a.begun === b.begun;
   return {
