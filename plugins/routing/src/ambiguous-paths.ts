@@ -12,7 +12,7 @@ function treatsPathsAlike({
   route: { host, declaredHost, path, security },
   features,
 }: PreparedRoute): boolean {
-  // Only a catch-all route of an exact host qualifies: under a wildcard, more specific hosts may have per-path rules.
+  // Only the prefix `/` of an exact host treats all paths alike: under a wildcard, more specific hosts may have per-path rules.
   if (
     security ||
     features?.isClosed ||

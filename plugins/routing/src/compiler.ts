@@ -36,7 +36,7 @@ export interface CompiledRoutes {
   readonly featured: readonly PreparedRoute[];
 }
 
-/** Compiles routes to map entries. Only tables whose routes differ from the last call are compiled again. */
+/** Compiles routes to map entries. Only the hosts whose routes differ from the last call are compiled again. */
 export class RouteCompiler {
   readonly #routes = new ListInput<Route>();
   readonly #defaultBackend = new ListInput<UsedBackend>();
@@ -94,7 +94,7 @@ export class RouteCompiler {
     };
   }
 
-  /** The entries of one map from all tables. Keys are digests of the content, so duplicate keys can be dropped. */
+  /** The entries of one map for all hosts. Keys are digests of the content, so duplicate keys can be dropped. */
   #entries(map: 'lists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
     return (map === 'routeIds' ? this.#tables : this.#elaborate)
       .flatMap((table) => table[map])
@@ -126,7 +126,9 @@ function hostTable(routes: readonly PreparedRoute[], tenancy: Tenancy['hosts']):
   return owned.shadowed.length === 0 ? table : { ...table, shadowed: [...owned.shadowed, ...table.shadowed] };
 }
 
-/** Whether a host's table has rule lists, weights, redirects or shadowed routes. Most map paths straight to backends. */
+/**
+ * Whether a host has conditional or weighted routes, redirects, or routes that get no traffic. Most hosts map paths straight to backends.
+ */
 function isElaborate({ lists, weights, redirects, shadowed }: Table): boolean {
   return lists.length + weights.length + redirects.length + shadowed.length > 0;
 }

@@ -54,7 +54,10 @@ export function pathRegexText(pattern: string): string {
   return `p~${pathRegexStart}${encodeText(decoded)}%29`;
 }
 
-/** Flags the regex conditions of an access-restricted route with `!` for the Lua router: `p!~regex`, `h!name~regex`. */
+/**
+ * Marks the regex conditions of an access-restricted route with `!`: `h:name~regex` becomes `h!name~regex`. The Lua router then does
+ * not take a search that hits PCRE's match limit for a mismatch, which would let the request skip the route.
+ */
 export function asGuarding(conditions: string): string {
   return conditions.replace(/(?<=^|&)([phq]):?(?=[^&=]*~)/g, '$1!');
 }
@@ -62,7 +65,7 @@ export function asGuarding(conditions: string): string {
 /** Percent-encodes all characters with a meaning in lists, map files or runtime commands. */
 export function encodeText(text: string): string {
   const encoded = encodeURIComponent(text);
-  // A replacement by a function is slow even without a match.
+  // Test first, because `replace` with a callback is slow even if nothing matches.
   return /[!'()*~]/.test(text) ? encoded.replace(/[!'()*~]/g, percentEncode) : encoded;
 }
 

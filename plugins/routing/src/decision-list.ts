@@ -11,7 +11,9 @@ export interface DecisionList {
   readonly entries: readonly MapEntry[];
 }
 
-/** An ordered list of rules, named by the digest of its content. `@id` in it refers to another list. */
+/**
+ * Encodes ordered routing rules as entries of `lists.map`, keyed by digest. A long list is split into parts and refers to each as `@id`.
+ */
 export function decisionList(rules: readonly string[], objects: readonly ObjectRef[]): DecisionList {
   const parts = splitIntoParts(rules);
   const [only] = parts;

@@ -5,15 +5,19 @@ import { sameItems } from './same-items.ts';
 import { TableCache } from './table-cache.ts';
 import { objectsOf, type Table } from './table.ts';
 
-/** Placeholder in the TLS context field of `hosts.map` for listeners that use the shared TLS settings. */
+/**
+ * The start of a `hosts.map` value if the host's listener shares TLS connections with others. Otherwise the listener's key stands there.
+ */
 const sharedContext = '-';
-/** Flag in a `hosts.map` value, after the TLS context: the host refuses ambiguous paths such as those with `%2F`. */
+/** Flag in a `hosts.map` value: the host refuses ambiguous paths, such as those with `%2F`. */
 const securityMark = '!';
 
-/** An entry of `hosts.map`: the tables to search for a request, from most to least specific. */
+/**
+ * An entry of `hosts.map`: the routing tables to search for a host, such as those of `a.shop.test`, `*.shop.test` and `*`, in that order.
+ */
 interface HostLine {
   readonly tables: readonly Table[];
-  /** The items of `tables` that are copies of a wildcard table, filtered by namespace. */
+  /** Those of `tables` that hold only a part of a wildcard host's routes: the part that this host's requests may fall through to. */
   readonly partial: readonly Table[];
   readonly context: string;
   readonly entry: MapEntry;
@@ -21,7 +25,9 @@ interface HostLine {
 
 /** Builds the entries of `hosts.map`: one for each host with routes, and one for the host of each listener. */
 export class HostTables {
-  /** The filtered copies of wildcard tables that `hosts.map` entries refer to. Valid after `update`. */
+  /**
+   * Copies of wildcard hosts' routing tables, reduced to the routes that a more specific host may fall through to. Valid after `update`.
+   */
   readonly partial: List<Table>;
   readonly #entries: List<MapEntry>;
   readonly #listeners: Input<Listeners>;
@@ -71,8 +77,8 @@ export class HostTables {
     const border = covering.indexOf(owner);
     for (let index = 1; index < covering.length; index += 1) {
       const wider = covering[index]!;
-      // Wildcards wider than the listener's hostname belong to another listener, so use only this listener's routes
-      // that declare them.
+      // For a listener `*.shop.test`, the table of the wider `*.test` belongs to another listener. This listener's own routes for
+      // `*.test` are in the table `<listener>^*.test`.
       const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
       const [table] = this.#wide.get(key);
       const visible = table && this.#cache.visible(table, new Set(mine?.namespaces));

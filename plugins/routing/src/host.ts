@@ -32,7 +32,7 @@ export function isValidHost(pattern: HostPattern): boolean {
   return name.length <= longestName && hostName.test(name);
 }
 
-/** The pattern in the keys of `hosts.map`. */
+/** A host pattern as written in `hosts.map`: `shop.test`, `~.shop.test` (one label below), `*.shop.test` (any depth) or `*`. */
 export function hostKey(pattern: HostPattern): string {
   if (pattern.kind === 'any') return '*';
   if (pattern.kind === 'exact') return pattern.name;

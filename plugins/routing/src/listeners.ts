@@ -1,10 +1,10 @@
 import { coveringTables, hostKey } from './host.ts';
 import type { Listener } from './route.ts';
 
-/** Finds the listener of a host: the one of its port with the most specific host. */
+/** Finds the listener that serves a host: among the listeners of a port, the one with the most specific matching hostname. */
 export class Listeners {
   readonly all: readonly (readonly [key: string, covering: readonly string[]])[];
-  /** By listener key, the routing table names for the listener's host pattern and all wider ones. */
+  /** For each listener, its own key and those of all wider host patterns: `i80/*.shop.test`, `i80/*.test`, `i80/*`. */
   readonly #covering = new Map<string, readonly string[]>();
   /** Whether any listener has a hostname. If not, each port has a single catch-all listener. */
   #specific = false;
@@ -21,13 +21,13 @@ export class Listeners {
     this.all = [...this.#covering];
   }
 
-  /** The TLS context of a host's listener, if it has its own. `covering` is the host's `coveringTables`. */
+  /** Like `ownerOf`, but returns the key of the host's listener only if that listener does not share TLS connections with others. */
   contextOf(covering: readonly string[]): string | undefined {
     const owner = this.#owningConnections.size > 0 ? this.ownerOf(covering) : undefined;
     return owner !== undefined && this.#owningConnections.has(owner) ? owner : undefined;
   }
 
-  /** Key of the listener that serves a host, if any. `covering` is the host's `coveringTables`. */
+  /** The key of the listener that serves a host, if any. `covering` has the host's keys, most specific first: `i80/a.test`, …, `i80/*`. */
   ownerOf(covering: readonly string[]): string | undefined {
     if (this.#specific) return covering.find((key) => this.#covering.has(key));
     const last = covering.at(-1);
@@ -37,7 +37,7 @@ export class Listeners {
 
 const keys = new WeakMap<Listener, string>();
 
-/** `<port key>/<host key>`, like the name of a table. Listeners with equal keys are the same listener. */
+/** A listener's port and host pattern, such as `i80/*.shop.test`. Listeners with equal keys are the same listener. */
 export function listenerKey(listener: Listener): string {
   let key = keys.get(listener);
   if (key === undefined) {

@@ -15,8 +15,8 @@ export function pathProblem(path: string): string | undefined {
 }
 
 /**
- * The path as the frontend forwards it: escaped letters, digits and `._~-` decoded, all other escapes in upper case, dot
- * segments resolved, repeated slashes merged, in this order.
+ * The normalised path: escaped letters, digits and `._~-` decoded, all other escapes in upper case, dot segments resolved, repeated
+ * slashes merged, in this order.
  */
 export function normalPath(path: string): string {
   return mergeSlashes(forwardedPath(path));
@@ -72,7 +72,7 @@ function mergeSlashes(path: string): string {
   return path.replace(/\/{2,}/g, '/');
 }
 
-/** The key of a prefix rule. With its final slash it matches the path and everything below, but no longer segment. */
+/** The `paths.map` key of a prefix rule. `/cart` becomes `/cart/`, which serves `/cart` and `/cart/1`, but not `/carts`. */
 export function prefixKey(canonical: string): string {
   return canonical.endsWith('/') ? canonical : `${canonical}/`;
 }

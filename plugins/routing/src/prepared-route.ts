@@ -27,11 +27,11 @@ export interface PreparedRoute {
   readonly name: string;
   /** The route id in map values: `=` and a digest. */
   readonly id: string;
-  /** Name of the route's routing table: `<port key>/<host key>`, followed by `^<host key>` if it has a `declaredHost`. */
+  /** Name of the route's routing table, such as `i80/shop.test`; `i80/shop.test^*.test` if its listener narrowed the host from `*.test`. */
   readonly table: string;
   /** The names of the route's routing table and of those for all wider host patterns, most specific first. */
   readonly covering: readonly string[];
-  /** The key in `paths.map` without the table; for a regex path, the pattern. */
+  /** The path part of the route's key in `paths.map`: `/cart/` for a prefix, `/cart/?` for an exact path. For a regex, the pattern. */
   readonly pathKey: string;
   readonly conditions: string;
   readonly counts: { readonly method: number; readonly header: number; readonly query: number };
@@ -51,7 +51,7 @@ export interface PreparedRoute {
 /** Prepares a route, or returns the result of the last call for the same object. */
 export const prepareRoute = perObject(prepare);
 
-/** The rule of a route in `lists.map`. */
+/** A route as an item of a `lists.map` value, which the Lua router tries in order: `<conditions>><percent-encoded target>`. */
 export function ruleOf({ route: { path, security }, conditions, features, tagged }: PreparedRoute): string {
   const tests = [path.kind === 'regex' ? pathRegexText(path.value) : '', conditions]
     .filter(Boolean)

@@ -10,7 +10,7 @@ export interface RouteOrigin {
   readonly index: number;
 }
 
-/** A listener of HAProxy. Listeners with equal port keys and hosts share their tables. */
+/** A port of HAProxy and the hosts that it serves. Listeners with equal `portKey` and `host` share their routes. */
 export interface Listener {
   /** The `name` of the bind up to the first `-`, such as `i80`. Lower-case letters and digits. */
   readonly portKey: string;
@@ -29,7 +29,7 @@ export interface PathPattern {
   readonly kind: 'exact' | 'prefix' | 'regex';
   /** As the user wrote it. A regex is anchored at the start. */
   readonly value: string;
-  /** The length of the regex as the user wrote it, if `value` was extended. Longer regexes take precedence. */
+  /** The regex's original length, if a plugin has added to it, e.g. a lookahead. It sets the precedence: longer regexes are tried first. */
   readonly writtenLength?: number;
 }
 
@@ -66,7 +66,7 @@ export interface Target {
   readonly to: Destination;
   /** Relative to the weights of the other targets. 0 gets no traffic. */
   readonly weight: number;
-  /** Header edits and mirrors follow those of the route; other fields replace the route's. */
+  /** Features of this target only. Its header edits and mirrors are appended to the route's; other fields replace the route's. */
   readonly features?: Features;
 }
 
@@ -75,7 +75,10 @@ export interface Route {
   readonly origin: RouteOrigin;
   readonly listener: Listener;
   readonly host: HostPattern;
-  /** The route's own wildcard, if its listener's hostname narrowed it to `host`. Narrower declared hosts take precedence. */
+  /**
+   * The wildcard that the route asked for, if its listener narrowed it: `*.test` on a listener for `shop.test`, which becomes `host`.
+   * Routes that asked for a narrower host take precedence.
+   */
   readonly declaredHost?: HostPattern;
   readonly path: PathPattern;
   readonly conditions: readonly Condition[];

@@ -7,7 +7,10 @@ import { visibleRoutes } from './tenancy.ts';
 export class TableCache {
   readonly #known = new Map<string, { readonly routes: readonly PreparedRoute[]; readonly table: Table }>();
 
-  /** The routes of a wildcard table that a host of these namespaces may fall through to; undefined if there are none. */
+  /**
+   * Reduces a wildcard host's routing table to the routes that may serve unmatched requests of a more specific host, whose own routes
+   * come from `namespaces`. Undefined if none remain.
+   */
   visible(table: Table, namespaces: ReadonlySet<string>): Table | undefined {
     const { name, routes } = visibleRoutes(table, namespaces);
     if (routes.length === 0) return undefined;

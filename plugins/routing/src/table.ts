@@ -123,7 +123,7 @@ function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists'
     const plain = candidates[0] !== 'regexes' && first?.conditions === '' ? first : undefined;
     if (plain !== undefined) {
       paths.push({ key, value: plain.value, objects: objectsOf([plain]) });
-      // A value with `|` carries the route id, itself or in its weighted targets. Other routes are identified by their path key.
+      // Logs find a route's name in `ids.map`: by the route id if the map value carries one (it then has a `|`), else by the path key.
       if (plain.value.includes('|')) routeIds.push([taggedId(plain)]);
       else keyIds.push({ key, value: plain.name, objects: objectsOf([plain]) });
       continue;

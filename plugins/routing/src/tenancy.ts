@@ -46,7 +46,10 @@ function hostOwned({ route }: PreparedRoute, owner: PreparedRoute): Shadowed {
   return { origin: route.origin, reason: 'HostOwned', message, by: owner.route.origin };
 }
 
-/** Filters a wildcard table to the routes that a host with rules from `namespaces` may fall through to, and names the result. */
+/**
+ * The routes of a wildcard host that may serve unmatched requests of a more specific host, whose own routes come from `namespaces`. If
+ * some are left out, `name` is a new table name for the subset.
+ */
 export function visibleRoutes(
   table: Table,
   namespaces: ReadonlySet<string>,

@@ -15,8 +15,8 @@ export function shares(weights: readonly number[]): readonly number[] {
 }
 
 /**
- * Encodes weights for `weights.map`, as `<total>|<letters>`: each target has a letter, which occurs as often as its weight says.
- * `letters` has the letter of each target.
+ * Encodes weights for `weights.map` as `<total>|<letters>`, with a letter for each target: the weights 3 and 1 give `4|aaab`. `letters`
+ * has the letter of each target, or undefined for weight 0.
  */
 export function letterShares(weights: readonly number[]): {
   readonly text: string;

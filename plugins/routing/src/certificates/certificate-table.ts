@@ -22,7 +22,10 @@ export interface ServedCertificate extends CrtLines {
   readonly ocsp: boolean;
 }
 
-/** Input of `CertificateTable`. Its callbacks must keep their identity across renders and read only tracked state (`Input`, `Groups`). */
+/**
+ * Input of `CertificateTable`. Results are cached, so its callbacks must be the same functions in every render, and must read changing
+ * state only through the change-tracking classes `Input` and `Groups`.
+ */
 export interface CertificatesToServe {
   readonly claims: readonly CertificateClaim[];
   readonly secrets: WatchView;
@@ -65,7 +68,7 @@ export class CertificateTable {
     const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
     return judgeClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
   });
-  // A certificate renewal keeps its `Candidate` object, so the lists from here to the crt-list are not recomputed.
+  // The certificates within their namespace's quota. A renewal keeps the same objects here, so the crt-list is not recomputed.
   readonly #allowed = withinCertificateBudget(
     this.#judged.map(({ valid }) => valid?.candidate),
     this.#budget,

@@ -4,7 +4,7 @@ import type { ObjectRef } from '@haptic/core/contract';
 export interface SecureHost {
   /** `shop.test`, or `*.shop.test` for one label below it. */
   readonly name: string;
-  /** The hosts in the object's rules that `name` covers, written like `name`. */
+  /** The hosts of the object's routing rules that `name` covers, e.g. `a.shop.test` and `*.shop.test` for `*.shop.test`. */
   readonly rules: readonly string[];
 }
 

@@ -114,8 +114,9 @@ export class CrtList {
   }
 
   /**
-   * The hosts to exclude from a wildcard's crt-list line because they have their own. The list is capped, except for
-   * hosts that verify clients: by its choice of key types a client could select the wildcard's line, and so another CA.
+   * The hosts to exclude (`!host`) from a wildcard's crt-list line, because they have their own lines. The list is capped, but always
+   * has the hosts that verify client certificates. Otherwise a client could offer only the wildcard certificate's key type, get that
+   * line, and so avoid the host's CA.
    */
   #hostsBelow(wildcard: string): readonly string[] {
     return [...new Set(this.#below.get(wildcard).map(({ host }) => host))]

@@ -12,7 +12,10 @@ export const MOST_EXCEPTIONS = 1000;
 /** Finds the hosts below a wildcard that must not get its certificate. */
 export type ExceptionsOf = (wildcard: string, candidate: Candidate) => readonly string[];
 
-/** Excludes hosts from a wildcard certificate if their own has a less preferred key type, or if tenancy forbids it. */
+/**
+ * Finds the hosts to exclude from a wildcard certificate: those whose own certificate would lose to it by key type (HAProxy prefers EC
+ * to RSA), and those that the wildcard's namespace may not serve.
+ */
 export function exceptionsIn(
   { winners }: Assignment,
   tenancy: Input<MayServe | undefined>,

@@ -33,7 +33,7 @@ export interface ClientCheck extends Pick<HandshakeOptions, 'ca' | 'crl'> {
 
 /** The valid subset of the TLS options that an object requests for its hosts. */
 export interface CheckedHostTls {
-  /** Values by keyword of the crt-list. */
+  /** The host's crt-list options, such as `alpn` with the value `h2`. */
   readonly keywords: ReadonlyMap<string, string>;
   readonly clients: ClientCheck | undefined;
   readonly warnings: readonly RouteWarning[];

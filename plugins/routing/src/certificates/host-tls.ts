@@ -15,11 +15,14 @@ export interface ClientCertificates {
   /** Refused clients are redirected to this URL. */
   readonly errorPage?: string;
   readonly errorStatus?: 302 | 303;
-  /** Answers to a request with another server name (421), an invalid certificate (495) or none (496). */
+  /** Custom error pages by status: 421 (the SNI name differs from the host), 495 (invalid client certificate), 496 (none sent). */
   readonly pages?: Readonly<Record<string, ErrorPage>>;
-  /** A regular expression. Clients in whose subject (RFC 2253) it is not found are answered 403. */
+  /** A regular expression to search for in the client certificate's subject (RFC 2253). Without a match the client gets 403. */
   readonly subject?: string;
-  /** Adds the headers X-SSL-Client-CN, -DN and -SHA1, and on request -SHA2 and -Cert. `lowerCase` is for the fingerprints. Refusals are 495 and 496. */
+  /**
+   * Sends the headers X-SSL-Client-CN, -DN and -SHA1 to the server; `sha2Bits` adds -SHA2, and `certificate` adds -Cert. `lowerCase`
+   * writes the fingerprints in lower case. Refused clients get status 495 (invalid certificate) or 496 (none).
+   */
   readonly xSslHeaders?: {
     readonly certificate?: boolean;
     readonly lowerCase?: boolean;
@@ -40,7 +43,10 @@ export interface HostTls {
   /** Hosts of its rules in lower case: `shop.test`, `*.shop.test` for one label below it, `*` for rules without a host. */
   readonly hosts: readonly string[];
   readonly clientCertificates?: ClientCertificates;
-  /** Connections go to this backend without being decrypted. Without a backend they are closed. `servesPlain` routes plain requests. */
+  /**
+   * TLS connections go to `backend` without being decrypted, or are closed if it is absent. With `servesPlain`, plain HTTP requests for
+   * the host are routed by its rules.
+   */
   readonly passthrough?: { readonly backend?: BackendRef; readonly servesPlain?: boolean };
   /** This and the following fields override the settings of the same names in `settings.ssl`. */
   readonly ciphers?: string;

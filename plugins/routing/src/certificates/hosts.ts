@@ -28,7 +28,7 @@ export interface Assignment {
   readonly winners: Groups<string, Offer>;
 }
 
-/** Whether tenancy lets a namespace bring the certificate of a host. */
+/** Whether the setting `tenancy.hosts` lets a namespace supply the certificate for a host. */
 export type MayServe = (host: string, namespace: string) => boolean;
 
 /**

@@ -9,7 +9,7 @@ export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boole
   return listener.fallThrough === 'namespace';
 }
 
-/** The port keys that `settings.ssl` applies to, from the listeners of routes and the names of binds. */
+/** The ports that `settings.ssl` applies to, each as the name of its `bind` up to the first `-`, such as `i80`. */
 export function sharedPorts(listeners: readonly Listener[], binds: readonly string[]): readonly string[] {
   const keys = listeners.filter((listener) => isOnSharedListener({ listener })).map(({ portKey }) => portKey);
   return [...new Set([...keys, ...binds.map((name) => name.split('-')[0]!)])].toSorted();
@@ -21,10 +21,10 @@ export function hostName(host: HostPattern): string {
   return host.kind === 'exact' ? host.name : `*.${host.parent}`;
 }
 
-/** Finds the hosts with rules that a wildcard covers, itself included. */
+/** Given `*.shop.test`, finds the hosts with routing rules that it covers, such as `a.shop.test` and `*.shop.test` itself. */
 export type HostsBelow = (wildcard: string) => readonly string[];
 
-/** Indexes the hosts that have served rules, for lookups from `List` callbacks. */
+/** An index of the hosts that have served routes. An incremental `List` that looks a host up here is updated when the answer changes. */
 export class RuleHosts {
   readonly tables = new ListInput<Table>();
   readonly #byHost = this.tables
@@ -34,7 +34,7 @@ export class RuleHosts {
 
   readonly below: HostsBelow = (wildcard) => this.#byWildcard.get(wildcard);
 
-  /** With `strict` tenancy a host has routes of only one namespace, which is its owner. */
+  /** Whether a host is unclaimed or has routes of this namespace. For `strict` tenancy, where only one namespace has routes on a host. */
   readonly isOpenTo = (host: string, namespace: string): boolean =>
     this.#byHost.get(host).at(-1)?.namespaces.includes(namespace) !== false;
 

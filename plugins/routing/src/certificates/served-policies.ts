@@ -28,7 +28,7 @@ export function servedPolicies(
   const uses = passed.flatMap(({ backend }) => backend ?? []);
   const backends = Array.from(Map.groupBy(uses, ({ name }) => name).values(), mergedUses);
   return {
-    // Write wildcards with `~`, as `hosts.map` does. Note that a client can send such a key literally as its host.
+    // `*.shop.test` gets the key `~.shop.test`, as in `hosts.map`. A client can also hit that key by sending it literally as its host.
     entries: served.flatMap(([host, policy]) => {
       const own = { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
       const pages = policy.clients?.pages ?? [];

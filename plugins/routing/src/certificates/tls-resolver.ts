@@ -33,7 +33,7 @@ export interface Tls {
   readonly tls: {
     /** Entries of `tls-hosts.map`. */
     readonly hosts: readonly MapEntry[];
-    /** Port keys of the listeners that `settings.ssl` is for. */
+    /** The ports that `settings.ssl` applies to, each as the name of its `bind` up to the first `-`, such as `i80`. */
     readonly ports: readonly string[];
     readonly checksClients: boolean;
     readonly passesThrough: boolean;
@@ -75,7 +75,10 @@ export interface StandIns {
   readonly selfSigned: () => string;
 }
 
-/** @param accepted The objects of the last accepted render. */
+/**
+ * Creates the fallback certificates: a Secret's last valid revision, and a self-signed one.
+ * @param accepted The Kubernetes objects of the last accepted render.
+ */
 export function standIns(accepted: () => StoreView | undefined): StandIns {
   return {
     lastGood: lastGoodIn(() => {

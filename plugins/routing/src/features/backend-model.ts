@@ -1,6 +1,6 @@
 import type { Text } from './text.ts';
 
-/** How HAProxy uses the servers of a backend. These become directives of a profile and keywords of servers. Durations are milliseconds. */
+/** How HAProxy uses the servers of a backend. The fields become backend directives and `server` keywords. Durations are milliseconds. */
 export interface BackendFeatures {
   /** Replaces the `appProtocol` of the Service's port. */
   readonly protocol?: 'http1' | 'http2' | 'fastcgi';

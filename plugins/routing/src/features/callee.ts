@@ -4,7 +4,7 @@ import type { Callee, Text, Variable } from './model.ts';
 /** The destination of a request that HAProxy itself sends, such as an auth request. */
 export interface Call {
   readonly backend?: BackendRef;
-  /** The namespace of a Service that a URL names. Absent for a backend reference, which the route source has checked. */
+  /** The namespace in a URL such as `http://auth.team.svc`. Absent for a backend reference, which the route's plugin has checked. */
   readonly namespace?: string;
   /** A server outside the cluster. */
   readonly external?: { readonly scheme: Text; readonly name: Text; readonly port?: number };
@@ -19,7 +19,7 @@ const origin =
   /^(https?|\x01):\/\/([a-z0-9.-]{1,253}|\[[0-9a-f:]+\]|\x02)(?::([1-9]\d{0,4}))?(?=[/?\x03]|$)/i;
 const serviceHost = /^([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)\.([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)\.svc(?:\.|$)/;
 
-/** Undefined for a URL that is invalid, or whose server a client could choose. */
+/** Resolves the destination of a subrequest, e.g. for auth. Undefined for a URL that is invalid, or whose server a client could choose. */
 export function callOf(callee: Callee): Call | undefined {
   if ('backend' in callee) {
     const { backend, host = [{ from: 'header', name: 'host' }], uri = [{ from: 'uri' }] } = callee;

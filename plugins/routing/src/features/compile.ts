@@ -12,7 +12,7 @@ export interface CompiledFeatures {
   readonly features: Features;
   readonly program: Program;
   readonly protects: boolean;
-  /** One letter for each group of frontend rules, in the template library `features`, that the route's requests must run. */
+  /** Letters that switch on groups of frontend rules for the route's requests. The template library `features` has an ACL for each. */
   readonly flags: string;
   /**
    * Part of the route's map value:
@@ -42,7 +42,7 @@ export function protects({ closed, limits, deny, allow, externalAuth, basicAuth,
 /** A cache of recent small results, since many objects have equal features. */
 const byContent = new Map<string, Result>();
 
-/** Undefined for an object without features. */
+/** Validates a route's features (auth, rewrites, …) and encodes them for HAProxy's maps. Undefined if none is set. */
 export const compileFeatures = perObject((features: Features): Result | undefined => {
   if (Object.keys(features).length === 0) return undefined;
   const content = JSON.stringify(features);

@@ -3,7 +3,7 @@ import type { Features } from './model.ts';
 /** How much of a request body HAProxy can buffer before it forwards the request. */
 const bufferBytes = 15 * 1024;
 
-/** The flags that each feature sets. The library `features` has an ACL for each letter. */
+/** For each feature, the letters that switch on its frontend rules. The template library `features` has an ACL for each letter. */
 const letters: { readonly [K in keyof Features]-?: string | ((value: NonNullable<Features[K]>) => string) } =
   {
     closed: '',
@@ -48,7 +48,7 @@ const letters: { readonly [K in keyof Features]-?: string | ((value: NonNullable
 
 const A = 'A'.charCodeAt(0);
 
-/** One letter for each group of rules that a request has to run, sorted. Expects valid features. */
+/** The sorted letters that switch on the frontend rules for these features, e.g. `AZ` for CORS. Expects valid features. */
 export function flagsOf(features: Features): string {
   let bits = 0;
   let name: keyof Features;

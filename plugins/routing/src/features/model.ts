@@ -80,7 +80,7 @@ export interface Features {
 /** Addresses and CIDRs of both families. A leading `!` excludes a network from the others. */
 export type Networks = readonly string[];
 
-/** Regular expressions of features are PCRE without anchors; `(?i)` ignores case. */
+/** A condition on a request; `not` negates it. Like all regexes of features, `regex` is unanchored PCRE, and `(?i)` ignores case. */
 export type Test = { readonly not?: boolean } & (
   | { readonly text: Text; readonly equals: string }
   | { readonly text: Text; readonly regex: string }
@@ -117,7 +117,7 @@ export interface HttpsRedirect {
    * `settings.ssl.redirect`.
    */
   readonly port?: number | 'request';
-  /** Drops a slash at the end of the location. */
+  /** Drops a trailing slash from the redirect's URL. */
   readonly dropSlash?: boolean;
 }
 
@@ -137,8 +137,9 @@ export interface Cors {
    */
   readonly preflight?: 'standard' | 'allowed' | 'all' | 'none';
   /**
-   * Sends methods, headers and maximum age with every response, and every `*` as it is, like other Ingress controllers. Otherwise
-   * the origin `*` with `credentials` repeats the request's origin, which lets every site use the user's cookies.
+   * Sends the CORS headers for methods, headers and maximum age with every response, and sends `*` literally, like other Ingress
+   * controllers. Without this option, the origin `*` with `credentials` echoes the request's Origin, which lets every site use the
+   * user's cookies.
    */
   readonly allHeaders?: boolean;
   /** With the origin `*`, requests without Origin get the headers too. */
@@ -176,9 +177,12 @@ export type Callee =
 /** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */
 export interface ExternalAuth {
   readonly to: Callee;
-  /** `grpc` is Envoy's ext_authz v3, whose answer names the headers itself. Of the fields below it reads `sendHeaders` and `maxBody`. */
+  /**
+   * `grpc` uses Envoy's ext_authz v3 instead of HTTP. The auth response then says which headers to set, and of the options below only
+   * `sendHeaders` and `maxBody` apply.
+   */
   readonly protocol?: 'grpc';
-  /** The default is GET; `*` is the request's own. */
+  /** The HTTP method of the auth request: GET by default, `*` for the method of the client's request. */
   readonly method?: string;
   /** Headers of the client that the service gets; all by default. X-Original-URL and the like are always set. */
   readonly sendHeaders?: readonly string[];
@@ -206,7 +210,10 @@ export interface ExternalAuth {
   readonly cache?: { readonly key: Text; readonly durations: Readonly<Record<string, number>> };
 }
 
-/** A `?` in the new path begins a query. The request's own query follows it, unless `?` is the last character. */
+/**
+ * A rewrite of the request's path. A `?` in the new path begins a query. The request's own query is appended, unless `?` is the last
+ * character.
+ */
 export type Rewrite =
   | { readonly kind: 'full'; readonly path: Text }
   /** Replaces the segments that the route's path matched. */
@@ -242,7 +249,7 @@ export interface Backoff {
 export interface Timeouts {
   /** The server inactivity timeout of one attempt. */
   readonly server?: number;
-  /** Like `server`, for all attempts together. */
+  /** The server timeout for all attempts of a request together, retries included. */
   readonly request?: number;
   /** The inactivity timeout of a WebSocket. */
   readonly tunnel?: number;

@@ -36,7 +36,10 @@ export const usersId = perObject((users: BasicAuth['users']): string =>
   digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(0, 16),
 );
 
-/** Keys and values of `features-users.map` for a route, and of the userlist. The value `@name` refers to a user of the userlist. */
+/**
+ * The basic auth users of a route, as entries of `features-users.map` and of HAProxy's `userlist`. For a hash that only a userlist can
+ * check (bcrypt, DES), the map value is `@` and the name of its user there.
+ */
 export function userEntries(
   routeId: string,
   users: BasicAuth['users'],

@@ -9,7 +9,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The accepted subjectAltNames of the server, as the argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
-  /** True if the server's subjectAltNames need a separate check, because verifying the SNI name proves none of them. */
+  /** True if the server's subjectAltNames need a separate check, because the SNI name, which HAProxy verifies, is not an accepted one. */
   readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }

@@ -14,7 +14,7 @@ const longestPart = 12_000;
 /** The features as the Lua code reads them from `features.map`, named by a digest. */
 export interface Program {
   readonly id: string;
-  /** The keys are `<id>`, `<id>.1`, …. All values but the last end with `+`. */
+  /** The encoded features, split over the keys `<id>`, `<id>.1`, … to fit into map lines. All values but the last end with `+`. */
   readonly entries: readonly MapEntry[];
 }
 

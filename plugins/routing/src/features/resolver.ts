@@ -32,7 +32,7 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly applications: readonly FastcgiApplication[];
   /** `settings.features.callTimeout` in milliseconds. */
   readonly callTimeout: number;
-  /** `settings.ssl.redirect.port`, or 443 without that library. */
+  /** The port of redirects to HTTPS: `settings.ssl.redirect.port`, or 443 without the template library `ssl`. */
   readonly httpsPort: number;
   /** Whether the frontend itself limits the size of bodies of unknown length, which avoids a second pass through HAProxy. */
   readonly countsInFrontend: boolean;
@@ -55,7 +55,7 @@ const settingsSchema = z.object({
 
 /** @throws Refused */
 function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: boolean) {
-  // Without the library, `settings.features` may belong to an operator's templates and is not parsed.
+  // Without the template library `features`, `settings.features` may belong to an operator's templates and is not parsed.
   const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
   const { data, error } = settingsSchema.safeParse(hasLibrary ? settings : {});
   if (error)
@@ -165,7 +165,9 @@ function byKey(a: MapEntry, b: MapEntry): number {
   return compareText(a.key, b.key);
 }
 
-/** False for most backends, which need no permission, no pods and no further section. */
+/**
+ * Whether a backend needs extra handling: it is an ExternalName Service, uses FastCGI, or selects or weights pods by label. Most do not.
+ */
 function isUnusual({ external, features }: RoutedBackend): boolean {
   return (external ?? features?.application ?? features?.podLabels ?? features?.podWeights) !== undefined;
 }

@@ -14,7 +14,7 @@ export function programEntries({ features }: PreparedRoute): readonly MapEntry[]
   return joined((features?.compiled ?? NONE).map((one) => one?.program.entries ?? NONE));
 }
 
-/** False for most routes, which have neither users nor TLS to their servers. */
+/** Whether a route has basic auth or TLS to its servers, and so may need passwords or certificates. Most routes have neither. */
 export function mayHaveCredentials({ features, backends }: PreparedRoute): boolean {
   return (
     features?.compiled.some((one) => one?.features.basicAuth) === true ||

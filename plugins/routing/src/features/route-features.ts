@@ -9,7 +9,7 @@ import type { Features } from './model.ts';
 export interface RouteFeatures {
   /** Why the features are invalid. */
   readonly problem?: string;
-  /** The route answers 503. */
+  /** True if the route answers 503, e.g. because its features are invalid. */
   readonly isClosed: boolean;
   readonly protects: boolean;
   /** The compiled features of each target of the route. */
@@ -67,10 +67,10 @@ function goesToRequestHost({ external }: Call): boolean {
 }
 
 /**
- * The map value of a target with features:
- * `_503|route id|flags|backend|program|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object`.
- * The last rule of the library replaces `_503` by the backend, so a request that skips the feature rules reaches no
- * server.
+ * The map value of a route target with features such as auth or rewrites:
+ * `_503|route id|flags|backend|id in features.map|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object`.
+ * `segments` counts the path segments that a prefix rewrite replaces; `object` is the key for rate and connection counters. The last
+ * rule of the template library `features` replaces `_503` by the backend, so a request that skips the feature rules reaches no server.
  */
 export function featuredValue(
   route: Route,

@@ -85,7 +85,10 @@ function validator(schema: z.ZodType): (value: unknown) => boolean {
       : z.validate((generated ??= z.compile(schema)), value);
 }
 
-/** Like `problemOf`, but cached per object, and faster because it checks only the fields that are present. */
+/**
+ * Returns a function that describes an object's first violation of the schema, or returns undefined. For speed it checks only the
+ * fields that are present, and caches the result per object.
+ */
 export function fieldsCheck(schema: z.ZodObject): (value: object) => string | undefined {
   const fields = new Map(
     Object.entries<z.ZodType>(schema.shape).map(([name, field]) => [name, validator(field)]),

@@ -23,7 +23,7 @@ export function difference<T>(before: readonly T[], now: readonly T[]): Differen
   return { start, removed: before.slice(start, former), added: now.slice(start, present) };
 }
 
-/** The items of `list` at the indexes that the difference removes. `list` is parallel to the old list. */
+/** The slice of `list` at the range that a difference removes. `list` has one item for each item of the old list, e.g. its length. */
 export function removedOf<T>(list: readonly T[], { start, removed }: Difference<unknown>): readonly T[] {
   return list.slice(start, start + removed.length);
 }

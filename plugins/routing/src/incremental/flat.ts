@@ -16,8 +16,8 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) 
 const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
 
 /**
- * Remembers the chunks of each array that `ofChunks` built, so that a list which gets it as input need not compare its items.
- * A value must not refer to its key: only a full garbage collection would free the array.
+ * Remembers the chunks of each array that `ofChunks` built, so that a `List` that gets the array as input need not compare its items.
+ * The values omit the array itself: a WeakMap key that its own value refers to is freed only by a full garbage collection.
  */
 const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
 

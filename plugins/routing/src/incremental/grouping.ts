@@ -1,7 +1,9 @@
 import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
-/** Reduces a group's items to fewer, at least one. Applied to each chunk, then to the combined results. */
+/**
+ * Shrinks a group to the items that matter, e.g. the oldest; at least one. Applied to each chunk of the list, then to the joined results.
+ */
 export type Reduce<T> = (items: readonly T[]) => readonly T[];
 
 interface Group<K, T> {

@@ -13,7 +13,10 @@ export class Input<S> {
     return this.ask(whole);
   }
 
-  /** Selects a value from the state and tracks it as a dependency. With `key`, updates of other keys skip the re-check. */
+  /**
+   * Returns `question(state)`. The calling `List` callback runs again when that answer changes. With `key`, the question is not asked
+   * again after a `set` that lists only other keys as changed.
+   */
   ask<T>(question: (state: S) => T, key?: string): T {
     return this.#source.ask(question, key);
   }

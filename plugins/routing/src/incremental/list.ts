@@ -64,7 +64,9 @@ export class List<T> {
     return new List(() => sort(this.toArray()));
   }
 
-  /** With `reduce`, a change of a large group does not visit all its items. */
+  /**
+   * Groups the items by key. `reduce` shrinks each group chunk by chunk, so that a change in a large group does not visit all its items.
+   */
   groupBy<K>(keyOf: (item: T) => K, reduce?: Reduce<T>): Groups<K, T> {
     return new Groups(() => this.chunks(), new Grouping(keyOf, reduce));
   }

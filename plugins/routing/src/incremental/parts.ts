@@ -1,7 +1,9 @@
 import { sameItems } from '../same-items.ts';
 import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
 
-/** The state that a list operation keeps for one chunk of its input. It survives edits of the chunk; parts are never reordered. */
+/**
+ * The state that an operation such as `map` keeps for one chunk of its input list. It survives edits of the chunk and is never reordered.
+ */
 export interface Part {
   position: number;
 }
