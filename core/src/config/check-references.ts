@@ -77,7 +77,7 @@ export function checkReferences(
   }
 }
 
-/** The config may skip tests of libraries, because it may override the content that they test. It can edit its own tests. */
+/** Checks that `controller.skipTests` names only tests of libraries. An override can break those; the config can edit its own tests. */
 export function checkSkippedTests(
   { source, controller, content }: ParsedSource,
   tests: Readonly<Record<string, ValidationTest>>,

@@ -15,7 +15,7 @@ import {
 export interface ParsedSource {
   readonly source: ConfigSource;
   readonly content: ParsedContent;
-  /** Absent in libraries. */
+  /** The `controller` section of the config. Libraries have none. */
   readonly controller?: ControllerSettings;
   /** Values of the keys that plugins own; none in a library. */
   readonly owned: Readonly<Record<string, unknown>>;

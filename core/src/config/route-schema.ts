@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 export const description = z.string().exactOptional().describe('For readers.');
 
-/** A line break in a header's value would end the header. */
+/** The value of an HTTP header. Line breaks are refused, because they would end the header. */
 const headerText = z.string().regex(/^[^\r\n\0]*$/, 'a header is one line');
 const headerName = z.string().regex(/^[!#$%&'*+.^_`|~\w-]+$/, 'expected the name of a header');
 

@@ -61,14 +61,14 @@ export interface FileContent extends TemplateContent {
 
 /** The match method of the map, as in HAProxy's converters `map_str`, `map_beg`, … */
 export type MapMatch = 'str' | 'beg' | 'end' | 'sub' | 'dom' | 'dir' | 'reg' | 'ip';
-/** A map's place in the lookup chain. Values of `host` maps are keys of `path` maps, and so on to `list` and `leaf`. */
+/** A request is routed through a chain of maps: `host`, `path`, `list`, `leaf`. Values of one map are keys of the next. */
 export type MapLayer = 'leaf' | 'list' | 'path' | 'host';
 
 /** A declared map. Templates add the entries. */
 export interface MapContent {
   readonly match: MapMatch;
   readonly value: 'str' | 'int' | 'ip';
-  /** The order of runtime changes. Leaves are added first and hosts last, so that an entry never refers to a missing one. */
+  /** Orders runtime updates: entries of `leaf` maps are added first and of `host` maps last, so that none refers to a missing entry. */
   readonly layer: MapLayer;
   /** If true, the entries are never published or shown; only the map's digest is. */
   readonly secret: boolean;
@@ -93,7 +93,7 @@ export interface WatchContent {
   readonly debounce: number;
 }
 
-/** `controller` of the config. */
+/** The controller's own settings: `spec.controller` of the HAProxyTemplateConfig. */
 export interface ControllerSettings {
   readonly logging: { readonly level: string };
   /** Milliseconds to wait for more changes. The first change is rendered at once. */
@@ -111,7 +111,7 @@ export interface Override {
   readonly name: string;
   /** The library whose content is replaced. */
   readonly of: string;
-  /** The source that replaces it. */
+  /** Name of the config that supplies the replacement. */
   readonly by: string;
 }
 
@@ -196,7 +196,7 @@ export interface ValidationTest {
   readonly origin: Origin;
 }
 
-/** A test without assertions. Its fixtures and settings apply to every test. */
+/** Reserved name in `validationTests`. That entry has no assertions; its fixtures and settings apply to every test. */
 export const GLOBAL_TEST = '_global';
 
 /** Reason of the event for an invalid or unsupported annotation. Admission denies an object that would get it. */
@@ -214,7 +214,7 @@ export interface AnnotationContent {
   /** If true, routes answer 503 as long as the value is invalid. */
   readonly security: boolean;
   readonly doc: string;
-  // docs/configuration.md describes the following fields.
+  // For a value that is a list: how its items are separated. docs/configuration.md describes this field and the following ones.
   readonly list?: 'commas' | 'blanks' | 'lines';
   readonly pattern?: string;
   readonly accepts?: string;
@@ -258,7 +258,7 @@ export interface MergedConfig {
   /** Keys of the config that plugins own (`definePlugin({config})`), parsed by their schemas. */
   readonly owned: Readonly<Record<string, unknown>>;
   readonly overrides: readonly Override[];
-  /** In merge order. */
+  /** The libraries and the config that were merged, in merge order. */
   readonly sources: readonly MergedSource[];
   /** SHA-256 of the content, independent of the order of keys. */
   readonly digest: string;

@@ -18,9 +18,9 @@ export interface ContentRequest {
 /** Lets template globals read fetched URL bodies, and records which ones the render asked for. */
 export interface ContentReader {
   /**
-   * The text, or undefined if it is not available yet.
+   * The fetched body of the URL `key`, or undefined if it is not available yet.
    *
-   * @throws Error if this render asked for the key with other options before. The message names the other place.
+   * @throws Error if this render already requested the URL with other options. The message names the template line that did.
    */
   read(key: string, options: JsonObject): string | undefined;
 }

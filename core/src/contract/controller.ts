@@ -57,7 +57,7 @@ export type Proposal =
 export type ProposalAnswer =
   /** Findings are warnings for the author of the change. */
   | { readonly allowed: true; readonly findings: readonly Finding[] }
-  /** `Refused` if the change is invalid, `Retry` without a verdict. */
+  /** `error` is `Refused` if the change is invalid, and `Retry` if a validator gave no answer. */
   | { readonly allowed: false; readonly error: Error };
 
 /** The result of one health check, shown as a line in the health endpoint's response. */
@@ -89,9 +89,9 @@ export interface ControllerAccess {
    */
   served(): RenderInput | undefined;
   /**
-   * Validates a change of one watched object on top of `served`.
+   * Validates a proposed change of one watched object, such as an admission request, against the state that `served()` returns.
    *
-   * @throws Retry while `served` is undefined, Cancelled.
+   * @throws Retry while `served()` is undefined; Cancelled
    */
   judgeProposal(proposal: Proposal, signal: AbortSignal): Promise<ProposalAnswer>;
 }

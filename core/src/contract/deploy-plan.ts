@@ -10,11 +10,11 @@ export interface Pod {
   readonly haproxyVersion?: string;
   /** The plan that the pod runs. If undefined, the pod gets all files and a reload. */
   readonly baseline?: RenderPlan;
-  /** The last plan that the agent committed, even if the state of its worker is unknown. */
+  /** Id of the last plan that the agent committed. The pod's HAProxy does not necessarily run it. */
   readonly applied?: Digest;
   /** The plan that HAProxy read at its last start or reload. */
   readonly loaded?: Digest;
-  /** True while the agent postpones the reload that `applied` needs. */
+  /** True while the agent has committed a plan but delays the reload that activates it. */
   readonly awaitsReload?: boolean;
   /** Id of a plan that is withheld until it is this pod's turn in the rollout. `Fleet.onChange` fires then. */
   readonly held?: Digest;
@@ -50,8 +50,8 @@ export interface DeployPlan {
   /** Every address that the next plan binds. */
   readonly binds: readonly Bind[];
   /**
-   * With `inPlaceOps`: a plan that changes only the endpoints of the baseline, for a pod that must not load the next plan yet.
-   * Undefined if there is no such plan.
+   * For a pod that must not reload yet: builds an interim deployment that updates only the endpoints of the plan that it runs.
+   * Set only if there are `inPlaceOps`. Returns undefined if no such deployment is possible.
    */
   readonly meanwhile?: () => Meanwhile | undefined;
   /** With `reload`: plans the same pod for a variant of the render, e.g. without a listener that the pod cannot bind. */
@@ -79,8 +79,8 @@ export interface Deployment {
 }
 
 /**
- * `scheduled`: the agent has the plan, and reloads when its rate limit allows. `held`: the plan was not sent, because the pod
- * waits in a wave (`Pod.held`). The last reason then names the cause: `wave_waits:<pod>`, `wave_halted:<pod>`, `wave_turn`.
+ * How a deployment to one pod ended. `scheduled`: the agent has the plan, and reloads when its rate limit allows. `held`: not sent,
+ * because pods are updated in waves. `Outcome.reasons` then ends with `wave_waits:<pod>`, `wave_halted:<pod>` or `wave_turn`.
  */
 export type OutcomeResult = DeployMode | 'scheduled' | 'held' | 'rejected' | 'unreachable';
 
@@ -89,7 +89,7 @@ export interface Outcome {
   readonly pod: string;
   readonly result: OutcomeResult;
   readonly reasons: readonly string[];
-  /** The step that rejected it: `limits`, `fence`, `stage`, `bind`, `reload`, … */
+  /** The step of the apply at which the plan was rejected: `limits`, `fence`, `stage`, `bind`, `reload`, … */
   readonly stage?: string;
   /** The error message from HAProxy or the agent. */
   readonly message?: string;

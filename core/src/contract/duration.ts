@@ -25,7 +25,7 @@ export function parseDuration(value: unknown): number {
   for (const [, count, unit] of value.matchAll(/([\d.]+)([um]s|[smhd])/g)) {
     ms += Number(count) * UNITS[unit as keyof typeof UNITS];
   }
-  // Fractions of a unit are not exact in binary: 1.1m is a little more than 66 000 ms.
+  // Drop floating-point noise before rounding up: `1.1h` must not become 3 960 001 ms.
   ms = Math.ceil(Number(ms.toFixed(3)));
   if (ms > LONGEST) throw new Error(`${describeValue(value)} is longer than the longest duration, 24 days`);
   return ms;

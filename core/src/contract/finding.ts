@@ -37,8 +37,8 @@ export type ReportedFinding = Omit<Finding, 'judge' | 'phase' | 'provenance'> & 
 export interface FindingCollector {
   add(finding: ReportedFinding): void;
   /**
-   * Reports that a validator which the judge asked gave no answer. This is an error finding without a verdict. Errors of other
-   * validators still refuse the render.
+   * For a plugin that calls external validators: reports that the one named `judge` gave no answer. This adds an error finding, and
+   * the render neither passes nor counts as refused, unless another validator refuses it.
    */
   unanswered(judge: string, message: string): void;
 }

@@ -26,16 +26,15 @@ export interface Fleet {
   pods(): readonly Pod[];
   /** `haproxyVersion` is undefined until a pod answers. The core then uses the version of the validator. */
   facts(): Omit<FleetFacts, 'haproxyVersion'> & { readonly haproxyVersion?: string };
-  /** The highest epoch among the pods that answer in time; 0 if no pod answers. */
+  /** The highest leader epoch (fencing number) that any pod has seen, among the pods that answer in time; 0 if none answers. */
   highestEpoch(signal: AbortSignal): Promise<number>;
   /** Calls the listener when a pod appears, disappears or reports another state. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
-   * Reverts pods that have this plan to their last known good, unless their own HAProxy loaded it. A successful load
-   * proves more than the validator's check. An apply in progress ends first, and a queued one is dropped. An
-   * unreachable pod is reverted when it answers again, unless it has a newer plan by then. Resolves with an outcome for
-   * each pod that had the plan or did not answer.
-   * @param accepted The newest valid plan. Pods that report another last known good are left to the next deployment.
+   * Reverts pods that have this plan to their last known good files, unless their own HAProxy loaded the plan, which proves more than
+   * `haproxy -c`. An apply in progress ends first, and a queued one is dropped. An unreachable pod is reverted when it answers again,
+   * unless it has a newer plan by then. Resolves with an outcome for each pod that had the plan or did not answer.
+   * @param accepted The newest valid plan. A pod whose last known good is another plan is not reverted; the next deployment updates it.
    */
   revert(plan: Digest, signal: AbortSignal, accepted?: Digest): Promise<readonly Outcome[]>;
 }

@@ -75,7 +75,7 @@ export interface AppliedFacts {
   readonly durationMs: number;
   /** The changes since the last render, such as `updated ingresses default/shop`. Empty for a new configuration. */
   readonly changes: readonly string[];
-  /** Milliseconds from the first of `changes` until the last pod responded. */
+  /** Milliseconds from the earliest object change in this deployment until the last pod responded. */
   readonly sinceChangeMs: number;
 }
 

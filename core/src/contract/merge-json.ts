@@ -10,6 +10,6 @@ export function mergeJson(under: JsonObject, over: JsonObject): JsonObject {
     const below = Object.hasOwn(under, key) ? under[key] : undefined;
     return [key, isJsonObject(below) && isJsonObject(value) ? mergeJson(below, value) : value] as const;
   });
-  // An assignment would treat the key `__proto__` as the prototype.
+  // Use `Object.fromEntries`, because assigning to a key named `__proto__` would set the prototype.
   return Object.fromEntries([...Object.entries(under), ...merged]);
 }

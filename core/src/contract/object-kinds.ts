@@ -29,7 +29,7 @@ export const OBJECT_CHECKS: ServiceKey<ObjectChecks> = serviceKey('object-checks
 export interface SecurityFields {
   readonly apiVersion: string;
   readonly kind: string;
-  /** Extracts the access-restricting fields. If an edit of them is refused, the previous revision is not served. Pure. */
+  /** Extracts the fields that restrict access. Pure. If a refused edit changes them, routes answer 503 rather than use the old rules. */
   fields(object: KubeObject): unknown;
 }
 
@@ -41,7 +41,7 @@ export const SECURITY_FIELDS: ServiceKey<SecurityFieldsRegistry> = serviceKey('s
 
 /** Selects the objects of a kind that are kept in memory. */
 export interface KeepRule {
-  /** Identifies the selection. When it changes, `keep` is evaluated again for all objects. */
+  /** A cache key for the rule's criteria. When it changes, all objects are filtered again. */
   readonly key: string;
   keep(object: KubeObject): boolean;
   /** True for an object that is cached but belongs to another controller. The admission webhook does not validate it. */

@@ -37,7 +37,7 @@ export interface ObjectRef {
   readonly uid?: string;
 }
 
-/** References in stored state and in answers of plugins. */
+/** Validates an `ObjectRef` that comes from stored state or from a plugin. */
 export const objectRefSchema = z.strictObject({
   apiVersion: z.string(),
   kind: z.string().min(1),

@@ -57,8 +57,8 @@ export type ServerOperation =
    */
   | { readonly op: 'server.add'; readonly backend: string; readonly server: RuntimeServer }
   /**
-   * `disable server` at once; deferred: `wait srv-removable`, `del server`. With `keywords` and `guid` as in `RuntimeServer`,
-   * an equal server that returns before the deletion is reused.
+   * Removes a server: `disable server` at once, then `wait srv-removable` and `del server` in the background. `keywords` and `guid`
+   * describe the server, so that the agent can reuse it if an equal one is added before the deletion.
    */
   | {
       readonly op: 'server.del';
@@ -113,15 +113,15 @@ export type TlsOperation =
   /** Adds a certificate that the worker lacks: `new`, `set`, `commit ssl cert`. */
   | { readonly op: 'cert.add'; readonly path: string }
   /**
-   * Updates a certificate for the next handshakes: `set`, `commit ssl cert`. With `ifLoaded` no crt-list names it, and a worker
-   * that has not loaded it ignores the operation.
+   * Updates a certificate for the next handshakes: `set`, `commit ssl cert`. `ifLoaded` is set for a certificate that is in no
+   * crt-list and so may be unused: the operation is then skipped if HAProxy has not loaded the file.
    */
   | { readonly op: 'cert.set'; readonly path: string; readonly ifLoaded?: true }
   /** `del ssl cert`, after all crt-lists have dropped it. */
   | { readonly op: 'cert.del'; readonly path: string }
   /** Adds a CA file that the worker lacks: `new`, `set`, `commit ssl ca-file`. */
   | { readonly op: 'ca.add'; readonly path: string }
-  /** `ifLoaded` as for certificates. */
+  /** Updates a CA file. With `ifLoaded`, the operation is skipped if HAProxy has not loaded the file. */
   | { readonly op: 'ca.set'; readonly path: string; readonly ifLoaded?: true }
   | { readonly op: 'ca.del'; readonly path: string }
   /** Replaces the keys of session tickets: `set ssl tls-key` for each line of the file. */
@@ -171,8 +171,8 @@ const OPERATION_SINCE: Readonly<Partial<Record<OperationName, readonly [Release,
   'backend.add': [[3, 4, 0]],
   // Earlier HAProxy releases crash when the first backend in their list is deleted, according to the release notes.
   'backend.del': [[3, 4, 4]],
-  // After this operation, earlier HAProxy releases ignore certificate updates and read freed memory at the next CA
-  // change.
+  // After a runtime update of a CA file, HAProxy releases older than these ignore certificate updates, and read freed memory at
+  // the next CA change.
   'ca.set': [
     [3, 0, 13],
     [3, 2, 8],

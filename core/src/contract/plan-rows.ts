@@ -8,7 +8,7 @@ export type PlanRows = {
   readonly [K in LargeRecord]: readonly (readonly [name: string, value: RenderPlan[K][string]])[];
 };
 
-/** The property that holds a plan's `PlanRows`. Not enumerable, so that a modified copy of the plan has no stale rows. */
+/** Key under which a plan holds its backends etc. as sorted lists. Not enumerable, so that a modified copy has no stale lists. */
 export const PLAN_ROWS: unique symbol = Symbol('rows');
 
 type WithRows = RenderPlan & { readonly [PLAN_ROWS]?: PlanRows };

@@ -23,8 +23,8 @@ export interface TapOptions {
 }
 
 /**
- * tapable's hook without `before`, stages and callbacks. Taps are only possible during `setup`. `tap` takes synchronous
- * functions only, since tapable loses the rejection of an asynchronous one.
+ * A tapable hook as plugins see it: only `tap` and `tapPromise`, without the options `before` and `stage`, and only during `setup`.
+ * `tap` takes synchronous functions only, since tapable loses the rejection of an asynchronous one.
  */
 export type PluginHook<T> = { readonly name: string } & (T extends {
   tap(options: never, fn: infer Sync): void;
@@ -66,7 +66,7 @@ export interface PluginContext<H = Hooks> {
 export interface PluginDefinition<S extends z.ZodType = z.ZodType, H = Hooks> {
   readonly name: string;
   readonly apiVersion: typeof API_VERSION;
-  /** `z.strictObject` refuses misspelt keys. */
+  /** The zod schema of the plugin's options. Use `z.strictObject`, so that misspelt keys are refused. */
   readonly options: S;
   /** A key in the `spec` of the config that the plugin owns. */
   readonly config?: { readonly key: string; readonly schema: z.ZodType };

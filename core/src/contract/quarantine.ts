@@ -1,8 +1,8 @@
 import type { ObjectRef } from './object.ts';
 
 /**
- * What is served instead of a quarantined object. `accepted`: its last valid revision. `unavailable`: 503 on its routes.
- * `nothing`: not even these routes, because they are refused, too.
+ * What is served instead of a quarantined object. `accepted`: its last valid revision. `unavailable`: its routes answer 503.
+ * `nothing`: the object is left out, for example because even the 503 routes fail validation.
  */
 export type ServedInstead = 'accepted' | 'unavailable' | 'nothing';
 

@@ -2,7 +2,7 @@ const WHOLE_SECRET = /"kind"\s*:\s*"Secret(List)?"/;
 
 /** Patterns of secrets with their replacements. Each takes linear time on any text. */
 const patterns: readonly (readonly [RegExp, string])[] = [
-  // Without an end marker everything after the beginning is redacted, because long values are cut.
+  // A PEM block. If its END line is missing, as in a truncated value, the rest of the text is redacted.
   [/-----BEGIN [A-Z0-9 ]+-----[\s\S]*?(?:-----END [A-Z0-9 ]+-----|$)/g, '[redacted PEM]'],
   // PEM in base64, as in Secrets.
   [/LS0tLS1CRUdJTi[A-Za-z0-9+/=\s]*/g, '[redacted PEM]'],

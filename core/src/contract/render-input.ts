@@ -25,7 +25,7 @@ export interface RetainedProfile {
   /** Text of the section. */
   readonly text: string;
   readonly secret: boolean;
-  /** Digest of the sections that templates write directly. The `defaults` profile may refer to them, so it is dropped if they change. */
+  /** Digest of the sections that templates write directly, such as `global`. The profile may depend on them; a change drops it. */
   readonly core: Digest;
 }
 
@@ -45,7 +45,7 @@ export interface RenderInput {
   readonly contents?: Contents;
   /** The last accepted plan, which templates read as `current`. */
   readonly current?: RenderPlan;
-  /** The plan that pods are about to run, if it is newer than the accepted one. Keeps the difference to the next plan small. */
+  /** The plan last sent to pods, if it is not fully validated yet. The renderer stays close to it, so that pods need few changes. */
   readonly dispatched?: RenderPlan;
   /** A stub that replaces all backend servers, so that a test HAProxy connects to no other machine. */
   readonly standIn?: StandIn;

@@ -61,7 +61,7 @@ export interface Backend {
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;
-  /** Set on spare backends, which are pre-declared to avoid reloads: the name of the backend it serves, or empty if free. */
+  /** Set on a spare, a backend declared in advance so that adding one needs no reload: the backend it stands in for, or '' if free. */
   readonly spareFor?: string;
   /** Sorted by name in code units. */
   readonly servers: readonly Server[];
@@ -118,7 +118,7 @@ export interface RenderPlan {
   readonly schema: 1;
   /** Merkle root of everything that a pod gets, except the `stamp` section. Identifies the plan to validators and agents. */
   readonly id: Digest;
-  /** Digest of `id` and of what is published with the deployment: resources, statuses, events. */
+  /** Digest of the plan's `id` and of the Kubernetes resources, statuses and Events that are written when it is deployed. */
   readonly releaseId: Digest;
   /** Digest of haproxy.cfg without its `stamp` section. That section embeds it, so a worker can report what it loaded. */
   readonly textId: Digest;

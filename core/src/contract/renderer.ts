@@ -7,7 +7,7 @@ import { serviceKey, type ServiceKey } from './service-key.ts';
 export interface DroppedContent {
   readonly kind: string;
   readonly name: string;
-  /** The source of the content. Absent for watches, which may have several. */
+  /** The library or config that defined the dropped entry. Absent for a watch, which several of them may define. */
   readonly source?: string;
   /** The requirements that are not met. */
   readonly missing: readonly string[];
@@ -33,8 +33,8 @@ export interface Renderer {
   /** Compiles the templates of a configuration. Called before the first render of each. @throws Refused with all problems. */
   prepare(config: MergedConfig, dropped: readonly DroppedContent[]): void;
   /**
-   * The earlier render with the endpoints of the next one, for a pod that must not load the next one yet. Undefined where there are
-   * no such changes.
+   * Returns `before` with the backend servers of `next`, so that a pod that must not reload yet still gets endpoint changes.
+   * Undefined if there are no such changes.
    */
   withEndpoints(before: Rendered, next: Rendered): Rendered | undefined;
   readonly profiles: ProfileStore;
@@ -42,7 +42,7 @@ export interface Renderer {
 
 export const RENDERER: ServiceKey<Renderer> = serviceKey('renderer');
 
-/** Provenance of `defaults` profiles that no template declares in this render. */
+/** The placeholder origin of an unused `defaults` profile, which is kept from an earlier render and so comes from no template. */
 export const RETAINED_PROFILE: Provenance = Object.freeze({
   snippet: 'profiles',
   source: 'core',

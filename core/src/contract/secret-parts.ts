@@ -41,7 +41,7 @@ export interface PlacedLine {
   readonly text: string;
 }
 
-/** Only matches at the beginning of a message, because values of tenants may follow. */
+/** Matches `[file:line] : text` in a HAProxy message. Anchored, because the rest may quote a tenant's value of the same form. */
 const PLACE =
   /^(?:\[ALERT\]\s+\(\d+\)\s*:\s*)?(?:config\s*:\s*)?(?:[Pp]arsing )?\[(?<path>[^\]\n]+):(?<line>[1-9]\d{0,8})\]\s*:\s*(?<text>.*)$/;
 

@@ -26,13 +26,13 @@ export interface StateStore {
   /** Resolves when the document is durable. @throws Retry if the store is unreachable; Cancelled when the signal aborts first */
   write(name: string, document: string, signal?: AbortSignal): Promise<void>;
 }
-/** Without a provider, state is lost when the process ends. */
+/** The service that persists the controller's state. If no plugin provides it, state is lost when the process ends. */
 export const STATE_STORE: ServiceKey<StateStore> = serviceKey('state-store');
 
 /** A private folder that survives restarts, for plugins that store files. */
 export const KEPT_FOLDER: ServiceKey<string> = serviceKey('kept-folder');
 
-/** Provided by the core. A config source calls `changed` when its set may have changed. */
+/** Provided by the core. A source plugin calls `changed` when the config or a library may have changed, to have them loaded again. */
 export interface ConfigChanges {
   changed(): void;
 }

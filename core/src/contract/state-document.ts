@@ -22,8 +22,8 @@ export function parseDocument<S extends z.ZodType>(schema: S, text: string): z.o
 }
 
 /**
- * For state stores: the name under which a document is kept when an older release replaces it by one of a lower version, such as
- * `quarantine-v2`. Undefined if nothing would be lost.
+ * The name for a backup of the stored document `current`, such as `quarantine-v2`, if `next` would overwrite it with an older format,
+ * as after a downgrade. Undefined if no backup is needed.
  */
 export function nameOfNewer(name: string, current: string | undefined, next: string): string | undefined {
   const version = versionOf(current ?? '');

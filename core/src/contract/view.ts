@@ -5,7 +5,7 @@ export interface WatchView {
   /** False for an optional watch that the source cannot provide. */
   readonly served: boolean;
   list(): readonly KubeObject[];
-  /** Like `list`, but records no dependency. After `list`, every change in the watch triggers a render. */
+  /** Lists all objects without subscribing to them. In contrast, once `list` is called, every change in the watch triggers a render. */
   peek?(): readonly KubeObject[];
   get(namespace: string, name: string): KubeObject | undefined;
   /**
@@ -14,22 +14,22 @@ export interface WatchView {
    */
   by(index: string, ...keys: readonly string[]): readonly KubeObject[];
   /**
-   * Quarantined objects without an accepted revision, sorted as `list`. The other methods leave them out. A route source gives
-   * them their routes with the answer 503, and reads nothing else of them.
+   * Quarantined objects that have no valid revision to serve, sorted by namespace and name. The other methods leave them out.
+   * Plugins that build routes make the routes of these objects answer 503, and ignore their other settings.
    */
   unavailable(): readonly KubeObject[];
   /**
-   * The objects that differ from another state of this watch, for invalidating caches; of an updated object both revisions. The cost
-   * follows their number. Undefined if the two states cannot be compared: then every object may have changed.
+   * The objects that were added, updated or deleted since the snapshot `other`, for invalidating caches. An update yields the old and
+   * the new object. Takes time proportional to the changes. Undefined if the snapshots cannot be compared: anything may have changed.
    */
   changedSince?(other: WatchView): readonly KubeObject[] | undefined;
 }
 
 /** A frozen snapshot of the store, which is the input of a render. It is cheap to take, and later changes do not affect it. */
 export interface StoreView {
-  /** Rises with every change of the store. Equal revisions mean equal snapshots. An overlay keeps the revision of its base. */
+  /** Rises with every change of the store. A copy with hypothetical changes, as for admission, keeps the number of its original. */
   readonly revision: number;
-  /** The same object for all snapshots of one store and their overlays: a key for caches. Undefined for fixtures. */
+  /** Identifies the store, as a cache key: all its snapshots and their modified copies have the same object. Undefined for fixtures. */
   readonly store?: object | undefined;
   readonly watches: readonly string[];
   /** @throws Refused for an undeclared watch */

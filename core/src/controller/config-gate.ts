@@ -105,10 +105,10 @@ export async function passTests(
 }
 
 /**
- * The second part, which must pass before the first render is deployed: all validators validate a render of the live
- * objects. Refused objects are quarantined, unless the configuration is at fault.
+ * Validates a new configuration against the cluster's live objects: renders them and runs all validators. It must pass before the
+ * configuration is deployed. Refused objects are quarantined, unless the configuration is at fault.
  *
- * @throws as `passTests`
+ * @throws Refused for a configuration that must not serve, Retry when a validator gave no verdict.
  */
 export async function passLiveObjects(
   options: ConfigGateOptions,

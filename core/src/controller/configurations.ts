@@ -57,15 +57,15 @@ export class Configurations {
   #tests: Tests | undefined;
   /** The number of consecutive validations whose result was outdated when it arrived. */
   #stale = 0;
-  /** When the first of the validations counted in `#stale` began, by the monotonic clock. */
+  /** When validation of the new configuration began, by the monotonic clock. Repeating an outdated validation does not reset it. */
   #since: number | undefined;
-  /** Handles a result that arrived before the previous leader's state was restored. */
+  /** Accepts a validated configuration later. Set if it passed while this new leader was still loading its predecessor's state. */
   #postponed: Handler | undefined;
   /** Why the newest configuration does not serve. */
   problem: Error | undefined;
   /** The candidate configuration whose refusal was reported. */
   #refused: Candidate | undefined;
-  /** The last version that was reported to observers. */
+  /** The uid and generation of the config resource that was last passed to the `configAccepted` hook. */
   #reported: ConfigVersion | undefined;
 
   constructor(context: Context, rollout: Rollout) {
@@ -189,7 +189,7 @@ export class Configurations {
       this.#stale++;
       return { config: 0 };
     }
-    // These jobs still work with the previous configuration.
+    // Cancel the validation of fetched URL bodies and the quarantine retry: both use the previous configuration.
     jobs.cancel('contents');
     jobs.cancel('retry');
     state.invalidate();
@@ -233,7 +233,7 @@ export class Configurations {
 
   #nextTry(stage: Stage, error: Error): RequeueAfter {
     if (!(error instanceof Refused)) return { [stage]: backoff(++this.#failures[stage]) };
-    // A validator may give another verdict later. Every other refusal lasts until something changes.
+    // Retry with back-off if a validator refused the configuration, since it may answer differently later. Otherwise await a change.
     const isVerdict = error instanceof ConfigRefusal && error.reason !== 'ConfigInvalid';
     return isVerdict ? { config: backoff(++this.#refusals, REFUSED_PAUSES) } : {};
   }
@@ -294,12 +294,12 @@ export class Configurations {
     }
     const candidate = this.#candidate;
     if (candidate?.watching !== watching) return next;
-    // Tests use only fixtures, so retry after failed tests only if the served resource kinds changed.
+    // Object changes cannot fix failed validation tests, which use fixtures. Rerun those only if the cluster's resource kinds changed.
     const isAffected = this.#tests?.passed !== undefined || this.#tests?.unserved !== unservedOf(candidate);
     return isAffected ? { ...next, ...this.#retryCandidate(candidate) } : next;
   }
 
-  /** False if no render has looked up the changed objects. Always true during a render, which may still look them up in its older snapshot. */
+  /** Whether templates or validators have read a changed object. Always true during a render, which may yet read the old version. */
   #needsRender(watching: Watching, changes: readonly StoreChange[]): boolean {
     if (changes.length === 0 || this.#context.jobs.isRunning('render')) return true;
     return !changes.every((change) => watching.isUnread(change));

@@ -129,11 +129,10 @@ export class FetchedContents {
   }
 
   /**
-   * Evaluates a candidate configuration, with pending contents for URLs without an accepted one. It first waits for one
-   * attempt to fetch each requested content. Otherwise the first render after a start would lack contents that arrive a
-   * moment later.
+   * Renders and validates a new configuration. For a URL that has no validated body yet, it uses the unvalidated one. It waits for one
+   * attempt to fetch each requested URL; otherwise the first render after a start would lack bodies that arrive a moment later.
    * @throws the error of the last evaluation
-   * @throws Cancelled when the signal aborts; the requests of the candidate are dropped.
+   * @throws Cancelled when the signal aborts; the new configuration's URL requests are dropped.
    */
   async evaluateCandidate(evaluate: Evaluate, signal: AbortSignal): Promise<Passed> {
     const awaited = new Set<string>();
@@ -167,8 +166,8 @@ export class FetchedContents {
   }
 
   /**
-   * Validates all pending fetched contents together. If that fails and the same render passes without them, each is
-   * validated alone, so that a bad content does not block the others. The verdicts take effect by `settle`.
+   * Validates all newly fetched URL bodies in one render. If it fails but passes without them, each body is validated alone, so that
+   * a bad one does not block the others. Pass the result to `settle` to accept or refuse the bodies.
    * @throws Cancelled
    */
   async judge(evaluate: Evaluate): Promise<JudgedContents> {

@@ -143,7 +143,7 @@ export class Controller implements AsyncDisposable {
     return this.#loop?.served;
   }
 
-  /** Validates a change of one watched object on top of `served`. @throws Retry while no configuration serves. */
+  /** Validates a proposed change of one watched object against the live state. @throws Retry while no configuration serves. */
   async judgeProposal(proposal: Proposal, signal: AbortSignal): Promise<ProposalAnswer> {
     const served = this.served();
     if (served === undefined) throw new Retry('no configuration serves yet');

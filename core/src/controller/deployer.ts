@@ -47,14 +47,14 @@ export class Deployer {
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
   #wanted: Wanted | undefined;
-  /** Endpoints sent ahead of their render. `merged` is `#wanted` with the endpoints of `newer`, and is deployed in its place. */
+  /** Set while a newer render's endpoints are deployed before the rest of it. `merged` is the current render with those endpoints. */
   #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
   /** The `RenderPlan.releaseId` of the last deployment. */
   #deployed: string | undefined;
   /** By pod, the id of the last plan that the pod was told had passed validation. */
   readonly #confirmed = new Map<string, string>();
-  /** By pod, the plan for which a `noop` was reported. */
+  /** By pod, the id of the plan that was already reported as needing no change there, to avoid repeating the report. */
   readonly #unchanged = new Map<string, string>();
   /**
    * Plans that are being rolled back. A pod that has one gets no other deployment meanwhile, unless its own HAProxy loaded the
@@ -109,7 +109,7 @@ export class Deployer {
     const isNewest = this.#wanted?.rendered.plan.id === plan.id;
     if (isNewest) this.#want(accepted, this.#ahead?.newer);
     try {
-      // A pod that still has an older plan did not take the newest, so it cannot be left to a deployment.
+      // Pass the accepted plan, which lets pods await its deployment, only for the newest plan. Pods stuck on an older one must revert.
       const outcomes = await fleet.revert(plan.id, signal, isNewest ? accepted?.rendered.plan.id : undefined);
       for (const { pod, result, message } of outcomes)
         log.warn({ pod, result, reason: message, planId: plan.id }, 'rolled back a plan on a pod');
@@ -238,7 +238,7 @@ export class Deployer {
     else if (result === 'reload' || result === 'scheduled')
       log.info({ ...fields, reasons }, 'deployed a plan to a pod');
     else if (result !== 'noop') log.info(fields, 'deployed a plan to a pod');
-    // If HAProxy refused the plan with the endpoints that were sent ahead, no pod gets it any more. Other failures concern one pod only.
+    // If a pod failed to reload an interim endpoints-only update, stop sending it to all pods. Other failures concern only that pod.
     if (stage === 'reload' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
     if (result === 'rejected') this.#parts.onRejected(rendered, outcome);
     this.#parts.retryIn(0);

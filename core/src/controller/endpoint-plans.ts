@@ -35,7 +35,7 @@ export class EndpointPlans {
     for (const id of this.#known.keys()) if (!reported.has(id) && !recent.has(id)) this.#known.delete(id);
   }
 
-  /** Adds two fallbacks to a plan that needs a reload: an endpoints-only plan (`meanwhile`) and `replan`. */
+  /** Adds fallbacks to a plan that needs a reload: `meanwhile` updates only endpoints, `replan` plans a modified render instead. */
   complete(plan: DeployPlan, pod: Pod, next: Rendered): DeployPlan {
     if (plan.mode !== 'reload') return plan;
     const replan = (variant: Rendered): DeployPlan => {

@@ -21,7 +21,7 @@ export interface Unvalidated extends Release {
 interface Check {
   /** The newest render that produced this plan. Renders with the same plan share one check. */
   readonly release: Unvalidated;
-  /** Number of checks without a verdict since the last verdict. */
+  /** How many times in a row `haproxy -c` was inconclusive for this plan. Determines the back-off. */
   readonly failures: number;
   readonly notBefore: number;
 }
@@ -47,7 +47,7 @@ export class LateChecks {
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
   #recent: readonly Digest[] = [];
-  /** The plan whose check began last. `add` never drops it; otherwise frequent changes would discard every verdict before it arrives. */
+  /** Id of the plan last given to `haproxy -c`. Newer plans do not evict it, or frequent changes would discard every result. */
   checked: Digest | undefined;
   #newest: Digest | undefined;
   #mode: LatchState;
@@ -118,11 +118,11 @@ export class LateChecks {
     return this.#newest === id;
   }
 
-  /** Repeats a check without a verdict after a growing delay. Returns whether validate-first mode must begin. */
+  /** Schedules a retry of an inconclusive `haproxy -c`, with back-off. Returns whether renders must now be checked before deployment. */
   postpone(id: Digest): boolean {
     const check = this.#checks.get(id);
-    // Enter validate-first mode only if the newest plan is still unchecked. Otherwise no later check would end the
-    // mode.
+    // Make renders wait for `haproxy -c` only if the newest deployed plan is still unchecked: it is the check of that plan
+    // which lifts the restriction again.
     const isAwaited = this.#newest !== undefined && this.#checks.has(this.#newest);
     if (check === undefined) return false;
     const failures = check.failures + 1;

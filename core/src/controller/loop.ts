@@ -55,7 +55,7 @@ export class Loop {
     const { releases, checks, problem: ofRender } = state;
     const { serving, problem: ofConfig } = this.#configurations;
     const { accepted, deployed } = releases;
-    // While a configuration serves, renders do not wait for a state store that does not answer.
+    // Report an unreachable state store only until a configuration serves. After that it no longer blocks renders.
     const ofStore = serving === undefined ? (quarantine.unread ?? renderer.profiles.unread) : undefined;
     const problem = ofConfig ?? ofRender ?? ofStore;
     return {
@@ -70,8 +70,8 @@ export class Loop {
   }
 
   /**
-   * The configuration and objects on top of which proposals are validated. After a start on a refused configuration it is the
-   * one that was accepted before. Every quarantined object is replaced.
+   * The configuration and live objects against which admission requests are validated, with quarantined objects replaced by their
+   * fallbacks. If the configuration was refused at start-up, the one accepted before the restart is used.
    */
   get served(): RenderInput | undefined {
     const rendering = this.#configurations.serving ?? this.#context.former.current;
@@ -141,7 +141,7 @@ export class Loop {
     return this.#handlers[key]();
   }
 
-  /** Updates the state before each handler, because terms and pods change at any time. */
+  /** Picks up changes of leadership and of the pods' HAProxy version or paths. Runs before each handler. */
   #observe(): void {
     const state = this.#context.state;
     if (state.observeTerm() && state.isRestoring) this.#restorePreviousLeader();

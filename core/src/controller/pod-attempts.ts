@@ -32,9 +32,9 @@ export class PodAttempts {
   }
 
   /**
-   * Whether a deployment to the pod may begin. Not while another one runs, nor for a plan that the fleet holds back. After a
-   * failure the pod must wait, unless it reports another baseline, or it rejected another plan. An unreachable pod must wait
-   * with any plan, because each attempt takes until its timeout.
+   * Whether a deployment to the pod may begin. Not while another one runs, or while the pod awaits its turn in this plan's rollout.
+   * After a failure a back-off applies, unless the pod has since reported another running plan. A new plan skips the back-off after a
+   * rejection, but not for an unreachable pod, because each attempt there takes until its timeout.
    */
   mayTry(pod: Pod, plan: RenderPlan): boolean {
     const last = this.#attempts.get(pod.name);
@@ -61,7 +61,7 @@ export class PodAttempts {
   ended({ pod, result }: Outcome): void {
     const running = this.#attempts.get(pod);
     if (running === undefined) return;
-    // A noop changes no plan, so do not wait for a report. That would delay telling the pod that its plan is validated.
+    // Nothing changed on the pod, so do not wait for it to report a new plan. That would delay telling it that its plan is validated.
     if (running.mode === 'noop' && result === 'noop') return this.settled(pod);
     const failed = result === 'rejected' || result === 'unreachable';
     const failures = failed ? running.failures + 1 : 0;

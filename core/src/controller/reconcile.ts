@@ -121,7 +121,7 @@ export class Reconciler {
     const retry = retrial(quarantine, input);
     if (retry === undefined) return this.#nextRetry(input, 0);
     if (jobs.backgroundWait > 0) return { retry: jobs.backgroundWait };
-    // Take turns with the checks of deployed plans, which a series of retries would starve.
+    // After a quarantine retry, let a due `haproxy -c` go first. Both share one background slot, so retries could starve it.
     if (jobs.lastInBackground === 'retry' && checks.next()?.wait === 0) return { retry: RETRY_PAUSE_MS };
     const evaluate: typeof pipeline.evaluate = async (...call) =>
       checks.remember(await pipeline.evaluate(...call));

@@ -11,8 +11,8 @@ export interface Release {
 }
 
 /**
- * The last deployed render, and the last one that all validators passed. `current` in templates, retained `defaults`
- * profiles and everything that is published follow the accepted render.
+ * Tracks the last deployed render, and the last accepted one, which passed all validators. Only the accepted one determines the
+ * template variable `current`, the retained `defaults` profiles, and the statuses and resources written to Kubernetes.
  */
 export class Releases {
   readonly #profiles: ProfileStore;
@@ -36,8 +36,8 @@ export class Releases {
   }
 
   /**
-   * Makes a release the accepted one. Returns the warnings that the one before did not have, or undefined if the release is
-   * older than the accepted one.
+   * Records a render as the newest that passed all validators. Returns its warnings that the previous one did not have.
+   * Does nothing and returns undefined if a newer render is accepted already.
    */
   accept(release: Release, findings: readonly Finding[]): readonly Finding[] | undefined {
     if (release.job < (this.accepted?.job ?? 0)) return undefined;

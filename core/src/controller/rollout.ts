@@ -8,7 +8,7 @@ import type { RequeueAfter } from './work-queue.ts';
 
 /** How long `haproxy -c` waits for the first pod to respond, so that it does not compete with the deployment for CPU. */
 const HEAD_START_MS = 20;
-/** A check waits for the end of a burst of changes for as long as the previous check took, up to this limit. */
+/** Longest debounce of `haproxy -c` during a burst of changes. If the previous check took less time, that time is the limit. */
 const BURST_MS = 1_000;
 
 export type Origin = Omit<Release, 'rendered'>;
@@ -21,7 +21,7 @@ export class Rollout {
   /** The last plan that the HAProxy of a pod refused. Refusals of the same plan by other pods are ignored. */
   #rejectedPlan: string | undefined;
   #burstMs = 0;
-  /** When the next check could have begun, had there been no burst. */
+  /** When the pending `haproxy -c` first became due. Limits how long a burst of changes can postpone it. */
   #dueSince: number | undefined;
 
   constructor(context: Context) {
@@ -66,7 +66,7 @@ export class Rollout {
     if (!this.isInDoubt) this.#deployer.updateEndpoints(release);
   }
 
-  /** Enters validate-first mode until a render passes. Results of running jobs are stale, because they began without it. */
+  /** Makes renders wait for `haproxy -c` before deployment, until one passes. Discards results of jobs that began without this rule. */
   validateFirst(reason: 'refused' | 'no-verdict'): void {
     if (this.#state.checks.enterValidateFirst(reason)) this.#state.invalidate();
   }
@@ -110,7 +110,7 @@ export class Rollout {
     await this.#deployer.idle();
   }
 
-  /** Milliseconds to delay `haproxy -c` in a burst of changes, which ends after a pause of a fifth of the longest delay. */
+  /** Milliseconds left to debounce `haproxy -c`: until no render has begun for a fifth of `#burstMs`, but at most `#burstMs` in all. */
   #burstWait(): number {
     const now = this.#context.clock.now();
     return (

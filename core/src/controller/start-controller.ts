@@ -52,7 +52,7 @@ const CORE = 'core';
 export async function startController(options: ControllerOptions): Promise<Controller> {
   const { log, plugins, meter, clock = systemClock } = options;
   const hooks = createHooks();
-  // A change before there is a listener is not lost: the loop begins by loading.
+  // Ignore configuration changes until the reconcile loop subscribes. None is lost, since the loop loads the configuration first.
   let configChanged = (): void => {};
   const security = new SecurityFieldsOfKinds();
   let controller: Controller | undefined;

@@ -67,7 +67,7 @@ export class State {
   fleet: FleetFacts = UNKNOWN_FLEET;
   /** Version of the controller's own HAProxy, for renders before a pod has answered. */
   judgeVersion = '';
-  /** The lowest job number whose result is still current. Jobs are numbered as they start. */
+  /** Jobs are numbered as they start. The result of a job with a number below this one is stale and is discarded. */
   version = 0;
   /** When the last render began, by the monotonic clock. */
   lastRender = -Infinity;
@@ -104,7 +104,7 @@ export class State {
     return job < this.version;
   }
 
-  /** Marks the results of all running jobs as stale, because a dependency of renders other than the objects changed. */
+  /** Marks the results of all running jobs as stale. Called when, for example, the configuration or the HAProxy version changes. */
   invalidate(): void {
     this.version = this.#jobs + 1;
   }
@@ -155,8 +155,8 @@ export class State {
     const { leader, epoch, signal } = this.term;
     this.term = term;
     if (term.leader === leader && term.signal === signal) {
-      // The epoch was raised because a pod had seen a higher one. Another leader may have changed that pod, so validate
-      // first.
+      // Within a term, the leader epoch rises only if a pod had seen a higher one. Another leader may have changed that pod, so run
+      // `haproxy -c` before the next deployment.
       if (term.epoch !== epoch) this.checks.enterValidateFirst('first-render');
       return false;
     }

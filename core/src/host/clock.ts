@@ -1,7 +1,7 @@
 import { Cancelled } from '../contract/errors.ts';
 import type { Clock } from '../contract/observability.ts';
 
-/** Node.js fires longer timers at once. This is 24.8 days. */
+/** The longest delay of `setTimeout` in milliseconds, 24.8 days. Node.js fires longer timers at once. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
 /** Timers of Node.js fire up to one millisecond early, so this checks the time and sleeps again if needed. */

@@ -21,9 +21,7 @@ const Definition = z.strictObject({
   setup: z.custom<object>((value) => typeof value === 'function', 'must be a function'),
 });
 
-/**
- * Checks the default export of a plugin module, since plugins in JavaScript have no compiler. Errors name the plugin by `use`.
- */
+/** Checks the default export of a plugin module, since JavaScript plugins are not type-checked. `use` is its package or path. */
 export function checkDefinition<H>(use: string, value: unknown): PluginDefinition<z.ZodType, H> {
   if (typeof value !== 'object' || value === null) {
     throw new PluginError('PLUGIN_API', use, 'has no default export made by definePlugin({…})');

@@ -46,7 +46,7 @@ export class RelayMeter implements Meter {
     return () => this.observe(metric, (this.#clock.now() - start) / 1000, labels);
   }
 
-  /** An error of the exporter must not fail the measured work. */
+  /** Forwards one measurement. An error of the metrics exporter is only logged, so that it does not fail the measured work. */
   #relay(metric: MetricDefinition, call: (target: Meter) => void): void {
     try {
       call(this.#target);

@@ -30,7 +30,7 @@ export interface PendingCheck {
   readonly durations: Evaluation['durations'];
 }
 
-/** The result of the validators other than HAProxy. If one of them did not pass the render, HAProxy was asked too. */
+/** The result of running all validators but `haproxy -c`. `pending`: they passed. `complete`: one did not, and HAProxy was asked too. */
 export type FirstPhase =
   | { readonly kind: 'complete'; readonly evaluation: Evaluation }
   | { readonly kind: 'pending'; readonly pending: PendingCheck };

@@ -78,7 +78,7 @@ class Entry implements JudgeRecord {
   readonly findings: Finding[] = [];
   state: State = 'running';
   #foundError = false;
-  /** Validators that gave this judge no answer, with the reason. */
+  /** The external validators that this plugin called without getting an answer, each with the reason. */
   readonly #unanswered: string[] = [];
   readonly #judge: string;
   readonly #facts: EntryFacts;

@@ -9,10 +9,10 @@ export interface JudgingHost {
 }
 
 /**
- * Asks every validator of these kinds, in the order of the kinds. Verdicts are not cached. A validator that throws or
- * takes too long causes an error finding; the others are still asked. Refused: a validator that finished found an
- * error. Interrupted: the work was cancelled, or a validator did not finish, was not asked, or (of kind `haproxy`) does
- * not exist or does not ask HAProxy. Passed: every validator finished and found no error.
+ * Runs every validator of these kinds, in the order of the kinds, without caching. One that throws or times out adds an error
+ * finding; the others still run. The verdict is `refused` if a finished validator found an error, and `passed` if all finished
+ * without one. It is `interrupted` if the work was cancelled, a validator did not run or finish, or the `haproxy` validator is
+ * missing or accepts a deliberately invalid configuration.
  */
 export async function runJudges(
   host: JudgingHost,

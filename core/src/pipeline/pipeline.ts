@@ -64,8 +64,8 @@ function check({ signal }: HookContext): void {
 }
 
 /**
- * The one implementation of the stages, for every caller. Between stages, and before it returns or reports a result, it checks the
- * signal: cancelled work publishes nothing.
+ * Runs the stages load, merge, render and validate, for reconciles, admission and the CLI alike. It checks the abort signal between
+ * stages and before it returns or reports a result, so cancelled work publishes nothing.
  */
 export class Pipeline {
   readonly #parts: PipelineOptions;

@@ -9,7 +9,7 @@ type JudgeHook = ReturnType<Hooks['validate']['for']>;
 /** Hooks whose validator has refused a deliberately invalid configuration, which shows that it really validates. */
 const proven = new WeakSet<JudgeHook>();
 
-/** Running self-tests with a deliberately invalid configuration, so that parallel validations share one. */
+/** Self-tests in progress, in which a validator must refuse an invalid configuration. Parallel validations await the same one. */
 const asking = new WeakMap<JudgeHook, Promise<unknown>>();
 
 const UNLOADABLE = new TextEncoder().encode('these words are no configuration\n');

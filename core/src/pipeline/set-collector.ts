@@ -32,7 +32,7 @@ export class SetCollector implements ConfigSetCollector {
     this.#set = Object.freeze({ sources: Object.freeze([...sources]), ...(version && { version }) });
   }
 
-  /** The version that the source reported, also for a set that it did not provide. */
+  /** The version of the config resource that the source plugin reported, even if loading failed afterwards. */
   get reported(): ConfigVersion | undefined {
     return this.#version;
   }

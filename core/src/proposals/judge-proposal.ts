@@ -16,10 +16,9 @@ import { verdictError, type Evaluation, type Pipeline } from '../pipeline/index.
 import { overlay } from '../store/index.ts';
 
 /**
- * Judges a proposed change of one watched object on top of the served objects. The proposal itself is never quarantined. A
- * change that does not pass is allowed only if the live state is refused as well and both renders are the same. A deletion
- * always takes effect.
- * @param served The view with every quarantined object replaced.
+ * Validates a proposed change of one watched object, as for admission. An invalid change is denied rather than quarantined.
+ * Exceptions: a deletion is always allowed, and so is a change that does not alter a render which validators already refuse.
+ * @param served The live state, with quarantined objects replaced by their fallbacks.
  * @throws Cancelled
  */
 export async function judgeProposal(
@@ -61,7 +60,7 @@ function warningOf({ message }: PlannedEvent): Finding {
   return { judge: 'annotations', phase: 'custom', severity: 'warning', message };
 }
 
-/** Returns the error of a render that failed. */
+/** Renders and validates. Errors other than `Cancelled` are returned instead of thrown. */
 async function evaluate(
   pipeline: Pick<Pipeline, 'evaluate'>,
   input: RenderInput,

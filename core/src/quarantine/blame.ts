@@ -11,7 +11,7 @@ export type Blame =
   | { readonly kind: 'configuration'; readonly reason: string }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** A new configuration is itself blamed if it refuses more objects than this, or than 1 % of their kind if that is more. */
+/** If a new configuration fails for more objects than this, and more than 1 % of their kind, it is refused instead of the objects. */
 const FEW = 5;
 const SHARE = 0.01;
 
@@ -165,7 +165,7 @@ function blamedIn(traced: readonly Traced[]): readonly Blamed[] {
     for (const item of atFault) {
       const key = keyOfObject(item);
       const known = blamed.get(key);
-      // A problem that names a single object proves its fault.
+      // An error that names only this object proves its fault, so it replaces an error that names several suspects.
       if (known === undefined || (known.doubtful && !doubtful))
         blamed.set(key, { ...item, reason: message, doubtful });
     }

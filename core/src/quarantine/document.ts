@@ -7,7 +7,7 @@ import type { Entry } from './entry.ts';
 import { isSecret, keptRevision, keyOf } from './identity.ts';
 import type { Offence } from './offenders.ts';
 
-/** Bytes of a whole document. */
+/** Size limit of the persisted quarantine state in bytes. */
 export const DOCUMENT_BUDGET = 256 * 1024;
 /** Limit of one decompressed object in bytes. Larger than any object that a cluster stores. */
 const LARGEST_OBJECT = 4 * 1024 * 1024;

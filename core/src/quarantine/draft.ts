@@ -15,7 +15,7 @@ import type { SecurityFieldsOfKinds } from './security-fields.ts';
 export interface Hold extends WatchedObject {
   readonly instead: ServedInstead;
   readonly accepted?: KubeObject;
-  /** The quarantine entry. Undefined for a change that is merely postponed because its namespace keeps being refused. */
+  /** Undefined if the object itself was not refused: its change is only delayed, because its namespace keeps failing validation. */
   readonly entry?: Entry;
 }
 
@@ -40,7 +40,7 @@ export interface DraftSubject {
   readonly basis: Basis;
   /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
-  /** Quarantined objects that this validation tries again: those in `retry`, and edited ones whose back-off has passed. */
+  /** Quarantined objects that this render includes again, by key: those due for a retry, and edited ones that need not wait. */
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;
@@ -84,7 +84,7 @@ export class Draft {
     return this.#fresh;
   }
 
-  /** Retried objects that passed. */
+  /** The entries of quarantined objects that were rendered again and not refused this time. */
   get passed(): readonly Entry[] {
     return [...this.subject.retried].flatMap(([key, entry]) => (this.#holds.has(key) ? [] : [entry]));
   }
@@ -116,8 +116,8 @@ export class Draft {
   }
 
   /**
-   * Widens the suspects to all unvalidated objects of the same watch and namespace; each is later retried alone. Does
-   * nothing before a configuration's first accepted render, when all objects are unvalidated.
+   * Adds all other unvalidated objects of the same watch and namespace to those to quarantine; each is later retried alone.
+   * Does nothing before a configuration's first accepted render, when all objects are unvalidated.
    */
   withNeighbours(blamed: readonly Blamed[]): readonly Blamed[] {
     if (this.reference.basis !== this.subject.basis) return blamed;
@@ -186,8 +186,8 @@ export class Draft {
 }
 
 /**
- * The part of a committed `Draft` that is needed until its render is accepted. Keeping the draft itself would leak
- * memory: it refers to the view that was accepted before it, which refers to an earlier one.
+ * What is needed to release objects from quarantine once a render is accepted: its snapshot, and the retried objects that passed.
+ * Keeping the whole `Draft` would leak memory: it refers to the previously accepted snapshot, which refers to an earlier one.
  */
 export interface Settled {
   readonly view: StoreView;

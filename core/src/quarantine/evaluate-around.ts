@@ -12,7 +12,7 @@ export type Attempt<T> = (subject: RenderSubject) => Promise<{
   readonly verdict?: Verdict;
 }>;
 
-/** The cause of the final refusal. */
+/** Why a render is refused as a whole: the configuration is at fault, or the cause is unknown. */
 export type Culprit = Extract<Blame, { readonly reason: string }>;
 
 export type Around<T> =
@@ -24,7 +24,7 @@ export type Around<T> =
 /** Maximum number of render attempts in one evaluation. A template error reveals only one bad object at a time. */
 const MOST_ROUNDS = 64;
 
-/** After this many failed attempts, all changes in the bad objects' namespaces are quarantined, so others need not wait. */
+/** After this many failed renders, a refused object's changed neighbours (same watch and namespace) are quarantined too, to save time. */
 const PATIENT_ROUNDS = 8;
 
 /**

@@ -71,7 +71,7 @@ export class Offenders {
     const now = this.#clock.wall();
     for (const offence of this.#offences.values()) {
       const { namespace, at, count } = offence;
-      // If the clock was set back, the wait must not exceed its maximum.
+      // A refusal time in the future means that the clock was set back. Reset it to now, so that the back-off stays bounded.
       if (at > now) this.#offences.set(namespace, { ...offence, at: now });
       if (now - at > FORGOTTEN_MS + waitAfter(count)) this.#offences.delete(namespace);
     }

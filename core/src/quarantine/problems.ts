@@ -29,7 +29,7 @@ export interface Problem {
   readonly line?: string;
 }
 
-/** Matches `snippet:line:column`, the position of an expression. Other positions name a template tag that all objects share. */
+/** Matches the position of a template expression, `snippet:line:column`. At coarser positions the message is compared too. */
 const EXACT = /^[^\s:]+:\d+:\d+(?: \(|$)/;
 
 export function problemsOf(failure: Failure): readonly Problem[] {

@@ -51,7 +51,7 @@ export class Quarantine {
   readonly #passed = new Map<string, string>();
   #reference: Reference;
   #lost: ReadonlySet<string> = new Set();
-  /** The results of the drafts that `keep` committed, by the view that each rendered. */
+  /** By rendered snapshot, the objects to release from quarantine once that render is accepted. */
   readonly #kept = new WeakMap<StoreView, Settled>();
   readonly #substitutions = new Substitutions();
   readonly #gauge: QuarantineGauge;
@@ -131,7 +131,7 @@ export class Quarantine {
   }
 
   /**
-   * Starts the validation of a view.
+   * Creates a working copy of the quarantine for one validation. Its changes take effect only when it is passed to `keep`.
    *
    * @param retry Keys of quarantined objects to render again; see `dueRetries`.
    */
@@ -153,7 +153,7 @@ export class Quarantine {
   }
 
   /**
-   * Applies the quarantine of a draft. Its retried objects are released when its view is accepted.
+   * Commits the objects that a validation quarantined in `draft`. Those that passed a retry are released once the render is accepted.
    *
    * @returns the newly quarantined objects
    */
@@ -177,8 +177,8 @@ export class Quarantine {
   }
 
   /**
-   * Makes the view the accepted state after it passed every validator. The caller ensures that no newer view has passed: revisions do not
-   * show this, since a view with replacements is created after the view that it is based on.
+   * Records a snapshot that passed every validator as the last good state. The caller must ensure that no newer one has passed.
+   * Revision numbers cannot tell: the copy with quarantined objects replaced is created later than the snapshot that it is based on.
    */
   accept(subject: Pick<RenderSubject, 'view' | 'config' | 'fleet'>): void {
     const { view, config, fleet } = subject;
@@ -201,7 +201,7 @@ export class Quarantine {
     const deleted: Entry[] = [];
     for (const entry of passed) {
       const key = keyOf(entry.watch, entry.object);
-      // A newer revision was quarantined meanwhile.
+      // Do not release the object if a newer revision of it was quarantined meanwhile.
       if (next.get(key) !== entry) continue;
       next.delete(key);
       mended.push(entry);
@@ -214,7 +214,7 @@ export class Quarantine {
     if (mended.length + deleted.length > 0) this.#change(next, { mended, deleted });
   }
 
-  /** Keys of the objects that are due for a quarantine retry; see `Situation`. */
+  /** Keys of the quarantined or delayed objects that are due to be validated again. */
   dueRetries(subject: Pick<RenderSubject, 'view' | 'config' | 'fleet'>): ReadonlySet<string> {
     return this.#situation(subject.view).due(basisOf(subject.config, subject.fleet));
   }

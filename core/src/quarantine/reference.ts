@@ -3,7 +3,7 @@ import { wasLookedUp } from '../store/index.ts';
 import { isSameObject, keyOfObject, type WatchedObject, type Revisions } from './identity.ts';
 import type { KnownRevisions } from './known-revisions.ts';
 
-/** The configuration and the HAProxy version. After a change of either, refused objects may pass. */
+/** The configuration digest and HAProxy version that a validation used. When either changes, refused objects are retried. */
 export type Basis = string;
 
 export function basisOf(
@@ -45,7 +45,7 @@ export class Reference {
     return this.#accepted?.view;
   }
 
-  /** Undefined before the first accepted render. */
+  /** The configuration digest and HAProxy version of the last accepted render; undefined before the first one. */
   get basis(): Basis | undefined {
     return this.#accepted?.basis ?? this.#known?.basis;
   }

@@ -6,7 +6,7 @@ import type { Quarantine } from './quarantine.ts';
 /** A retry of quarantined objects, apart from other changes. */
 export interface Retrial {
   run(pipeline: Pick<Pipeline, 'evaluate'>, context: HookContext): Promise<Around<Evaluation>>;
-  /** Applies the verdict. Returns whether an object may be deployed with the next render. */
+  /** Updates the quarantine with the retry's result. Returns whether an object may be deployed with the next render. */
   settle(around: Around<Evaluation>): boolean;
 }
 

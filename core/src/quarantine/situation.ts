@@ -28,9 +28,9 @@ interface Placed extends WatchedObject {
 }
 
 /**
- * Decides for one view which objects stay in quarantine, which are validated again with the next reconcile, and which wait for a retry
- * of their own. An edited object is validated with the next reconcile. If its namespace was refused repeatedly, the object waits, and so
- * does every other change of that watch and namespace.
+ * Decides, for one snapshot of the cluster, which quarantined objects are validated again and when. An edited object joins the next
+ * reconcile. But if its namespace failed validation repeatedly, it waits for a background retry, and so do all other changed objects
+ * of that watch and namespace.
  */
 export class Situation {
   readonly #options: SituationOptions;
@@ -63,7 +63,7 @@ export class Situation {
   }
 
   /**
-   * The objects to retry now: all that are due, or a single one if its fault is uncertain.
+   * Keys of the objects to retry now. Those quarantined on mere suspicion come last and one at a time, to find the one at fault.
    *
    * @param basis The configuration and HAProxy version of the retry.
    */

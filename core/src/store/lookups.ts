@@ -36,12 +36,12 @@ export class Lookups {
     this.#add(this.#keysByIndex, index, keys.join('\0'));
   }
 
-  /** Whether a change affects no recorded lookup. False for a watch without lookups: it may exist only to trigger renders. */
+  /** Whether no render or validator looked up the changed object. False for a never-read watch: it may exist only to trigger renders. */
   misses({ before, after }: StoreChange): boolean {
     return this.#size > 0 && ![before, after].some((object) => object !== undefined && this.find(object));
   }
 
-  /** Whether one of the lookups finds the object. */
+  /** Whether a render or validator has asked for this object: by name, by an index key, or by listing the whole watch. */
   find(object: KubeObject): boolean {
     const { namespace = '', name } = object.metadata;
     if (this.#isListed || this.#namesByNamespace.get(namespace)?.has(name) === true) return true;

@@ -2,7 +2,7 @@ import type { KubeObject, StoreView, WatchView } from '../contract/index.ts';
 import { Snapshot } from './snapshot.ts';
 import type { WatchTable } from './watch-table.ts';
 
-/** Caches one wrapper for each snapshot, because plugins compare views and watches by identity. */
+/** The lookup-recording wrapper of each snapshot. Cached, because plugins compare views and watches by identity. */
 const views = new WeakMap<Snapshot, StoreView>();
 const watches = new WeakMap<WatchTable, WatchView>();
 

@@ -13,7 +13,7 @@ type Tables = ReadonlyMap<string, WatchTable>;
 
 let lastRevision = 0;
 
-/** Revisions are unique in the process: equal ones mean equal snapshots, also of different stores. */
+/** A new revision number for a snapshot. All stores of the process share the counter, so their numbers never collide. */
 export function nextRevision(): number {
   return ++lastRevision;
 }
@@ -66,7 +66,7 @@ function proposed(table: WatchTable, proposal: Overlay): WatchTable {
   return table.remove(proposal.delete.namespace, proposal.delete.name).table;
 }
 
-/** A view of test objects. Watches without objects are empty; the API server lacks those in `notServed`. */
+/** A store snapshot made of test fixtures. Watches in `notServed` behave as if the cluster lacked their resource kind. */
 export function fixtureView(
   watches: Readonly<Record<string, WatchShape>>,
   fixtures: Fixtures,

@@ -21,14 +21,14 @@ export class Watching {
     this.#watches = watches;
     this.#store = new Store(watches);
     this.#synced = source.watch(watches, this.#store, this.#stop.signal);
-    // Callers of `synced` get the error. Without a caller, the rejection must not end the process.
+    // Prevent an unhandled rejection if the initial sync fails. Callers of `synced()` still get the error.
     this.#synced.catch((error: unknown) => {
       this.#failed = true;
       log.debug({ err: error }, 'the resource source gave up');
     });
   }
 
-  /** Whether it has exactly these watches, and its source still fills it. */
+  /** Whether this store can be reused: it has exactly these watches, and they have neither failed nor been stopped. */
   serves(watches: MergedConfig['watchedResources']): boolean {
     return (
       !this.#failed && !this.#stop.signal.aborted && canonicalJson(this.#watches) === canonicalJson(watches)

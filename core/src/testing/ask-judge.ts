@@ -33,8 +33,8 @@ export async function askSource(
 }
 
 /**
- * For a plugin that replaces HAProxy in a test. Before the first pass counts, the core sends files that no HAProxy loads. This
- * function refuses them and returns true; for other files it returns false.
+ * Lets a fake HAProxy validator pass the core's self-test, in which it must refuse deliberately invalid files.
+ * Adds an error and returns true for those files; returns false for any others.
  */
 export function refuseUnloadable({ rendered }: Candidate, findings: FindingCollector): boolean {
   if (!isUnloadable(rendered)) return false;

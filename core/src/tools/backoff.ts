@@ -1,4 +1,4 @@
-/** Milliseconds. */
+/** The first and the longest delay of a back-off, in milliseconds. */
 export interface BackoffLimits {
   readonly first: number;
   readonly most: number;

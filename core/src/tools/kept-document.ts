@@ -10,7 +10,7 @@ export interface KeptDocumentOptions {
   readonly log: Log;
   /** Changes within this time are written together. */
   readonly quietMs: number;
-  /** How long the shutdown waits for the store, milliseconds. By default it waits for each answer. */
+  /** How long the shutdown waits for the last write to the state store, in milliseconds. No limit by default. */
   readonly patienceMs?: number;
 }
 
@@ -104,7 +104,7 @@ export class KeptDocument {
     } catch (error) {
       if (!(error instanceof Cancelled)) throw error;
     } finally {
-      // No await since the last check of #wanted, so that a change right after it starts a new write.
+      // Mark the writer idle in the same tick in which it found no pending change. Otherwise a `put` in between would not be written.
       this.#writing = undefined;
     }
   }

@@ -8,5 +8,5 @@ export function sha256(data: string | Uint8Array): string {
 /** Lower-case hex SHA-256 of bytes, or of a text as UTF-8. Injected into code that must not depend on a platform. */
 export type Hash = (data: string | Uint8Array) => string;
 
-/** For data that arrives in parts. */
+/** Starts an incremental SHA-256, for data that arrives in parts. */
 export const startSha256 = (): ReturnType<typeof createHash> => createHash('sha256');

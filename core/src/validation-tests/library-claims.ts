@@ -2,7 +2,7 @@ import { fixtureIdentity } from '../config/fixtures.ts';
 import type { Fixtures, MergedConfig, Origin, TemplateContent } from '../contract/config.ts';
 import type { PreparedTest } from './prepare-test.ts';
 
-/** The configuration sections whose entries can take effect without another template referring to them by name. */
+/** The sections through which a later library or the config can add output without being named, such as a snippet matching a glob. */
 const ADDABLE = ['templateSnippets', 'files', 'sslCertificates', 'k8sResources'] as const;
 
 interface Addition {
@@ -30,7 +30,7 @@ function additionsTo(config: MergedConfig, library: Source): readonly Addition[]
   );
 }
 
-/** The added entries that no remaining template refers to by name. A glob such as `"frontend-before-*"` does not count. */
+/** The `additions` that no other template reaches by exact name, directly or not. A glob such as `"frontend-before-*"` does not count. */
 function unnamed(config: MergedConfig, additions: readonly Addition[]): ReadonlySet<TemplateContent> {
   const left = new Set(additions.map(({ content }) => content));
   const contents = ADDABLE.flatMap((kind): readonly TemplateContent[] => Object.values(config[kind]));

@@ -34,7 +34,7 @@ export interface AssertionResult {
   readonly type: string;
   readonly description?: string;
   readonly target?: string;
-  /** The problem with an excerpt. */
+  /** Why the assertion failed, with an excerpt of the output. */
   readonly failure?: string;
   /** Why the assertion could not be evaluated. It passed if both this and `failure` are absent. */
   readonly unjudged?: string;
@@ -52,7 +52,7 @@ export interface TestResult {
   readonly notes?: readonly string[];
   /** A validator gave no verdict, so another run may give another result. */
   readonly isInterrupted?: boolean;
-  /** A validator refused the test's files, although no assertion asks for a verdict. */
+  /** True if a validator refused the rendered files of a test that has no `haproxy_valid` assertion. */
   readonly isRefused?: boolean;
   readonly durationMs: number;
 }

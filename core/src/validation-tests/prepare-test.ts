@@ -20,7 +20,7 @@ export interface PreparedTest {
   readonly contents: Contents;
   /** The test's settings. The same object as the configuration's unless a test overrides some. */
   readonly settings: JsonObject;
-  /** Render without the snippets that later libraries and the config add to this library. Undefined: render everything. */
+  /** If set, the test is rendered without the snippets that are added after this library, by later libraries or the config. */
   readonly library?: Origin;
 }
 

@@ -14,7 +14,7 @@ import type { Rendered } from '../contract/render-plan.ts';
 
 const DEFAULT_CONCURRENCY = 4;
 
-/** A refusal by a validator fails a test even without `haproxy_valid`. */
+/** The validators' errors for a test that has no `haproxy_valid` assertion to report them. They still fail the test. */
 function unclaimedFailure(test: ValidationTest, outcome: RenderOutcome): string | undefined {
   return claimsValid(test) || outcome.kind === 'refused'
     ? undefined
@@ -37,7 +37,7 @@ function skipReason(
   return `needs HAProxy ${least}, this is ${version}`;
 }
 
-/** A placeholder for tests whose render failed. Its functions must not be called. */
+/** Stubs for evaluating `deterministic` and `routes` assertions when the test's render failed. Calling one is a bug. */
 const NO_TRIALS: Trials = {
   noHaproxy: undefined,
   deterministic: () => Promise.reject(new Bug('nothing was rendered')),

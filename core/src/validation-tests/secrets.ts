@@ -8,7 +8,7 @@ const HIDDEN = '(secret)';
 /** The lines of the main configuration, with secret sections hidden. */
 function mainLines(rendered: Rendered): readonly string[] {
   const decoder = new TextDecoder();
-  // Sections consist of whole lines.
+  // Sections begin and end at line boundaries, so each can be split into lines and hidden on its own.
   return [...mainSections(rendered)].flatMap(({ section, bytes }, index, { length }) => {
     const lines = decoder.decode(bytes).split('\n');
     const own = index === length - 1 ? lines : lines.slice(0, -1);

@@ -27,7 +27,7 @@ export interface TestObserver {
 }
 
 export interface TestStage {
-  /** The configuration after `resolveRequires`. */
+  /** The configuration under test, without the entries that need resource kinds which the cluster lacks. */
   readonly config: MergedConfig;
   /** Runs only these tests. @throws Refused for an unknown name */
   readonly only?: readonly string[];

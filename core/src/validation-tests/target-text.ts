@@ -21,7 +21,7 @@ export type TargetText =
   | {
       readonly kind: 'text';
       readonly text: string;
-      /** Its lines as messages may show them; undefined for secret text. */
+      /** The lines of the text that failure messages may quote; undefined if the text is secret. */
       readonly shown: readonly string[] | undefined;
     }
   | Nothing;
@@ -101,8 +101,8 @@ function renderedText(rendered: Rendered, target: Target, assertion: Targeted): 
 }
 
 /**
- * Reasons of warnings that came after the first release. Only assertions that name a reason see these events, so that older tests
- * still pass: a failing test refuses the whole configuration.
+ * Event reasons that were added after HAPTIC's first release. An assertion sees such an Event only if it mentions the reason.
+ * Otherwise an upgrade could break users' existing tests, and a failing test refuses the whole configuration.
  */
 const LATER_REASONS: ReadonlySet<string> = new Set([
   'ClassForeign',

@@ -127,7 +127,7 @@ function backend(servers: Backend['servers']): Backend {
   return { profile: '', mode: 'http', guid: '', shape: 'static', servers, digest: '' };
 }
 
-/** Creates the previous plan of a test, with the parts that templates can read. */
+/** Builds the fake previous plan that templates read as `current`, from a test's `currentServers` and `currentFiles`. */
 function currentPlan({
   currentServers,
   currentFiles,

@@ -2,7 +2,7 @@ import type { Position } from '../config.ts';
 
 const WIDEST = 120;
 
-/** Control characters would move the caret, or the cursor of a terminal. */
+/** Replaces control characters by spaces. They would misalign the `^` marker below the line, or move the terminal's cursor. */
 function printable(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, ' ');
 }

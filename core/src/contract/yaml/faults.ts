@@ -64,7 +64,7 @@ export function documentFaults(
     return [
       { at: counter.lineStarts[line - 1]! + space, message: 'a no-break space: write an ordinary one' },
     ];
-  // A template tag that is alone on its line causes a syntax error in the line below.
+  // Look for an unrendered `{{` or `{%` in the line above too: a tag alone on its line causes a syntax error in the next one.
   const tagged = [line, line - 1].find((number) => /\{[{%]/.test(lines[number - 1] ?? ''));
   if (tagged === undefined) return faults;
   const at = counter.lineStarts[tagged - 1]! + lines[tagged - 1]!.search(/\{[{%]/);

@@ -20,7 +20,7 @@ function toNumber(text: string): number | string {
 
 const number = { default: true, test: /^[-+.\d]/, resolve: toNumber };
 
-/** The state of one conversion to plain data, as the parser hands it to `addToJSMap`. */
+/** The context that the `yaml` package passes along while it converts one document to JavaScript values. */
 interface Conversion {
   readonly doc: Document;
 }
@@ -36,7 +36,7 @@ function membersOf(map: YAMLMap, conversion: Conversion): Record<string, unknown
   return members;
 }
 
-/** A merged mapping overrides the keys above `<<`, and the keys below override it. */
+/** Implements YAML's merge key `<<`. The merged mapping overrides the keys written above `<<`; keys below it override the mapping. */
 function merge(conversion: Conversion, target: object, value: unknown): void {
   const resolve = (node: unknown): unknown => (isAlias(node) ? node.resolve(conversion.doc) : node);
   const source = resolve(value);

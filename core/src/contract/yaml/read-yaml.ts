@@ -73,7 +73,7 @@ function cut(text: string): readonly string[] {
   // Joined files may each begin with a byte order mark, and old programs end lines with a carriage return.
   const clean = text.replaceAll(/^\uFEFF/gm, '').replaceAll(/\r(?!\n)/g, '\n');
   const parts = clean.split(/^(?=---(?:\s|$))/m);
-  // `%YAML 1.1` belongs to the document below it.
+  // Join a directive such as `%YAML 1.1` with the document after the next `---`, to which it applies.
   return parts.flatMap((part, index) => {
     const above = parts[index - 1] ?? '';
     if (part.startsWith('%')) return [];

@@ -45,7 +45,7 @@ export async function readHostConfig(
   return { file: found?.filepath ?? file, plugins: document === undefined ? [] : parse(document) };
 }
 
-/** cosmiconfig's own `search` skips unreadable files and ignores a second file. */
+/** Finds the host configuration file in a folder. Avoids cosmiconfig's `search`, which skips unreadable files and ignores a second one. */
 async function findIn(folder: string): Promise<string | undefined> {
   const files: string[] = [];
   for (const name of HOST_CONFIG_FILES) {

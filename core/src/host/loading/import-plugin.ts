@@ -82,7 +82,7 @@ let registered = false;
 function shareOwnModules(): void {
   if (registered) return;
   registered = true;
-  // A package may import itself by name. In a checkout that is @haptic/core, in the installed package haptic.
+  // Find the host's package name, so that it can import itself: `@haptic/core` in a checkout, `haptic` when installed.
   const { name } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as {
     readonly name: string;
   };

@@ -86,7 +86,7 @@ function entriesOf(value: object): [string, unknown][] {
   return Object.keys(value).map((key) => [key, attempt(() => (value as Record<string, unknown>)[key])]);
 }
 
-/** An unreadable value must not break the log line. */
+/** Returns `[unreadable]` if `read` throws, as a getter may, so that the log line is still written. */
 function attempt(read: () => unknown): unknown {
   try {
     return read();
