@@ -2,7 +2,7 @@ import { backoff } from '@haptic/core/tools';
 import { apiErrorOf } from './api-error.ts';
 
 export interface BackoffOptions {
-  /** Milliseconds. */
+  /** Upper bound of the random wait after the first failure, in milliseconds. */
   readonly first: number;
   readonly most: number;
   /** Returns a random number in [0, 1), for jitter. */

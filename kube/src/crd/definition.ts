@@ -8,7 +8,7 @@ export interface PrinterColumn {
   readonly type: 'string' | 'integer' | 'date';
   readonly jsonPath: string;
   readonly description?: string;
-  /** Columns above 0 are shown only by `-o wide`. */
+  /** A column with a priority above 0 is shown only by `kubectl get -o wide`. */
   readonly priority?: number;
 }
 
@@ -22,7 +22,7 @@ export interface KindDefinition {
   readonly status?: z.ZodType;
   /** CEL rules by the path of the object that they validate: `spec`, `spec.watchedResources.*`. */
   readonly rules: Readonly<Record<string, readonly CelRule[]>>;
-  /** Key field of lists by their path; no two members may have the same key. */
+  /** Maps the path of a list to the field that must be unique among its items, such as `name` for `spec.libraryRefs`. */
   readonly keyed?: Readonly<Record<string, string>>;
   readonly columns: readonly PrinterColumn[];
 }

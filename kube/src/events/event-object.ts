@@ -22,7 +22,7 @@ export interface Occurrence {
 }
 
 export interface Reporter {
-  /** `haproxy-haptic.org/controller`. */
+  /** The Event's `reportingController`, such as `haproxy-haptic.org/controller`. */
   readonly controller: string;
   /** The Event's `reportingInstance`, unique to this process. */
   readonly instance: string;
@@ -53,8 +53,8 @@ export function eventNamespace({ regarding }: Occurrence): string {
 }
 
 /**
- * Name of the Event. The same for all repetitions in one process, and different for every process, because the first time of an Event
- * cannot be changed.
+ * Name of the Event object, shared by its repetitions. It differs between processes, because `eventTime` is immutable, so one
+ * process cannot overwrite the Event of another.
  */
 export function eventName(series: Series, reporter: Reporter): string {
   const identity = `${reporter.instance}${series.eventTime}${seriesKey(series.occurrence)}`;
@@ -84,7 +84,7 @@ function shorten(note: string): string {
   const bytes = Buffer.from(note);
   if (bytes.length <= LONGEST_NOTE) return note;
   const room = LONGEST_NOTE - Buffer.byteLength(ELLIPSIS);
-  // A character that was cut in half decodes to U+FFFD.
+  // Truncating by bytes may split a UTF-8 character. Its remains decode to U+FFFD and are removed.
   return (
     bytes
       .subarray(0, room)

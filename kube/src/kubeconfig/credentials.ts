@@ -26,7 +26,7 @@ export class CredentialSource {
     const provider = user['auth-provider'];
     this.#config = config;
     this.#oidc = provider ? new OidcTokens(provider.config ?? {}, this.#closing.signal) : undefined;
-    // As in client-go, a token, a password or a certificate in the kubeconfig comes before the plugin.
+    // As in client-go, the exec credential plugin is not used if the kubeconfig has a token, a password or a certificate.
     const hasOwn = [
       user.token,
       user.tokenFile,
@@ -62,7 +62,7 @@ export class CredentialSource {
     this.#plugin?.discard();
   }
 
-  /** Ends a running credential plugin, and the connections of the current pool; those of older ones end with their requests. */
+  /** Stops a running credential plugin and closes connections. Those from before a certificate change close when their requests end. */
   async close(): Promise<void> {
     this.#closing.abort();
     const pool = this.#pool;

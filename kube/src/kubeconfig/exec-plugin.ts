@@ -50,7 +50,7 @@ export class ExecPluginRunner {
     return this.#credential;
   }
 
-  /** The next request runs the plugin again. */
+  /** Drops the cached credential, so that the next request runs the exec plugin again. */
   discard(credential = this.#credential): void {
     if (this.#credential === credential) this.#credential = undefined;
   }

@@ -9,7 +9,10 @@ export interface TlsOptions {
   readonly rejectUnauthorized?: false;
 }
 
-/** Read anew at each call: certificates are renewed in place. @throws Error for a file that cannot be read. */
+/**
+ * The TLS options for the API server. Reads the certificate files at each call, because they are renewed in place.
+ * @throws Error for a file that cannot be read.
+ */
 export function tlsOf({ cluster, user, server }: KubeConfig): TlsOptions {
   if (!server.startsWith('https:')) return {};
   const ca = cluster['certificate-authority-data'] ?? read(cluster['certificate-authority']);

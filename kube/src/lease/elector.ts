@@ -108,7 +108,7 @@ export class Elector {
     await watchdog;
   }
 
-  /** Milliseconds until the next step. */
+  /** Renews the Lease as leader, or else tries to acquire it. Returns the milliseconds until the next attempt. */
   async #step(signal: AbortSignal): Promise<number> {
     const { log, name } = this.#options;
     const { retryPeriod } = this.#timing;
@@ -161,7 +161,7 @@ export class Elector {
    */
   async #found(unused: LeaseRecord | undefined, signal: AbortSignal): Promise<LeaseRecord | undefined> {
     const epoch = await this.#nextEpoch(signal);
-    // The previous holder may have announced a longer timing than this process uses.
+    // Use the longest lease duration and renew deadline seen so far: the previous holder's may exceed those of this process.
     const { duration, deadline } = this.#lease.longest;
     if (duration === 0 && epoch === 1) {
       await this.#take(epoch, unused, signal);
@@ -218,7 +218,7 @@ export class Elector {
     await this.#renewWith(term.timing, term);
     const timing = this.#timing;
     if (timing === term.timing || !term.leader) return;
-    // Safe even if the new renew deadline is much shorter, because the Lease was just renewed.
+    // Switch to the new timing only now, right after a renewal, so that a much shorter renew deadline does not end the term at once.
     term.promises(timing);
     await this.#renewWith(timing, term);
   }
@@ -289,7 +289,7 @@ export class Elector {
     return this.#lease.write(claim, before, timeout);
   }
 
-  /** Ends an expired term while a renewal is still pending. */
+  /** A watchdog that ends leadership at the renew deadline, even while a renewal request hangs. */
   async #watch(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const { retryPeriod } = this.#timing;

@@ -45,7 +45,7 @@ export class LeaseAccess {
     return this.#seen === undefined ? undefined : this.#highestEpoch;
   }
 
-  /** Longest duration and deadline of all records seen so far, since one of their holders may still act. Milliseconds. */
+  /** The longest lease duration and renew deadline ever seen in the Lease, in milliseconds. A former holder may still rely on them. */
   get longest(): { readonly duration: number; readonly deadline: number } {
     return this.#longest;
   }
@@ -60,7 +60,10 @@ export class LeaseAccess {
     return epoch === this.#attempt?.epoch && renewTime === this.#attempt.renewTime;
   }
 
-  /** @param timeout Milliseconds until the answer. A write takes no signal, because a cancelled write may still succeed. */
+  /**
+   * Reads the Lease; undefined if it does not exist. Unlike `write` it takes a signal: a cancelled write might still succeed.
+   * @param timeout Milliseconds to wait for the answer.
+   */
   async read(timeout: number, signal?: AbortSignal): Promise<LeaseRecord | undefined> {
     const { api, namespace, name } = this.#place;
     const key = { resource: leaseResource, namespace, name };

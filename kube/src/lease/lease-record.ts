@@ -11,7 +11,10 @@ export const leaseResource: Resource = {
 };
 
 const EPOCH = 'haproxy-haptic.org/epoch';
-/** Annotation with the epoch of a cleanly released term. Absent if the holder was cleared by hand and so may still be active. */
+/**
+ * Annotation in which a leader writes its epoch when it releases the Lease. An empty holder alone proves no release: it may have
+ * been cleared by hand while the leader is still active.
+ */
 const RELEASED = 'haproxy-haptic.org/released-epoch';
 
 /** Annotation with the holder's renew deadline in milliseconds, which is shorter than the Lease's duration. */
@@ -35,7 +38,7 @@ const LeaseFields = z.looseObject({
 
 export interface LeaseRecord extends Required<LeaseClaim> {
   readonly transitions: number;
-  /** Changes with every write and when the Lease is created anew. */
+  /** Identifies one state of the Lease. It changes with every write, and when the Lease is deleted and created again. */
   readonly version: string;
   readonly object: KubeObject;
 }
@@ -83,7 +86,7 @@ export interface LeaseClaim {
   readonly renewTime: string;
 }
 
-/** Makes the Lease to write. It keeps the other fields of the given record, and the `resourceVersion` on which the write depends. */
+/** Builds the Lease manifest for `claim`. Other fields come from `before`, including `resourceVersion` for optimistic locking. */
 export function writeLease(
   claim: LeaseClaim,
   name: { readonly namespace: string; readonly name: string },

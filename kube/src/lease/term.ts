@@ -1,6 +1,6 @@
 import { type Clock, Refused } from '@haptic/core/contract';
 
-/** Milliseconds. */
+/** The intervals of leader election, in milliseconds. */
 export interface LeaseTiming {
   /** Candidates may take a Lease that was not renewed for this long. */
   readonly leaseDuration: number;
@@ -20,9 +20,9 @@ export const defaultLeaseTiming: LeaseTiming = {
 const LONGEST_PROMISE = 300_000;
 
 /**
- * How long a candidate waits after the Lease changed. It sees a renewal up to one retry period late, so that period is subtracted, and the
- * Lease is taken within its duration. The wait always exceeds the holder's own deadline, also when the holder uses another timing: half the
- * time between its deadline and its duration is left for clocks that run at different speeds.
+ * Milliseconds for which a candidate must see the Lease unchanged before it takes over. Normally this is the lease duration minus one
+ * retry period, because the candidate sees a renewal up to that much late. It is at least halfway between the holder's own renew
+ * deadline and lease duration, so that the holder has stopped even if its settings or its clock speed differ.
  */
 export function patience(
   { leaseDuration, retryPeriod }: LeaseTiming,
@@ -89,7 +89,7 @@ export class LeaseTerm {
     this.#deadline = Math.min(this.#deadline, renewDeadline);
   }
 
-  /** @param sentAt Time before the request was sent, so that its transit counts against the term. */
+  /** Extends the term after a successful renewal. It counts from `sentAt`, when the request was sent, so latency cannot prolong it. */
   renewed(epoch: number, sentAt: number, timing: LeaseTiming): void {
     this.#epoch = epoch;
     this.#renewedAt = sentAt;

@@ -60,7 +60,7 @@ export class KnownObjects {
     return this.#differences(before);
   }
 
-  /** An unchanged object keeps its identity, so that consumers can compare by reference. */
+  /** The objects changed or deleted since `before`. An unchanged object keeps its identity, so consumers can compare by reference. */
   #differences(before: ReadonlyMap<string, KubeObject | undefined>): Changes {
     const upserts: KubeObject[] = [];
     const deletes: ObjectName[] = [];

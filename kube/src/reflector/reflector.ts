@@ -19,7 +19,7 @@ import { listAll } from './list.ts';
 import { watchOnce, type WatchEvent } from './watch.ts';
 import { STABLE, WatchTrouble } from './watch-trouble.ts';
 
-/** Receives the objects of one reflector. After a call that throws, `replace` is called after a pause. */
+/** Receives the objects of one reflector. If a method throws, the reflector pauses and then delivers all objects again by `replace`. */
 export interface ReflectorHandler {
   /** All objects. Called at the start, and again only after a failure of the handler or when the kind is served again. */
   replace(objects: readonly KubeObject[]): void;
@@ -99,7 +99,7 @@ export class Reflector {
   readonly #synced = Promise.withResolvers<void>();
   /** `resourceVersion` at which the watch continues; undefined if a list is needed. */
   #position: string | undefined;
-  /** State of the handler after the last call. */
+  /** What the handler was last given. `nothing` at the start and after it threw: it then needs the full list of objects. */
   #handlerHas: 'nothing' | 'objects' | 'not served' = 'nothing';
   #wake = new AbortController();
 
@@ -221,7 +221,7 @@ export class Reflector {
     this.#synced.resolve();
   }
 
-  /** A handler that threw may have applied half of the changes, so it gets all objects again. */
+  /** Calls the handler. If it throws, it may have applied half of the changes, so it later gets all objects again. */
   #call(work: () => void): void {
     try {
       work();
@@ -273,7 +273,7 @@ const RESTARTS: MetricDefinition = {
   labels: ['watch', 'cause'],
 };
 
-/** For `observe`: counts the restarts of a watch by the plural name of its kind. */
+/** Returns a callback for a reflector's `observe` option that counts watch restarts. `watch` is the label, such as `ingresses`. */
 export function countRestarts(meter: Meter, watch: string): (event: ReflectorEvent) => void {
   return (event) => {
     if (event.type !== 'restarted') return;

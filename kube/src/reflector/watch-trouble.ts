@@ -2,7 +2,7 @@ import { Outage, Retry, type Clock, type Log } from '@haptic/core/contract';
 import { ApiError, isApiError } from '../api-error.ts';
 import { refusalOf } from '../refusal.ts';
 
-/** A watch that lasted this long was accepted by the server. Milliseconds. */
+/** A watch counts as healthy once it has stayed open for this many milliseconds. */
 export const STABLE = 5_000;
 
 export interface WatchTroubleOptions {
