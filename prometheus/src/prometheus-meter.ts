@@ -9,7 +9,7 @@ const SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5
 
 interface Kept {
   readonly metric: Counter | Gauge | Histogram;
-  /** Labels of each series, by their values. */
+  /** The labels of each time series of the metric, keyed by the label values. */
   readonly series: Map<string, Labels>;
 }
 
