@@ -15,7 +15,7 @@ import {
 } from '../contract/index.ts';
 import type { Trigger } from './changed-objects.ts';
 import { EndpointPlans } from './endpoint-plans.ts';
-import { asError } from './errors.ts';
+import { asError } from '../tools/as-error.ts';
 import { PodAttempts } from './pod-attempts.ts';
 import type { Release } from './releases.ts';
 

@@ -1,9 +1,5 @@
 import { Held, Refused, type Problem, type RejectionReason } from '../contract/index.ts';
 
-export function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
-}
-
 /** A configuration that failed its validation, with the reason for its status. */
 export class ConfigRefusal extends Refused {
   readonly reason: RejectionReason;

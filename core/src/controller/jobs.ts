@@ -1,5 +1,5 @@
 import type { Clock } from '../contract/index.ts';
-import { asError } from './errors.ts';
+import { asError } from '../tools/as-error.ts';
 import type { Handler, Key, RequeueAfter, WorkQueue } from './work-queue.ts';
 
 export type JobName = Key | 'render' | 'roll back' | 'previous leader';

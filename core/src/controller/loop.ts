@@ -31,22 +31,19 @@ export class Loop {
     const queue = new WorkQueue(options.clock);
     const [jobs, state] = [new Jobs(queue, options.clock), new State(options, signal)];
     this.#context = { ...options, queue, jobs, state };
-    const rollout = new Rollout(this.#context);
-    const configurations = new Configurations(this.#context, rollout);
-    const reconciler = new Reconciler(this.#context, configurations, rollout);
-    this.#rollout = rollout;
-    this.#configurations = configurations;
-    this.#reconciler = reconciler;
+    this.#rollout = new Rollout(this.#context);
+    this.#configurations = new Configurations(this.#context, this.#rollout);
+    this.#reconciler = new Reconciler(this.#context, this.#configurations, this.#rollout);
     this.#handlers = {
-      load: () => configurations.load(),
-      config: () => configurations.validate(),
-      contents: () => reconciler.judgeContents(),
-      endpoints: () => reconciler.sendEndpoints(),
-      reconcile: () => reconciler.reconcile(),
-      recheck: () => reconciler.recheck(),
-      retry: () => reconciler.retryQuarantined(),
-      pods: () => rollout.refreshPods(),
-      check: () => rollout.check(),
+      load: () => this.#configurations.load(),
+      config: () => this.#configurations.validate(),
+      contents: () => this.#reconciler.judgeContents(),
+      endpoints: () => this.#reconciler.sendEndpoints(),
+      reconcile: () => this.#reconciler.reconcile(),
+      recheck: () => this.#reconciler.recheck(),
+      retry: () => this.#reconciler.retryQuarantined(),
+      pods: () => this.#rollout.refreshPods(),
+      check: () => this.#rollout.check(),
     };
   }
 

@@ -12,7 +12,7 @@ import { backoff } from '../tools/backoff.ts';
 import type { Configurations } from './configurations.ts';
 import type { JudgedContents } from './contents.ts';
 import { sendEndpointsFirst } from './endpoints-first.ts';
-import { asError } from './errors.ts';
+import { asError } from '../tools/as-error.ts';
 import { evaluateRun, type Run } from './render-job.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type Context, type State } from './state.ts';

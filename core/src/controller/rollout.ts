@@ -91,8 +91,7 @@ export class Rollout {
     if (wait > 0) return { check: wait };
     this.#dueSince = undefined;
     const { pending, rendered } = next.release;
-    const { id } = rendered.plan;
-    checks.checked = id;
+    const id = (checks.checked = rendered.plan.id);
     this.#context.jobs.startInBackground('check', {
       signal,
       run: (signal) =>
@@ -113,9 +112,8 @@ export class Rollout {
   /** Milliseconds left to debounce `haproxy -c`: until no render has begun for a fifth of `#burstMs`, but at most `#burstMs` in all. */
   #burstWait(): number {
     const now = this.#context.clock.now();
-    return (
-      Math.min(this.#state.lastRender + this.#burstMs / 5, (this.#dueSince ??= now) + this.#burstMs) - now
-    );
+    this.#dueSince ??= now;
+    return Math.min(this.#state.lastRender + this.#burstMs / 5, this.#dueSince + this.#burstMs) - now;
   }
 
   #checked(id: string, evaluation: Evaluation): RequeueAfter {

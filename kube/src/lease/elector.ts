@@ -1,4 +1,4 @@
-import { unlessAborted } from '@haptic/core/tools';
+import { asError, unlessAborted } from '@haptic/core/tools';
 import { Cancelled, Outage, Retry, type Log, type Term } from '@haptic/core/contract';
 import { ApiError, isApiError } from '../api-error.ts';
 import { LeaseAccess, type LeasePlace } from './lease-access.ts';
@@ -129,7 +129,7 @@ export class Elector {
     if (signal.aborted) return;
     if (isApiError(error, 409))
       return log.debug({ lease: name, error }, 'another candidate wrote the lease first');
-    const { message, name: kind } = error instanceof Error ? error : new Error(String(error));
+    const { message, name: kind } = asError(error);
     this.#problem = message;
     const reason = error instanceof ApiError ? `${kind} ${error.code}` : kind;
     if (!this.#outage.isNews(reason)) return;
