@@ -23,7 +23,11 @@ const BY_HAND: readonly (readonly [RegExp, string])[] = [
   [/^\d+$/, 'a TCPRoute or UDPRoute'],
 ];
 
-/** The ConfigMaps of the controllers: the named one, else those that their charts have labelled. @throws Refused */
+/**
+ * Translates the ConfigMaps of the ingress controllers being replaced into HAPTIC settings, with a report for each ConfigMap.
+ * Reads the ConfigMap `named` if given, else finds them by their Helm charts' name label.
+ * @throws Refused if `named` cannot be resolved, or a controller is installed in several namespaces
+ */
 export async function readConfigMaps(
   inventory: Inventory,
   tables: AnnotationTables,

@@ -22,7 +22,7 @@ export class Substitutions {
     | { readonly below: StoreView; readonly proposals: readonly Overlay[]; readonly view: StoreView }
     | undefined;
 
-  /** Returns the view itself if there are no changes. */
+  /** Returns a snapshot of `view` with the proposed object changes applied, or `view` itself if `proposals` is empty. */
   apply(view: StoreView, proposals: readonly Overlay[]): StoreView {
     if (proposals.length === 0) return view;
     const last = this.#last;

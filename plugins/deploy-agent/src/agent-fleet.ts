@@ -14,7 +14,7 @@ export interface FleetOptions {
   readonly clock: Clock;
   /** Paths of a local pod, known before it answers. */
   readonly paths?: Facts['paths'] | undefined;
-  /** Whether to deploy to a pod whose agent does not answer. A pod that is just starting would only refuse the connection. */
+  /** Whether to deploy to a pod although its agent does not answer. False for a discovered pod that is starting or terminating. */
   readonly counts: (session: PodSession) => boolean;
 }
 

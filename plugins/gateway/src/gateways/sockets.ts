@@ -5,7 +5,7 @@ import { wantedAddresses, type Gateway, type Port } from './gateway.ts';
 
 /** Where HAProxy listens for a port of a Gateway. */
 export interface Socket {
-  /** Identifies the socket in the routing maps: the `portKey` of its routes' listeners. */
+  /** The socket's name in the routing maps, such as `i80`. A route refers to it by `listener.portKey`. */
   readonly key: string;
   /** An empty address is every IPv4 address. */
   readonly addresses: readonly string[];

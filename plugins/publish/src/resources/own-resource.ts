@@ -14,8 +14,8 @@ const MOST_ATTEMPTS = 5;
 export class Foreign extends Error {}
 
 /**
- * Applies a declared object. It creates or changes the object only if that is still as it was read.
- * @throws Foreign, Later
+ * Creates or updates a declared object by server-side apply. Retries if another client writes between the read and the write.
+ * @throws Foreign if someone else owns the object or a declared field; Later if it is being deleted or keeps changing
  */
 export async function applyOwn(
   api: KubeApi,

@@ -60,7 +60,7 @@ export function requestVariable(word: string): Variable | undefined {
   return kind === undefined ? undefined : { from: kind === 'arg' ? 'parameter' : 'cookie', name };
 }
 
-/** The reverse of `withVariables`. */
+/** Formats parsed text as an annotation value: variables become `$name` or `${name}`, and a dollar sign becomes `$$`. */
 export function writeVariables(text: Text): string {
   return [text].flat().reduceRight<string>((rest, part) => {
     if (typeof part === 'string') return part.replaceAll('$', () => '$$') + rest;
