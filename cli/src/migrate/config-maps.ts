@@ -26,7 +26,7 @@ const BY_HAND: readonly (readonly [RegExp, string])[] = [
 /**
  * Translates the ConfigMaps of the ingress controllers being replaced into HAPTIC settings, with a report for each ConfigMap.
  * Reads the ConfigMap `named` if given, else finds them by their Helm charts' name label.
- * @throws Refused if `named` cannot be resolved, or a controller is installed in several namespaces
+ * @throws Refused if `named` is unreadable or given for several controllers, or if a controller is installed in several namespaces
  */
 export async function readConfigMaps(
   inventory: Inventory,
