@@ -390,9 +390,9 @@ describe('when HAProxy refuses what is out', () => {
     await rig.clock.advance(1_000);
     expect(rig.controller.status().quarantine).toHaveLength(5);
     await put(rig, 'two');
-    expect(rig.controller.status().gate.pending).toHaveLength(1);
+    expect(rig.controller.status().gate?.pending).toHaveLength(1);
     await rig.clock.advance(5_000);
-    expect(rig.controller.status().gate.pending).toEqual([]);
+    expect(rig.controller.status().gate?.pending).toEqual([]);
     await rig.clock.advance(15_000);
     // The refused plan, and one retry of each object.
     expect(refusals).toBeGreaterThanOrEqual(6);
