@@ -33,6 +33,10 @@ forEachVersion((haproxy) => {
       urls: [`https://shop.test:${port}`],
     });
 
+    // A certificate becomes the fallback once `haproxy -c` has passed it. Warnings are logged after that check, too.
+    await put(secureIngress('marker'));
+    await untilLogged('marker.test');
+
     const third = await issue('shop-3', ['shop.test']);
     await put(secret('shop', { ...third, key: 'garbage' }));
     await untilLogged('password; shop.test is served with the last valid certificate');
