@@ -52,12 +52,16 @@ export async function run(
   [count = 3_000, rounds = 15]: readonly number[] = [],
   cases: readonly string[] = [],
 ): Promise<readonly BenchResult[]> {
+  const kinds = Object.keys(KINDS).filter((name) => name !== 'plain');
+  const known = [...kinds, ...Object.keys(PROCESSES)];
+  const unknown = cases.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new Error(`no case is named "${unknown}"; known: ${known.join(', ')}`);
   const chosen = (names: readonly string[]): readonly string[] => {
     const named = names.filter((name) => cases.includes(name));
     return named.length > 0 ? named : names;
   };
   const results: BenchResult[] = [];
-  for (const kind of chosen(Object.keys(KINDS).filter((name) => name !== 'plain')))
+  for (const kind of chosen(kinds))
     for (const state of chosen(Object.keys(PROCESSES)))
       results.push(...(await compare(count, rounds, kind, state)));
   return results;

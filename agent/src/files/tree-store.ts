@@ -44,10 +44,7 @@ const ROLLBACK_LINK = 'former';
 /** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
 
-/**
- * How many unused file trees are kept, so that an apply can recycle a folder and write only the changed files. With fewer, whole trees
- * would be rebuilt whenever the last known good tree is older than the applied one.
- */
+/** Unused file trees kept for recycling. With fewer, applies would rebuild whole trees while the last known good tree is outdated. */
 const UNUSED_TREES = 2;
 
 /** Free disk space and inodes needed for folders, links and records, on top of an apply's files. */

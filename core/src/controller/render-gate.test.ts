@@ -214,11 +214,10 @@ describe('while the gate is open', () => {
       times.push(rig.clock.now());
       await rig.clock.sleep(100);
     };
-    for (const name of ['two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'])
-      await put(rig, name);
+    for (let site = 0; site < 30; site++) await put(rig, `site-${site}`);
     await rig.clock.advance(1_000);
     const gaps = times.slice(1).map((time, index) => time - times[index]!);
-    expect(gaps.length).toBeGreaterThanOrEqual(1);
+    expect(gaps.length).toBeGreaterThanOrEqual(2);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(500);
   });
 

@@ -76,11 +76,8 @@ async function serve(world: World, haproxy: string) {
 
 type Serving = Awaited<ReturnType<typeof serve>>;
 
-/**
- * Milliseconds from the last answer of the API server to the first pair of handshakes that gets the last written certificate from both
- * pods: until the client connects, and until it has completed them.
- */
-async function renew({ world, pods, controller }: Serving, first: number, count: number) {
+/** Milliseconds from the last answer of the API server until both pods serve the certificate that was written last. */
+async function renew({ world, pods, controller }: Serving, first: number, count: number): Promise<number> {
   const { namespace, cluster } = world;
   const renewed = await Promise.all(
     Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, 'renewed')),
@@ -100,16 +97,13 @@ async function renew({ world, pods, controller }: Serving, first: number, count:
   await manyAtOnce(count - 1, write);
   await write(count - 1);
   const since = performance.now();
-  let connected = 0;
-  const isLastServed = async (): Promise<boolean> => {
-    // Handshakes without a pause would take one of the cores.
-    await sleep(3);
-    connected = performance.now() - since;
-    return await isServed(first + count - 1);
-  };
-  const completed = await timeUntil(isLastServed, { since, deadlineMs: 15_000 });
+  // Handshakes without a pause would take one of the cores.
+  const ms = await timeUntil(() => sleep(3).then(() => isServed(first + count - 1)), {
+    since,
+    deadlineMs: 15_000,
+  });
   for (const { index } of renewed) expect(await isServed(index)).toBe(true);
-  return { connected, completed };
+  return ms;
 }
 
 withOwnClusters((start) => {
@@ -127,17 +121,13 @@ withOwnClusters((start) => {
         [1, 11],
         [100, 3],
       ] as const) {
-        const samples = [];
-        for (let round = 1; round <= rounds; round++)
-          samples.push(await renew(serving, round * count, count));
-        for (const moment of ['connected', 'completed'] as const) {
-          const times = samples.map((sample) => sample[moment]);
-          tell(`HAProxy ${minor}, ${count} renewed, ${moment}, ms`, {
-            min: Math.min(...times),
-            p50: percentile(times, 0.5),
-            max: Math.max(...times),
-          });
-        }
+        const times: number[] = [];
+        for (let round = 1; round <= rounds; round++) times.push(await renew(serving, round * count, count));
+        tell(`HAProxy ${minor}, ${count} renewed, ms`, {
+          min: Math.min(...times),
+          p50: percentile(times, 0.5),
+          max: Math.max(...times),
+        });
       }
       expect(await workers()).toEqual(before);
     });

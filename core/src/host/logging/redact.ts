@@ -58,7 +58,7 @@ function copyFields(fields: readonly (readonly [string, unknown])[], parents: re
   );
 }
 
-/** Whether to redact a field. Booleans and numbers never are, whatever their name: `secret: true` is only a flag. */
+/** Whether to redact a field. Booleans and numbers are never redacted: `secret: true` is only a flag. */
 function holdsSecret(name: string, value: unknown): boolean {
   if (value === null || value === undefined || typeof value === 'boolean' || typeof value === 'number')
     return false;

@@ -31,7 +31,7 @@ const flattened = (directives: readonly Directive[]): Directive[] =>
   directives.flatMap((one) => [one, ...flattened(one.block ?? [])]);
 
 /**
- * Translates lines of nginx's configuration. Pure, and never throws, whatever the input.
+ * Translates lines of nginx's configuration. The function is pure, and does not throw for invalid input.
  * @param constants Values of nginx variables that follow from the Ingress, such as `namespace`.
  */
 export function translateSnippet(

@@ -9,7 +9,7 @@ type Owner = string | null;
 /** Collects the crt-list lines below a given position, and tracks which certificate they use for each SNI filter. */
 class Behind {
   readonly #byFilter = new Map<string, Owner>();
-  /** The certificate of all crt-list lines added so far, whatever their SNI filters; null if they use several. */
+  /** The certificate that all crt-list lines added so far share; null if the lines use different certificates. */
   #any: Owner | undefined;
   /** The certificate of the added lines that have no SNI filter. Such lines match the certificate's names, which are unknown here. */
   #unclear: Owner | undefined;
