@@ -66,11 +66,15 @@ export class Sites {
 
   /** Deletes the Ingress of a site. */
   async remove(site: number): Promise<void> {
-    const { cluster, namespace } = this.world;
-    await cluster.api.json({
-      method: 'DELETE',
-      path: objectPath(resources.ingresses, namespace, siteName(site)),
-    });
+    await this.#delete(resources.ingresses, siteName(site));
+  }
+
+  /** Deletes all objects of a site. */
+  async removeAll(site: number): Promise<void> {
+    await this.remove(site);
+    await this.#delete(resources.slices, `${siteName(site)}-1`);
+    await this.#delete(resources.services, siteName(site));
+    if (this.#authority !== undefined) await this.#delete(resources.secrets, siteName(site));
   }
 
   /** The address of the server that answers, or the status of an error; 0 without an answer. */
@@ -91,5 +95,10 @@ export class Sites {
   async #create(resource: Resource, body: object): Promise<void> {
     const { cluster, namespace } = this.world;
     await cluster.api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
+  }
+
+  async #delete(resource: Resource, name: string): Promise<void> {
+    const { cluster, namespace } = this.world;
+    await cluster.api.json({ method: 'DELETE', path: objectPath(resource, namespace, name) });
   }
 }

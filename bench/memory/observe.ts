@@ -47,14 +47,14 @@ export async function* observe({ routes, minutes, rate, certificates }: ObserveO
   }
 }
 
-/** Nine of ten changes replace a pod, site after site. The tenth adds a site and deletes the Ingress that was added before. */
+/** Nine of ten changes replace a pod, site after site. The tenth adds a site and deletes the one that was added before. */
 async function change(sites: Sites, pods: Origins, routes: number, index: number): Promise<void> {
   if (index % 10 !== 0) {
     const round = Math.floor(index / routes);
     return await move(sites, index % routes, pods.addresses[round % 2]!, pods.port);
   }
   const added = await sites.add();
-  if (added > routes) await sites.remove(added - 1);
+  if (added > routes) await sites.removeAll(added - 1);
 }
 
 async function move({ world }: Sites, site: number, address: string, port: number): Promise<void> {
