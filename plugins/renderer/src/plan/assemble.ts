@@ -26,7 +26,7 @@ import { layOut } from './sections.ts';
 import { assignSpareBackends, SPARES_MAP } from './spare-backends.ts';
 import { encoded } from './text-facts.ts';
 
-/** The closures of `reader` and `locator` are created outside `assemble`, so that they do not keep its cache or earlier plans in memory. */
+/** Defined outside `assemble`, like `locator`: a closure created in there would keep the render cache and earlier plans in memory. */
 
 function reader(parts: readonly FilePart[], declared: DeclaredFiles): Contents['piecesOf'] {
   return (path) => {

@@ -1,9 +1,9 @@
 import { sectionKeywords } from '../templates/text/directives.ts';
 
 /**
- * Directives that a backend may inherit from its profile. A backend that is added at run time takes all directives from a
- * `defaults` section. Each directive here was tested that way: add the backend, serve a request, remove it. Directives that are
- * not listed stay in the backend's own body.
+ * Decides which directives may move from a backend into a shared `defaults` section, from which a backend that is added at run time takes
+ * all its directives. Each allowed directive was tested that way: add the backend, serve a request, remove it. All others stay in the
+ * backend's own section.
  */
 
 /** Directives that a backend added at run time can inherit from `defaults`, with any arguments. */
@@ -99,7 +99,7 @@ function words(line: string): readonly string[] {
 /** Directives whose second word is part of their name. */
 const FAMILY = /^(?:balance|option|(?:http|tcp)-.*)$/;
 
-/** A reason with the directive's name in front. */
+/** Prefixes the explanation `why` with the name of the directive in `line`, as in `option httpchk: <why>`. */
 export function directiveReason(line: string, why: string): string {
   const [first = '', second] = words(line);
   const name = FAMILY.test(first) ? [first, plainWord(second)].filter(Boolean).join(' ') : first;
@@ -141,7 +141,7 @@ const servers: Readonly<Record<string, string>> = {
  */
 export function harmToServers(line: string, consistent: boolean): string | undefined {
   const [first = '', second] = words(line);
-  // HAProxy looks up a computed name for each request.
+  // `use-server %[…]` needs no reload when servers change, because HAProxy looks the server up by name for each request.
   if (first === 'use-server' && second?.startsWith('%[')) return undefined;
   if (Object.hasOwn(servers, first)) return servers[first];
   return first === 'balance' ? harmWhenInherited(line, consistent) : undefined;

@@ -17,7 +17,7 @@ type DigestRows = Table<PlanRows['certificates'][number]>;
 
 /** Certificates, CA files and plain files. */
 export interface DeclaredFiles extends Pick<RenderOutput, 'files' | 'certificates'> {
-  /** The built form of each item of `files`, at the same index. `builtCertificates` does the same for `certificates`. */
+  /** The final text and file entry of each declaration in `files`, at the same index. Likewise `builtCertificates` for `certificates`. */
   readonly builtFiles: readonly Declared[];
   readonly builtCertificates: readonly Declared[];
   readonly byPath: Table<Declared>;
@@ -145,7 +145,7 @@ export function buildFiles(
   return all;
 }
 
-/** A relative path without empty, hidden or parent segments. `filePath` adds suffixes. */
+/** A valid file name: a relative path without empty, hidden or `..` segments. */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.-]*(?:\/[A-Za-z0-9_][A-Za-z0-9_.-]*)*$/;
 
 /** File systems limit a segment to 255 bytes. */

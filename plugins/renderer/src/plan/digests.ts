@@ -17,7 +17,7 @@ export interface FilesDigest {
 export const NO_FILES: FilesDigest = { entries: [], chunks: [], digest: digestOfAll([]) };
 
 const FILES: Chunking<FileEntry, Digest> = {
-  // Chunk boundaries depend on the path, not the digest: thousands of Secrets may hold the same certificate.
+  // Choose chunk boundaries by a hash of the path. Content digests would spread badly: thousands of files may hold the same certificate.
   ends: ({ path }) => isOneIn(32, path),
   build: (entries) =>
     digestOfAll(

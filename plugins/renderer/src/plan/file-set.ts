@@ -68,7 +68,7 @@ export function fileSet(others: readonly FileEntry[], contents: Contents): FileS
       return bytes.get(path)!;
     },
   };
-  // These properties are not enumerable, so a copy that overrides `read` does not inherit stale contents.
+  // Not enumerable, so that a copy such as `{ ...files, read }`, which serves other contents, does not carry the old ones along.
   return Object.freeze(
     Object.defineProperties(files, { pieces: { value: pieces }, [CONTENTS]: { value: contents } }),
   );

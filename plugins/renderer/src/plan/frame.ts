@@ -6,7 +6,7 @@ import { DefaultsByName } from './proxy-lines.ts';
 import { coreDigest } from './retained-profiles.ts';
 import { samePiece } from './same-declaration.ts';
 
-/** All pieces of the main configuration except the backends. They change rarely, and then HAProxy reloads. */
+/** The sections of haproxy.cfg other than backends, such as `global` and frontends. They change rarely; a change needs a reload. */
 export interface Frame {
   readonly cores: ReadonlyMap<Piece, BuiltCore>;
   readonly defaults: DefaultsByName;

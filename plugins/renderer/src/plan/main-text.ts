@@ -45,7 +45,10 @@ function bytesOf({ value }: Chunk<Written>): Uint8Array {
   return (value.bytes ??= encoded(value.built.map(({ text }) => text).join('')));
 }
 
-/** Builds the haproxy.cfg file. Its digest is computed lazily: the first section always changes, so all of it must be rehashed. */
+/**
+ * Builds the haproxy.cfg file. Its digest is computed lazily, because it cannot be updated incrementally: the file begins with `stamp`, a
+ * digest of the other sections, so every change alters its first bytes.
+ */
 function fileOf(stamp: string, chunks: MainText['chunks']): Pick<MainText, 'pieces' | 'entry'> {
   let known: readonly Uint8Array[] | undefined;
   let digest: Digest | undefined;

@@ -37,7 +37,7 @@ function parseProxyLine(line: string, provenance: Provenance): ProxyLine | undef
 const CRASHES_EVERYBODY = /^[ \t]*http-request[ \t]+cache-use\b/;
 
 function harmOf(line: string, consistent: boolean, { name }: ProxyLine): BaseHarm {
-  // `compression` in a `defaults` section is valid: it works in frontends, and backends may have their own.
+  // `compression` in a `defaults` section does not restrict runtime changes: it works in frontends, and backends may have their own.
   if (/^\s*compression\b/.test(line)) return {};
   const backend = harmWhenInherited(line, consistent);
   const servers = harmToServers(line, consistent);

@@ -36,7 +36,7 @@ export function coreDigest(sections: readonly Section[]): Digest {
   );
 }
 
-/** Which profiles a plan uses. Cached, because computing it scans the whole plan. */
+/** Which shared `defaults` sections (profiles) a plan uses. Cached, because computing it scans the whole plan. */
 export interface ProfileUse {
   readonly core: Digest;
   /** Names of the `defaults` profiles that backends inherit from. */

@@ -57,7 +57,7 @@ export function serverFault(server: Server): string | undefined {
   return `keyword ${JSON.stringify(refused)} of server "${server.name}" ${keywordFault(refused)}`;
 }
 
-/** The state in words of the configuration: `disabled` is maintenance, `weight 0` drains. */
+/** The `server` line keywords for a server's state and weight: `disabled` for maintenance, `weight 0` for draining. */
 function stateWords({ state, weight }: Server): readonly string[] {
   if (state === 'drain') return ['weight 0'];
   const weighted = weight === undefined ? [] : [`weight ${weight}`];

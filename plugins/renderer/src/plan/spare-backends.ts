@@ -93,7 +93,7 @@ function slotsOf(
 
 type Row = Layout['rows'][number];
 
-/** Compares backends by name, `defaults` section, shape and spare assignment. Servers are ignored: changing them needs no spare backend. */
+/** Compares backends to decide whether spare backends must be assigned. Servers are ignored: changing them needs no spare backend. */
 const LOADED: Equality<Row> = {
   keyOf: keyOfRow,
   same: ([name, a], [other, b]) =>

@@ -12,8 +12,8 @@ const provenance: Provenance = Object.freeze({
 });
 
 /**
- * The first section of the file: it holds the digest of all other sections. Its length is fixed and it is part of no digest, so
- * it can be written before validation.
+ * Builds the first section of haproxy.cfg, which sets an environment variable to `textId`, the digest of all other sections. Its length is
+ * fixed and it does not count towards `textId`, so it can be written before validation.
  */
 export function stampSection(textId: Digest): BuiltSection {
   const text = `global\n    setenv ${STAMP_VARIABLE} ${textId}\n`;

@@ -11,8 +11,8 @@ import { planOf } from './plan-of.ts';
 import { noteProfileUse, profileUse } from './retained-profiles.ts';
 
 /**
- * Whether the servers of `next` need no file, such as a CA, that the pod may lack. True if each has the same keywords as a server of
- * `before`, or, if `before` has no servers, names no path.
+ * Whether a pod that runs `before` has all files, such as CAs, that the servers of `next` refer to. Assumed if each of these servers has
+ * the same keywords as some server of `before`. If `before` has no servers, no keyword may contain a `/`.
  */
 function areUsual(next: Backend, before: Backend): boolean {
   const usual = new Set(before.servers.map(({ keywords }) => keywords.join(' ')));

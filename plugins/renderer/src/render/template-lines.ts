@@ -18,7 +18,7 @@ interface TemplateLine {
 
 interface Snippet {
   readonly lines: readonly TemplateLine[];
-  /** Snippets that it includes or imports, with `*` for any characters. */
+  /** The names of the snippets that this snippet includes or imports. They may contain the wildcard `*`. */
   readonly includes: readonly string[];
 }
 
@@ -102,7 +102,7 @@ export class TemplateLines {
 
 /**
  * Wraps a render so that `locate` names the included snippet that wrote a line of haproxy.cfg, not just its section. Lines of secret
- * sections keep the section's location, because messages about them are withheld by that location.
+ * sections keep the section's location, because that location is how error messages about them are recognised and redacted.
  */
 export function tracedToSnippets(rendered: Rendered, templates: TemplateLines): Rendered {
   let lines: readonly string[] | undefined;

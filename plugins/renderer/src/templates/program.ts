@@ -61,7 +61,7 @@ export class Program {
   /** The cached `{% memo %}` results of the last complete render. */
   #memo: MemoResults | undefined;
 
-  /** @param warnings About the configuration itself; part of every render. */
+  /** @param warnings Compile-time warnings, such as unused snippets. Every render reports them. */
   constructor(config: MergedConfig, roots: Roots, pool: Pool, warnings: readonly PlannedEvent[] = []) {
     this.#warnings = warnings;
     this.#config = config;

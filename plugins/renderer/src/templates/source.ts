@@ -3,7 +3,7 @@ import type { Position, Problem } from '@haptic/core/contract';
 /** Longest part of a line that an excerpt shows. */
 const EXCERPT_WIDTH = 120;
 
-/** A place in a template, both from 1. */
+/** A line and column in a template, both counted from 1. */
 export interface Place {
   readonly line: number;
   readonly column: number;

@@ -58,7 +58,7 @@ export function parseTemplates(
   const all = [main, ...[snippets, files, certificates, resources].flatMap((group) => [...group.values()])];
   for (const template of all) declareMacros(template, names, problems);
   const imported = all.map((template) => importedMacros(template, snippets, dropped, problems));
-  // Added after all imports are resolved, so that an import brings only the macros that a snippet defines itself.
+  // Add imported macros only after all imports are resolved, so that imports are not transitive.
   for (const [i, template] of all.entries())
     for (const [name, macro] of imported[i]!) template.macros.set(name, macro);
   return templates;

@@ -40,7 +40,7 @@ function filtersOf({ sni }: CrtListLine, isFirst: boolean): readonly string[] {
   return isFirst ? [...names, '*'] : names;
 }
 
-/** A line that may answer for the same name as a later line. */
+/** A crt-list line that may match the same SNI name as a later line. */
 export interface LineBeforeEqual {
   readonly line: CrtListLine;
   /** Whether a later crt-list line that may match the same server name uses a different certificate. */

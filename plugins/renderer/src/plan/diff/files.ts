@@ -10,7 +10,7 @@ import { isUnordered } from '../map-file.ts';
 
 const TICKET_KEYS = filePath('ticket-keys', '');
 
-/** Compares two files by digest. Hashing haproxy.cfg is expensive, so `differingFiles` first compares `textId`, a cheaper digest. */
+/** Whether two files have the same digest. Always false for haproxy.cfg, to avoid the cost of hashing it. */
 function sameContent(a: FileEntry, b: FileEntry | undefined): boolean {
   return a.kind !== 'config' && a.digest === b?.digest;
 }
@@ -90,7 +90,7 @@ function isReadLater({ layer }: MapFile): boolean {
   return layer === 'leaf' || layer === 'list';
 }
 
-/** Updates a map entry by entry. The longest matching prefix decides, so longer prefixes are added first and removed last. */
+/** Updates a map entry by entry. In a prefix map the longest match wins, so `/a/b` is added before `/a` and removed after it. */
 function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps): void {
   const { layer, match } = next;
   const reason = `map_changed:${map}`;

@@ -1,4 +1,4 @@
-/** Reads an own property. Plans that come back from agents have a prototype, and names are chosen by users. */
+/** Reads an own property only. Users choose names such as `constructor`, which a plan that came back from an agent would inherit. */
 export function lookup<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -86,7 +86,7 @@ function removed(name: string, { shape, servers, spareFor }: Backend, { steps }:
   });
 }
 
-/** Compares everything except the servers. */
+/** Whether the backend is unchanged, apart from its servers. */
 function isKept(next: Backend, before: Backend): boolean {
   const { profile, mode, guid, shape, directives } = next;
   return (

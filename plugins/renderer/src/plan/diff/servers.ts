@@ -54,7 +54,7 @@ type Compared = {
   readonly fixed: boolean;
   /** Whether the next plan has no servers for the backend. */
   readonly emptied: boolean;
-  /** Whether only the servers of the backend change. Otherwise a reload follows, and endpoint changes are applied until then. */
+  /** True if the backend is unchanged apart from its servers. If false, it needs a reload; server changes are still sent ahead of it. */
   readonly kept: boolean;
 };
 

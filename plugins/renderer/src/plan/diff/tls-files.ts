@@ -82,7 +82,7 @@ export class TlsFiles {
     }
   }
 
-  /** Handles certificates that crt-lists start or stop to mention. */
+  /** Plans `cert.add` for certificates that are newly in a crt-list, and `cert.del` for those that are no longer in any. */
   mentions(): void {
     for (const path of namedOnlyIn(this.#next, this.#before))
       this.#steps.run('tls', `certificate_added:${path}`, { op: 'cert.add', path });

@@ -11,7 +11,7 @@ type SimpleNode = Extract<
   { kind: 'profiles' | 'bind' | 'entry' | 'entries' | 'cert' | 'crt' | 'status' }
 >;
 
-/** Compiles tags that declare something into calls of `rt.declarations`. */
+/** Compiles tags such as `{% entry %}` and `{% backend %}` into calls that record their map entry or backend during a render. */
 export class DeclarationCompiler {
   readonly #context: UnitContext;
   readonly #expressions: ExpressionCompiler;

@@ -187,7 +187,7 @@ export class ExpressionCompiler implements OperandCompiler {
     return 'undefined';
   }
 
-  /** Compiles a chain of members and calls. `rest` is the remaining chain, which is skipped after a `?.` on a missing value. */
+  /** Compiles a chain such as `a?.b.c()`. `rest` generates the accesses that follow `expression`; `?.` skips them on a missing value. */
   #chained(expression: Expression, scope: Scope, rest: (code: string) => string): string {
     if (expression.kind !== 'member' && expression.kind !== 'method')
       return rest(this.value(expression, scope));

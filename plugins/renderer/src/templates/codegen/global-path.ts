@@ -24,7 +24,7 @@ function literalPath(expression: Expression): readonly string[] | undefined {
 export interface GlobalPath {
   /** The dotted path, such as `resources.ingresses.list`. */
   readonly name: string;
-  /** Whether the global declares this member, which may then be a function. False for properties inside a member, which are plain data. */
+  /** True for a member in the global's documented list, which may be a function. False for a property of plain data below such a member. */
   readonly declared: boolean;
 }
 

@@ -7,7 +7,7 @@ import type { MemoNode } from '../syntax/nodes.ts';
 export interface Reads {
   /** Variables that this part of the template reads but does not declare. */
   readonly variables: Set<string>;
-  /** Globals with the place of their first use. */
+  /** The template globals that are read, such as `resources`, each with the template position of its first use. */
   readonly globals: Map<string, string>;
   /** The generated function names of the macros and includes that are called. */
   readonly units: Set<string>;

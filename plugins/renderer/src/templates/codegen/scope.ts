@@ -22,7 +22,7 @@ export class Scope {
   readonly #parent: Scope | undefined;
   readonly #memo: Reads | undefined;
 
-  /** @param memo Collects the outer variables that the body of a memo reads. */
+  /** @param memo Set for the scope of a `{% memo %}` block: collects the outer variables that the block reads. */
   constructor(parent?: Scope, memo?: Reads) {
     this.#parent = parent;
     this.#memo = memo;

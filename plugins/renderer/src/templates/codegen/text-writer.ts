@@ -73,7 +73,7 @@ export class TextWriter {
     return node.lineEnd ? `${inserted} ${this.#lineEnd(node)}` : inserted;
   }
 
-  /** Writes whole lines. They end with exactly one line end. */
+  /** Generates code that appends the multi-line result of `code`, ending in a newline. The tag must be alone on its line. */
   lines(node: Span & { readonly alone: boolean }, code: string): string {
     if (!node.alone) {
       this.#context.problem(node, 'this text has line breaks and may only stand alone on its line');

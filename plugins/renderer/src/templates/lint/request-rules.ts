@@ -8,7 +8,7 @@ import { callsIn, included } from './uses.ts';
 export interface RequestRule extends Spot {
   /** The `http-request` action, such as `deny` or `set-var`. Empty for a line that begins a proxy, such as `frontend web`. */
   readonly action: string;
-  /** The rest of the line, with its tags. */
+  /** The text of the line after the action, including any template tags. */
   readonly rest: string;
   /** For each enclosing `if` and `for`, the branch that contains the line. */
   readonly branches: ReadonlyMap<Node, Body>;

@@ -38,7 +38,7 @@ function readIpv6(text: string): number[] | undefined {
 
 export interface Prefix {
   readonly family: 4 | 6;
-  /** Bits, most significant first. */
+  /** The address as a string of `0` and `1`, most significant bit first. */
   readonly bits: string;
   readonly length: number;
 }

@@ -5,7 +5,7 @@ import type { EffectHelper } from './effects.ts';
 export interface KnownGlobal {
   readonly name: string;
   readonly doc: string;
-  /** The known member paths, as `a` or `a.b`. If any member of `a` is listed, all of them are. */
+  /** The global's members as dotted paths, such as `ingresses.list`. Below any name, either all members are listed or none. */
   members(config: MergedConfig): readonly MemberDoc[];
   build(input: GlobalInput, current: RenderPlan | undefined): unknown;
 }

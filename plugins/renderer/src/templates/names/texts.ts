@@ -26,7 +26,7 @@ function json(value: unknown): string {
   return JSON.stringify(value);
 }
 
-/** YAML on one line, which is valid wherever a value is. */
+/** Serialises a value as flow-style YAML on one line, so that it can be inserted at any indentation. */
 function yaml(value: unknown): string {
   plainSize(value);
   return stringify(value, null, {

@@ -3,7 +3,7 @@ import { shown } from './escape.ts';
 import { checkFileName, foreignFile } from './file-name.ts';
 import { SiteError } from './site-error.ts';
 
-/** `!name` excepts a name from the wildcards of its line. */
+/** The characters allowed in a word of a crt-list line. A leading `!` makes a negative SNI filter, as in `*.a.com !x.a.com`. */
 const crtWord = /^!?[\w.*/-]+$/;
 const crtOptions = /^[\w.,:+=/!@ -]*$/;
 

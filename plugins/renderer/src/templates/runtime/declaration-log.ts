@@ -83,9 +83,7 @@ export class DeclarationLog {
     };
   }
 
-  /**
-   * Replaces everything declared since the checkpoint by `kept`, whose size and step counts must be at least those of the replaced part.
-   */
+  /** Rewinds the log to a checkpoint and replays the cached result `kept`, which must count at least the rewound output and steps. */
   replace({ runs, written, steps }: Mark, kept: Kept, site: number): void {
     this.runs.length = runs;
     this.#written = written;

@@ -26,7 +26,7 @@ export function merged(runs: readonly Run[]): readonly Run[] {
 const RUNS = Symbol('runs');
 type WithRuns = RenderOutput & { readonly [RUNS]?: ReturnType<typeof byList> };
 
-/** A getter that concatenates a list, such as the entries of all maps, on first use. Plans are built from the per-file lists instead. */
+/** A lazy getter for a combined list, such as the entries of all maps. Lazy because planning reads only the lists of single files. */
 function joinedOnUse(list: ListName): PropertyDescriptor {
   const known = new WeakMap<WithRuns, readonly unknown[]>();
   return {

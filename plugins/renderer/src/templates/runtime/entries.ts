@@ -10,7 +10,7 @@ import { kindOf, text } from './values.ts';
 
 /** The result of an `{% entries %}` tag. */
 export interface EntryList {
-  /** The input array if it and its items are frozen, so that an identity check shows that nothing changed. */
+  /** The array passed to the tag, kept only if it and its items are frozen. The same array in the next render then means no change. */
   readonly frozen?: unknown;
   /** The input items, for comparison with the next render. One that is not frozen is stored as `MUTABLE`, so that it is read again. */
   readonly items: readonly unknown[];

@@ -18,7 +18,7 @@ export const guards = {
   keyword: 16,
   /** An address that names a file or socket, such as `unix@/run/x`. Checked on the value alone, not on the whole word. */
   address: 32,
-  /** Condition syntax formed with a literal `!` before the value: a lone `!`, `!{` or `!!…`. */
+  /** For `!{{ value }}` in a condition: the word must not become `!`, `!{` or `!!…`, which HAProxy reads as operators. */
   negated: 64,
 } as const;
 

@@ -37,8 +37,8 @@ function withoutLineEnd(text: string): string {
 type Unit = (rt: Runtime, site: number) => Generator<undefined, string | undefined, undefined>;
 
 /**
- * Caches the output of a snippet that reads only constants. The cache is bypassed inside a section or backend that names Kubernetes
- * objects, because the snippet's declarations then refer to these objects.
+ * Wraps a snippet that reads only constants, such as `settings`, to cache its output. The cache is bypassed inside a section or backend
+ * that is attributed to Kubernetes objects, because map entries and files declared there record these objects as their origin.
  */
 function remembered(unit: Unit): Unit {
   const key = [unit];

@@ -64,7 +64,7 @@ export class MemoLoop {
     this.missing = changesIn(this.#edits).added.filter((item) => !this.#iterations.has(asKey(item)));
   }
 
-  /** Records the body's result for one item. The iteration itself counts as one more step. */
+  /** Records the loop body's result for one item, adding one step towards the render's step limit for the iteration itself. */
   add(item: unknown, { text, runs, written, steps }: Kept): void {
     const endsChunk = ++this.#made % CHUNK_LENGTH === 0;
     this.#iterations.set(asKey(item), { text, runs, written, steps: steps + 1, endsChunk });

@@ -138,7 +138,7 @@ function join(list: readonly unknown[], separator: string, site: number): string
   return parts.join(separator);
 }
 
-/** The limit is checked while the list grows, because a list that contains the same list many times grows with each level. */
+/** Like `Array.flat`, but checks the length limit after each item: nested repeats of one list can expand exponentially. */
 function flat(list: readonly unknown[], levels: number, site: number): readonly unknown[] {
   const result: unknown[] = [];
   const visit = (items: readonly unknown[], depth: number): void => {

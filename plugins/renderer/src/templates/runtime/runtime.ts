@@ -33,7 +33,7 @@ export interface RuntimeOptions {
   readonly deadlineMs: number;
   readonly steps: number;
   readonly globals: readonly KnownGlobal[];
-  /** Memos of the previous render. */
+  /** The cached results of the previous render's `{% memo %}` blocks. */
   readonly memo: MemoResults | undefined;
   /** Formats a template position, given by its index, as `snippet:line:column`. */
   readonly where: (site: number) => string;
@@ -106,7 +106,7 @@ export class Runtime implements StepCounter {
     this.#depth--;
   }
 
-  /** Called when the text of a macro, set block or section is complete. */
+  /** Counts the finished text of a macro, `set` block or section towards the render's output and step limits. */
   wrote(length: number, site: number): void {
     this.checkOutput(length, site);
     this.charge(length >> 1, site);
@@ -155,7 +155,7 @@ export class Runtime implements StepCounter {
     return this.#made(callMethod(value, name, args, site), site);
   }
 
-  /** `global.name(args)`: a function that a plugin offers, or a method of plain data. */
+  /** Calls a function of a template global, such as `resources.ingresses.list()`, or else a built-in method of plain data. */
   host(object: unknown, name: string, args: readonly unknown[], site: number): unknown {
     if (typeof object === 'object' && object !== null && Object.hasOwn(object, name)) {
       const member = (object as Record<string, unknown>)[name];

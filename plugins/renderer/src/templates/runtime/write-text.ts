@@ -49,8 +49,8 @@ function escapeJson(value: string): string {
 }
 
 /**
- * Adds a value's length to the number of interpolated characters in the current word; -1 means no value yet. The count detects a word
- * that consists only of empty values: HAProxy would skip it, and all later words would shift.
+ * Adds `value` to `length`, the number of interpolated characters in the current word of haproxy.cfg (-1 before its first value). A final
+ * count of 0 reveals a word of only empty values: HAProxy would skip it, and all later arguments would shift.
  */
 
 export function grow(length: number, value: string): number {

@@ -55,7 +55,7 @@ function directiveOf(words: readonly Word[]): { directive: Directive; from: numb
   if (family === undefined) return { directive: directives[name] ?? plain, from: 1 };
   const { before, actions } = family;
   if (words.slice(1, before + 1).some(isMany)) return undefined;
-  // The word belongs to the name of the directive, so it is not a log-format.
+  // The next word is still part of the directive's name, like `deny` in `http-request deny`, so it is not a log-format.
   if (words.length <= before) return { directive: plain, from: words.length };
   const action = actionOf(words[before]);
   return action === undefined ? undefined : { directive: actions[action] ?? plain, from: before + 1 };

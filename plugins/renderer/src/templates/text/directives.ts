@@ -186,7 +186,7 @@ export const fileKeywords: ReadonlySet<string> = new Set(
  */
 export const fileArgument = /(?:map(?:_[a-z]+)*|-acl)\([^,)]*$|jwt_[a-z_]+\([^)]*$/;
 
-/** Matches the start of an argument of a converter or action whose name is interpolated, and so unknown. */
+/** Matches the text `(a,` in `{{ name }}(a,`: the open argument list of a converter or action whose name is unknown at compile time. */
 export const namedByValue = /^[\w-]*\([^)]*$/;
 
 /** Whether a word may be followed by the name of a file: a keyword, or a directive that takes one anywhere. */

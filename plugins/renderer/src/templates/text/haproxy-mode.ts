@@ -110,7 +110,7 @@ function print(state: WordState, value: PrintedValue, report: TextReport) {
   const grow = ` s = ${site};${state.word.literal ? '' : ' w = grow(w, x);'}`;
   const full = `x = ${content}; o += ${quoting(state, filters)}(x);`;
   const harmless = state.quote === 'bare' ? 'isHarmless' : 'isHarmlessInQuotes';
-  // Most values need no escaping.
+  // Most values need no escaping, so generate a fast path for them unless a check or filter must see every value.
   const isShort = guards === 0 && !filters.has('q') && steps.every(({ name }) => ignoresHarmless.has(name));
   const write = isShort ? `if (${harmless}(x)) o += x; else { ${full} }` : full;
   return { code: `x = ${value.code}; ${write}${grow}`, state: afterValue(state) };

@@ -28,7 +28,7 @@ export interface TextReport {
 }
 
 export interface Printed {
-  /** Generated statements that append to the output `o`. `x` is a scratch variable, and `w` is reserved for the text mode. */
+  /** Generated JavaScript that appends to the output variable `o`. It may use `x` as scratch, and `w` to track the word's length. */
   readonly code: string;
   readonly state: TextState;
 }
