@@ -17,7 +17,7 @@ export function mergeFixtures(shared: Fixtures, own: Fixtures): Fixtures {
   return merged;
 }
 
-/** The normalised URL, under which templates find its content. */
+/** Normalises a URL into the key under which a test's mocked HTTP response is looked up. */
 export function contentKey(url: string): string {
   return new URL(url).href;
 }

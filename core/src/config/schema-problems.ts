@@ -168,7 +168,7 @@ function visit(value: unknown, path: Path, problems: PathProblem[]): void {
   }
 }
 
-/** Parts of `value` that are not plain JSON data, and that a digest, a copy or a freeze would therefore change. */
+/** Reports the parts of `value` that are not plain JSON. Hashing, copying and freezing the configuration rely on plain JSON. */
 export function jsonProblems(value: unknown): readonly PathProblem[] {
   const problems: PathProblem[] = [];
   visit(value, [], problems);

@@ -7,8 +7,8 @@ import type { Rendered, RenderPlan } from './render-plan.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
 /**
- * Why renders wait for HAProxy's check: none has passed in this leader term yet, HAProxy refused one, or HAProxy gave
- * no verdict on a deployed one.
+ * Why a render must pass `haproxy -c` before it is deployed. `first-render`: no render has passed under this leader yet. `refused`:
+ * HAProxy refused an earlier render. `no-verdict`: the check of a deployed render was inconclusive.
  */
 export type LatchReason = 'first-render' | 'refused' | 'no-verdict';
 

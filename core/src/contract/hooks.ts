@@ -14,7 +14,7 @@ import type { QuarantineChange } from './quarantine.ts';
 import type { RenderPlan, Rendered } from './render-plan.ts';
 import type { RenderInput } from './render-input.ts';
 
-/** The reason for a run of the pipeline. docs/validation.md lists the validators of each. */
+/** Why the pipeline runs. `load-gate` validates a new configuration, `promotion` newly fetched URL bodies. See docs/validation.md. */
 export type Caller = 'reconcile' | 'admission' | 'load-gate' | 'promotion' | 'preflight' | 'validate';
 
 /** Passed to every tap of a stage as the last argument. */

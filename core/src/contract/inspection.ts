@@ -15,7 +15,7 @@ export interface Previews {
     changes: readonly Proposal[],
     signal: AbortSignal,
   ): Promise<{ readonly input: RenderInput; readonly rendered: Rendered }>;
-  /** Returns the input object that template globals received. Plugins use it as the key of their per-render caches. */
+  /** Returns `input` with the same `view` object that plugins got in its render, so that results cached for that view are found. */
   asRendered(input: RenderInput): RenderInput;
   plan(input: PlanInput): DeployPlan;
 }

@@ -156,9 +156,8 @@ export const OPERATION_NAMES: readonly OperationName[] = [
 ];
 
 /**
- * Changes of endpoints. Beside a `reload` they are sent as `inPlaceOps`: the agent runs them at once, even if the reload is
- * delayed. A refused one is no failure, because the reload applies it. In a `runtime` plan, the agent also runs them at once
- * while an earlier reload is delayed.
+ * The operations that change endpoints. The agent runs them at once, even while it delays a reload. A `reload` deployment carries them as
+ * `inPlaceOps`; if HAProxy refuses one of those, the deployment does not fail, because the reload makes the same change.
  */
 export const IN_PLACE_OPS: ReadonlySet<OperationName> = new Set(['server.add', 'server.del', 'server.set']);
 

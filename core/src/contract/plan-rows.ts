@@ -1,6 +1,6 @@
 import type { Backend, RenderPlan } from './render-plan.ts';
 
-/** The records of a plan that grow with the number of routes. */
+/** The fields of `RenderPlan` that grow with the number of routes. */
 export type LargeRecord = 'backends' | 'certificates' | 'caFiles';
 
 /** The large records of a plan as lists, sorted by name. Successive plans share the objects of unchanged rows. */
@@ -8,7 +8,10 @@ export type PlanRows = {
   readonly [K in LargeRecord]: readonly (readonly [name: string, value: RenderPlan[K][string]])[];
 };
 
-/** Key under which a plan holds its backends etc. as sorted lists. Not enumerable, so that a modified copy has no stale lists. */
+/**
+ * The property of a render plan that holds its backends and TLS files as sorted lists. It is not enumerable, so a copy such as `{
+ * ...plan, backends }` does not inherit outdated lists.
+ */
 export const PLAN_ROWS: unique symbol = Symbol('rows');
 
 type WithRows = RenderPlan & { readonly [PLAN_ROWS]?: PlanRows };

@@ -25,7 +25,7 @@ export interface RetainedProfile {
   /** Text of the section. */
   readonly text: string;
   readonly secret: boolean;
-  /** Digest of the sections that templates write directly, such as `global`. The profile may depend on them; a change drops it. */
+  /** Digest of template-written sections such as `global`. This `defaults` section may depend on them, so it is dropped if they change. */
   readonly core: Digest;
 }
 
@@ -45,7 +45,7 @@ export interface RenderInput {
   readonly contents?: Contents;
   /** The last accepted plan, which templates read as `current`. */
   readonly current?: RenderPlan;
-  /** The plan last sent to pods, if it is not fully validated yet. The renderer stays close to it, so that pods need few changes. */
+  /** The plan last sent to pods, if not fully validated yet. Backends keep the spare slots they have in it, so pods need few changes. */
   readonly dispatched?: RenderPlan;
   /** A stub that replaces all backend servers, so that a test HAProxy connects to no other machine. */
   readonly standIn?: StandIn;

@@ -61,7 +61,7 @@ export interface Backend {
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;
-  /** Set on a spare, a backend declared in advance so that adding one needs no reload: the backend it stands in for, or '' if free. */
+  /** Set on a placeholder backend, which lets a backend be added without a reload: the name of the backend that uses it, or '' if free. */
   readonly spareFor?: string;
   /** Sorted by name in code units. */
   readonly servers: readonly Server[];

@@ -51,7 +51,7 @@ export function placedLine(text: string): PlacedLine | undefined {
   return found && { path: found['path']!, line: Number(found['line']), text: found['text']! };
 }
 
-/** Removes messages about secret parts from a pod's output and keeps their positions. */
+/** Redacts HAProxy's output: a message about a secret part of the configuration keeps only its `[file:line]`. */
 export function withoutSecretWords(words: string, rendered: Files): string {
   const lines = words.split('\n').map((text) => {
     const at = placedLine(text);

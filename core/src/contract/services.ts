@@ -52,7 +52,7 @@ export interface MemberDoc {
   readonly doc: string;
 }
 
-/** The input of a template global. Equal inputs must give an equal result. */
+/** The data from which a plugin builds a global variable for templates. Equal inputs must give an equal value. */
 export interface GlobalInput {
   readonly view: StoreView;
   readonly config: MergedConfig;

@@ -29,7 +29,7 @@ export interface WatchView {
 export interface StoreView {
   /** Rises with every change of the store. A copy with hypothetical changes, as for admission, keeps the number of its original. */
   readonly revision: number;
-  /** Identifies the store, as a cache key: all its snapshots and their modified copies have the same object. Undefined for fixtures. */
+  /** An opaque cache key, shared by all snapshots of one object store and their modified copies. Undefined for test fixtures. */
   readonly store?: object | undefined;
   readonly watches: readonly string[];
   /** @throws Refused for an undeclared watch */

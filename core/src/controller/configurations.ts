@@ -23,8 +23,8 @@ import { Watching } from '../store/index.ts';
 import type { Handler, RequeueAfter } from './work-queue.ts';
 
 /**
- * How often a new configuration is re-validated in the background because objects changed meanwhile. After that, object
- * changes wait for it. Otherwise a busy cluster could keep a new configuration out for ever.
+ * How many times a new configuration is validated again because objects changed during its validation. After that, object changes are
+ * held back until it is validated, or a busy cluster could delay it for ever.
  */
 const BACKGROUND_REPEATS = 3;
 
@@ -59,7 +59,7 @@ export class Configurations {
   #stale = 0;
   /** When validation of the new configuration began, by the monotonic clock. Repeating an outdated validation does not reset it. */
   #since: number | undefined;
-  /** Accepts a validated configuration later. Set if it passed while this new leader was still loading its predecessor's state. */
+  /** A callback that accepts a validated configuration. It waits here until this new leader has loaded its predecessor's state. */
   #postponed: Handler | undefined;
   /** Why the newest configuration does not serve. */
   problem: Error | undefined;

@@ -47,7 +47,7 @@ export class Deployer {
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
   #wanted: Wanted | undefined;
-  /** Set while a newer render's endpoints are deployed before the rest of it. `merged` is the current render with those endpoints. */
+  /** Set while the endpoints of render `newer` are deployed ahead of its other changes. `merged` is the current render with them. */
   #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
   /** The `RenderPlan.releaseId` of the last deployment. */
@@ -56,10 +56,7 @@ export class Deployer {
   readonly #confirmed = new Map<string, string>();
   /** By pod, the id of the plan that was already reported as needing no change there, to avoid repeating the report. */
   readonly #unchanged = new Map<string, string>();
-  /**
-   * Plans that are being rolled back. A pod that has one gets no other deployment meanwhile, unless its own HAProxy loaded the
-   * plan.
-   */
+  /** Ids of plans being rolled back. A pod with such a plan gets no deployment meanwhile, unless its HAProxy has reloaded with it. */
   readonly #rollingBack = new Set<string>();
   /** Refused plans. A pod whose own HAProxy loaded one keeps it until there is a newer plan. */
   readonly #refused = new Set<string>();
@@ -109,7 +106,8 @@ export class Deployer {
     const isNewest = this.#wanted?.rendered.plan.id === plan.id;
     if (isNewest) this.#want(accepted, this.#ahead?.newer);
     try {
-      // Pass the accepted plan, which lets pods await its deployment, only for the newest plan. Pods stuck on an older one must revert.
+      // When the newest plan is rolled back, the accepted plan is deployed next, so a pod may wait for that instead of reverting. Pods
+      // that are stuck on an older refused plan must revert.
       const outcomes = await fleet.revert(plan.id, signal, isNewest ? accepted?.rendered.plan.id : undefined);
       for (const { pod, result, message } of outcomes)
         log.warn({ pod, result, reason: message, planId: plan.id }, 'rolled back a plan on a pod');
@@ -163,7 +161,7 @@ export class Deployer {
     return plan;
   }
 
-  /** Filters out `noop` deployments that were already reported. Otherwise each new pod would re-report all other pods. */
+  /** Drops deployments that change nothing on a pod and were already reported, so that a new pod causes no reports about the others. */
   #due({ rendered: { plan }, validated }: Wanted, plans: readonly DeployPlan[]): readonly DeployPlan[] {
     if (plan.releaseId !== this.#deployed) return plans;
     const isChange = ({ pod, mode }: DeployPlan): boolean =>

@@ -47,7 +47,7 @@ export class LateChecks {
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
   #recent: readonly Digest[] = [];
-  /** Id of the plan last given to `haproxy -c`. Newer plans do not evict it, or frequent changes would discard every result. */
+  /** Id of the plan last given to `haproxy -c`. It stays tracked when newer plans arrive, so that the result is not discarded. */
   checked: Digest | undefined;
   #newest: Digest | undefined;
   #mode: LatchState;
@@ -94,7 +94,7 @@ export class LateChecks {
     this.#newest = id;
     const wanted = new Set([id, this.checked, ...this.#plansOfPods(), ...underWay]);
     const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
-    // Keeps the plans that a pod may still report: those deployed after the plan of the slowest pod.
+    // Pods report their plan with a delay, so keep tracking each recent plan that is newer than the oldest reported one.
     const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));
     for (const late of recent.slice(Math.min(...reached) + 1)) wanted.add(late);
     for (const known of this.#checks.keys()) if (!wanted.has(known)) this.#checks.delete(known);
@@ -121,8 +121,8 @@ export class LateChecks {
   /** Schedules a retry of an inconclusive `haproxy -c`, with back-off. Returns whether renders must now be checked before deployment. */
   postpone(id: Digest): boolean {
     const check = this.#checks.get(id);
-    // Make renders wait for `haproxy -c` only if the newest deployed plan is still unchecked: it is the check of that plan
-    // which lifts the restriction again.
+    // Checking before deployment ends when the newest deployed plan passes `haproxy -c`. So request that mode only while this plan still
+    // awaits its check.
     const isAwaited = this.#newest !== undefined && this.#checks.has(this.#newest);
     if (check === undefined) return false;
     const failures = check.failures + 1;
@@ -174,7 +174,7 @@ export class LateChecks {
   }
 }
 
-/** Recomputes a cached finding's template and objects, because an identical plan may come from other objects. */
+/** Looks up anew which template and Kubernetes objects a cached finding points to: other objects may render identical files. */
 function located(finding: Finding, rendered: Rendered): Finding {
   const { path, line } = finding;
   const provenance = path === undefined || line === undefined ? undefined : rendered.locate(path, line);

@@ -208,7 +208,7 @@ export class Reconciler {
   #ended(run: Run, next: RequeueAfter = {}): RequeueAfter {
     this.#runs = this.#runs.filter((other) => other !== run);
     const later = this.#state.isLeading && { recheck: RECHECK_MS, ...this.#nextRetry(run.input, 0) };
-    // The render may have requested a URL that was fetched for a new configuration and is not validated yet.
+    // Schedule the validation of pending URL bodies: this render may have requested one that was fetched for a new configuration.
     const hasPending = this.#undecided === 0 && this.#state.contents.hasPending;
     const now = { ...(hasPending && { contents: 0 }), ...(this.#isWaiting && { reconcile: 0 }) };
     return sooner(next, { ...later, ...now });
@@ -248,7 +248,7 @@ export class Reconciler {
     return error instanceof Refused ? {} : this.#tryAgain(run);
   }
 
-  /** Reports a failed render; the serving configuration stays. The same failure of a recheck is not reported again. */
+  /** Reports a failed render; the serving configuration stays. A repeated error is not reported again unless objects changed. */
   #report({ trigger: { changes } }: Run, error: Error, refusal: Refusal | undefined): void {
     const { hooks, log } = this.#context;
     const isRepeated = changes.length === 0 && this.#state.problem?.message === error.message;

@@ -109,7 +109,7 @@ export class Rollout {
     await this.#deployer.idle();
   }
 
-  /** Milliseconds left to debounce `haproxy -c`: until no render has begun for a fifth of `#burstMs`, but at most `#burstMs` in all. */
+  /** Milliseconds to delay `haproxy -c` during a burst: until renders pause for a fifth of the maximum delay, `#burstMs`. */
   #burstWait(): number {
     const now = this.#context.clock.now();
     this.#dueSince ??= now;

@@ -20,7 +20,6 @@ export interface RegisteredTap {
   readonly deadlineMs?: number | undefined;
 }
 
-/** The judge kinds. A plugin taps the `validate` hook of the kind that it declares. */
 export const JUDGE_KINDS: readonly JudgeKind[] = ['haproxy', 'external', 'custom'];
 
 /** Only synchronous hooks of tapable have `call`. */
@@ -49,9 +48,9 @@ export function eachHook(hooks: object): NamedHook[] {
 }
 
 /**
- * Wraps every tap of a hook, including taps made before, with the rules of the host: errors name the plugin, and calls have
- * deadlines and metrics. Without this, tapable loses a rejection of `tap`, runs a tap with an unknown `before` first, and runs
- * hooks of a stopped host.
+ * Wraps all present and future callbacks of a hook: errors name the plugin, calls get deadlines and metrics, and none runs after the host
+ * has stopped. It also refuses two uses that tapable mishandles: an async function passed to `tap`, whose rejection is lost, and the
+ * option `before`, which moves a callback to the front if the name is unknown.
  */
 export function guardHook(hook: AnyHook, options: HookOptions, guard: GuardOptions): void {
   const register = (tap: RegisteredTap): RegisteredTap => {

@@ -11,7 +11,6 @@ import type { PluginRecord } from './plugin-record.ts';
 import type { RelayMeter } from './meter.ts';
 import type { Services } from './services.ts';
 
-/** Shared by all plugins of a host. */
 export interface ContextOptions {
   readonly log: Log;
   readonly meter: RelayMeter;

@@ -12,7 +12,7 @@ export interface Rendering {
   readonly renderMs: number;
 }
 
-/** A verdict of all validators. A failed or cancelled render throws instead, so it cannot be mistaken for a verdict. */
+/** A render with its validation results. A failed or cancelled render throws instead of returning this. */
 export interface Evaluation {
   readonly rendered: Rendered;
   /** The combined verdict of all validators. */

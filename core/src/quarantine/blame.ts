@@ -55,7 +55,7 @@ export class Investigation {
     return fault === undefined ? { kind: 'objects', blamed } : this.#configuration(fault);
   }
 
-  /** True before the first accepted render of a configuration, which may be the cause itself. */
+  /** True if no render has passed with this configuration and HAProxy version yet, so they may be at fault rather than an object. */
   get #isUnproven(): boolean {
     return this.#draft.reference.basis !== this.#draft.subject.basis;
   }
@@ -79,7 +79,7 @@ export class Investigation {
     };
   }
 
-  /** Whether the content that is rendered for the object was accepted before. */
+  /** Whether the rendered revision of the object passed validation earlier, which rules it out as the cause of the failure. */
   #wasGood(item: WatchedObject): boolean {
     const { reference } = this.#draft;
     const hold = this.#draft.holdOf(item);

@@ -40,7 +40,7 @@ export interface DraftSubject {
   readonly basis: Basis;
   /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
-  /** Quarantined objects that this render includes again, by key: those due for a retry, and edited ones that need not wait. */
+  /** Quarantined objects that this render tries again: those due for a retry, and edited ones unless their namespace is throttled. */
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;

@@ -25,7 +25,7 @@ export function isGone({ watch, object }: Entry, view: StoreView): boolean {
   return view.watch(watch).get(object.namespace, object.name) === undefined;
 }
 
-/** Whether the new entry must be reported: the revision, the reason or the replacement differs. */
+/** Whether a quarantine entry must be reported again: the refused revision, the reason or the fallback that is served has changed. */
 export function reportDiffers(before: Entry, now: Entry): boolean {
   const sameServed =
     before.instead === now.instead &&

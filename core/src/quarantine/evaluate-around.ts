@@ -24,7 +24,7 @@ export type Around<T> =
 /** Maximum number of render attempts in one evaluation. A template error reveals only one bad object at a time. */
 const MOST_ROUNDS = 64;
 
-/** After this many failed renders, a refused object's changed neighbours (same watch and namespace) are quarantined too, to save time. */
+/** After this many failed renders, all changed objects in a refused object's watch and namespace are quarantined at once, to save time. */
 const PATIENT_ROUNDS = 8;
 
 /**
@@ -76,7 +76,7 @@ async function attemptOnce<T>(subject: RenderSubject, attempt: Attempt<T>): Prom
   }
 }
 
-/** Evaluates with all validators in parallel. */
+/** Returns a callback that renders a snapshot and runs all validators on the result. */
 export function evaluating(pipeline: Pick<Pipeline, 'evaluate'>, context: HookContext): Attempt<Evaluation> {
   return async (subject) => {
     const value = await pipeline.evaluate(subject, context);

@@ -19,7 +19,7 @@ export function keyOfObject({ watch, object }: WatchedObject): string {
   return keyOf(watch, object.metadata);
 }
 
-/** Finds the referenced object in the watches that renders read it from. Several libraries may watch one kind. */
+/** Finds an object in every watch that holds it, since a kind may be watched twice. Prefers the watches that renders read it from. */
 export function findObjects(view: StoreView, ref: ObjectRef): readonly WatchedObject[] {
   const found = view.watches.flatMap((watch) => {
     const object = view.watch(watch).get(ref.namespace, ref.name);

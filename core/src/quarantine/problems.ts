@@ -29,7 +29,7 @@ export interface Problem {
   readonly line?: string;
 }
 
-/** Matches the position of a template expression, `snippet:line:column`. At coarser positions the message is compared too. */
+/** Matches an exact position, `snippet:line:column`. Errors at vaguer positions count as the same only if their messages match too. */
 const EXACT = /^[^\s:]+:\d+:\d+(?: \(|$)/;
 
 export function problemsOf(failure: Failure): readonly Problem[] {

@@ -178,7 +178,7 @@ export class Quarantine {
 
   /**
    * Records a snapshot that passed every validator as the last good state. The caller must ensure that no newer one has passed.
-   * Revision numbers cannot tell: the copy with quarantined objects replaced is created later than the snapshot that it is based on.
+   * `view.revision` cannot be used for that: replacing quarantined objects gives even an old snapshot a new, higher number.
    */
   accept(subject: Pick<RenderSubject, 'view' | 'config' | 'fleet'>): void {
     const { view, config, fleet } = subject;

@@ -119,7 +119,7 @@ export class Situation {
     });
   }
 
-  /** Changes that are not validated yet because their namespace was refused repeatedly. None after a restart, which validates everything. */
+  /** Changed objects whose validation is delayed because their namespace keeps failing. Empty until a render passes after a restart. */
   #suspects(): readonly WatchedObject[] {
     const { offenders, reference, view } = this.#options;
     if (reference.view === undefined) return [];

@@ -36,7 +36,7 @@ export class Lookups {
     this.#add(this.#keysByIndex, index, keys.join('\0'));
   }
 
-  /** Whether no render or validator looked up the changed object. False for a never-read watch: it may exist only to trigger renders. */
+  /** True if the changed object was never looked up, so no render is needed. False in an unread watch: it may exist to trigger renders. */
   misses({ before, after }: StoreChange): boolean {
     return this.#size > 0 && ![before, after].some((object) => object !== undefined && this.find(object));
   }

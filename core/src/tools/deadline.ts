@@ -1,7 +1,7 @@
 import { Cancelled } from '../contract/errors.ts';
 import type { Clock } from '../contract/observability.ts';
 
-/** Time that cancelled work gets to report what it knows and to close what it opened. */
+/** How long cancelled work may still run to return a partial result and release its resources. */
 export const CANCEL_GRACE_MS = 1_000;
 
 /** The abort reason of all cancelled timers. Shared, because creating an error collects a stack trace. */

@@ -2,7 +2,7 @@ import { fixtureIdentity } from '../config/fixtures.ts';
 import type { Fixtures, MergedConfig, Origin, TemplateContent } from '../contract/config.ts';
 import type { PreparedTest } from './prepare-test.ts';
 
-/** The sections through which a later library or the config can add output without being named, such as a snippet matching a glob. */
+/** Configuration sections whose entries can affect a render although no template names them, e.g. a snippet included by a glob. */
 const ADDABLE = ['templateSnippets', 'files', 'sslCertificates', 'k8sResources'] as const;
 
 interface Addition {
@@ -30,7 +30,7 @@ function additionsTo(config: MergedConfig, library: Source): readonly Addition[]
   );
 }
 
-/** The `additions` that no other template reaches by exact name, directly or not. A glob such as `"frontend-before-*"` does not count. */
+/** The added snippets and files that the remaining templates never refer to by exact name, even indirectly. Globs do not count. */
 function unnamed(config: MergedConfig, additions: readonly Addition[]): ReadonlySet<TemplateContent> {
   const left = new Set(additions.map(({ content }) => content));
   const contents = ADDABLE.flatMap((kind): readonly TemplateContent[] => Object.values(config[kind]));

@@ -6,7 +6,7 @@ export interface JudgedRender {
   readonly verdict: Verdict;
   /** The files that the validators validated. */
   readonly judged: Rendered;
-  /** Messages of an operator's rules that refused a library's fixtures. They do not fail the test. */
+  /** Errors that a user's own `fail` calls or validators raised for the fixtures of a library's test. They do not fail the test. */
   readonly notes: readonly string[];
 }
 
@@ -48,7 +48,7 @@ export interface TestResult {
   /** Why the test was skipped or failed as a whole. */
   readonly reason?: string;
   readonly assertions: readonly AssertionResult[];
-  /** Messages of an operator's rules or validators that refused a library's fixtures. They do not fail the test. */
+  /** Errors that a user's own `fail` calls or validators raised for the fixtures of a library's test. They do not fail the test. */
   readonly notes?: readonly string[];
   /** A validator gave no verdict, so another run may give another result. */
   readonly isInterrupted?: boolean;

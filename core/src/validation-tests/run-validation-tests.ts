@@ -163,7 +163,7 @@ async function renderOrRefusal(stage: TestStage, prepared: PreparedTest): Promis
   }
 }
 
-/** The verdict on the same configuration without any objects; undefined if it is refused. */
+/** Renders and validates a test without its fixtures. Undefined if a template or validator refuses even that. */
 async function judgeWithoutObjects(
   stage: TestStage,
   prepared: PreparedTest,

@@ -9,7 +9,6 @@ export type TextAssertion = Extract<
   { readonly type: 'contains' | 'not_contains' | 'equals' | 'match_count' | 'match_order' }
 >;
 
-/** The result of a text assertion, with lines to show unless they are secret. */
 interface Failure {
   readonly sentence: string;
   readonly lines: readonly string[];

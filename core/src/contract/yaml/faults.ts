@@ -9,7 +9,7 @@ export interface Fault {
 /** YAML error codes that are never a follow-up of an earlier error, so every occurrence is reported. */
 const INDEPENDENT: readonly string[] = ['DUPLICATE_KEY', 'TAG_RESOLVE_FAILED'];
 
-/** What the parser's messages mean for people who do not know the grammar. */
+/** Plain-language hints by error code of the YAML parser. */
 const MESSAGES: Readonly<Record<string, string>> = {
   MULTILINE_IMPLICIT_KEY: 'is there no colon behind a key, or no quote around a text?',
   BLOCK_AS_IMPLICIT_KEY: 'is a text with a colon in it not quoted?',

@@ -78,7 +78,7 @@ async function slotOf<H>(entry: ConfigEntry, preset: Preset<H>, file: string): P
   if (shipped !== undefined) return { ...presetSlot(shipped, preset.version), ...rest };
   const known = preset.plugins.map((candidate) => candidate.use);
   if (!enabled) {
-    resolvePlugin(use, file, known); // reports a misspelt name, which would leave the plugin enabled
+    resolvePlugin(use, file, known); // throws for a misspelt name; otherwise the intended plugin would silently stay enabled
     return undefined;
   }
   const { plugin, version } = await importPlugin<H>(use, file, known);

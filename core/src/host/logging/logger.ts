@@ -39,7 +39,7 @@ export function createLogger({ level = 'info', destination, pretty }: LoggerOpti
     {
       base: null,
       level: 'debug',
-      serializers: { err: (fields: unknown) => fields }, // plain data already, see redact
+      serializers: { err: (fields: unknown) => fields }, // bypass pino's serializer: `redact` has already made errors plain data
       formatters: { level: (label) => ({ level: label }) },
       timestamp: stdTimeFunctions.isoTime,
     },
