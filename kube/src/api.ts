@@ -105,7 +105,7 @@ export class KubeApi {
   }
 
   async #send(call: ApiRequest, signal: AbortSignal) {
-    // A credential plugin may run for longer than the call that needs it.
+    // Stop waiting for credentials when the request is aborted: an exec credential plugin may outlast the request's timeout.
     const { headers, dispatcher } = await unlessAborted(this.#credentials.current(), signal);
     const url = new URL(this.server + call.path);
     for (const [name, value] of Object.entries(call.query ?? {})) {

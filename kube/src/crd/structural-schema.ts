@@ -64,8 +64,8 @@ function convert(schema: JsonSchema): Structural {
 }
 
 /**
- * Converts `properties` and `additionalProperties`. A structural schema allows only one of the two, so if both are
- * present, the named properties are validated like additional ones, without their required fields.
+ * Converts `properties` and `additionalProperties`. A structural schema allows only one of the two. If both are present, only
+ * `additionalProperties` is kept, and it requires only the fields that every named property requires too.
  */
 function members({ properties = {}, additionalProperties, required = [] }: JsonSchema): Structural {
   const known = Object.entries(properties).map(([name, value]) => [name, convert(value)] as const);

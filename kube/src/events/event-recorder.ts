@@ -182,7 +182,7 @@ export class EventRecorder {
       return;
     }
     this.#entries.delete(key);
-    // Count the Event as dropped only if it has no callback, through which its caller could retry.
+    // An Event with a callback is not counted as dropped: the callback tells the caller, which can record the Event again.
     if (entry.settled.length === 0) countDropped(this.#options.meter, 'refused');
     this.#logRefusal(eventNamespace(entry.series.occurrence), error);
     for (const tell of entry.settled.splice(0)) tell(false);

@@ -8,7 +8,7 @@ import { LeaseTerm, checkTiming, defaultLeaseTiming, patience, type LeaseTiming 
 export interface ElectorOptions extends LeasePlace {
   /** Runs while this process leads. The Lease is released only after it returns, so it must end soon after the signal aborts. */
   readonly lead: (term: LeaseTerm) => void | Promise<void>;
-  /** Highest epoch that any reachable agent has seen. Asked before this process takes the Lease. */
+  /** Returns the highest leader epoch (fencing number) that any reachable agent has seen. Called before taking the Lease. */
   readonly floor?: (signal: AbortSignal) => Promise<number>;
   readonly log: Log;
   readonly random?: () => number;
@@ -34,7 +34,7 @@ export class Elector {
   #timing: LeaseTiming;
   readonly #lease: LeaseAccess;
   #leadership: Leadership | undefined;
-  /** Highest epoch reported by an agent; the term's own epoch must exceed it. */
+  /** The highest leader epoch (fencing number) that an agent reported. This leader's epoch must exceed it. */
   #outdated = 0;
   /** The `lead` callback of an ended term, if it is still running. */
   #leftover: Promise<void> | undefined;
@@ -203,7 +203,7 @@ export class Elector {
   }
 
   async #lead(term: LeaseTerm): Promise<void> {
-    await Promise.resolve(); // the term is known before its work begins
+    await Promise.resolve(); // yield, so that the caller has set `#leadership` before the `lead` callback runs
     try {
       await this.#options.lead(term);
     } catch (error) {
@@ -247,8 +247,8 @@ export class Elector {
   }
 
   /**
-   * Whether this process still leads. A Lease without a holder counts: another candidate recreated it for the leader to
-   * reclaim.
+   * Whether this process still leads. Also true for a Lease that has no holder and was not released: a candidate recreates a deleted
+   * Lease in that form, so that the leader can reclaim it.
    */
   #stillOurs({ holder, epoch, released }: LeaseRecord, ours: number): boolean {
     return epoch <= ours && (holder === this.#options.identity || (holder === '' && !released));

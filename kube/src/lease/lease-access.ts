@@ -61,7 +61,7 @@ export class LeaseAccess {
   }
 
   /**
-   * Reads the Lease; undefined if it does not exist. Unlike `write` it takes a signal: a cancelled write might still succeed.
+   * Reads the Lease; undefined if it does not exist. Only reads can be aborted, because an aborted write might still succeed.
    * @param timeout Milliseconds to wait for the answer.
    */
   async read(timeout: number, signal?: AbortSignal): Promise<LeaseRecord | undefined> {

@@ -31,7 +31,7 @@ export class LeaseStore {
     return new LeaseStore(await ScriptedApi.start());
   }
 
-  /** Writes the Lease as another client, whoever holds it. */
+  /** Simulates another client's edit of the Lease, regardless of its holder. */
   edit(change: (lease: StoredLease) => object): void {
     if (this.lease === undefined) throw new Error('there is no lease');
     this.#store(change(this.lease));
