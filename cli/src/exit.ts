@@ -43,7 +43,7 @@ function causes(error: Error): string {
   const lines: string[] = [];
   let seen = error.message;
   for (let cause = error.cause; cause instanceof Error; cause = cause.cause) {
-    if (cause instanceof z.ZodError) break; // said already, in words
+    if (cause instanceof z.ZodError) break; // the wrapping error already lists the schema problems in readable form
     if (!seen.includes(cause.message)) lines.push(`\n  because: ${cause.message}`);
     seen += cause.message;
   }

@@ -51,7 +51,7 @@ function ofAnswer(
   // Cases expect ports 80 and 443, but the test HAProxy listens on random ports.
   const port = arrival?.headers['x-forwarded-port'];
   const usual = { [ports.http]: '80', [ports.https]: '443' }[Number(port)] ?? port;
-  // HAProxy omits `Connection: keep-alive`, because it is the default in HTTP/1.1.
+  // Treat a missing `Connection` header at the pod as `keep-alive`: HAProxy omits this default of HTTP/1.1.
   const implied = arrival && expected.pod?.['connection'] ? { connection: 'keep-alive' } : {};
   return [
     ...unequal('Service', expected.to, arrival?.to),

@@ -3,7 +3,7 @@ import type { CaseRequest, Expectation } from './case-table.ts';
 /** A response in which HAPTIC deliberately differs from the ingress controller that it emulates. */
 export interface OwnAnswer {
   readonly expect: Expectation;
-  /** True if only HAPTIC's answer passes, because that of the other controller is unsafe or hides a mistake. */
+  /** True if the test case fails on the emulated controller's response, because that response is unsafe or hides a mistake. */
   readonly isRequired: boolean;
 }
 

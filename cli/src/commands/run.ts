@@ -43,7 +43,7 @@ async function run(
   using stop = stopSignal();
   const log = createLogger({ level: logLevel });
   try {
-    // A flag or the environment overrides the configuration.
+    // The configuration's log level applies only if neither `--log-level` nor its environment variable is set.
     const isConfigured = command.getOptionValueSource('logLevel') === 'default';
     const builtIn = isConfigured ? [{ plugin: logLevelPlugin(log) }] : [];
     const controller = await compose({ preset: runPreset(flags), hostConfig, builtIn, log });

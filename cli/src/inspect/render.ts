@@ -45,7 +45,10 @@ export function logOf({ terminal }: Run): Log {
   });
 }
 
-/** Renders in this process. Both sides of a comparison need the same controller, since each makes its own self-signed certificate. */
+/**
+ * Renders in this process. Use one `controller` for renders that are compared: each controller generates its own self-signed certificate,
+ * which would show up as a difference.
+ */
 export async function render(controller: Controller, options: RenderOptions, run: Run): Promise<Served> {
   const { pipeline, host } = controller;
   const { set, objects = controller, before } = options;

@@ -133,7 +133,7 @@ function diagnosisLines({ severity, reason, subject, message, next }: Diagnosis,
   ];
 }
 
-/** Problems printed for each reason, so that a mistake in thousands of objects does not hide the others. */
+/** How many problems with the same reason are printed, so that one mistake in thousands of objects does not hide other problems. */
 const MOST_OF_A_REASON = 10;
 
 export function doctorLines({ problems }: Answers['doctor'], style: Style): Lines {

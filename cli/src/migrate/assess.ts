@@ -64,7 +64,8 @@ export function assess(
         value,
         feature: featureOf(outcome, tables),
         kind,
-        // If the annotation names an object that was not read, it is `incomplete` when no translation is possible without that object.
+        // An annotation may name an object, such as a Secret, that was not among the input. Rate it `differs` if it could be translated
+        // anyway, else `incomplete`.
         verdict: isUnchecked
           ? Object.keys(outcome.spelling).length > 0
             ? 'differs'
@@ -118,7 +119,7 @@ function ofOtherNginx({ object }: Read): Item[] {
     );
 }
 
-/** Reports authentication annotations that fail to protect the route with the former controller. */
+/** Reports routes that are unprotected before the migration, because their ingress controller ignores their auth annotations. */
 function openToday({ controller, readings }: Read): Item[] {
   const why = ({ name, kind, value }: Outcome, { spelling }: Reading): string[] => {
     if (name.endsWith('/auth-secret') && kind === 'inactive' && value !== '' && !spelling['auth-secret'])

@@ -69,7 +69,7 @@ export async function rehearse(
   };
 }
 
-/** Assumes that Services which are not among the objects exist, if the Ingresses give the numbers of their ports. */
+/** Adds a stub for each Service that Ingresses refer to but the inventory lacks, if all references give the port by number. */
 export function assumeServices(candidates: readonly Candidate[], inventory: Inventory): void {
   const named = candidates.flatMap(({ namespace, spec }) =>
     backendsOf(spec).flatMap((service) => (service ? { namespace, ...service } : [])),

@@ -30,7 +30,7 @@ export interface ObjectReport extends Named {
 }
 
 export interface IngressReport extends ObjectReport {
-  /** The HAPTIC annotations with the same effect, by Service. They include the defaults of the controller. */
+  /** The equivalent HAPTIC annotations, by Service name. They include the defaults of the ingress controller being replaced. */
   readonly spellings: Readonly<Record<string, Spelling>>;
 }
 

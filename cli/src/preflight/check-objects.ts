@@ -3,9 +3,10 @@ import type { Capabilities } from './capabilities.ts';
 import { fieldProblems } from './schemas.ts';
 
 /**
- * Checks the objects of a release against the schemas of the cluster.
+ * Checks the objects of a Helm release against the schemas of the cluster.
  *
- * @returns the objects of assumed kinds, which have no schema to check. @throws Refused with all problems
+ * @returns the objects that were not checked, because their kind is assumed to exist but has no available schema
+ * @throws Refused with all problems
  */
 export async function checkObjects(
   objects: readonly KubeObject[],

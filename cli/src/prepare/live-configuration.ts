@@ -35,7 +35,7 @@ export async function liveProblem(
     for (const name of skippedValidators)
       progress(`validator ${name} of the live configuration does not run here: skipped`);
   } catch (error) {
-    // Each missing library is one problem. Any further problem is a library whose revision differs from the one that the config pins.
+    // More problems than missing libraries means that a library has another revision than the config pins: an update is under way.
     if (error instanceof Held && error.problems.length > refs.length - live.libraries.length)
       throw new Retry(
         `the live configuration is in the middle of a change; finish it or roll it back:\n${error.message}`,

@@ -47,7 +47,7 @@ function globalInput(input: RenderInput): GlobalInput {
 class SecureHosts {
   #known: ReadonlySet<string> = new Set();
 
-  /** The hosts that had no certificate in the last plan. */
+  /** Returns the hosts that have a certificate in this plan and had none at the previous call. */
   added({ crtLists }: RenderPlan): readonly string[] {
     const before = this.#known;
     const hosts = Object.values(crtLists).flatMap(({ lines }) => lines.flatMap(({ sni }) => sni));

@@ -46,7 +46,7 @@ export function headers(rule: RuleDraft, side: 'request' | 'response', edits: re
     const before = edit.kind === 'add' ? byName.get(key) : undefined;
     if (typeof value !== 'string') {
       rule.of.leaveOut(`${side}Headers`, `the value of ${edit.name} has variables`);
-      // The header cannot be set, so it is removed: otherwise a client could forge it.
+      // Gateway API has no variables in header values. Remove the request header instead, so that a client cannot forge it.
       if (side === 'request' && key !== 'host') byName.set(key, { ...edit, kind: 'remove', value: '' });
     } else if (side === 'request' && key === 'host') host(rule, value);
     else if (before?.value) before.value += `, ${value}`;
