@@ -20,7 +20,7 @@ export function clientTlsOptions({ cert, key, ca }: Credentials, serverName: str
   };
 }
 
-/** Replaces Node's check, which accepts wildcards, and the common name if there are no DNS names. */
+/** Requires `serverName` among the certificate's DNS names. Node's own check also accepts wildcards and falls back to the common name. */
 function nameProblem(raw: Buffer, serverName: string): Error | undefined {
   const certificate = new X509Certificate(raw);
   if (hasName(certificate, serverName)) return undefined;
