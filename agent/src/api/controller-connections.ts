@@ -79,7 +79,7 @@ export class ControllerConnections {
 
   #add(socket: TLSSocket): void {
     const begun = this.#begun.get(addressOf(socket));
-    // No handshake is recorded for the connection, so it was closed already.
+    // A socket leaves `#begun` when it closes, so a missing entry means that this connection is closed already.
     if (begun === undefined) return void socket.destroy();
     this.#peers.set(socket, { certificate: socket.getPeerX509Certificate(), verifiedBy: begun.verifiedBy });
     socket.once('close', () => this.#peers.delete(socket));

@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<string, string>> = {
 };
 
 const DRAIN_MS = 5_000;
-/** The abort reason of every finished request. One instance avoids a stack trace for each request. */
+/** Cancels the work for a request when the request closes. All requests share this error, to avoid a stack trace for each. */
 const GONE = new Cancelled('the caller has gone');
 
 export interface ApiOptions {

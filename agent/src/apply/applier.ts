@@ -162,7 +162,7 @@ export class Applier {
 
   async #loadPending(): Promise<void> {
     const { trees, watch, fence, clock, log, signal } = this.#options;
-    // A later apply may have reloaded already.
+    // Skip the scheduled reload if an apply has cancelled it while it waited for its turn.
     if (this.#schedule.dueAt === undefined) return;
     this.#schedule.cancel();
     const startedAt = clock.now();

@@ -31,7 +31,7 @@ export class EarlyOperations {
   readonly #reload: () => void;
   readonly #deadline: ReloadSchedule;
   #last: (Early & { readonly key: string }) | undefined;
-  /** The files of the last apply did not arrive, or could not be written. */
+  /** True if the last apply's files did not arrive or were not put in place. While true, no operations run ahead of their files. */
   #isFailing = false;
 
   /** @param reload Schedules a reload of the files that are currently on disk. */

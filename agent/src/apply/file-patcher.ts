@@ -33,7 +33,7 @@ export class FilePatcher {
   }
 
   #take(size: number): Buffer {
-    // Allocate a new buffer instead of reusing this one, which earlier results still refer to.
+    // When the buffer is full, allocate a new one: the old one still holds the files patched earlier in this apply.
     if (this.#used + size > this.#memory.byteLength) {
       this.#memory = Buffer.allocUnsafeSlow(Math.ceil(1.2 * (this.#used + size)));
       this.#used = 0;

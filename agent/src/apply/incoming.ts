@@ -52,7 +52,7 @@ export function readIncoming(request: ApplyRequest): Incoming | { readonly probl
 function readContents(files: readonly ApplyFile[], problems: string[]): Map<string, Uint8Array> {
   const contents = new Map<string, Uint8Array>();
   const sent = files.flatMap((file, index) => sentContent(file, index));
-  // One allocation: many small ones would fragment the memory of a long-running process.
+  // Decode all files into one buffer: many small buffers would fragment the memory of a long-running process.
   const memory = Buffer.allocUnsafeSlow(sent.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const { place, field, text, encoding, length, digest: expected, size } of sent) {

@@ -19,7 +19,7 @@ export interface LoaderOptions {
   readonly clock: Clock;
   readonly meter: Meter;
   readonly log: Log;
-  /** Milliseconds. */
+  /** How long to wait for HAProxy to finish a reload, milliseconds. */
   readonly reloadTimeout: number;
   /** Shortest time between two reloads, milliseconds. */
   readonly reloadIntervalMin: number;

@@ -15,7 +15,7 @@ export class ReloadSchedule {
     return this.#pending?.dueAt;
   }
 
-  /** Keeps the time of a reload that is already scheduled; it loads the newest files. */
+  /** Calls `reload` after `ms`. Does nothing if a reload is already scheduled, since that one will load the newest files. */
   set(ms: number, reload: () => void): void {
     if (this.#pending !== undefined) return;
     this.#pending = { dueAt: this.#clock.now() + ms, timer: setTimeout(reload, ms) };

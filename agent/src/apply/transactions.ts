@@ -166,7 +166,7 @@ export class Transactions {
     if (result.kind === 'done') return { outcome: 'runtime', committed: true };
     if (result.kind === 'refused') return await this.#fallBack(tree, result.message);
     signal.throwIfAborted();
-    // If HAProxy died, the supervisor has started it on the new files.
+    // The operations' result is unknown, so reload, unless HAProxy died and the supervisor has restarted it on the new files.
     if ((await watch.observe(signal)).record?.treeId !== tree.id)
       return await this.#fallBack(tree, result.message);
     keepAsLastKnownGood(trees, tree, this.#options.log);

@@ -89,7 +89,7 @@ export class WorkerChanges {
     const { needsLoad, touchesWorker, restoreTo } = tree.record;
     const isUntouched = value.treeId === restoreTo && !touchesWorker;
     if (value.treeId !== tree.id && !isUntouched) return;
-    // An apply that changes only files needs neither operations nor a reload.
+    // The last apply needed neither runtime operations nor a reload, so record that the worker already matches its files.
     if (isUntouched && !needsLoad) record.learn({ ...value, treeId: tree.id });
     deferred.add(value, value.deferred);
   }

@@ -13,7 +13,7 @@ import type { WorkerRecord, WorkerRecordFile } from './worker-record.ts';
 export interface Observation {
   readonly worker: WorkerIdentity | undefined;
   readonly master: number | undefined;
-  /** Undefined if the running worker is not the one that the agent recorded. */
+  /** The agent's stored record of which files this worker matches. Undefined if there is none for this worker process. */
   readonly record: WorkerRecord | undefined;
   /** An open connection to the worker; set only by `connectWorker`. */
   readonly connection?: WorkerConnection;
@@ -37,7 +37,7 @@ export class WorkerWatch {
   readonly #options: WatchOptions;
   #last: WorkerIdentity | undefined;
   #master: number | undefined;
-  /** When a worker with a plan answered last, by the monotonic clock. */
+  /** When a readiness check last found HAProxy serving a plan rather than the bootstrap configuration, by the monotonic clock. */
   #servedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: WatchOptions) {
@@ -49,7 +49,7 @@ export class WorkerWatch {
     return this.#last?.pid ?? 0;
   }
 
-  /** The cached observation. Undefined if its worker is not the recorded one, as after a reload. */
+  /** The worker as last seen, without asking HAProxy. Undefined if the agent's stored record is for another worker, as after a reload. */
   get last(): Observation | undefined {
     const [worker, master, record] = [this.#last, this.#master, this.#options.record.value];
     const isKnown = worker !== undefined && master !== undefined && isWorker(record, worker);

@@ -71,7 +71,7 @@ export class TreeStore {
   #spare: string | undefined;
   /** File trees whose folders are known to contain no stray files. */
   readonly #clean = new WeakSet<Tree>();
-  /** File trees that this process wrote, and so are known to be synced as `durability` demands. */
+  /** File trees that this process wrote. Only these are known to be flushed to disk, so durability `power` recycles no others. */
   readonly #durable = new WeakSet<Tree>();
 
   constructor(options: TreeStoreOptions) {
@@ -137,7 +137,7 @@ export class TreeStore {
     try {
       return this.#stage(set);
     } catch {
-      // The reused spare folder may have been damaged, so try once more.
+      // The first attempt recycled an unused tree's folder, which may have been damaged. Retry in a new folder.
       return this.#stage(set);
     }
   }

@@ -114,7 +114,7 @@ function isSuccess({ success, data, nothingThere }: Command, reply: string): boo
   return success === undefined ? reply === '' : success.test(reply.slice(reply.lastIndexOf('\n') + 1));
 }
 
-/** HAProxy ends every reply with an empty line, except the error about a line that is too long. */
+/** The error for a command without a complete reply. HAProxy's "too big" error lacks the final empty line, but is still a refusal. */
 function missingReply(sent: Command, received: string): SocketFailure {
   const error = received.split('\n').find((row) => row.includes('too big'));
   if (error !== undefined) return new CommandRefused(`${quoted(sent)}: ${error}`);

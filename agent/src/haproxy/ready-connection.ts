@@ -2,7 +2,10 @@ import { SocketFailure } from './exchange.ts';
 import { hasInteractiveMode, WorkerConnection } from './worker-connection.ts';
 import { workerIdentity, type WorkerIdentity } from './worker-socket.ts';
 
-/** Interval of reconnecting, in ms. An open connection keeps an old worker alive, and HAProxy closes idle ones after 10 s. */
+/**
+ * The idle connection to HAProxy's worker is reopened at this interval, in ms: it would keep an old worker alive after a reload, and
+ * HAProxy closes idle connections after 10 s.
+ */
 const RENEW_MS = 500;
 
 /**

@@ -12,7 +12,7 @@ export interface HaproxySockets {
 export type ReloadResult =
   | { readonly kind: 'loaded'; readonly worker: WorkerIdentity }
   | { readonly kind: 'refused'; readonly message: string }
-  /** The new worker loaded another configuration: the supervisor restarted HAProxy, and replaced the files. */
+  /** The new worker runs another configuration than requested, e.g. because the supervisor restarted HAProxy on fallback files. */
   | { readonly kind: 'other'; readonly message: string }
   /** HAProxy did not answer in time. */
   | { readonly kind: 'unknown'; readonly message: string };

@@ -50,7 +50,7 @@ function measureApply(meter: Meter, answer: ApplyAnswer, mode: ApplyMode): void 
   meter.gauge(GENERATION, answer.generation);
 }
 
-/** Reduces `mode x`, `op x` or `file kind x` to a metric label without `x`, whose values are unbounded. */
+/** The metric label for a feature unknown to this agent: `op map.foo` gives `op`. Dropping the name bounds the label's values. */
 function kindOf(skew: string): string {
   return /^(?:mode|op|file kind)(?= )/.exec(skew)?.[0].replace(' ', '_') ?? 'other';
 }

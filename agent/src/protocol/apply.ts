@@ -33,7 +33,7 @@ export const tokenSchema = z.object({ epoch: z.int().min(0), seq: z.int().min(0)
 /** The token of a request, or the newest token that an agent has seen. */
 export type Token = z.output<typeof tokenSchema>;
 
-/** Only requests are checked against the epoch limit, so that a stored or reported token always parses. */
+/** The fencing token of a request, with an upper limit on the epoch. Stored and reported tokens have none, so that they always parse. */
 const requestTokenSchema = tokenSchema.extend({
   epoch: tokenSchema.shape.epoch.max(LIMITS.epoch, `expected an epoch of at most ${LIMITS.epoch}`),
 });

@@ -2,7 +2,7 @@
 export type ChunkParts = (string | [from: number, count: number])[];
 
 const MOST_ARGUMENTS = 4_096;
-/** After this many linear searches the list is indexed, which costs about as much as those searches. */
+/** After this many `indexOf` searches for digests, `chunkParts` builds a Map instead, which costs about as much as those searches. */
 const MOST_SEARCHES = 32;
 
 /** Expands the ranges. Undefined when a range is outside of the other list, or the result is longer than `most`. */

@@ -34,7 +34,7 @@ interface Entry {
 const AT_ONCE = 3;
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 10_000;
-/** How long `pause` waits for a worker that hangs. */
+/** How long a reload waits for running background deletes to end, in case the HAProxy worker hangs. */
 const LONGEST_END_MS = 2_000;
 
 /**

@@ -103,8 +103,8 @@ class OperationRun {
   }
 
   async add(operation: Operation): Promise<void> {
-    // HAProxy runs the rest of a line after an error. So a map entry is sent only after its backend was added, and a delete only after
-    // the entries that refer to the object are gone.
+    // Send the queued commands whenever the kind of operation changes, because HAProxy runs the rest of a command line after an error. A
+    // map entry is thus sent only after its backend was added, and a delete only after the map entries that use the object are gone.
     const family = operation.op.replace(/\.(?:add|set|replace)$/, '');
     if (family !== this.family) await this.flush();
     this.family = family;

@@ -63,7 +63,7 @@ function setWeight(server: string, weight: number): Command {
   return command(['set', 'server', server, 'weight', String(weight)]);
 }
 
-/** Anchored at the end, because HAProxy appends a warning if the backend cannot take servers at run time. */
+/** The success reply to `add backend`. The `$` rejects a reply that goes on to warn that the backend cannot take servers at run time. */
 const REGISTERED = /^New backend registered\.$/;
 
 export function addBackend(op: Extract<BackendOperation, { op: 'backend.add' }>): Command[] {

@@ -63,8 +63,8 @@ export function deleteCrtLine(list: string, line: CrtListLine, shown: string): C
 }
 
 /**
- * Finds the number of a line in the listing of a crt-list, e.g. 3 in `certs/a.pem:3 [alpn h2] a.test`. HAProxy may list options in
- * another spelling than the file's, but not filters.
+ * Finds an entry's line number in HAProxy's listing of a crt-list, e.g. 3 in `certs/a.pem:3 [alpn h2] a.test`. Matches by certificate and
+ * SNI filters. The options in brackets only break ties, since HAProxy may spell them differently from the file.
  */
 function lineNumber({ certificate, options, sni }: CrtListLine, shown: string): string {
   const found = shown.split('\n').flatMap((row) => {

@@ -137,7 +137,7 @@ class Supervisor {
   /** Puts a file tree in place and starts HAProxy on it; undefined when HAProxy does not start. */
   async #startOn(tree: Tree, start: Start): Promise<HaproxyProcess | undefined> {
     if (this.#stop.aborted || (await this.#lacksAddress(tree))) return undefined;
-    // The agent may have put a newer tree in place meanwhile.
+    // Point the symlink `current` at this tree, unless the agent has pointed it at newer files during this start attempt.
     if (tree !== start.placed && this.#trees.pointer('current')?.id === start.placed?.id) {
       if (start.applied === undefined)
         this.#log.info({}, 'nothing was applied yet, starting on the bootstrap configuration');

@@ -3,7 +3,10 @@ import type { Log } from '@haptic/core/contract';
 import { keyOf, portsSchema } from './ports.ts';
 import { UdpListener, type FlowLimits } from './udp-listener.ts';
 
-/** `flows` is divided equally among the ports. It is limited because each flow takes one of the agent's file descriptors. */
+/**
+ * A client's UDP session (flow) ends after `idleMs` without traffic. `flows` is the maximum number of sessions, divided equally among the
+ * ports: each session takes one of the agent's file descriptors.
+ */
 const LIMITS = { idleMs: 60_000, flows: 8_192 };
 const RETRY_MS = 2_000;
 

@@ -19,7 +19,7 @@ export function keyOf({ address, port }: Endpoint): string {
   return `${address}:${port}`;
 }
 
-/** Multiples of this number, modulo 1, spread evenly between 0 and 1, so that weights hold even for few clients. */
+/** Assigns clients to weighted targets. Its multiples modulo 1 spread evenly, so even a few clients are split by weight. */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 /** The server for the n-th client. */
