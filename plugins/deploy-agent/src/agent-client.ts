@@ -30,7 +30,7 @@ export class AgentUnreachable extends Error {
   override readonly name = 'AgentUnreachable';
 }
 
-/** The agent's response to an apply request. Retrying is pointless after `broken` and `too_large`. */
+/** The agent's response to an apply request. Retrying is pointless after `broken` (422, malformed request) and `too_large` (413). */
 export type ApplyReply =
   | { readonly kind: 'answer'; readonly answer: AnswerWithState }
   | { readonly kind: 'conflict'; readonly conflict: Conflict }
@@ -63,7 +63,7 @@ export class AgentClient {
   readonly #tokenFile: string | undefined;
   readonly #applyTimeout: () => number;
 
-  /** @param applyTimeout Called for each apply, milliseconds. */
+  /** @param applyTimeout Returns the current time limit of an apply request, in milliseconds. */
   constructor(endpoint: AgentEndpoint, applyTimeout: () => number) {
     this.#connections = new AgentConnections(endpoint, ANSWER_LIMIT);
     this.#tokenFile = endpoint.tokenFile;

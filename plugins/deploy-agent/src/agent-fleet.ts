@@ -80,15 +80,15 @@ export class AgentFleet implements Fleet {
 const LISTED_MS = 2_000;
 
 /**
- * How long a new leader waits for the answers of the pods, milliseconds. If a later pod reports a higher epoch, the epoch of the term is
- * raised above it.
+ * How long a new leader waits for the pods to report the highest epoch that they have seen, milliseconds. If a slower pod reports a higher
+ * epoch afterwards, the leader raises its own above it.
  */
 const REACHABLE_MS = 300;
 
 /** Placeholder paths until a pod reports its own. Nothing is deployed before then. */
 const UNKNOWN_PATHS = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
 
-/** Orders versions by numeric collation, since an agent may report an unparsable string. `a === b` avoids loading the collator. */
+/** Orders versions (3.2 before 3.10) without parsing them: an agent may report any string. `a === b` avoids loading the collator. */
 function byVersion(a: string, b: string): number {
   return a === b ? 0 : a.localeCompare(b, 'en', { numeric: true });
 }

@@ -81,7 +81,7 @@ export class AgentPoller {
     while (!signal.aborted) {
       try {
         const next = await this.client.state(this.#nextRequest(), signal);
-        // A lower generation means that this poll response is older than the last apply, or that the agent lost its files.
+        // `generation` counts the agent's applies. It drops if this response predates the last apply, or if the agent lost its files.
         const isStale = next.generation < (this.state?.generation ?? 0);
         const hasChanged = next.generation > (this.state?.generation ?? Infinity);
         if (isStale) await this.ask(signal);
@@ -182,7 +182,7 @@ export class AgentPoller {
 
   #remember(plan: RenderPlan): void {
     this.knowledge.remember(plan);
-    // Process the agent's last state again, since it may refer to this plan.
+    // The agent's state names plans only by id. Resolve those ids again, now that one more plan is known.
     if (this.state !== undefined) this.knowledge.learn(this.state);
   }
 
@@ -246,7 +246,7 @@ export class DriftRepairs {
     if (drift.every((item) => now < (this.#repaired.get(item)?.notBefore ?? now))) return false;
     for (const item of drift) {
       const count = (this.#repaired.get(item)?.count ?? 0) + 1;
-      // Subtract half an interval, so that timer jitter does not postpone the repair by a whole check.
+      // Wait 0, 1, 3, 7, … check intervals between repairs, less half an interval so that timer jitter does not add a whole check.
       const pause = Math.min(LONGEST_MS, interval * (2 ** (count - 1) - 1.5));
       this.#repaired.set(item, { count, notBefore: now + pause });
     }

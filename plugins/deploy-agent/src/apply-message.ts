@@ -26,7 +26,7 @@ export interface MessageOptions {
   readonly chunks: PlanChunks;
   readonly lacksChunk: (digest: string) => boolean;
   readonly lacks: (file: { readonly path: string; readonly digest: string }) => boolean;
-  /** The render that the agent last accepted. If its plan id equals `expect`, the message holds only the difference from it. */
+  /** The render that the agent last accepted. If the agent is expected to still have it, the message holds only the difference from it. */
   readonly before: Rendered | undefined;
 }
 

@@ -32,7 +32,7 @@ export class Confirmations {
     return this.#pending?.signal.aborted === false ? this.#pending.order.rendered.plan.id : undefined;
   }
 
-  /** @param waits Delays the confirmation by a second, so that the next apply can include it. */
+  /** Queues a "plan is validated" message to the pod. @param waits Delays it by a second, so that the next apply can carry it instead. */
   add(order: Order, signal: AbortSignal, waits = false): void {
     this.#pending = { order, signal, notBefore: this.#options.clock.now() + (waits ? PACE_MS : 0) };
     this.resume();
@@ -70,7 +70,7 @@ export class Confirmations {
     try {
       return await send(order, signal);
     } catch {
-      // Unless aborted, the confirmation stays pending. A retry is safe, since `send` first checks that the pod still runs the plan.
+      // False keeps the confirmation for a retry, which is safe: `send` first checks that the pod still runs the plan. An abort drops it.
       return signal.aborted;
     }
   }

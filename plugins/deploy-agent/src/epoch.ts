@@ -1,7 +1,7 @@
 import { Cancelled, type Terms } from '@haptic/core/contract';
 import { LIMITS, type Token } from '@haptic/agent/protocol';
 
-/** Whether an epoch is below the agents' limit, so that it can still be exceeded. A higher reported epoch is bogus. */
+/** Whether a leader could still choose a higher epoch than this one. Agents accept none above `LIMITS.epoch`. */
 export function isPlausible(epoch: number): boolean {
   return epoch < LIMITS.epoch;
 }
@@ -61,7 +61,7 @@ export class Epoch {
 /** Creates the fencing tokens of all writes to one pod. */
 export class Tokens {
   readonly #epoch: Epoch;
-  /** The epochs of the last token and of the last accepted token. */
+  /** The epoch of the last fencing token created for this pod; `#acceptedIn` is that of the last one that the pod accepted. */
   #lastEpoch = 0;
   #acceptedIn = 0;
 

@@ -74,7 +74,7 @@ function sectionParts(
   const offsets = [0];
   for (const { length } of old) offsets.push(offsets.at(-1)! + length);
   const parts: FilePatch['parts'] = [];
-  /** The index and byte offset of the next section, and the number of changed bytes before it that are not yet emitted. */
+  /** `index` and `at`: the next section and its offset in the new file. `fresh`: changed bytes before `at` that the patch still lacks. */
   let [index, at, fresh] = [0, 0, 0];
   const addFresh = (): void => {
     if (fresh > 0) parts.push(toBase64(rangeOf(bytes, at - fresh, fresh)));

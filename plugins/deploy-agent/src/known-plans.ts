@@ -27,7 +27,7 @@ export class KnownPlans {
 
   /** Reads a plan that an agent stores; undefined when it is damaged or has another id. */
   read(stored: StoredPlan, id: string): RenderPlan | undefined {
-    // Agents are not trusted: only chunks with correct digests are shared between pods.
+    // Cache the plan only if its chunks match their digests. Otherwise one agent could falsify the cached plan of other pods.
     const key = hasTrueDigests(stored) ? `${id} ${stored.chunks.join()}` : undefined;
     const known = key === undefined ? undefined : this.#read.get(key)?.deref();
     if (known !== undefined) return known;

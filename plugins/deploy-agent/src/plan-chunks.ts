@@ -65,7 +65,7 @@ function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
   return chunks;
 }
 
-/** Whether `former[index]` can be reused at row `at`: it has the same rows and ends at a chunk boundary. */
+/** Whether the previous plan's chunk `former[index]` can be reused: its rows recur from row `at` on, and end at a chunk boundary. */
 function isAt({ rows, keyOf }: PlanPart, at: number, former: readonly CutChunk[], index: number): boolean {
   const known = former[index]?.rows;
   if (known === undefined || at + known.length > rows.length) return false;
@@ -80,7 +80,7 @@ function endOf({ rows, keyOf }: PlanPart, at: number): number {
   return end;
 }
 
-/** Unchanged rows are identical objects, except pairs of key and value, which may be new arrays. */
+/** Compares by identity. `[key, value]` pairs are compared by their elements, since an unchanged pair may be a new array. */
 function sameRow(a: Row, b: Row): boolean {
   return Object.is(a, b) || (Array.isArray(a) && Array.isArray(b) && a[0] === b[0] && a[1] === b[1]);
 }

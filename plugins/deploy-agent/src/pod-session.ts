@@ -111,7 +111,7 @@ export class PodSession {
       this.#hasAnswered = true;
       this.#client.learned(state);
       this.#confirmations.resume();
-      // Report a pending rollback here, because the poller reports nothing if the agent's state is unchanged.
+      // The pod missed a rollback while unreachable. Report that here: the poller reports nothing if the agent's state is unchanged.
       if (this.overdue !== undefined) this.#options.changed();
     });
   }
@@ -179,7 +179,7 @@ export class PodSession {
     this.#rolledBack.delete(order.rendered.plan.id);
     return await this.#write(signal, async (bounded) => {
       const result = await this.#client.apply({ ...order, confirms: this.#confirmations.planId }, bounded);
-      // The agent answered this newer request, so it refuses any delayed one with a rolled-back plan. Pending rollbacks can be dropped.
+      // Forget the rolled-back plans once the agent has answered: it now refuses any older, delayed request that carries one of them.
       if (result.result !== 'unreachable') this.#rolledBack.clear();
       return result;
     });

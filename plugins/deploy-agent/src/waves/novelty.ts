@@ -1,9 +1,9 @@
 import { backendOf, type Operation, type RenderPlan } from '@haptic/core/contract';
 
 /**
- * Classifies runtime operations for canary rollouts: by operation and, for backends and servers, by `defaults` profile.
- * A kind that succeeded on one pod needs no canary again. Certificate renewals never need one: the health check cannot
- * see failed handshakes, and a halted rollout must not let a certificate expire.
+ * The kinds of change among runtime operations, e.g. `map.set`, or `server.add <profile>` with the backend's `defaults` profile. Each kind
+ * goes to a canary pod first until it has succeeded once. Certificate renewals are left out: the canary's health check cannot see failed
+ * handshakes, and a halted rollout must not let a certificate expire.
  */
 export function kindsOf(
   ops: readonly Operation[],

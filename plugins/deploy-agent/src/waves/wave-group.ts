@@ -33,7 +33,7 @@ export interface Trial {
   readonly pod: string;
   readonly planId: string;
   readonly kinds: readonly string[];
-  /** When the other pods began to wait: the start of the first of back-to-back canary trials. */
+  /** When the other pods began to wait for the canary. A newer plan that replaces a running trial keeps this time. */
   readonly since: number;
 }
 

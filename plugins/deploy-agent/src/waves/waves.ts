@@ -4,7 +4,7 @@ import { ReloadLane } from './reload-lane.ts';
 import { WaveGroup, type Member, type Place, type Trial, type WaveOrder } from './wave-group.ts';
 
 export interface WavesOptions {
-  /** Milliseconds, monotonic. */
+  /** Returns the time of the monotonic clock, in milliseconds. */
   readonly now: () => number;
   readonly settings: () => AgentSettings['waves'];
   /** Pods whose agents answer. */
