@@ -50,7 +50,7 @@ export default definePlugin({
         'expected "service" or "url"',
       )
       .exactOptional(),
-    /** Milliseconds, or a text such as "9s"; the API server waits ten seconds. */
+    /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits ten seconds. */
     deadline: positiveMilliseconds.refine((ms) => ms <= 29_000, 'must be at most 29000').default(9_000),
     onListening: z.custom<(port: number) => void>((value) => typeof value === 'function').optional(),
   }),

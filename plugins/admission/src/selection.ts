@@ -29,7 +29,8 @@ export function isSelected(selection: Selection, object: KubeObject): boolean {
 }
 
 /**
- * Whether a watch of Secrets selects one by name. Such a watch gets the Secret whatever its type, and whether or not an object names it.
+ * Whether a watch of Secrets has the field selector `metadata.name=…`. Such a watch also gets a Secret that is not of the TLS type and that
+ * no other object refers to.
  */
 export function namesItsSecret(selection: Selection): boolean {
   return (
@@ -40,7 +41,10 @@ export function namesItsSecret(selection: Selection): boolean {
   );
 }
 
-/** Cluster-scoped objects always match a namespace selector, except Namespaces, which are matched themselves. */
+/**
+ * The webhook's `namespaceSelector`, for a watch that is limited to some namespaces. A watch of Namespaces gets none: the selector would
+ * filter the Namespace objects themselves, whereas other cluster-scoped objects always match it.
+ */
 export function namespaceSelector({
   apiVersions,
   resources,

@@ -44,7 +44,7 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
     https: {
       ...contextOf(credentials.current),
       handshakeTimeout: REQUEST_TIMEOUT_MS,
-      // Node.js looks for late requests every 30 seconds by default.
+      // How often Node.js checks for requests that have exceeded their timeout. The default is only every 30 seconds.
       connectionsCheckingInterval: 1_000,
       ...demands(credentials.current),
     },

@@ -7,7 +7,7 @@ export interface WebhookTarget {
   readonly name: string;
   /** `{service: {namespace, name, port, path}}` or `{url}`, and the `caBundle`. */
   readonly clientConfig: Readonly<Record<string, unknown>>;
-  /** Values of `spec.ingressClassName` and its annotation that belong to this installation; with `''` also objects without a class. */
+  /** The Ingress classes of this installation, as in `spec.ingressClassName` or the class annotation. `''` stands for no class. */
   readonly ingressClasses: readonly string[];
   /**
    * Secrets and ConfigMaps that controllers need to work. They are never sent: a webhook whose certificate has expired would deny the
@@ -17,8 +17,8 @@ export interface WebhookTarget {
 }
 
 /**
- * Skips updates that change only the status or other bookkeeping. The content of an object is everything except metadata and status, since
- * kinds have a `spec`, or `data`, `endpoints`, `rules` and others at the top; labels and annotations count, too.
+ * A webhook match condition that skips updates which change only the status, or metadata other than labels and annotations. It compares all
+ * other top-level fields, since some kinds have `data`, `endpoints` or `rules` instead of a `spec`.
  */
 const CHANGES_SOMETHING = {
   name: 'changes-something',
@@ -32,8 +32,8 @@ const CHANGES_SOMETHING = {
 };
 
 /**
- * Objects of other classes are never sent, so they do not depend on this webhook. An object that changes its class is sent if the old or
- * the new class is ours.
+ * A webhook match condition for Ingresses of these classes, so that those of other controllers do not depend on this webhook. An update
+ * matches if the old or the new class is listed.
  */
 function ownClasses(classes: readonly string[]): object {
   const list = `[${classes.map(celText).join(', ')}]`;

@@ -106,7 +106,7 @@ export class WebhookRegistration {
     }
   }
 
-  /** Writes the webhooks if they or the object changed. */
+  /** Updates the ValidatingWebhookConfiguration if the desired webhooks changed, or if another client changed the object. */
   async compare(signal: AbortSignal): Promise<void> {
     const { api, controller, leads, log, place } = this.#options;
     const served = controller.served();
