@@ -5,7 +5,7 @@ import { FILES, type Texts } from './side-certificate.ts';
 /** Write the CA bundle first, so that a certificate is never presented before its CA is trusted. */
 const ORDER = [FILES.ca, FILES.key, FILES.cert];
 
-/** Writes the files of a Secret that changed. Plugins that read them wait until all of them fit together. */
+/** Writes a Secret's CA bundle, key and certificate to files, where they differ. Plugins that read them wait until all three match. */
 export async function writeFiles(folder: string, texts: Texts): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const name of ORDER) {

@@ -72,7 +72,7 @@ export class CertificateKeeper {
     }
   }
 
-  /** Returns the milliseconds until the next attempt after a failure. */
+  /** Syncs the certificate Secrets and files once. After a failure, returns the milliseconds until the retry. */
   async #attempt(signal: AbortSignal): Promise<number | undefined> {
     const { log } = this.#options;
     try {

@@ -54,7 +54,7 @@ export function isDue({ validFromDate, validToDate }: X509Certificate, now: numb
   return now >= made + ((validToDate.getTime() - made) * 2) / 3;
 }
 
-/** @param name Subject of a CA, or issuer of a certificate */
+/** Whether this plugin created the CA. @param name Subject of a CA, or issuer of a certificate */
 export function isOurAuthority(name: string): boolean {
   return name.startsWith(`CN=${AUTHORITY_NAME}`);
 }
