@@ -77,7 +77,7 @@ export class HttpContents implements ContentSource {
     }
     this.#publish();
     this.#options.kept.keep(this.#accepted);
-    // A URL went back from body B to body A while B was being validated. B is accepted now, so A needs validation again.
+    // Request another validation if a URL's newest body differs from the one just accepted, e.g. it was reverted during validation.
     if (hasOvertaken) this.#tell();
   }
 
@@ -150,7 +150,7 @@ export class HttpContents implements ContentSource {
     return parked ?? new ContentState(this.#options.kept.take(key));
   }
 
-  /** Creates a new map only if a text changed. It includes the texts of unused URLs, which a later render may need. */
+  /** Rebuilds the map of accepted bodies by URL, keeping the old map if equal. Includes unused URLs, which a later render may need. */
   #publish(): void {
     const states = [
       ...this.#parked,

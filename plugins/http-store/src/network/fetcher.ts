@@ -18,7 +18,7 @@ export type Fetched =
 
 export interface FetchLimits {
   readonly timeoutMs: number;
-  /** Bytes. */
+  /** Maximum size of the response body, in bytes. */
   readonly maxSize: number;
 }
 
@@ -199,7 +199,10 @@ function one(header: string | string[] | undefined): string | undefined {
   return Array.isArray(header) ? header.join(', ') : header;
 }
 
-/** Requires a length or chunks: an answer that ends with the connection may be truncated. */
+/**
+ * Refuses a response that is compressed or announces too large a body. Also refuses one with neither `Content-Length` nor chunked encoding,
+ * since its truncation could not be detected.
+ */
 function checkFraming(headers: Dispatcher.ResponseData['headers'], maxSize: number): void {
   const encoding = one(headers['content-encoding'])?.toLowerCase() ?? 'identity';
   if (encoding !== 'identity') throw new FetchFailure(`the answer is encoded (${encoding})`);

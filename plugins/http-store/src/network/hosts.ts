@@ -31,7 +31,7 @@ export class HostRules {
     this.#patterns = patterns;
   }
 
-  /** `host` as the URL parser writes it. */
+  /** Whether `allowHosts` permits the host, which must be normalised as in `URL.hostname`. */
   allows(host: string): boolean {
     const name = host.replace(/\.$/, '');
     return this.#patterns.some((pattern) => matches(pattern, name));
