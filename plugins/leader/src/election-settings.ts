@@ -2,8 +2,8 @@ import { positiveDuration, z } from '@haptic/core/contract';
 import { defaultLeaseTiming } from '@haptic/kube';
 
 /**
- * These are options and not part of the configuration, because every replica must use the same Lease even if its configuration is broken.
- * Otherwise two replicas would lead.
+ * Options of the plugin. They are not in the HAProxyTemplateConfig, because every replica must use the same Lease even if that config is
+ * broken. Otherwise two replicas would lead.
  */
 export const electionOptions = z.strictObject({
   /** Holder name in the Lease; the host name with a random suffix when absent. */

@@ -9,7 +9,7 @@ export interface LeadershipOptions extends Omit<CandidacyOptions, 'leaseName' | 
   /** Returns the Lease's name. Evaluated when the election begins, since the config's name may be unknown before. */
   readonly leaseName: () => string;
   readonly signal: AbortSignal;
-  /** Called when the election begins, with a promise that resolves after the signal aborted. */
+  /** Called when the election begins. `running` resolves at shutdown, once this replica has left the election. */
   readonly begun: (running: Promise<void>) => void;
 }
 
