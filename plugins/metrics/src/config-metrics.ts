@@ -18,7 +18,7 @@ const PASSED = 'ValidationSucceeded';
 
 const HAPROXY = 'haproxy';
 
-/** The validator to attribute a refusal to, so that it counts once. HAProxy has priority. */
+/** Picks one of the validators that refused a configuration, so that the refusal counts once: HAProxy, or else the first. */
 function firstOf(validators: readonly string[]): string {
   return validators.includes(HAPROXY) ? HAPROXY : (validators[0] ?? '');
 }

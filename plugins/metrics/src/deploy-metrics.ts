@@ -10,7 +10,7 @@ import type {
 import { APPLIES, APPLIES_REJECTED, DEPLOY_DURATION, PROPAGATION, RELOADS, SKEW } from './definitions.ts';
 
 const TAKEN: readonly OutcomeResult[] = ['noop', 'runtime', 'file_only', 'reload'];
-/** Prefix of reasons for features that an agent does not support. */
+/** In a pod's deployment outcome, a reason with this prefix names a feature that the pod's agent does not support (version skew). */
 const SKEW_REASON = 'skew:';
 
 /** Measures deployments to pods. */
