@@ -26,7 +26,7 @@ const podSelector = z.strictObject({
 });
 export type PodSelector = z.output<typeof podSelector>;
 
-/** Optional, because the host configuration can list the pods. */
+/** `spec.podSelector` is optional, because the options of the `deploy-agent` plugin can list the pods instead. */
 export const podSelectorSchema = podSelector
   .optional()
   .describe('The HAProxy pods, in the namespace of the config. Required in a cluster.');

@@ -114,7 +114,7 @@ export class PodWatch {
 
   #observe(event: ReflectorEvent): void {
     if (event.type === 'listed') this.#refusal = undefined;
-    // The watch lists again after an error, so the next successful list clears `#refusal`.
+    // Remember an authentication or RBAC error until the next successful list. The watch lists again after an error.
     else this.#refusal = refusalOf(event.error) ?? this.#refusal;
   }
 
