@@ -11,7 +11,7 @@ import { AddressList } from './address-list.ts';
 import { isAsAccepted } from './as-accepted.ts';
 import { writeStatus } from '../writing/write-status.ts';
 
-/** The served objects of one kind. */
+/** The objects of one kind, such as Ingresses, whose status gets the load balancer addresses. */
 export interface ServedKind extends Served {
   readonly apiVersion: string;
   readonly resources: string;
@@ -30,9 +30,7 @@ export interface AddressWriterOptions extends Pick<PluginContext, 'clock' | 'log
   readonly inventory: Inventory<typeof publishedAddresses>;
 }
 
-/**
- * Objects written at the same time, and the pause before each. This bounds the load on the API server when thousands change. Milliseconds.
- */
+/** Number of concurrent status writes. With a pause of `PAUSE_MS` before each, this bounds the load on the API server. */
 const LANES = 4;
 const PAUSE_MS = 20;
 /**

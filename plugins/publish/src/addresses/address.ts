@@ -60,7 +60,7 @@ export const publishedAddresses = z.strictObject({
   version: z.literal(1),
   /** The addresses, ordered by their last use. */
   addresses: z.array(z.string()),
-  /** Names by `apiVersion resources` and namespace. */
+  /** Object names by resource and namespace, e.g. `{ 'networking.k8s.io/v1 ingresses': { shop: ['web'] } }`. */
   objects: z.record(z.string(), z.record(z.string(), z.array(z.string()))),
 });
 type PublishedAddresses = z.output<typeof publishedAddresses>;

@@ -25,7 +25,7 @@ export function ignoredFields(
     .flatMap(({ ignoreFields }) => ignoreFields.map(parseFieldPath));
 }
 
-/** Whether a live object equals the accepted one apart from the ignored fields, which the accepted one lacks. */
+/** Whether an object in the cluster still equals the revision that passed validation. @param ignored Fields that the watches strip. */
 export function isAsAccepted(
   live: KubeObject,
   accepted: KubeObject,

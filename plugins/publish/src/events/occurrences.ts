@@ -69,7 +69,7 @@ export function latest(told: Iterable<string>): readonly string[] {
   return [...told].slice(-MOST_KEPT);
 }
 
-/** @param about Distinguishes Events with the same text. */
+/** Identifies an Event, to avoid repeating it. @param about Tells equal Events apart, e.g. by the revision of a quarantined object. */
 export function digestOf(occurrence: Occurrence, about = ''): string {
   const { regarding, type, reason, action, note } = occurrence;
   const { apiVersion, kind, namespace, name, uid } = regarding;

@@ -105,7 +105,7 @@ export class HAProxyCfg {
 
 const MOST_PODS = 200;
 const MOST_REASONS = 10;
-/** Upper bound in characters. */
+/** Maximum length, in characters, of each reason listed for a pod's deployment outcome. */
 const LONGEST_REASON = 200;
 const LONGEST_ERROR = 500;
 const TYPE = 'Applied';
@@ -154,11 +154,11 @@ function conditionOf(planId: string, pods: readonly Pod[]): DeclaredCondition {
   return { type: TYPE, status, reason, message };
 }
 
-/** Size limits of the lists and of all texts, far below the limit of etcd. Bytes. */
+/** Byte limits, far below etcd's, for a HAProxyCfg's lists of files and sections, and (`CONTENT_BYTES`) for its file contents. */
 const LISTING_BYTES = 192 * 1024;
 const CONTENT_BYTES = 512 * 1024;
 
-/** Kinds of files that hold keys or belong to them. */
+/** Kinds of files that always count as secret, because they may hold private keys. */
 const KEY_KINDS: ReadonlySet<FileEntry['kind']> = new Set(['certificate']);
 
 async function specOf(rendered: Rendered, content: boolean): Promise<HAProxyCfgSpec> {

@@ -36,7 +36,7 @@ export class ResourceWriter {
   /** By object, the manifest that was last applied successfully. */
   readonly #right = new Map<string, string>();
   readonly #gone = new Gone();
-  /** Problems of this pass, and those of the last complete pass that could not be checked again. */
+  /** This write pass's problems by object. After a transient error, an object keeps its problem from the last complete pass. */
   #problems = new Map<string, Occurrence>();
   #problemsBefore: ReadonlyMap<string, Occurrence> = new Map();
   #config: ConfigVersion | undefined;
@@ -72,7 +72,7 @@ export class ResourceWriter {
     const lost = known
       .map((place) => [resourceKey(place), place] as const)
       .filter(([key]) => !wanted.has(key));
-    // Delete nothing if a declaration is invalid, since it could be meant for any of the objects that seem undeclared.
+    // Delete nothing while a template declares an invalid object: it may stand for one of the objects that would be deleted.
     const due = unknown > 0 ? [] : this.#gone.due(new Map(lost), pass);
     for (const [key, place] of due) {
       this.#right.delete(key);

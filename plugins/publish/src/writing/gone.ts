@@ -13,7 +13,7 @@ export class Gone {
     return [...lost].filter(([key]) => !this.#keys.has(key));
   }
 
-  /** Notes that an object is gone. Returns whether it may be forgotten. */
+  /** Records a deleted object. Returns true if no delayed API request can recreate it, so that the caller can stop tracking it. */
   add(key: string, { mayBeLate }: Pass): boolean {
     if (mayBeLate) this.#keys.add(key);
     return !mayBeLate;

@@ -37,7 +37,7 @@ export interface WriterOptions<T> {
 
 /** Interval of full resyncs, since other clients may change the objects. Milliseconds. */
 const RESYNC_MS = 600_000;
-/** A late request cannot be carried out after this time: twice the API server's request timeout. Milliseconds. */
+/** How long a request that got no response may still take effect: twice the API server's request timeout. Milliseconds. */
 const LATE_MS = 120_000;
 const FIRST_RETRY_MS = 500;
 const LONGEST_RETRY_MS = 60_000;
