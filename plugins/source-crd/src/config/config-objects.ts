@@ -73,7 +73,7 @@ export class ConfigObjects {
     return [this.#config, this.#libraries].flatMap(({ refusal }) => refusal?.message ?? []);
   }
 
-  /** Resolves when both lists are complete, or the server does not serve the kinds. */
+  /** Resolves when the config and the libraries have been listed, or their CRDs turn out to be missing. */
   get answered(): Promise<unknown> {
     const both = Promise.all([this.#config.synced, this.#libraries.synced]);
     return Promise.race([both, this.#refused.promise]);

@@ -26,7 +26,10 @@ export class UnfinishedChange {
     this.#options = options;
   }
 
-  /** @param signal Aborts when an object changes, since another load begins then. */
+  /**
+   * Waits a limited time for the libraries that the config refers to or, if the config needs other plugins, for this controller's
+   * replacement. `signal` aborts when an object changes, since another load begins then.
+   */
   async wait(
     config: KubeObject,
     libraries: ReadonlyMap<string, KubeObject>,

@@ -6,7 +6,7 @@ export interface AbsenceOptions extends Pick<PluginContext, 'clock' | 'log'> {
   /** Name of the watch, for logs. */
   readonly name: string;
   readonly watch: WatchContent;
-  /** The resource as it was last served; undefined if it never was. */
+  /** The kind's last entry in API discovery; undefined if it never had one, or was already confirmed gone. */
   readonly served: Resource | undefined;
 }
 
@@ -38,7 +38,7 @@ export async function confirmAbsence(parts: AbsenceOptions, signal: AbortSignal)
 
 async function isAbsent({ api, watch, served }: AbsenceOptions, signal: AbortSignal): Promise<boolean> {
   const { apiVersions, resources, namespaces } = watch;
-  // With rights for single namespaces, a request for all namespaces is forbidden whether or not the kind exists.
+  // Query a watched namespace: with RBAC for single namespaces, a cluster-wide list gets 403 whether or not the kind exists.
   const namespace = served?.namespaced === false ? undefined : namespaces[0];
   for (const apiVersion of apiVersions) {
     const path = collectionPath({ apiVersion, resource: resources, kind: '', namespaced: true }, namespace);

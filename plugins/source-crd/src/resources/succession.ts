@@ -57,7 +57,7 @@ export class Succession {
     turn.begin(subscribe, {
       replace: (objects) => {
         if (turn.isOver) return;
-        // If the subscriber throws, the new subscription retries while the current one continues.
+        // Deliver the objects before ending the old subscription: if the subscriber throws, the old one continues and the new one retries.
         this.#subscriber.replace(objects);
         if (turn === this.#successor) this.#takeOver(turn);
       },
