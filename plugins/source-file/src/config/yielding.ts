@@ -17,9 +17,9 @@ function groupOf({ apiVersion, apiVersions }: JsonObject): string | undefined {
 }
 
 /**
- * Returns the name by which an operator's library or config (`own`) clashes with an optional shipped library, which is then left out. A
- * library clashes if it defines the same name differently; a config, if it has a watch of the same name for another API group. Other names
- * override as usual.
+ * Returns the entry, e.g. `watchedResources.gateways`, by which an operator's library or config (`own`) clashes with an optional shipped
+ * library, which is then left out. A library clashes if it defines a watch, snippet, map or file of the same name differently. A config
+ * clashes only by a watch of the same name for another API group; its other entries override the shipped ones as usual.
  */
 export function yieldsTo(shipped: ConfigSource, own: ConfigSource): string | undefined {
   if (!YIELDING.has(shipped.name)) return undefined;

@@ -108,7 +108,7 @@ export class FileTree<T> {
     this.#options.log.warn({ error, everyMs: POLL_MS }, 'folders cannot be watched and are polled');
   }
 
-  /** Waits for an event and returns true, or false after `ms`. Events since the last scan count. */
+  /** Waits up to `ms` for a file system event and returns whether one came. Returns at once if one came since the last scan began. */
   async #rest(ms: number, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#options.clock.sleep(ms, AbortSignal.any([signal, this.#alarm.signal]));
@@ -226,7 +226,7 @@ class FolderWatches {
     }
   };
 
-  /** Ends the watches of folders that were not visited since the last time. */
+  /** Stops watching the folders that the latest scan did not visit, such as deleted ones. */
   endUnseen(): void {
     for (const [path, { watcher }] of this.#watched) {
       if (!this.#seen.has(path)) this.#forget(path, watcher);

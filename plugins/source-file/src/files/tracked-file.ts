@@ -11,7 +11,7 @@ const ABSENT_QUIET_MS = 30;
 const LONGEST_WAIT_MS = 500;
 /** How long a file that lost content, or is broken, must be unchanged: the rest is often about to be written. */
 const INCOMPLETE_QUIET_MS = 500;
-/** After this time an unfinished file is reported. A file without older content is then read as it is. */
+/** How long a file may look half-written. After that, a warning is logged or, if it has no earlier good content, it is read as it is. */
 const PATIENCE_MS = 5_000;
 
 /** Result of comparing one file, or all of them, with what was read before. */

@@ -196,7 +196,10 @@ interface United {
 
 type Files = ReadonlyMap<string, FileValue<readonly LocatedObject[]>>;
 
-/** Which of two definitions of an object wins: an existing file, then the previous owner, then the first path. */
+/**
+ * Whether definition `a` of an object wins over `b`. A file that still exists wins first, then the file that provided the object before
+ * (`owner`), then the path that sorts first.
+ */
 function precedes(a: OwnedObject, b: OwnedObject, files: Files, owner: string | undefined): boolean {
   const [aGone, bGone] = [files.get(a.path)!.missing, files.get(b.path)!.missing];
   if (aGone !== bGone) return bGone;
@@ -228,7 +231,7 @@ export function uniteObjects(files: Files, before: ReadonlyMap<string, OwnedObje
 
 type WatchFilter = (object: KubeObject) => boolean;
 
-/** Whether an object is of a watch's kind, wanted or not. */
+/** Whether an object has a watch's API version and kind, regardless of the watch's selectors and namespaces. */
 function isOfKind({ apiVersions, resources }: WatchContent, { apiVersion, kind }: KubeObject): boolean {
   return apiVersions.includes(apiVersion) && pluralOf(kind) === resources;
 }
