@@ -90,8 +90,8 @@ export class SecretStore implements StateStore {
   }
 
   /**
-   * Begins a leader term. The Secret is read again before the next write, and marked with the term before a read, so that late writes of
-   * previous leaders fail.
+   * Begins a leader term. The next write fetches the Secret again. A read first writes `mark` to an annotation of the Secret, which changes
+   * its resourceVersion, so that delayed writes of previous leaders fail.
    */
   begin(mark: string, signal: AbortSignal): void {
     void this.#inSequence(async () => {
@@ -162,7 +162,7 @@ export class SecretStore implements StateStore {
   async #readMarked(): Promise<KubeObject | undefined> {
     for (let conflicts = 0; conflicts < MAX_ATTEMPTS; conflicts++) {
       const found = await this.#fetch();
-      // Without permission to write, reading still works; the next write reports the missing permission.
+      // If RBAC forbids writing the leader term to the Secret, read it anyway. The next write reports the missing permission.
       const marked = await this.#markTerm(found).catch((error: unknown) => {
         if (error instanceof Refused) return found;
         throw error;
