@@ -5,7 +5,7 @@ import type { Frame } from './request.ts';
 import type { Response } from './response.ts';
 import { ConnectionLost } from './unanswered.ts';
 
-/** Idle connections are closed after this time, half of that after which validators may close them. */
+/** Idle connections are closed after this time, well before validators close them (after about 60 s). */
 export const IDLE_MS = 30_000;
 
 export interface PoolOptions {

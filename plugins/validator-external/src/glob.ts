@@ -100,7 +100,7 @@ export function matches(glob: Glob, path: string): boolean {
   );
 }
 
-/** Backtracks to the last `*` only, which is enough. The time is at most the product of both lengths. */
+/** Matches one path segment against a glob. Backtracking to the last `*` suffices, so the time is at most tokens × characters. */
 function matchesPart(tokens: readonly Token[], characters: readonly string[]): boolean {
   let star = -1;
   let resume = 0;

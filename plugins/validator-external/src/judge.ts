@@ -37,7 +37,7 @@ export class ExternalJudge {
   readonly #inFlight = pLimit(MOST_IN_FLIGHT);
   /** The validators that currently have metric series. */
   readonly #measured = new Set<string>();
-  /** Clients by all settings that affect the connection. */
+  /** One client per validator, keyed by its name, socket path, connection limit and timeout. */
   readonly #clients = new Map<string, Client>();
 
   constructor(options: JudgeOptions) {
@@ -173,7 +173,7 @@ interface Selection {
   readonly data: readonly FileEntry[];
 }
 
-/** Selects the files for a validator. A file that matches both lists is data. */
+/** Selects the files for a validator. One that matches both `files` and `dataFiles` is only sent as supporting data, not validated. */
 function select(
   { files, dataFiles }: Pick<Validator, 'files' | 'dataFiles'>,
   entries: readonly FileEntry[],

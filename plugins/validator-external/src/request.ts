@@ -14,7 +14,7 @@ export class Requests {
   readonly #stagedRoot: string;
   #riders: Buffer | undefined;
 
-  /** @param stagedRoot The base directory of the paths where HAProxy runs. */
+  /** @param stagedRoot The folder on the HAProxy pods that the file paths are relative to, e.g. `/etc/haproxy`. */
   constructor(files: FileSet, data: readonly FileEntry[], stagedRoot: string) {
     this.#files = files;
     this.#data = data;

@@ -8,7 +8,7 @@ export function adding(words: string, reason: unknown): unknown {
   return reason instanceof Unanswered ? new Unanswered(reason.message + words, { cause: reason }) : reason;
 }
 
-/** The connection failed. A validator may close a connection that was used before. */
+/** The connection to a validator failed. If it was a reused one, the request is retried: validators may close idle connections. */
 export class ConnectionLost extends Unanswered {
   override readonly name = 'ConnectionLost';
 }

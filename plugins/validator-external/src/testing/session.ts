@@ -75,7 +75,7 @@ export function protocolError({ errors, warnings }: Answer): Diagnostic {
   return error;
 }
 
-/** Returns an answer about this file. @throws Error for answers about others */
+/** Returns `answer` after checking that all its errors and warnings name this file. @throws Error otherwise */
 export function aboutFile({ path }: SampleFile, answer: Answer): Answer {
   const strange = [...answer.errors, ...answer.warnings].find((diagnostic) => diagnostic.path !== path);
   if (strange === undefined) return answer;
