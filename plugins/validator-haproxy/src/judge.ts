@@ -162,7 +162,7 @@ function sectionPlace(line: number | undefined): { readonly path?: string; reado
   return line === undefined ? {} : { path: MAIN_CONFIG, line };
 }
 
-/** The first line of a backend. Sections follow each other without gaps, so their lengths give the position. */
+/** The line number at which a backend begins in haproxy.cfg, found by adding up the lengths of the sections before it. */
 function lineOfBackend(name: string, { plan, files }: JudgedFiles): number | undefined {
   let offset = 0;
   for (const section of plan.sections) {

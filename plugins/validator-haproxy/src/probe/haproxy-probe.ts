@@ -63,7 +63,7 @@ export class HaproxyProbe implements TrafficProbe {
 /** HTTP server options that accept every request that HAProxy forwards, even a malformed one. */
 const LENIENT = { requireHostHeader: false, insecureHTTPParser: true, maxHeaderSize: 1024 * 1024 };
 
-/** Replaces all servers of a test and answers 200 to every request. */
+/** A stub HTTP server that stands in for the backend servers of a test HAProxy. It answers 200 to every request. */
 class StandInServer {
   #started: Promise<Server> | undefined;
 

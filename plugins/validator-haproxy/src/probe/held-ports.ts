@@ -11,7 +11,7 @@ export interface HeldPort {
 
 async function hold(): Promise<HeldPort> {
   const server = createServer((connection) => connection.destroy());
-  // HAProxy also sets SO_REUSEPORT, which shares a port between processes of the same user.
+  // With SO_REUSEPORT, which HAProxy sets too, an HAProxy of the same user can bind the port while this process still holds it.
   server.listen({ host: LOOPBACK, port: 0, reusePort: true });
   await once(server, 'listening');
   return { server, port: (server.address() as AddressInfo).port };

@@ -25,7 +25,7 @@ import { sendRequest } from './send-request.ts';
 const START_MS = 20_000;
 const POLL_MS = 3;
 
-/** The limit for socket paths, without the suffix that HAProxy adds while it starts. */
+/** Longest path of the stats socket: the limit for unix sockets, less the temporary suffix that HAProxy appends while it starts. */
 const LONGEST_SOCKET = 92;
 
 export interface ProbeSiteOptions {
@@ -97,7 +97,7 @@ export class HaproxySite implements ProbeSite {
     this.#options.disposed();
   }
 
-  /** Keeps the staged files while HAProxy runs. */
+  /** Writes the rendered files to a folder and runs HAProxy on them. The folder stays reserved until HAProxy is killed. */
   async #run({ files }: Rendered, signal: AbortSignal, onStarted: () => void): Promise<void> {
     await this.#options.staging.withTree(files, signal, async (tree) => {
       try {

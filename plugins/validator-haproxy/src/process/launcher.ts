@@ -10,7 +10,7 @@ import { runProcess, type ProcessLimits, type ProcessResult } from './run-proces
  */
 const LARGE_BYTES = 192 * 1024 * 1024;
 
-/** In a checkout the program is TypeScript and needs the condition `source` for its imports. */
+/** `.ts` when run from a source checkout. The launcher process then needs `--conditions=source` to resolve its imports. */
 const EXTENSION = extname(import.meta.filename);
 const PROGRAM = join(import.meta.dirname, `launcher-program${EXTENSION}`);
 const NODE_FLAGS = EXTENSION === '.ts' ? ['--conditions=source'] : [];
@@ -97,7 +97,7 @@ export class Launcher {
   }
 }
 
-/** Ignores errors: the exit of the launcher process rejects all requests. */
+/** Sends a request to the launcher process. Send errors are ignored: when that process exits, all pending requests are rejected. */
 function send(child: ChildProcess, request: LauncherRequest): void {
   if (child.connected) child.send(request, () => undefined);
 }
