@@ -1,6 +1,6 @@
 import type { PreparedRoute } from './prepared-route.ts';
 
-/** Whether a path that a server reads differently, such as one with `%2F`, could bypass an access rule of a host's routes. */
+/** Whether a host must refuse paths such as `/a%2Fb`, which a server may read differently than HAProxy, bypassing an access rule. */
 export function refusesAmbiguousPaths(routes: readonly PreparedRoute[]): boolean {
   return (
     routes.some(({ route, features }) => route.security ?? features?.protects) &&
@@ -12,7 +12,7 @@ function treatsPathsAlike({
   route: { host, declaredHost, path, security },
   features,
 }: PreparedRoute): boolean {
-  // Only the prefix `/` of an exact host treats all paths alike: under a wildcard, more specific hosts may have per-path rules.
+  // Require the prefix `/` on an exact host. A wildcard host does not qualify: the hosts below it may have rules for single paths.
   if (
     security ||
     features?.isClosed ||

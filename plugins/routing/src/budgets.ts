@@ -39,7 +39,7 @@ function usesOf(prepared: PreparedRoute): Uses {
   };
 }
 
-/** The key of a route's quota counter within its namespace. Rule lists are counted per host and path. */
+/** The key of a route's quota counter within its namespace. The quota `listLength` has one counter for each host and path. */
 function counterOf(key: keyof Uses, { route, table, pathKey }: PreparedRoute): string {
   if (key !== 'listLength') return key;
   return `${table} ${route.path.kind === 'regex' ? '' : pathKey}`;

@@ -17,7 +17,7 @@ export interface RoutesToCompile {
   readonly tenancy: Tenancy['hosts'];
   /** `controller.budgets`; none when absent. */
   readonly budgets?: JsonObject;
-  /** A backend that is needed also without a route. */
+  /** The backend for requests that match no route. It is included even if no route refers to it. */
   readonly defaultBackend?: UsedBackend | undefined;
 }
 

@@ -55,8 +55,8 @@ export function pathRegexText(pattern: string): string {
 }
 
 /**
- * Marks the regex conditions of an access-restricted route with `!`: `h:name~regex` becomes `h!name~regex`. The Lua router then does
- * not take a search that hits PCRE's match limit for a mismatch, which would let the request skip the route.
+ * Marks the regex conditions of an access-restricted route with `!`: `h:name~regex` becomes `h!name~regex`. Without the mark, the Lua
+ * router treats a regex that hits PCRE's match limit as "no match", so a crafted request could skip the route and its access check.
  */
 export function asGuarding(conditions: string): string {
   return conditions.replace(/(?<=^|&)([phq]):?(?=[^&=]*~)/g, '$1!');

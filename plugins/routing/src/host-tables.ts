@@ -6,7 +6,8 @@ import { TableCache } from './table-cache.ts';
 import { objectsOf, type Table } from './table.ts';
 
 /**
- * The start of a `hosts.map` value if the host's listener shares TLS connections with others. Otherwise the listener's key stands there.
+ * A `hosts.map` value begins with the key of the host's listener if that listener answers 421 to requests whose SNI name belongs to another
+ * listener. For all other listeners it begins with this placeholder.
  */
 const sharedContext = '-';
 /** Flag in a `hosts.map` value: the host refuses ambiguous paths, such as those with `%2F`. */
@@ -17,7 +18,7 @@ const securityMark = '!';
  */
 interface HostLine {
   readonly tables: readonly Table[];
-  /** Those of `tables` that hold only a part of a wildcard host's routes: the part that this host's requests may fall through to. */
+  /** The items of `tables` that are filtered copies of a wildcard host's table, with only the routes that may serve this host. */
   readonly partial: readonly Table[];
   readonly context: string;
   readonly entry: MapEntry;

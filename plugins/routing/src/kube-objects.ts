@@ -69,7 +69,7 @@ export const readService = perObject(
 const parseSlice = (object: KubeObject) => fastSchema(endpointSliceSchema).safeParse(object).data;
 const parseOnce = perObject(parseSlice);
 
-/** Like `readService`, but small slices are not cached: most are read only once. */
+/** Parses an EndpointSlice; undefined if it does not fit the schema. Only large slices are cached: most small ones are read once. */
 export function readEndpointSlice(object: KubeObject): EndpointSlice | undefined {
   const { endpoints } = object;
   return Array.isArray(endpoints) && endpoints.length > 10 ? parseOnce(object) : parseSlice(object);

@@ -21,7 +21,7 @@ export class Listeners {
     this.all = [...this.#covering];
   }
 
-  /** Like `ownerOf`, but returns the key of the host's listener only if that listener does not share TLS connections with others. */
+  /** The key of the listener that serves a host, but only if it answers 421 to requests whose SNI name belongs to another listener. */
   contextOf(covering: readonly string[]): string | undefined {
     const owner = this.#owningConnections.size > 0 ? this.ownerOf(covering) : undefined;
     return owner !== undefined && this.#owningConnections.has(owner) ? owner : undefined;

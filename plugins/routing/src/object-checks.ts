@@ -44,7 +44,7 @@ const endpointSlice = z.object({
     .nullish(),
 });
 
-/** Checks of the API server for Services and EndpointSlices, for sources without an API server. */
+/** Validates Services and EndpointSlices as the API server would, for objects that come from elsewhere, such as local files. */
 export const objectChecks = [
   objectCheck('v1', 'Service', service),
   objectCheck('discovery.k8s.io/v1', 'EndpointSlice', endpointSlice),

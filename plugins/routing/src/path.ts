@@ -1,4 +1,4 @@
-/** In bytes. The key of a path must stay far below HAProxy's limit for a line. */
+/** Maximum length of a rule's path in bytes. It becomes a map key, which must stay far below HAProxy's limit for a line. */
 const longestPath = 4096;
 const unreserved = /^[A-Za-z0-9._~-]$/;
 /** Printable ASCII characters except those with a meaning in URLs or escapes: `/`, `?`, `#` and `%`. */

@@ -46,7 +46,7 @@ function lengthOf({ route, pathKey }: PreparedRoute): number {
   return route.path.writtenLength ?? pathKey.length;
 }
 
-// A subtraction would give NaN for two routes without age, which is Infinity.
+// Not `a - b`: routes without a creation time have the age Infinity, and Infinity - Infinity is NaN.
 function compareNumbers(a: number, b: number): number {
   return a === b ? 0 : a < b ? -1 : 1;
 }

@@ -68,7 +68,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   const redirects = route.targets.flatMap(({ to }) => {
     return to.kind === 'redirect' ? [redirectText(to.redirect, path)] : [];
   });
-  // Include the redirects in the id, which is their key in redirects.map, so that an entry there never changes its value.
+  // The route id is part of the keys in redirects.map. Hash the redirects into it, so that a changed redirect gets a new key.
   const hash = digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]));
   // Unlike `+`, `join` makes a flat string, which takes less memory and sorts faster.
   const id = ['=', hash].join('');
@@ -94,7 +94,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     objects,
     features,
   };
-  // Build the rule only if it could be too long: percent-encoding turns one character into at most nine.
+  // Encoding the route just to check its length is skipped for short ones. Percent-encoding turns one character into at most nine.
   const mayBeLong = conditions.length > 0 || 9 * (path.value.length + target.tagged.length) > longestRule / 2;
   if (mayBeLong && ruleOf(result).length > longestRule)
     return { problem: 'its conditions are too long together' };

@@ -19,7 +19,7 @@ export interface SourcePort {
 export interface StreamRoute {
   readonly host: HostPattern;
   readonly object: ObjectRef;
-  /** Connections of a target without a backend are closed. `name` is that of the backend in HAProxy. */
+  /** The weighted backends; `name` is the backend's name in HAProxy. Connections that fall to a target without a backend are closed. */
   readonly targets: readonly {
     readonly weight: number;
     readonly backend?: BackendRef | undefined;

@@ -25,7 +25,7 @@ export interface Table {
   readonly lists: readonly MapEntry[];
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
-  /** Entries of `ids.map`, which names routes in logs, for routes that are identified by their `paths.map` key. */
+  /** Entries of `ids.map` from a `paths.map` key to the route's name in logs, for routes whose map value carries no route id. */
   readonly keyIds: readonly MapEntry[];
   /** Entries of `ids.map` for routes whose map value carries a route id. Several tables may have the same ones. */
   readonly routeIds: readonly MapEntry[];

@@ -8,7 +8,7 @@ export interface UsedBackend {
   readonly objects: readonly ObjectRef[];
 }
 
-/** Merges the uses of one backend. */
+/** Merges several entries for the same backend into one that lists all their Kubernetes objects. */
 export function mergedUses(uses: readonly UsedBackend[]): UsedBackend {
   if (uses.length === 1) return uses[0]!;
   const objects = new Set<ObjectRef>();

@@ -66,7 +66,7 @@ export function judgeClaim(
   return { valid, ...warned(claim, 'CertificateMismatch', message) };
 }
 
-/** A unique file name for a Secret. Kubernetes names cannot contain `_`, but names in local manifests are not validated. */
+/** A unique file name for a Secret: `<namespace>_<name>`. A digest if that is too long, or invalid, as local manifests allow. */
 function fileName({ metadata: { namespace = '', name } }: KubeObject): string {
   const full = `${namespace}_${name}`;
   return full.length <= LONGEST_NAME && /^[a-z\d][a-z\d-]*_[a-z\d.-]+$/i.test(full)

@@ -11,7 +11,7 @@ export interface Assigned {
   readonly candidate: Candidate;
   /** The hosts for which this certificate was chosen. */
   readonly hosts: readonly SecureHost[];
-  /** The requested hosts that are served this certificate, even if through another object that names the same Secret. */
+  /** The requested hosts that get this certificate. Includes those where the request of another object for the same Secret won. */
   readonly secured: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
 }

@@ -5,7 +5,7 @@ import { wildcardOf } from './wildcard.ts';
 
 /** What is known of a Secret with a valid certificate and its key. */
 export interface KeyPair {
-  /** HAProxy serves one certificate of each key type for a host. */
+  /** Such as `rsa` or `ec`. HAProxy serves one certificate of each key type for a host. */
   readonly keyType: string;
   /** DNS names of the certificate, in lower case. */
   readonly names: readonly string[];

@@ -9,7 +9,7 @@ export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boole
   return listener.fallThrough === 'namespace';
 }
 
-/** The ports that `settings.ssl` applies to, each as the name of its `bind` up to the first `-`, such as `i80`. */
+/** The keys of the ports that `settings.ssl` applies to. A key is a `bind` name up to its first `-`: `i80` for `i80-tls`. */
 export function sharedPorts(listeners: readonly Listener[], binds: readonly string[]): readonly string[] {
   const keys = listeners.filter((listener) => isOnSharedListener({ listener })).map(({ portKey }) => portKey);
   return [...new Set([...keys, ...binds.map((name) => name.split('-')[0]!)])].toSorted();

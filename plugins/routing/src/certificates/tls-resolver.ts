@@ -33,7 +33,7 @@ export interface Tls {
   readonly tls: {
     /** Entries of `tls-hosts.map`. */
     readonly hosts: readonly MapEntry[];
-    /** The ports that `settings.ssl` applies to, each as the name of its `bind` up to the first `-`, such as `i80`. */
+    /** The keys of the ports that `settings.ssl` applies to. A key is a `bind` name up to its first `-`: `i80` for `i80-tls`. */
     readonly ports: readonly string[];
     readonly checksClients: boolean;
     readonly passesThrough: boolean;

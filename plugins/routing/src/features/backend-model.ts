@@ -74,7 +74,7 @@ export interface BackendTls {
   readonly ca?: string;
   /** Revocation lists of these CAs as PEM. */
   readonly crl?: string;
-  /** A name, or the host of the request. None by default. HAProxy verifies the certificate against it. */
+  /** The SNI name to send: a fixed one, or the request's host. None by default. HAProxy verifies the server's certificate against it. */
   readonly sni?: string | { readonly from: 'host' };
   /** The name to verify if there is no `sni`. */
   readonly verifyHost?: string;

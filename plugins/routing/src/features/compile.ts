@@ -19,7 +19,7 @@ export interface CompiledFeatures {
    * `<id in features.map>|<body limit>|<HSTS>|<server timeout>|<tunnel timeout>|<request timeout>`.
    */
   readonly fields: string;
-  /** Suffix of the route's keys in rate and connection counters. Undefined if no feature counts requests. */
+  /** Appended to `namespace/kind/name` to form the key of the route's rate and connection counters. Undefined if it needs none. */
   readonly counters: string | undefined;
   readonly replacesPrefix: boolean;
   /** Servers that HAProxy calls besides the route's targets, such as auth services and mirrors. */

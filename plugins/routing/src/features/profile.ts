@@ -9,7 +9,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The accepted subjectAltNames of the server, as the argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
-  /** True if the server's subjectAltNames need a separate check, because the SNI name, which HAProxy verifies, is not an accepted one. */
+  /** True if `tls.sni` is not among the accepted subjectAltNames. HAProxy verifies only the SNI name, so Lua must probe the server. */
   readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }
@@ -72,7 +72,7 @@ function partFormat(part: string | Variable): string {
   return 'name' in part ? `%[${fetches[part.from]}(${part.name})]` : formats[part.from];
 }
 
-/** Adds the values that features set on each server. */
+/** Applies the backend's `weight` to each server, and adds `cookie <server name>` if the affinity cookie holds names. */
 export function featuredServers(
   servers: readonly Server[],
   { weight, cookie }: BackendFeatures = {},

@@ -51,7 +51,10 @@ function encoded(value: unknown): string {
 
 const dropped = (): undefined => undefined;
 
-/** Precomputes values for the Lua code, and drops those that the route's map value already has. Other features stay as they are. */
+/**
+ * Converts each feature to its form in `features.map`, which the Lua code reads. Features that are not listed stay as they are. `dropped`
+ * ones, such as timeouts, reach HAProxy in the route's own map entry instead.
+ */
 const lowerings: { readonly [K in keyof Features]: (value: NonNullable<Features[K]>) => unknown } = {
   maxBody: dropped,
   timeouts: dropped,

@@ -34,7 +34,7 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly callTimeout: number;
   /** The port of redirects to HTTPS: `settings.ssl.redirect.port`, or 443 without the template library `ssl`. */
   readonly httpsPort: number;
-  /** Whether the frontend itself limits the size of bodies of unknown length, which avoids a second pass through HAProxy. */
+  /** Whether the frontend enforces size limits on bodies without Content-Length. If not, HAProxy proxies them to itself to do so. */
   readonly countsInFrontend: boolean;
   readonly hasOwnErrorFiles: boolean;
 }

@@ -87,8 +87,8 @@ export function featuredValue(
 }
 
 /**
- * Whether requests must pass through HAProxy twice. That is the only way to limit the total time of all retries, to replace
- * HAProxy's own errors, or to run a filter for a backend that was added at run time.
+ * Whether HAProxy must proxy the requests to itself first. That is the only way to limit the total time of all retries, to replace
+ * HAProxy's own 502 to 504 errors, or to run the bandwidth filter for a backend that was added at run time.
  */
 function needsRelay(
   { timeouts, bandwidth, errorService, errorPages }: Features,

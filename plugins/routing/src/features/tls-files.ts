@@ -2,7 +2,7 @@ import { readAuthorities, readRevocations } from '../certificates/authorities.ts
 import { digest } from '../digest.ts';
 import type { BackendTls } from './backend-model.ts';
 
-/** One file holds the CAs and their revocation lists. */
+/** The name of the file that holds both the CAs and their revocation lists for verifying a backend's servers. */
 export function authorityName({ ca = '', crl = '' }: BackendTls): string {
   return `preloaded-${digest(ca + crl)}`;
 }

@@ -73,7 +73,7 @@ function problemOf(schema: z.ZodType, value: unknown): string | undefined {
   return issue && [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
 }
 
-/** Generating code for a schema costs as much as about this many checks without it. */
+/** A zod schema is compiled after this many validations, because compiling costs about as much as that many uncompiled ones. */
 const CHECKS_BEFORE_CODE = 50;
 
 function validator(schema: z.ZodType): (value: unknown) => boolean {

@@ -23,7 +23,7 @@ export function difference<T>(before: readonly T[], now: readonly T[]): Differen
   return { start, removed: before.slice(start, former), added: now.slice(start, present) };
 }
 
-/** The slice of `list` at the range that a difference removes. `list` has one item for each item of the old list, e.g. its length. */
+/** Given a `list` that is parallel to the old list of a `Difference`, returns its items at the indexes of the removed ones. */
 export function removedOf<T>(list: readonly T[], { start, removed }: Difference<unknown>): readonly T[] {
   return list.slice(start, start + removed.length);
 }

@@ -41,7 +41,7 @@ export class Parts<T, P extends Part, U> {
     const indexOf = finder(removed);
     const parts: P[] = [];
     let next = 0;
-    /** Between two unchanged chunks, match each new chunk with the state of an old one. */
+    /** Gives each new chunk before `chunkEnd` the state of a replaced chunk before `partEnd`, or a fresh one. Leftovers are removed. */
     const pairUpTo = (chunkEnd: number, partEnd: number): void => {
       while (parts.length < chunkEnd) {
         const part = next < partEnd ? former[next++]! : this.#create();
