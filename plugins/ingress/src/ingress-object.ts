@@ -19,7 +19,9 @@ const pathSchema = z.object({
 });
 export type IngressPath = z.output<typeof pathSchema>;
 
-/** The fields that are read. The values are checked for each rule, so that an invalid rule does not disable the others. */
+/**
+ * The fields of an Ingress that HAPTIC reads. Hosts and paths are validated later, so that one invalid rule does not disable the others.
+ */
 const ingressSchema = z.object({
   spec: z.object({
     ingressClassName: z.string().nullish(),

@@ -23,7 +23,7 @@ export class Context {
    * read the namespace, and `none` once a parser has read the Ingress or Service itself.
    */
   scope: 'all' | 'namespace' | 'none' = 'all';
-  /** How often parsers have read the namespace or an object. If it does not rise during a parse, the result suits any Ingress. */
+  /** Counts the parsers' reads of the namespace or of objects. A parse that leaves it unchanged can be cached for all Ingresses. */
   reads = 0;
 
   constructor(subject: Subject, settings: AnnotationSettings) {
@@ -57,7 +57,7 @@ export class Context {
   }
 }
 
-/** The port by which the Ingress names the Service. Undefined if it names several. */
+/** The port number or name in the Ingress's backends for this Service. Undefined if they use several ports. */
 export function servicePortOf({ ingress, service }: Subject): string | undefined {
   const { rules, defaultBackend } = readIngress(ingress).spec ?? {};
   const backends = [

@@ -10,7 +10,7 @@ export interface Converted<T> {
 /** Looks up the effective value of another annotation with the same prefix as the declaration `row`. */
 export type SiblingOf = (row: Row, name: string) => string | undefined;
 
-/** Parses a text, or takes a default, and converts the value. @throws BadValue */
+/** Converts the value of the annotation that `row` declares. `given` is the user's text, or a parsed default. @throws BadValue */
 export type Conversion<T> = (
   row: Row,
   given: string | Value,

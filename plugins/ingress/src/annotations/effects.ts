@@ -27,7 +27,7 @@ interface Shared {
 /** Size limit of the cache of parsed annotations, as the total length of its keys. */
 const SHARED_SIZE = 1_000_000;
 
-/** Ingresses with equal annotations share one model, which the route compiler then checks and encodes once. */
+/** Caches parsed annotations, so that Ingresses with equal ones share one result, which the route compiler checks and encodes once. */
 export class Effects {
   readonly #tables: AnnotationTables;
   readonly #shared = new Map<string, Shared>();

@@ -28,7 +28,7 @@ export function isOn(value: Value | undefined): boolean {
   return value !== undefined && value.text !== 'false' && value.text !== 'off';
 }
 
-/** Decides which annotations are in effect and with which values, by `needs`, `unless`, `required` and `default`. */
+/** Decides which annotations take effect and with which values, by their declared `needs`, `unless`, `required` and `default`. */
 export class Evaluation<T> {
   readonly #tables: AnnotationTables;
   readonly #convert: Conversion<T>;
@@ -49,7 +49,7 @@ export class Evaluation<T> {
     this.#context = context;
   }
 
-  /** Finds or adds the entry of a declaration. Set its `text` before `run`; without one, its default applies. */
+  /** Finds or adds the evaluation state of an annotation. Set its `text` to the user's value before `run`, or the default applies. */
   entryOf(row: Row): Entry<T> {
     const sorted = this.#sorted;
     let at = sorted.length;

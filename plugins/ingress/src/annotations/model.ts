@@ -1,6 +1,6 @@
 import type { BackendFeatures, Condition, Features, HostTls, Text } from '@haptic/routing';
 
-/** The combined effect of annotations. A declaration's `feature` is the path of a field in this model. */
+/** The combined effect of annotations. Each HAPTIC annotation declares the field that it sets as a dotted path, its `feature`. */
 export interface Model {
   readonly route?: Features;
   readonly backend?: BackendFeatures;

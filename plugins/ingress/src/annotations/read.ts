@@ -46,7 +46,7 @@ function hasFault({ problem, result }: Evaluated<Translated>): boolean {
   return problem !== undefined || (verdict !== undefined && (verdict.closes || isProblem(verdict)));
 }
 
-/** The inputs for parsing annotations, apart from the `Context`. */
+/** The annotations as written on an Ingress and its Service, and the ingress controller to emulate (`dialect`). */
 export interface ReadInput {
   readonly written: readonly Written[];
   readonly dialect: Dialect | undefined;
@@ -114,8 +114,8 @@ function originsOf(
 }
 
 /**
- * If an access annotation is inactive because another that it needs names a missing Secret, reports it as `missing` too. The admission
- * webhook lets that kind of problem pass.
+ * If an access-control annotation is inactive because a prerequisite annotation names a missing Secret, reports that problem instead. The
+ * admission webhook tolerates a missing Secret, which may be created just after the Ingress.
  */
 function inheritMissing(entry: Evaluated<unknown>, all: readonly Evaluated<unknown>[]): void {
   if (entry.problem?.kind !== 'inactive' || !entry.row.content.security) return;
@@ -136,8 +136,8 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = origins ?? [outcomeOf({ row }, undefined)];
-  // Whether `other` is an invalid annotation that this one needs. An access check then fails closed with 503. If the needed annotation is
-  // merely absent, the check is ignored, as other controllers do.
+  // Whether `other` is an invalid prerequisite of the annotation `row`. If `row` is an access check, its routes then answer 503. If the
+  // prerequisite is merely absent, the check is ignored, as other controllers do.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>

@@ -27,7 +27,7 @@ export interface PlainIngress {
 
 export interface ReadRule {
   readonly route: Route;
-  /** Undefined for the default backend. */
+  /** The item of `http.paths` in the Ingress spec. Undefined if there is none, as for the default backend. */
   readonly written: IngressPath | undefined;
   readonly service: KubeObject | undefined;
   readonly effect: Effect;

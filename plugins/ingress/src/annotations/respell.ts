@@ -12,7 +12,10 @@ import type { Written } from './written.ts';
 
 const isForeign = (row: Row): boolean => row.field.length === 0;
 
-/** For each emulated controller: the annotations whose defaults apply, and (`ofOthers`) those that belong to other controllers. */
+/**
+ * For each ingress controller that can be emulated: `defaults` are the non-HAPTIC annotations whose default values then apply, and
+ * `ofOthers` the annotations of all the other emulated controllers.
+ */
 const basisOf = perObject((tables: AnnotationTables) => {
   const basis = (dialect: Dialect | undefined) => {
     const others = tables.dialects.filter((one) => one !== dialect).map(({ prefixes }) => prefixes[0]);

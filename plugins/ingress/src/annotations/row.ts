@@ -11,14 +11,14 @@ export interface Row {
   /** Includes the trailing slash. */
   readonly prefix: string;
   readonly content: AnnotationContent;
-  /** The declaration's `feature` path, split into segments. */
+  /** The path of the `Model` field that the annotation sets, as segments. Empty if the declaration has no `feature`. */
   readonly field: readonly string[];
   /** `content.appliesTo` in lower case. */
   readonly kinds: readonly string[];
   /** The annotations without which this one has no effect. `AnnotationTables` fills `needs`, `unless` and `followers`. */
   readonly needs: Row[];
   readonly unless: Row[];
-  /** The declarations that need this one, and that are required or have a default. */
+  /** The annotations that list this one in `needs` and are required or have a default. Switching this one on evaluates them too. */
   readonly followers: Row[];
   /** The default value: from the settings, else from the declaration. */
   readonly default: Value | undefined;

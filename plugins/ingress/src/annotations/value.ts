@@ -94,7 +94,7 @@ export function headersOf({ parsed }: Value): readonly { readonly name: string; 
 
 const plainParsers = new Map(Object.keys(valueTypes).map((type) => [type, valueParser({ type })]));
 
-/** Checks a part of a value. @throws BadValue */
+/** Parses a text as one of the value types of annotations, such as `duration`. @throws BadValue */
 export function parseAs(type: string, text: string): Value {
   return plainParsers.get(type)!(text);
 }

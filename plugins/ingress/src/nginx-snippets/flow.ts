@@ -29,7 +29,10 @@ function redirect(
   };
 }
 
-/** Adds a rule. HAPTIC's rules see the original request path, whereas nginx directives see the rewritten one. */
+/**
+ * Adds a `return` or `rewrite` rule. Refuses one that reads the path after an earlier rewrite may have changed it: nginx would see the
+ * rewritten path, but HAPTIC's rules see the original.
+ */
 function add({ phases }: Scope, rule: Rule): void {
   const isChained = phases.flow.some(({ action }) => action.kind === 'rewrite' && !action.last);
   if (isChained && JSON.stringify(rule).includes(JSON.stringify(PATH[0])))

@@ -32,7 +32,10 @@ export function furtherRoutes(
   return [...roots, ...redirects];
 }
 
-/** Copies of routes for the aliases of their hosts. An alias for only some rules of a host would bypass the access checks of the others. */
+/**
+ * Copies routes to the aliases of their hosts, even if another Ingress declared the alias. If only some rules of a host were copied,
+ * requests to the alias could bypass the access checks of the others.
+ */
 export function aliasRoutes(routes: readonly Route[], { rules }: Model, work: Work): readonly Route[] {
   return [...Map.groupBy(routes, ({ host }) => hostName(host)).values()].flatMap((ofHost, index) => {
     const first = ofHost[0]!;
@@ -80,7 +83,7 @@ function rootRoutes(
     }),
   };
   const spills = !hasRoot && Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
-  // An always-true condition lets the redirect win over another Ingress's route for `/`.
+  // Routes with conditions take precedence, so an always-true one lets the `app-root` redirect beat another Ingress's route for `/`.
   const conditions = appRoot && ask((hosts) => hosts.hasExactRoot(first)) ? [EVERY_REQUEST] : [];
   const needsRoot = !hasRoot || conditions.length > 0;
   return [

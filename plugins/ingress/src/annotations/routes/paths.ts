@@ -44,7 +44,7 @@ function protectedPrefixes({ route }: ReadRule, hosts: Hosts): string {
   let spared = '';
   for (const { ingress, path, folded } of hosts.protections(route).prefixes) {
     if (ingress === route.origin.object.name || !folded.startsWith(literalStart)) continue;
-    // Do not exclude a protected prefix that the regex path itself starts with: that is a deliberate exception.
+    // A regex below a protected prefix, such as `/admin/public.*` below `/admin`, is a deliberate exception: do not exclude that prefix.
     if (!value.startsWith(`${path}/`)) spared += `|${escapeRegex(path)}`;
     if (spared.length > TOO_LONG) break;
   }

@@ -98,7 +98,7 @@ function rewritesOf(model: Model, written: string, path: PathPattern): readonly 
       ...others,
     ];
   }
-  // A prefix rewrite works only on a prefix route, and would drop a trailing slash of the target.
+  // Convert prefix rewrites to regex ones if the route's path is a regex, or if the new prefix ends in a slash, which would be lost.
   if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || /.\/$/.test(one.path))))
     return undefined;
   const start = escapeRegex(written.replace(/\/$/, ''));
