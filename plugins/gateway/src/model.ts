@@ -31,7 +31,10 @@ export class ModelReader {
     this.#topology = new TopologyReader(impliedClass);
   }
 
-  /** Undefined without the template library "gateway". Operators may have watches of their own that are named `gateways`. */
+  /**
+   * This controller's Gateways and their ports; undefined without the template library "gateway". The library is detected by its watch
+   * `gatewayNamespaces`, because operators may have their own watch named `gateways`.
+   */
   topology({ view, config }: Input): Topology | undefined {
     if (!view.watches.includes('gatewayNamespaces')) return undefined;
     return this.#topology.read({ view, settings: readSettings(config.settings) });

@@ -12,7 +12,7 @@ export const ROUTE_WATCHES = {
 
 const UNITS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** The API allows units in any order, and more than once. */
+/** Parses a duration such as `1m30s` into milliseconds. Gateway API allows units in any order, and more than once. */
 const duration = z
   .string()
   .regex(/^(?:\d{1,5}(?:h|ms|m|s)){1,4}$/, 'expected a duration such as "1m30s"')

@@ -19,8 +19,8 @@ export function isConflict(fault: Fault | undefined): fault is Fault {
 }
 
 /**
- * Whether a listener reserves its hostnames. An invalid one does too, unless it is conflicted or its protocol is unknown. Otherwise a
- * listener with fewer checks, such as a wildcard without client certificates, could serve those hosts.
+ * Whether a listener reserves its hostnames: all do, except conflicted ones and those with an unknown protocol. If an invalid listener
+ * released its hosts, one with fewer checks, such as a wildcard without client certificates, could serve them.
  */
 export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
   return transport !== undefined && !isConflict(refusal);

@@ -48,7 +48,7 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
   return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
 }
 
-/** The ports of the pods that each Gateway was last seen to own. */
+/** For each Gateway, the port numbers on the HAProxy pods that it was last seen to own. */
 const owned = new WeakMap<KubeObject, ReadonlySet<number>>();
 
 /**

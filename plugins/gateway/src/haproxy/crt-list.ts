@@ -43,7 +43,10 @@ function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
   });
 }
 
-/** The SNI filters for a certificate. A crt-list wildcard matches one label but a listener's several, so SANs are added. */
+/**
+ * The SNI filters for a certificate: the listener's hostname, and the certificate's own names that this listener serves. The latter are
+ * needed because a listener's `*.a.test` matches `x.y.a.test`, but the same wildcard in a crt-list does not.
+ */
 function namesOf({ names }: Certificate, listener: GatewayListener, port: Port): readonly string[] {
   const own = names.filter((name) => {
     const host = parseHost(name, 'suffix');
@@ -52,7 +55,10 @@ function namesOf({ names }: Certificate, listener: GatewayListener, port: Port):
   return [...new Set([hostKey(listener.hostname), ...own])];
 }
 
-/** Negative SNI filters for a wildcard, which HAProxy might otherwise prefer to an exact name with another key type. */
+/**
+ * Filters such as `!a.shop.test` for the crt-list line of `*.shop.test`, where the listener of that exact host has a certificate of another
+ * key type. Without them HAProxy might serve the wildcard certificate for that host.
+ */
 function exceptions(names: readonly string[], keyType: string, { listeners }: Port): readonly string[] {
   if (!names.some((name) => name.startsWith('*.'))) return [];
   return [...listeners]

@@ -19,7 +19,7 @@ export interface ConnectionPort extends BoundPort {
   readonly isStream: boolean;
   readonly isTls: boolean;
   readonly https: readonly CrtLine[];
-  /** The certificates of TLS listeners. */
+  /** The crt-list lines of the listeners with protocol `TLS` that terminate TLS. */
   readonly terminated: readonly CrtLine[];
   readonly clients: GatewayListener['clients'];
   readonly objects: readonly ObjectRef[];

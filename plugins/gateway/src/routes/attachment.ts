@@ -82,7 +82,10 @@ export function placesOn(
   });
 }
 
-/** Returns a query for where HAProxy listens for a port. Its results are primitives, which compare equal across renders. */
+/**
+ * Returns a function that looks up the HAProxy socket of a Gateway's port. The result is a tuple of primitives, so that it compares equal
+ * across renders and cached routes stay valid.
+ */
 function socketOf(port: Port) {
   return ({ sockets, settings }: Topology) => {
     const socket = sockets.get(port);

@@ -94,7 +94,10 @@ function closed({ features: _features, ...route }: Route): Route {
 
 const listeners = new WeakMap<GatewayListener, Listener>();
 
-/** On a listener shared with Ingresses, routes match by the rules of Ingresses, so that a Gateway cannot take over their hosts. */
+/**
+ * Converts a Gateway's listener for the route compiler. On a port shared with Ingresses its hostname is dropped, because a listener
+ * reserves its hosts and would take them away from the Ingresses.
+ */
 export function routeListener(listener: GatewayListener, portKey: string, isShared = false): Listener {
   if (listeners.get(listener)?.portKey !== portKey) {
     listeners.set(

@@ -10,7 +10,7 @@ import { dataOf } from '../reading/certificates.ts';
 import { find, type Lookups } from '../reading/lookups.ts';
 import { missingGrant } from '../reading/permissions.ts';
 
-/** Resolves the references of one route on one Gateway, and collects what their statuses report. */
+/** Resolves one route's references, such as backendRefs, on one Gateway. Collects the errors and BackendTLSPolicies for statuses. */
 export class References {
   readonly faults: Fault[] = [];
   readonly tlsPolicies: TlsPolicy[] = [];

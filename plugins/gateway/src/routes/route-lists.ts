@@ -15,7 +15,7 @@ import { watchOf } from '../reading/cluster.ts';
 import type { Stream } from './stream-rule.ts';
 import { translateRoute, translateUnavailable, type TranslatedRoute } from './translate.ts';
 
-/** The watches in which translations of routes look up objects by name, and those that they read by namespace. */
+/** The watches in which route translation looks up single objects by name. From those in `BY_NAMESPACE` it reads whole namespaces. */
 const BY_NAME = [
   'services',
   'haproxyroutepolicies',

@@ -5,7 +5,7 @@ import { namespaceOf } from '../api/common.ts';
 import type { RuleSpec } from '../api/route.ts';
 import type { Effect } from './filters.ts';
 
-/** The fields of a rule beside its matches, filters and backends. */
+/** Translates a rule's timeouts, retry and session persistence, and selects HTTP/2 to the backends of a GRPCRoute. */
 export function optionsOf(rule: RuleSpec, index: number, route: KubeObject): readonly Effect[] {
   return [
     timeoutsOf(rule),

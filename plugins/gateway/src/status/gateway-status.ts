@@ -89,8 +89,8 @@ export class GatewayStatus {
   }
 
   /**
-   * Why a Gateway or ListenerSet is not `Accepted`; undefined if it is. A missing certificate is no reason, since its issuer may wait for
-   * acceptance. A missing ReferenceGrant is a reason only for a ListenerSet.
+   * Why a Gateway or ListenerSet is not `Accepted`; undefined if it is. A missing certificate does not prevent acceptance, since its issuer
+   * may be waiting for that condition. A missing ReferenceGrant can prevent it only for a ListenerSet.
    */
   #refusal(parent: Parent): Fault | undefined {
     const lacksGrant = (listener: GatewayListener): boolean =>

@@ -51,7 +51,10 @@ function routeStatus(route: TranslatedRoute, controllerName: string): PluginStat
   return sharedStatus(route.object, 'parents', controllerName, entries);
 }
 
-/** A policy has an entry for each Gateway with a route to one of its Services. A fault on any of them is reported. */
+/**
+ * The status of each BackendTLSPolicy, with one `ancestors` entry for each Gateway that routes to one of the policy's Services. The entry
+ * is not `Accepted` if the policy fails for any of these Services.
+ */
 function policyStatuses({ topology }: Model, attachments: readonly Attachment[]): readonly PluginStatus[] {
   const uses = new Map<KubeObject, Map<Gateway, TlsPolicy>>(
     watchOf(topology, 'backendtlspolicies')
