@@ -28,7 +28,9 @@ export interface CertificateRow extends Certificate {
   readonly daysLeft: number;
 }
 
-/** The certificate of each server name; the first to expire comes first. `search` is a part of a name or of a Secret's name. */
+/**
+ * Lists the certificate of each SNI name, soonest expiry first. `search` filters by a substring of the SNI name or of the Secret's name.
+ */
 export function certs(
   { served, now }: Serving,
   search: string,

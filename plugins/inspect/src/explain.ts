@@ -99,7 +99,7 @@ function byKey(
   const found = maps.flatMap(([own, { entries }]) => {
     const file = plan.files.find(({ path }) => path === own)!;
     return entries.flatMap(([key, value], index) =>
-      // Match the redacted key too, or repeated searches could reveal a secret letter by letter.
+      // The search text must also occur in the redacted key, or repeated searches could reveal a secret letter by letter.
       key.includes(wanted) && redact(key).includes(wanted)
         ? { key, file, line: index + 1, text: `${key} ${isShown(file) ? value : HIDDEN}` }
         : [],

@@ -1,7 +1,7 @@
 import type { AppliedFacts, Clock, Outcome, Refusal } from '@haptic/core/contract';
 
 const KEPT = 100;
-/** How many objects of a change, and how many reasons of an outcome, an entry lists. */
+/** A history entry lists at most this many changed objects, and this many reasons for each pod's outcome. */
 const NAMED = 5;
 
 export interface Change {
@@ -10,7 +10,7 @@ export interface Change {
   /** The first few changed objects; `count` is the total. */
   readonly objects: readonly string[];
   readonly count: number;
-  /** From the change to the answer of the last pod. Absent for a change that was rolled back. */
+  /** Milliseconds from the change until the last pod answered. Absent for a change that was rolled back. */
   readonly ms?: number;
   readonly outcomes: readonly Outcome[];
 }

@@ -5,8 +5,8 @@ import { History } from './history.ts';
 export const PAGE_URL: ServiceKey<string> = serviceKey('page-url');
 
 /**
- * Answers `haptic why` and its sibling commands, and serves the inspection web page. Until the first request it only
- * keeps a short history.
+ * Answers `haptic why` and its sibling commands, and serves the inspection web page. Until the first request, its only work is to record
+ * the last deployments.
  */
 export default definePlugin({
   name: 'inspect',

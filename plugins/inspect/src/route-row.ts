@@ -4,7 +4,7 @@ export interface TargetRow {
   readonly percent: number;
   /** The backend's name in HAProxy. */
   readonly backend?: string;
-  /** The number of endpoints that take new requests. Absent if the target needs none. */
+  /** The number of endpoints that take new requests. Absent for targets such as redirects and ExternalName Services. */
   readonly ready?: number;
 }
 

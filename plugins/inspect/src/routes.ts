@@ -12,7 +12,7 @@ import type { Served } from './served.ts';
 import { streamRows } from './streams.ts';
 import { compareText } from './wording.ts';
 
-/** The routes that can get traffic, by host and path. `search` is a part of a host with its path, of a Service or of an object. */
+/** Lists the served routes, sorted by host and path. `search` filters by a substring of host plus path, of a target or of the object. */
 export function routes(served: Served, search: string): { readonly routes: readonly RouteRow[] } {
   const wanted = search.toLowerCase();
   const rows = routesInForce(served)

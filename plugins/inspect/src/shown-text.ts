@@ -15,8 +15,8 @@ const SHORTEST_WORD = 8;
 const decoder = new TextDecoder();
 
 /**
- * Whether a file may be printed. General files never are, since they cannot be marked as secret; neither is the features map, which may
- * hold tokens.
+ * Whether a file may be printed: only haproxy.cfg, maps and crt-lists that are not marked as secret. Other files may hold secrets without
+ * that mark, and so may `features.map`, e.g. tokens.
  */
 export function isShown({ path, kind, secret }: FileEntry): boolean {
   return (
@@ -24,7 +24,7 @@ export function isShown({ path, kind, secret }: FileEntry): boolean {
   );
 }
 
-/** The text of a file that `isShown`, with each line of a secret section replaced. Lines to print must pass `redactor` too. */
+/** The text of a printable file, with the lines of secret sections masked. Callers must still apply `redactor` before printing. */
 export function shownText({ rendered }: Served, path: string): string {
   if (path !== MAIN_CONFIG) return decoder.decode(rendered.files.read(path));
   return Array.from(mainSections(rendered), ({ section, bytes }) => {
@@ -56,7 +56,7 @@ export function redactor(...views: readonly StoreView[]): (line: string) => stri
   };
 }
 
-/** Leaves out PEM text, which `redactText` recognises. */
+/** The strings to redact, from the values of all watched Secrets. PEM values are left out: `redactText` recognises them by their form. */
 function secretWords(view: StoreView): readonly string[] {
   return view.watches
     .flatMap((name) => view.watch(name).list())

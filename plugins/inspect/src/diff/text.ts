@@ -9,7 +9,7 @@ const MOST_CHANGED_LINES = 2_000;
 export interface FileChange {
   readonly path: string;
   readonly change: 'added' | 'removed' | 'changed';
-  /** The hunks of a unified diff, or why there are none. Only on request. */
+  /** The file's unified diff, or a note on why it is not shown. Present only if the caller asked for text diffs. */
   readonly text?: string;
 }
 

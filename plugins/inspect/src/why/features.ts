@@ -22,7 +22,7 @@ const UNDECIDED: Readonly<Record<string, string>> = {
   externalAuth: 'the auth service may refuse the request',
 };
 
-/** Adds each feature of a route, such as auth, to the trace, and returns them. If they are invalid, returns only `closed`: why. */
+/** Adds each feature of a route, such as auth, to the trace, and returns them. For invalid ones, returns `{ closed: reason }`. */
 export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
   const described = describeFeatures(route, target);
   for (const { name, value } of described) {

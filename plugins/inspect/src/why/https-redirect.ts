@@ -27,8 +27,8 @@ export function redirects(trace: Trace, portKey: string): boolean {
 }
 
 /**
- * Whether the HTTPS redirect of the settings covers this HTTP listener. If some HTTP listeners share their routes (`portKey`) with a TLS
- * listener, it covers only those; otherwise it covers all.
+ * Whether `settings.ssl.redirect` applies to the HTTP listener `portKey`. It applies to those with a TLS counterpart, such as `i80` with
+ * `i80-tls`; if there is no such pair, to all HTTP listeners of the settings.
  */
 function isPaired({ served }: Trace, portKey: string): boolean {
   const [plain = [], secure = []] = [false, true].map((tls) =>

@@ -16,7 +16,7 @@ export function settingsAt({ input }: Served, ...path: readonly string[]): JsonO
   return path.reduce((group, key) => (isJsonObject(group[key]) ? group[key] : {}), input.config.settings);
 }
 
-/** The listeners in the settings. Each also counts for port 80 or 443, which a Service maps to its port. */
+/** The HTTP or HTTPS listeners of the settings. Each matches its bind port and also 80 or 443, which a Service is assumed to map to it. */
 export function listenersOf(served: Served, isSecure: boolean): readonly Entrance[] {
   return Object.entries(settingsAt(served, ...(isSecure ? ['ssl'] : []), 'listeners')).map(
     ([name, listener]) => {

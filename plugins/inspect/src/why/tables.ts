@@ -2,7 +2,7 @@ import { coveringTables, ruleOf, type PreparedRoute, type Route } from '@haptic/
 import { matchText } from '../routes.ts';
 import type { Entry, Trace } from './trace.ts';
 
-/** Rules that did not match are listed up to this number of steps. */
+/** Once a trace has this many steps, further rules that did not match are not listed. */
 const MOST_STEPS = 20;
 
 /** The entry of `hosts.map` for a name: its own, that of the nearest wildcard, or that of all hosts. */

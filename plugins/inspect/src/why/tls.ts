@@ -54,7 +54,7 @@ export function tlsEntry(trace: Trace, portKey: string, name: string): Entry | u
   return trace.lookup('tls-hosts', wildcardOf(name).replace('*', '~')) ?? own;
 }
 
-/** The rules of the template library `ssl` for hosts that are passed through, or that check the certificates of clients. */
+/** Simulates TLS passthrough and client certificate checks for the host. Returns HAProxy's response if they end the request. */
 export function hostTls(trace: Trace, portKey: string): Ending | undefined {
   const { isSecure, host } = trace;
   const named = isSecure && trace.sni !== host ? tlsEntry(trace, portKey, trace.sni) : undefined;

@@ -9,7 +9,7 @@ import { answer, Trace, type Ending, type Step } from './trace.ts';
 import { walk } from './walk.ts';
 
 const MOST_PROBLEMS = 10;
-/** Event reasons that concern a single backend. They are irrelevant to a request that reached its own backend. */
+/** Event reasons about one unusable backend. They are shown only if the request lacks a backend: else they concern another rule. */
 const OF_ONE_BACKEND = new Set(['ServiceMissing', 'PortMissing', 'BackendUnsupported', 'BackendNotFound']);
 
 export interface WhyReport {
