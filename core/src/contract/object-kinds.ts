@@ -48,7 +48,9 @@ export interface KeepRule {
   isForeign?(object: KubeObject): boolean;
 }
 
-/** Tells the resource source which objects of a kind a plugin needs, and which Secrets they refer to. */
+export type ObjectName = { readonly namespace: string; readonly name: string };
+
+/** Tells the resource source which objects of a kind a plugin needs, and which objects they refer to. */
 export interface ObjectInterest {
   readonly apiVersion: string;
   /** Plural name, as in a watch: `ingresses`. */
@@ -59,7 +61,9 @@ export interface ObjectInterest {
     rule(deciding: readonly KubeObject[]): KeepRule;
   };
   /** The Secrets that an object names. They are watched whatever their type is. Pure. */
-  secrets?(object: KubeObject): readonly { readonly namespace: string; readonly name: string }[];
+  secrets?(object: KubeObject): readonly ObjectName[];
+  /** The Services that an object sends traffic to. An object that arrives before them waits a moment. Pure. */
+  services?(object: KubeObject): readonly ObjectName[];
 }
 
 /** Lets a resource source drop objects that no plugin needs. Plugins register their `ObjectInterest` during `setup`. */

@@ -1,6 +1,7 @@
 import type { WatchContent } from './config.ts';
 import type { KubeObject } from './object.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
+import type { StoreView } from './view.ts';
 
 /** Receives objects from a resource source and freezes them. */
 export interface StoreSink {
@@ -16,6 +17,8 @@ export interface StoreSink {
   ): void;
   /** Marks an optional watch as unavailable. */
   notServed(watch: string): void;
+  /** The objects received so far. */
+  view?(): StoreView;
 }
 
 /** Provides the watched objects. Exactly one plugin provides it. */

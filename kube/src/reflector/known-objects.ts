@@ -1,11 +1,7 @@
-import { withoutField, type KubeObject } from '@haptic/core/contract';
+import { withoutField, type KubeObject, type ObjectName } from '@haptic/core/contract';
 import { sameContent, deepFreeze } from '@haptic/core/tools';
 
-export interface ObjectName {
-  /** Empty for cluster-scoped objects. */
-  readonly namespace: string;
-  readonly name: string;
-}
+export type { ObjectName };
 
 /** Changed and deleted objects, at most one entry for each object. */
 export interface Changes {

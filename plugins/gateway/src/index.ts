@@ -10,6 +10,7 @@ import { PUBLICATIONS } from '@haptic/publish';
 import { ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { objectChecks } from './api/checks.ts';
+import { routeInterests } from './api/route-interests.ts';
 import { securityFields } from './api/security-fields.ts';
 import { resourcesOf } from './gateways/service.ts';
 import { gatewayGlobal } from './haproxy/global.ts';
@@ -48,7 +49,8 @@ export default definePlugin({
     context.use(TEMPLATE_NAMES).global(gatewayGlobal(reader));
     for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
     for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
-    context.tryUse(OBJECT_INTERESTS)?.add(policyInterest);
+    for (const interest of [policyInterest, ...routeInterests])
+      context.tryUse(OBJECT_INTERESTS)?.add(interest);
     const previews = context.tryUse(PREVIEWS);
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({

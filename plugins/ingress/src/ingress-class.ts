@@ -9,6 +9,7 @@ import {
   type StoreView,
 } from '@haptic/core/contract';
 import { Input, lastResult, ListInput, objectRef, perObject, quoted } from '@haptic/routing';
+import { namedServices } from './named-services.ts';
 
 const DEFAULT_CLASS = 'ingressclass.kubernetes.io/is-default-class';
 const LEGACY_CLASS = 'kubernetes.io/ingress.class';
@@ -149,6 +150,7 @@ export function ingressInterest(options: ClassOptions, log: Pick<Log, 'info'>): 
   return {
     apiVersion,
     resources: 'ingresses',
+    services: namedServices,
     own: {
       by: { apiVersion, resources: 'ingressclasses' },
       rule(objects) {

@@ -1,6 +1,6 @@
 import { parseFieldRequirements, type KubeObject, type WatchContent } from '@haptic/core/contract';
 import type { Changes, ObjectName } from '@haptic/kube';
-import { secretKey, type SecretReferences } from './secret-references.ts';
+import { objectKey, type SecretReferences } from './secret-references.ts';
 import type { Selection, Subscriber } from './shared-watch.ts';
 import type { Subscribe } from './succession.ts';
 import type { WatchPool } from './watch-pool.ts';
@@ -118,12 +118,12 @@ export class SecretChoice {
   }
 
   applied({ upserts, deletes }: Changes): void {
-    for (const name of deletes) this.#byType.delete(secretKey(name));
+    for (const name of deletes) this.#byType.delete(objectKey(name));
     for (const secret of upserts) this.#note(secret);
   }
 
   #note(secret: KubeObject): void {
-    const key = secretKey(secret.metadata);
+    const key = objectKey(secret.metadata);
     if (isTls(secret)) this.#byType.add(key);
     else this.#byType.delete(key);
   }
@@ -156,7 +156,7 @@ export class SecretChoice {
     const selection = allowedSecrets(this.#selection, `type!=${TLS}`);
     const filter = {
       key: JSON.stringify([...names].toSorted()),
-      keep: ({ metadata }: KubeObject) => names.has(secretKey(metadata)),
+      keep: ({ metadata }: KubeObject) => names.has(objectKey(metadata)),
     };
     return (subscriber) => this.#pool.subscribe(selection, subscriber, filter);
   }
@@ -178,7 +178,7 @@ export function subscribeToAll(parts: readonly Subscribe[], subscriber: Subscrib
   const ends = parts.map((subscribe, part) =>
     subscribe({
       replace(objects) {
-        has[part] = new Map(objects.map((object) => [secretKey(object.metadata), object]));
+        has[part] = new Map(objects.map((object) => [objectKey(object.metadata), object]));
         if (isComplete()) subscriber.replace(all(has));
       },
       apply(changes) {
@@ -200,8 +200,8 @@ function all(parts: readonly (Objects | undefined)[]): readonly KubeObject[] {
 }
 
 function take(objects: Objects, { upserts, deletes }: Changes): readonly ObjectName[] {
-  for (const name of deletes) objects.delete(secretKey(name));
-  for (const object of upserts) objects.set(secretKey(object.metadata), object);
+  for (const name of deletes) objects.delete(objectKey(name));
+  for (const object of upserts) objects.set(objectKey(object.metadata), object);
   const changed = upserts.map(({ metadata: { namespace = '', name } }) => ({ namespace, name }));
   return [...deletes, ...changed];
 }
@@ -210,7 +210,7 @@ function take(objects: Objects, { upserts, deletes }: Changes): readonly ObjectN
 function now(names: readonly ObjectName[], parts: readonly (Objects | undefined)[]): Changes {
   const [upserts, deletes]: [KubeObject[], ObjectName[]] = [[], []];
   for (const name of names) {
-    const key = secretKey(name);
+    const key = objectKey(name);
     const object = parts.find((part) => part!.has(key))?.get(key);
     if (object === undefined) deletes.push(name);
     else upserts.push(object);

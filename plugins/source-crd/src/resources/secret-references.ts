@@ -1,6 +1,6 @@
 type Name = { readonly namespace?: string; readonly name: string };
 
-export function secretKey({ namespace = '', name }: Name): string {
+export function objectKey({ namespace = '', name }: Name): string {
   return `${namespace}/${name}`;
 }
 
@@ -11,7 +11,7 @@ export class SecretReferences {
 
   /** Updates the Secrets that an object names. Returns whether the set of named Secrets changed. */
   update(watch: string, name: Name, names: readonly string[]): boolean {
-    const key = `${watch} ${secretKey(name)}`;
+    const key = `${watch} ${objectKey(name)}`;
     const before = this.#byObject.get(key) ?? [];
     const isNew = names.some((one) => !this.#count.has(one));
     for (const one of before) this.#add(one, -1);
@@ -31,7 +31,7 @@ export class SecretReferences {
   }
 
   of(watch: string, name: Name): readonly string[] {
-    return this.#byObject.get(`${watch} ${secretKey(name)}`) ?? [];
+    return this.#byObject.get(`${watch} ${objectKey(name)}`) ?? [];
   }
 
   /** All named Secrets as `namespace/name`. */

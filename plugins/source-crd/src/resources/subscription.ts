@@ -1,6 +1,7 @@
 import { Cancelled, didYouMean, Refused, type WatchContent } from '@haptic/core/contract';
+import { missingServices } from './missing-services.ts';
 import { isSecrets, isTls } from './secret-choice.ts';
-import { secretKey, SecretReferences } from './secret-references.ts';
+import { objectKey, SecretReferences } from './secret-references.ts';
 import { WatchFeed, type FeedOptions } from './watch-feed.ts';
 
 export type SubscriptionOptions = Pick<
@@ -32,11 +33,17 @@ export class Subscription {
         for (const feed of this.#feeds) feed.passWaiting();
       },
     };
+    const services = {
+      isMissing: missingServices(watches, parts.sink),
+      servicesCame: () => {
+        for (const feed of this.#feeds) feed.serviceWait.passReady();
+      },
+    };
     this.#feeds = Object.entries(watches).map(
-      ([name, watch]) => new WatchFeed({ ...common, ...secrets, name, watch }),
+      ([name, watch]) => new WatchFeed({ ...common, ...secrets, ...services, name, watch }),
     );
     this.#ignoreSecrets = parts.interests.followSecrets(
-      (secret) => isTls(secret) || references.has(secretKey(secret.metadata)),
+      (secret) => isTls(secret) || references.has(objectKey(secret.metadata)),
     );
   }
 

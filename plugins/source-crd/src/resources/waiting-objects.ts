@@ -1,6 +1,6 @@
 import type { KubeObject, PluginContext } from '@haptic/core/contract';
 import type { Changes } from '@haptic/kube';
-import { secretKey } from './secret-references.ts';
+import { objectKey } from './secret-references.ts';
 
 /**
  * Longest wait for a Secret, which exceeds the time of a normal list. Without a limit a server that does not answer would block objects.
@@ -32,7 +32,7 @@ export class WaitingObjects {
 
   /** Returns the changes without the objects that must wait. */
   hold({ upserts, deletes }: Changes): Changes {
-    for (const name of deletes) this.#objects.delete(secretKey(name));
+    for (const name of deletes) this.#objects.delete(objectKey(name));
     return { deletes, upserts: upserts.filter((object) => !this.#keep(object)) };
   }
 
@@ -49,7 +49,7 @@ export class WaitingObjects {
   }
 
   #keep(object: KubeObject): boolean {
-    const key = secretKey(object.metadata);
+    const key = objectKey(object.metadata);
     const held = this.#objects.get(key);
     if (!this.#options.waits(object)) this.#objects.delete(key);
     else if (held === undefined) this.#begin(key, { object });
@@ -74,7 +74,7 @@ export class WaitingObjects {
   }
 
   #pass(objects: readonly KubeObject[]): void {
-    for (const { metadata } of objects) this.#objects.delete(secretKey(metadata));
+    for (const { metadata } of objects) this.#objects.delete(objectKey(metadata));
     if (objects.length > 0) this.#options.pass(objects);
   }
 }

@@ -1,16 +1,11 @@
-import type {
-  KubeObject,
-  ObjectInterest,
-  StoreSink,
-  WatchContent,
-  PluginContext,
-} from '@haptic/core/contract';
+import type { KubeObject, ObjectName, StoreSink, WatchContent, PluginContext } from '@haptic/core/contract';
 import type { Changes, Discovery, KubeApi, Resource } from '@haptic/kube';
 import { confirmAbsence } from './absence.ts';
 import type { Interests } from './interests.ts';
 import { followOwn, type Filter, type WatchPool } from './watch-pool.ts';
 import { allowedSecrets, isSecrets, SecretChoice, selectsByName } from './secret-choice.ts';
-import { secretKey, type SecretReferences } from './secret-references.ts';
+import { objectKey, type SecretReferences } from './secret-references.ts';
+import { ServiceWait } from './service-wait.ts';
 import type { Selection } from './shared-watch.ts';
 import { Succession } from './succession.ts';
 import { WaitingObjects } from './waiting-objects.ts';
@@ -30,10 +25,15 @@ export interface FeedOptions extends Pick<PluginContext, 'clock' | 'log'> {
   readonly awaitsSecret: (name: string) => boolean;
   /** Called when the server has returned further Secrets. */
   readonly secretsCame: () => void;
+  /** Whether the store lacks a Service or its EndpointSlices. */
+  readonly isMissing: (service: ObjectName) => boolean;
+  /** Called when Services or EndpointSlices have changed. */
+  readonly servicesCame: () => void;
 }
 
 /** Feeds one watch's objects into the store, in the served API version and without those of other controllers. */
 export class WatchFeed {
+  readonly serviceWait: ServiceWait;
   readonly #options: FeedOptions;
   readonly #synced = Promise.withResolvers<void>();
   #resource: Resource | undefined;
@@ -55,12 +55,22 @@ export class WatchFeed {
 
   constructor(parts: FeedOptions) {
     this.#options = parts;
-    const { clock, log, sink, name, references, awaitsSecret } = parts;
+    const { clock, log, sink, name, references, awaitsSecret, isMissing, servicesCame } = parts;
+    this.serviceWait = new ServiceWait({
+      clock,
+      log,
+      isMissing,
+      newServices: (object) => this.#newServices(object),
+      pass: (changes) => {
+        sink.apply(name, changes);
+        if (name === 'services' || name === 'endpointslices') servicesCame();
+      },
+    });
     this.#waiting = new WaitingObjects({
       clock,
       log,
       waits: (object) => references.of(name, object.metadata).some(awaitsSecret),
-      pass: (upserts) => sink.apply(name, { upserts, deletes: [] }),
+      pass: (upserts) => this.serviceWait.apply({ upserts, deletes: [] }),
     });
   }
 
@@ -117,6 +127,7 @@ export class WatchFeed {
   stop(): void {
     this.#confirming?.abort();
     this.#waiting.clear();
+    this.serviceWait.clear();
     this.#stopFilter();
     this.#succession.stop();
     this.#confirming = undefined;
@@ -202,6 +213,7 @@ export class WatchFeed {
     const { sink, references, secretNamed } = this.#options;
     sink.replace(this.name, objects);
     this.#waiting.clear();
+    this.serviceWait.clear();
     this.#sinkHas = 'objects';
     references.forget(this.name);
     for (const object of objects) this.#note(object.metadata, object);
@@ -219,11 +231,10 @@ export class WatchFeed {
   }
 
   #apply({ upserts, deletes }: Changes): void {
-    const { sink, secretNamed, secretsCame } = this.#options;
+    const { secretNamed, secretsCame } = this.#options;
     for (const name of deletes) this.#note(name, undefined);
     for (const object of upserts) this.#note(object.metadata, object);
-    const changes = this.#waiting.hold({ upserts, deletes });
-    if (changes.upserts.length + changes.deletes.length > 0) sink.apply(this.name, changes);
+    this.serviceWait.apply(this.#waiting.hold({ upserts, deletes }));
     if (this.#secrets === undefined) return;
     this.#secrets.applied({ upserts, deletes });
     // Re-evaluate the watches by name: a deleted TLS Secret may be recreated with another type.
@@ -232,25 +243,36 @@ export class WatchFeed {
   }
 
   #note(name: { readonly namespace?: string; readonly name: string }, object: KubeObject | undefined): void {
-    const { interests, references, secretNamed } = this.#options;
-    const { apiVersion, resource } = this.#resource!;
-    const readers = interests.of({ apiVersion, resources: resource });
-    if (readers.length === 0) return;
-    const names = object === undefined ? [] : readers.flatMap((reader) => this.#secretsOf(object, reader));
-    if (references.update(this.name, name, names)) secretNamed();
+    const { references, secretNamed } = this.#options;
+    if (references.update(this.name, name, this.#named('secrets', object).map(objectKey))) secretNamed();
   }
 
-  /** `reader` may belong to a user's plugin: if it fails for one object, the others are still handled. */
-  #secretsOf(object: KubeObject, reader: ObjectInterest): readonly string[] {
-    try {
-      return (reader.secrets?.(object) ?? []).map((secret) => secretKey(secret));
-    } catch (error) {
-      const { namespace, name } = object.metadata;
-      this.#options.log.error(
-        { watch: this.name, namespace, name, err: error },
-        'a plugin cannot say which Secrets an object names',
-      );
-      return [];
-    }
+  #newServices(object: KubeObject): readonly ObjectName[] {
+    const named = this.#named('services', object);
+    if (named.length === 0) return named;
+    const { namespace = '', name } = object.metadata;
+    const stored = this.#options.sink.view?.().watch(this.name).get(namespace, name);
+    const known = new Set(this.#named('services', stored).map(objectKey));
+    return named.filter((service) => !known.has(objectKey(service)));
+  }
+
+  /** Asks the plugins which Secrets or Services an object names. If a plugin fails for one object, the others are still handled. */
+  #named(kind: 'secrets' | 'services', object: KubeObject | undefined): readonly ObjectName[] {
+    if (object === undefined) return [];
+    const { interests, log } = this.#options;
+    const { apiVersion, resource } = this.#resource!;
+    return interests.of({ apiVersion, resources: resource }).flatMap((reader) => {
+      try {
+        return (reader[kind]?.(object) ?? []).map(({ namespace, name }) => ({ namespace, name }));
+      } catch (err) {
+        const { namespace, name } = object.metadata;
+        const what = kind === 'secrets' ? 'Secrets' : 'Services';
+        log.error(
+          { watch: this.name, namespace, name, err },
+          `a plugin cannot say which ${what} an object names`,
+        );
+        return [];
+      }
+    });
   }
 }
