@@ -24,10 +24,11 @@ const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=9
 
 /**
  * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds
- * garbage. malloc's fixed mmap threshold returns large buffers and the compiler's work space to the system.
+ * garbage. It has its full size from the beginning, which saves collections at start. malloc's fixed mmap threshold
+ * returns large buffers and the compiler's work space to the system.
  */
 const CONTROLLER: Memory = {
-  flags: ['--max-semi-space-size=8', ...OLD_GENERATION],
+  flags: ['--min-semi-space-size=8', '--max-semi-space-size=8', ...OLD_GENERATION],
   env: { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
@@ -47,6 +48,7 @@ export function missingFlags(
   if (main.endsWith('.ts')) given.add('--lite-mode');
   // Omit our old-generation flags if the operator sets a heap size: NODE_OPTIONS could not override them on the command line.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
+  if (given.has('--max-semi-space-size')) given.add('--min-semi-space-size');
   return COMMANDS.get(command ?? '')?.flags.filter((flag) => !given.has(nameOf(flag))) ?? [];
 }
 
