@@ -28,6 +28,7 @@ export interface Result {
   readonly reloads: number | null;
   readonly failedRequests: number | null;
   readonly floorP50Ms: number;
+  readonly floorP99Ms: number;
   readonly reloadP50Ms: number | null;
   readonly rssMiB: number;
 }
@@ -85,7 +86,7 @@ export async function measure(subject: Subject, options: MeasureOptions): Promis
   return results.map((result) => ({ ...result, reloadP50Ms }));
 }
 
-type Summary = Pick<Result, 'samples' | 'p50Ms' | 'p99Ms' | 'floorP50Ms' | 'wrongStatuses'>;
+type Summary = Pick<Result, 'samples' | 'p50Ms' | 'p99Ms' | 'floorP50Ms' | 'floorP99Ms' | 'wrongStatuses'>;
 
 async function underTraffic(
   sites: Sites,
@@ -106,6 +107,7 @@ function summary(samples: readonly Sample[]): Summary {
     p50Ms: rounded(times, 0.5),
     p99Ms: rounded(times, 0.99),
     floorP50Ms: rounded(floors, 0.5),
+    floorP99Ms: rounded(floors, 0.99),
     wrongStatuses: samples.reduce((sum, { wrongStatuses }) => sum + wrongStatuses, 0),
   };
 }
