@@ -223,7 +223,11 @@ export class Applier {
     set,
   }: CompleteIncoming): Pick<Conflict, 'paths' | 'chunks'> | undefined {
     if (request.mode === 'revert_lkg') return undefined;
-    const paths = this.#options.trees.missing(request.files, contents);
+    const { trees } = this.#options;
+    const current = trees.pointer('current');
+    // A delta does not list unchanged files, but a damaged one cannot be linked into the next file tree.
+    const damaged = (current ? trees.drift(current) : []).flatMap((path) => set.files.get(path) ?? []);
+    const paths = [...new Set(trees.missing([...request.files, ...damaged], contents))];
     const added = request.plan.chunks.filter((part) => typeof part === 'string');
     const parts = this.#options.plans.missing(set.plan, chunks, added);
     return paths.length + parts.length === 0 ? undefined : { paths, chunks: parts };
@@ -241,7 +245,8 @@ export class Applier {
   #collect(): void {
     const { trees, plans, record, log } = this.#options;
     try {
-      trees.collect([trees.pointer('current')?.record.restoreTo, record.value?.treeId]);
+      const { awaited } = this.#transactions.verdicts;
+      trees.collect([trees.pointer('current')?.record.restoreTo, record.value?.treeId, awaited?.id]);
       plans.collect(() => trees.all().flatMap((tree) => tree.record.plan));
     } catch (error) {
       log.warn({ err: error }, 'cannot remove old trees');

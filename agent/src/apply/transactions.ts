@@ -10,7 +10,7 @@ import type { ApplyAnswer, ApplyRequest, Stage } from '../protocol/index.ts';
 import type { Texts } from '../runtime/run-operations.ts';
 import type { Step } from '../steps.ts';
 import type { CompleteIncoming } from './incoming.ts';
-import { keepAsLastKnownGood } from './last-known-good.ts';
+import { keepAsLastKnownGood, Verdicts } from './last-known-good.ts';
 import type { Loader } from './loader.ts';
 import type { WantedSet } from './wanted-set.ts';
 import type { WorkerChanges } from './worker-changes.ts';
@@ -64,10 +64,12 @@ interface Situation {
 
 /** Brings files and worker from one plan to the next. Never called concurrently. */
 export class Transactions {
+  readonly verdicts: Verdicts;
   readonly #options: TransactionOptions;
 
   constructor(options: TransactionOptions) {
     this.#options = options;
+    this.verdicts = new Verdicts(options.trees, options.log);
   }
 
   /** @throws when an error prevented the new files from being put in place. */
@@ -76,8 +78,11 @@ export class Transactions {
     const { request } = incoming;
     const loads = request.mode === 'reload' || incoming.skew.length > 0;
     const current = trees.pointer('current');
+    const awaited = incoming.operated === undefined && current !== undefined && this.awaitsLoad(current);
+    this.verdicts.note(request, awaited ? undefined : current);
     if (!loads && current !== undefined && this.#isApplied(current, incoming)) {
-      if (isValidated(request, current)) trees.point('lkg', current);
+      // A request that only marks the last known good fails if the mark cannot be written.
+      if (request.validated === request.planId) trees.point('lkg', current);
       return { outcome: 'noop', committed: false };
     }
     const unbindable = loads ? await this.#probeBinds(request, observed) : undefined;
@@ -86,22 +91,13 @@ export class Transactions {
     // reload.
     const refusal = loader.knownBad.messageOf(request.planId);
     if (refusal !== undefined) return this.#knownBad(refusal);
-    const awaited = incoming.operated === undefined && current !== undefined && this.awaitsLoad(current);
-    if (
-      current !== undefined &&
-      !awaited &&
-      isValidated(request, current) &&
-      trees.drift(current).length === 0
-    )
-      keepAsLastKnownGood(trees, current, this.#options.log);
     const situation = { incoming, current, observed, loads, awaited, paced: loader.waitMs() > 0 };
     const tree = this.#commit(situation);
     if (loads && situation.paced) return await this.#schedule(tree, incoming.inPlaceOps, observed);
     if (loads) return await this.load(tree);
     if (awaited) return await this.#schedule(tree, incoming.ops, observed);
     const result = await this.#change(tree, situation);
-    const isDone = result.outcome === 'runtime' || result.outcome === 'file_only';
-    if (isDone && isValidated(request, tree)) keepAsLastKnownGood(trees, tree, this.#options.log);
+    if (result.outcome === 'runtime' || result.outcome === 'file_only') this.verdicts.note(request, tree);
     return result;
   }
 
@@ -254,10 +250,6 @@ export class Transactions {
     if (candidates.some((tree) => tree?.record === UNKNOWN_RECORD)) return undefined;
     return candidates.flatMap((tree) => tree?.record.binds ?? []);
   }
-}
-
-function isValidated({ validated }: ApplyRequest, { record }: Tree): boolean {
-  return validated !== undefined && validated === record.planId;
 }
 
 function textsOf({ folder }: Tree): Texts {

@@ -45,7 +45,7 @@ const ROLLBACK_LINK = 'former';
 const UNFINISHED = '.new';
 
 /** Unused file trees kept for recycling. With fewer, applies would rebuild whole trees while the last known good tree is outdated. */
-const UNUSED_TREES = 2;
+const UNUSED_TREES = 3;
 
 /** Free disk space and inodes needed for folders, links and records, on top of an apply's files. */
 const MARGIN = { bytes: 256 * 1024, files: 64 };

@@ -128,10 +128,12 @@ export const applyRequestSchema = z.object({
     .max(4_096)
     .default([]),
   /**
-   * Id of a plan that passed validation. The agent marks it last known good if it is this request's plan (`planId`) or the one being
-   * replaced (`expect`). Older agents, which do not report the capability `prelude`, do so only for `planId`.
+   * Id of a plan that passed validation. The agent marks it last known good if it is this request's plan (`planId`), the one being
+   * replaced (`expect`) or the one kept for `checking`. Agents without the capability `prelude` do so only for `planId`.
    */
   validated: planIdSchema.optional(),
+  /** Id of a plan that is being validated. An agent that has applied it keeps its files for as long as requests name it. */
+  checking: planIdSchema.optional(),
   /** Asks for the state after the apply as part of the answer, without plan and files. */
   withState: z.boolean().optional(),
   plan: sentPlanSchema.default({ chunks: [], data: {} }),

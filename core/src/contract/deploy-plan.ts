@@ -76,6 +76,8 @@ export interface Deployment {
   readonly plans: readonly DeployPlan[];
   /** True if all validators passed the plan, including `haproxy -c`. */
   readonly validated: boolean;
+  /** Ids of the deployed plans that `haproxy -c` last began to check and last passed. A pod keeps the first for its verdict. */
+  readonly checks?: { readonly begun?: string; readonly passed?: string };
 }
 
 /**

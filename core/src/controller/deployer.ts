@@ -42,6 +42,7 @@ export interface Wanted extends Partial<Release> {
 
 /** Deploys the newest render to all pods. A pod that hangs delays no other pod. */
 export class Deployer {
+  readonly checks: { begun?: string; passed?: string } = {};
   readonly #parts: DeployerOptions;
   readonly #attempts: PodAttempts;
   readonly #endpoints: EndpointPlans;
@@ -92,9 +93,9 @@ export class Deployer {
 
   /** HAProxy passed the plan after its deployment: pods may mark it as their last known good. */
   confirm(plan: RenderPlan): void {
-    const wanted = this.#wanted;
-    if (wanted === undefined || wanted.validated || wanted.rendered.plan.id !== plan.id) return;
-    this.#wanted = { ...wanted, validated: true };
+    this.checks.passed = plan.id;
+    if (this.#wanted?.rendered.plan.id !== plan.id || this.#wanted.validated) return;
+    this.#wanted = { ...this.#wanted, validated: true };
     this.refresh();
   }
 
@@ -119,9 +120,9 @@ export class Deployer {
     }
   }
 
-  /** Plans that are being sent. A pod may run one before it reports it. */
-  get underWay(): readonly string[] {
-    return this.#attempts.planIds;
+  /** Plans that are being sent or checked. A pod may run one before it reports it. */
+  get underWay(): readonly (string | undefined)[] {
+    return [...this.#attempts.planIds, this.checks.begun];
   }
 
   get isSending(): boolean {
@@ -188,8 +189,8 @@ export class Deployer {
       else this.#unchanged.delete(pod);
       this.#attempts.began(byName.get(pod)!, rendered.plan, mode);
     }
-    const deployment = Object.freeze({ rendered, plans: Object.freeze(plans), validated });
-    const run = this.#run(deployment, isConfirmation ? undefined : trigger, signal);
+    const deployment = { rendered, plans: Object.freeze(plans), validated, checks: { ...this.checks } };
+    const run = this.#run(Object.freeze(deployment), isConfirmation ? undefined : trigger, signal);
     this.#running.add(run);
     void run.finally(() => this.#running.delete(run));
   }

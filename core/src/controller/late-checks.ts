@@ -47,8 +47,6 @@ export class LateChecks {
   readonly #reported = new Map<string, Digest>();
   readonly #verdicts = new Map<Digest, Verdict>();
   #recent: readonly Digest[] = [];
-  /** Id of the plan last given to `haproxy -c`. It stays tracked when newer plans arrive, so that the result is not discarded. */
-  checked: Digest | undefined;
   #newest: Digest | undefined;
   #mode: LatchState;
 
@@ -85,14 +83,14 @@ export class LateChecks {
     this.#mode = OPEN;
   }
 
-  /** @param underWay Plans that are being sent to pods. */
-  add(release: Unvalidated, underWay: readonly Digest[]): void {
+  /** @param underWay Plans that are being sent to pods or checked. They stay, or frequent changes would discard every verdict. */
+  add(release: Unvalidated, underWay: readonly (Digest | undefined)[]): void {
     const { id } = release.rendered.plan;
     const { failures = 0, notBefore = -Infinity } = this.#checks.get(id) ?? {};
     this.#checks.delete(id);
     this.#checks.set(id, { release, failures, notBefore });
     this.#newest = id;
-    const wanted = new Set([id, this.checked, ...this.#plansOfPods(), ...underWay]);
+    const wanted = new Set([id, ...this.#plansOfPods(), ...underWay]);
     const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
     // Pods report their plan with a delay, so keep tracking each recent plan that is newer than the oldest reported one.
     const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));

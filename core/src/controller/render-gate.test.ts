@@ -73,6 +73,18 @@ describe('while the gate is open', () => {
     },
   );
 
+  it('later deployments name the plan that is being checked, and then its success', async () => {
+    await using rig = await start();
+    const judge = slowJudge();
+    rig.judge = judge.run;
+    for (const name of ['two', 'three']) await put(rig, name);
+    const { id } = planOf(rig, 1);
+    expect(rig.fleet.deployments.at(-1)!.checks).toEqual({ begun: id });
+    await judge.answer();
+    await put(rig, 'four');
+    expect(rig.fleet.deployments.at(-1)!.checks).toMatchObject({ passed: id });
+  });
+
   it('changes that arrive together on several connections are rendered together', async () => {
     await using rig = await start();
     for (const name of ['three', 'two']) setImmediate(() => rig.source.put('ingresses', ingress(name)));

@@ -91,7 +91,7 @@ export class Rollout {
     if (wait > 0) return { check: wait };
     this.#dueSince = undefined;
     const { pending, rendered } = next.release;
-    const id = (checks.checked = rendered.plan.id);
+    const id = (this.#deployer.checks.begun = rendered.plan.id);
     this.#context.jobs.startInBackground('check', {
       signal,
       run: (signal) =>

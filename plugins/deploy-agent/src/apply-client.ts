@@ -14,6 +14,7 @@ import { PAUSES, type AgentPoller } from './agent-poller.ts';
 import { ApplyAttempt } from './apply-attempt.ts';
 import { applyMessage, revertMessage } from './apply-message.ts';
 import { BindFailures, refusedBinds } from './bind-failures.ts';
+import { CheckedPlans } from './checked-plans.ts';
 import { KnownBad } from './known-bad.ts';
 import type { KnownPlans } from './known-plans.ts';
 import type { Order } from './order.ts';
@@ -46,6 +47,7 @@ export class ApplyClient {
   readonly #knownBad: KnownBad;
   readonly #oversize = new Oversize();
   readonly #bindFailures = new BindFailures();
+  readonly #checkedPlans = new CheckedPlans();
   /** The plan whose reload the agent has scheduled. */
   #scheduled: Rendered | undefined;
   /** The last plan that the pod accepted. */
@@ -229,7 +231,7 @@ export class ApplyClient {
       before: base,
       lacks: ({ path }) => sendsAll || attempt.missing.has(path),
     });
-    return { validated: order.confirms, ...message, withState: true };
+    return { ...this.#checkedPlans.of(order), ...message, withState: true };
   }
 
   /** Prepares the next attempt after a conflict, or returns why there is none. */

@@ -1,4 +1,4 @@
-import type { DeployPlan, Rendered } from '@haptic/core/contract';
+import type { Deployment, DeployPlan, Rendered } from '@haptic/core/contract';
 
 /** A plan for one pod, with the files that it needs. */
 export interface Order {
@@ -6,8 +6,7 @@ export interface Order {
   readonly rendered: Rendered;
   /** The plan passed validation. */
   readonly validated: boolean;
-  /** Id of an earlier plan that has passed validation since its deployment. */
-  readonly confirms?: string | undefined;
+  readonly checks?: Deployment['checks'];
   /** Id of the original plan, if this pod gets a variant without the listeners that it cannot bind. */
   readonly variantOf?: string;
 }

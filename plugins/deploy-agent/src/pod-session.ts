@@ -178,7 +178,7 @@ export class PodSession {
     // A deliberate redeployment of a plan cancels its pending rollback.
     this.#rolledBack.delete(order.rendered.plan.id);
     return await this.#write(signal, async (bounded) => {
-      const result = await this.#client.apply({ ...order, confirms: this.#confirmations.planId }, bounded);
+      const result = await this.#client.apply(order, bounded);
       // Forget the rolled-back plans once the agent has answered: it now refuses any older, delayed request that carries one of them.
       if (result.result !== 'unreachable') this.#rolledBack.clear();
       return result;

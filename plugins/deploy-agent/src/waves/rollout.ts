@@ -85,14 +85,14 @@ export class Rollout {
 
   /** Reports one outcome for every pod of the deployment. */
   async deploy(
-    { plans, rendered, validated }: Deployment,
+    { plans, rendered, validated, checks }: Deployment,
     outcomes: OutcomeCollector,
     signal: AbortSignal,
   ): Promise<void> {
     this.#enterTerm();
     const kinds = new Map(this.#options.registry.sessions.map(({ id, kind }) => [id, kind]));
     await this.#firstAnswers(signal);
-    const orders = plans.map((plan): Order => ({ plan, rendered, validated }));
+    const orders = plans.map((plan): Order => ({ plan, rendered, validated, checks }));
     // Deploy first to pods that need no reload: once one pod runs the plan, the others need no canary.
     const reloads = ({ plan }: Order): boolean => plan.mode === 'reload';
     const sorted = [...orders.filter((order) => !reloads(order)), ...orders.filter(reloads)];
@@ -223,10 +223,10 @@ export class Rollout {
   }
 
   /** Keeps the endpoints of a pod current while it cannot take the new plan, by applying only their changes to the plan that it runs. */
-  async #sendEndpoints(session: PodSession, { plan }: Order, signal: AbortSignal): Promise<void> {
+  async #sendEndpoints(session: PodSession, { plan, checks }: Order, signal: AbortSignal): Promise<void> {
     const meanwhile = plan.meanwhile?.();
     if (meanwhile === undefined || session.state?.applied !== meanwhile.plan.from) return;
-    const { result, message } = await session.deploy({ ...meanwhile, validated: false }, signal);
+    const { result, message } = await session.deploy({ ...meanwhile, validated: false, checks }, signal);
     const fields = { pod: session.name, result, reason: message };
     this.#options.log.info(fields, 'updated the endpoints of a pod that waits for a plan');
   }
