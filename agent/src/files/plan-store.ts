@@ -136,7 +136,7 @@ function note(places: Map<string, Place>, lines: readonly string[], start: numbe
   }
 }
 
-/** Indexes the offset of each chunk in the file. Ignores a partial last line. */
+/** Finds the offsets of a stored plan's chunks, each of which is one line of the file. Ignores an incomplete last line. */
 function placesIn(path: string): Map<string, Place> {
   const places = new Map<string, Place>();
   let handle: number;

@@ -55,7 +55,7 @@ export default definePlugin({
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
-        // Read the same snapshot as the render did, whose translation is cached. Another one would repeat the lookups of all routes.
+        // The model is cached by snapshot, so ask for the very snapshot that the templates saw.
         const model = reader.read(previews?.asRendered(input) ?? input);
         return model ? statuses.of(model) : [];
       },

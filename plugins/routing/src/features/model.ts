@@ -262,7 +262,7 @@ export interface Timeouts {
 export interface ErrorService {
   readonly backend: BackendRef;
   readonly statuses: readonly number[];
-  /** Replaces only errors of HAProxy itself. */
+  /** If true, the error pages replace only errors that HAProxy generates, not responses of the application. */
   readonly ownOnly?: boolean;
   readonly headers?: readonly HeaderEdit[];
 }
