@@ -58,7 +58,7 @@ export interface ConfigGateOptions extends Pick<LoopOptions, 'pipeline' | 'judge
 /** What a render depends on besides the configuration and the objects. */
 export type RenderContext = Omit<RenderInput, 'config' | 'view'>;
 
-/** The optional watches that are not served, as a text to compare. */
+/** Names the optional watches whose kinds the API server lacks. The text changes when such a CRD is installed or removed. */
 export function unservedOf({ merged, watching }: Candidate): string {
   return Object.keys(merged.watchedResources)
     .filter((watch) => !watching.isServed(watch))

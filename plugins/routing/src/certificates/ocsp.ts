@@ -37,7 +37,7 @@ function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): bool
 /** `settings.ssl.ocsp` */
 export type OcspSetting = 'trusted' | 'all' | 'none';
 
-/** Whether to enable OCSP stapling. Restricted because a tenant's own certificate could point HAProxy at any URL. */
+/** Whether to staple OCSP. The setting `trusted` limits it to trusted CAs: a self-made certificate could point HAProxy at any URL. */
 export function isStapled(responder: Responder | undefined, setting: OcspSetting): boolean {
   return responder !== undefined && (setting === 'all' || setting === responder);
 }

@@ -51,7 +51,8 @@ export function guard(value: string, bits: number, site: number): string {
 }
 
 /**
- * Refuses the last word of `output` if its values and literal text together form HAProxy syntax of the kinds in `bits`.
+ * Checks the last word of `output` as a whole, since interpolated values that are harmless alone may combine to HAProxy syntax.
+ * @param bits A bit mask of what the word must not contain.
  * @throws SiteError
  */
 export function guardWord(output: string, bits: number, rt: StepCounter, site: number): void {
