@@ -154,7 +154,7 @@ forEachCluster(
         // No event reports the change, since the accepted version is the same.
         await untilHas('two', {});
         await annotate('1');
-        await untilHas('two', { ingress: [ours] });
+        await publishing.clock.fastDuring(untilHas('two', { ingress: [ours] }));
       });
 
       test('come from a Service, and are kept while it has none', async () => {

@@ -30,7 +30,7 @@ withOwnClusters((start) => {
           try {
             await harm(scene, random);
             sent.onWrite = {};
-            await scene.untilAsTold();
+            await scene.way.publishing.clock.fastDuring(scene.untilAsTold());
           } catch (cause) {
             const log = scene.way.publishing.log.records.map(
               ({ message, fields }) => `${message} ${String(fields['err'])}`,

@@ -58,7 +58,9 @@ export const faults: Readonly<Record<string, Fault>> = {
     };
     way.proxy.refuse(false);
     scene.tell();
-    await until(() => cut.size >= CHANGES, { ...DEADLINE, what: 'every change was cut' });
+    await way.publishing.clock.fastDuring(
+      until(() => cut.size >= CHANGES, { ...DEADLINE, what: 'every change was cut' }),
+    );
   },
 
   async 'the answer to each change is lost'(scene) {

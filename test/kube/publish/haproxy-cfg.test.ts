@@ -1,5 +1,6 @@
 import { getObject } from '@haptic/kube';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { DEPLOYMENT_WAIT_MS } from '../../../plugins/publish/src/haproxy-cfg/haproxy-cfg.ts';
 import type { Piece } from '@haptic/renderer/templates';
 import { base, profiles, provenanceOf, section } from '@haptic/renderer/testing';
 import { forEachCluster } from '../../cluster/index.ts';
@@ -150,10 +151,12 @@ forEachCluster(
         publishing.accept(await createConfig(cluster().api, namespace.name));
         publishing.begin();
         publishing.pods = [{ name: 'haproxy-0', ops: [] }];
+        const sleep = vi.spyOn(publishing.clock, 'sleep');
         const { plan } = publishing.release({});
         const first = untilSays(namespace.name, ({ status }) => status.conditions.length > 0);
-        // The duration of the deployment.
-        await publishing.clock.sleep(300);
+        await until(() => sleep.mock.calls.some(([ms]) => ms === DEPLOYMENT_WAIT_MS), {
+          what: 'the writer waits for the deployment',
+        });
         publishing.pods = [{ name: 'haproxy-0', ops: [], applied: plan.id }];
         publishing.hooks.applied.call(plan, [], { durationMs: 300, changes: [], sinceChangeMs: 300 });
         expect((await first).status.conditions[0]?.status).toBe('True');

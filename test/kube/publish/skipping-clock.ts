@@ -1,6 +1,11 @@
 import type { Clock } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
 
+const TICK_MS = 50;
+const SKIP_MS = 450;
+/** The longest back-off of a writer. More would reach the resync, which hides a forgotten retry. The long run skips nothing. */
+const MOST_SKIPPED_MS = process.env['HAPTIC_SOAK'] === '1' ? 0 : 60_000;
+
 /** The real time, which a test can advance. Timers that are due then fire. */
 export class SkippingClock implements Clock {
   #skipped = 0;
@@ -23,6 +28,15 @@ export class SkippingClock implements Clock {
   skip(ms: number): void {
     this.#skipped += ms;
     for (const wake of this.#waiting) wake();
+  }
+
+  /** Runs ten times as fast during a wait for retries. */
+  async fastDuring(wait: Promise<unknown>): Promise<void> {
+    const most = this.#skipped + MOST_SKIPPED_MS;
+    const ticks = setInterval(() => {
+      if (this.#skipped < most) this.skip(SKIP_MS);
+    }, TICK_MS);
+    await wait.finally(() => clearInterval(ticks));
   }
 
   /** To its end, or until time is skipped. */

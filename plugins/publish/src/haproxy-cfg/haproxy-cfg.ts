@@ -37,7 +37,7 @@ export interface HAProxyCfgOptions {
 }
 
 /** How long the first write waits for the first deployment. Milliseconds. */
-const DEPLOYMENT_WAIT_MS = 3_000;
+export const DEPLOYMENT_WAIT_MS = 3_000;
 
 /** Writes the HAProxyCfg object, named after the config, which shows the last deployed render and each pod's state. */
 export class HAProxyCfg {
