@@ -92,6 +92,12 @@ export class TestCluster implements AsyncDisposable {
     await this.#ready('etcd', this.etcd.program, () => this.etcd.ready());
   }
 
+  /** Makes the garbage collector learn of new kinds at once. By itself it looks for them every 30 seconds. */
+  async restartControllerManager(): Promise<void> {
+    await this.#controllers?.program.kill();
+    await this.#startControllerManager();
+  }
+
   async #startControllerManager(): Promise<void> {
     const manager = this.#controllers;
     if (manager === undefined) return;

@@ -5,6 +5,7 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { currentMinor, forEachCluster, withOwnClusters, type ClusterAccess } from '../../cluster/index.ts';
 import { root, start, untilServing } from '../../e2e/haptic-process.ts';
 import { until } from '../../haproxy/until.ts';
+import { sharedDefinitions } from '../../kube/definitions.ts';
 import { World } from '../../kube/e2e/world.ts';
 import { chart, helm } from '../helm.ts';
 import { podSpec, type Manifest } from '../manifests.ts';
@@ -121,7 +122,10 @@ const TITLE = "the chart's arguments, host configuration and rights are enough";
 // In the shared cluster, the webhook of this release would refuse the Ingresses of other tests.
 withOwnClusters((startCluster) => {
   test(`${TITLE} in all namespaces`, async () => {
-    await expectWorkingRelease((await startCluster()).access, () => ({}));
+    const cluster = await startCluster();
+    await sharedDefinitions(cluster.access.api);
+    await cluster.restartControllerManager();
+    await expectWorkingRelease(cluster.access, () => ({}));
   });
 });
 
