@@ -1,3 +1,4 @@
+import { cpus } from 'node:os';
 import {
   createVitest,
   parseCLI,
@@ -6,6 +7,7 @@ import {
   type TestModule,
   type Vitest,
 } from 'vitest/node';
+import { endChildrenWithThisProcess } from '../test/haproxy/end-with-parent.ts';
 import { printTotals, totalsOf } from './totals-reporter.ts';
 
 /**
@@ -44,6 +46,9 @@ const earlyErrors: Reporter = {
   },
 };
 
+/** Idle time of an average core since the machine started. */
+const idleMs = (): number => cpus().reduce((sum, { times }, _, all) => sum + times.idle / all.length, 0);
+
 /**
  * Runs one group of projects after another, and returns the errors outside of tests. vitest itself would start the clusters of all
  * groups at once, and idle clusters take processor time.
@@ -54,8 +59,11 @@ async function runAll(vitest: Vitest): Promise<unknown[]> {
   if (files.length === 0) throw new TestsNotFoundError();
   const groups = Map.groupBy(files, ({ project }) => project.config.sequence.groupOrder);
   const errors: unknown[] = [];
-  for (const [, group] of [...groups].toSorted(([a], [b]) => a - b))
+  for (const [, group] of [...groups].toSorted(([a], [b]) => a - b)) {
+    const before = idleMs();
     errors.push(...(await vitest.runTestSpecifications(group, true)).unhandledErrors);
+    console.log(`an average core was idle for ${Math.round((idleMs() - before) / 1000)} s of this group`);
+  }
   return errors;
 }
 
@@ -103,6 +111,17 @@ async function run(args: readonly string[]): Promise<void> {
   await vitest.exit();
 }
 
+/** npm passes signals on, but cannot when it is killed. */
+function endWithNpm(): void {
+  if (process.env['npm_lifecycle_event'] !== 'test') return;
+  const npm = process.ppid;
+  setInterval(() => {
+    if (process.ppid !== npm) process.exit(1);
+  }, 1_000).unref();
+}
+
+endWithNpm();
+endChildrenWithThisProcess();
 try {
   await run(process.argv.slice(2));
 } catch (error) {

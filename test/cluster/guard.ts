@@ -42,7 +42,9 @@ export class Guard {
   readonly #child: ChildProcess;
 
   constructor() {
-    this.#child = spawn('sh', ['-c', script], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+    // Without the mark of `endChildrenWithThisProcess`, since the guard must outlive the runner.
+    const env = { PATH: process.env['PATH'] };
+    this.#child = spawn('sh', ['-c', script], { env, detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
     this.#child.stdin?.on('error', () => undefined);
     this.#child.unref();
   }

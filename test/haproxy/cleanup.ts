@@ -1,4 +1,8 @@
 import { onTestFinished } from 'vitest';
+import { endChildrenWithThisProcess } from './end-with-parent.ts';
+
+// An interrupted or killed process runs no clean-up functions.
+endChildrenWithThisProcess();
 
 type Cleanup = () => void | Promise<void>;
 
