@@ -1,3 +1,4 @@
+import { partitionPoint } from './partition-point.ts';
 import type { Backend, RenderPlan } from './render-plan.ts';
 
 /** The fields of `RenderPlan` that grow with the number of routes. */
@@ -23,16 +24,30 @@ export function rowsOf<K extends LargeRecord>(plan: WithRows, record: K): PlanRo
   return rows as PlanRows[K];
 }
 
+/** A long list in parts. Successive plans share the unchanged parts. */
+export type Chunks<T> = readonly (readonly T[])[];
+
+/** Key under which an object holds the chunks of arrays that it builds on first use. Not enumerable. */
+export const CHUNKED_LISTS: unique symbol = Symbol('chunked lists');
+
+/** `plan.sections` or the `entries` of a map, without the cost of building that array. */
+export function chunksOf<K extends string, O extends Readonly<Record<K, readonly unknown[]>>>(
+  owner: O & { readonly [CHUNKED_LISTS]?: Partial<Record<string, { readonly chunks: Chunks<never> }>> },
+  field: K,
+): Chunks<O[K][number]> {
+  return owner[CHUNKED_LISTS]?.[field]?.chunks ?? [owner[field]];
+}
+
+/** As `rowsOf`, without the cost of building one array. */
+export function rowChunksOf<K extends LargeRecord>(plan: WithRows, record: K): Chunks<PlanRows[K][number]> {
+  return plan[PLAN_ROWS] ? chunksOf(plan[PLAN_ROWS], record) : [rowsOf(plan, record)];
+}
+
 /** One member of `plan.backends`, without the cost of building that record. */
 export function backendOf(plan: WithRows, name: string): Backend | undefined {
-  const rows = plan[PLAN_ROWS]?.backends;
-  if (rows === undefined) return Object.hasOwn(plan.backends, name) ? plan.backends[name] : undefined;
-  for (let low = 0, high = rows.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    const [found, backend] = rows[middle]!;
-    if (found === name) return backend;
-    if (found < name) low = middle + 1;
-    else high = middle;
-  }
-  return undefined;
+  if (!plan[PLAN_ROWS]) return Object.hasOwn(plan.backends, name) ? plan.backends[name] : undefined;
+  const chunks = rowChunksOf(plan, 'backends');
+  const rows = chunks[partitionPoint(chunks, (chunk) => (chunk.at(-1)?.[0] ?? '') < name)] ?? [];
+  const row = rows[partitionPoint(rows, ([key]) => key < name)];
+  return row?.[0] === name ? row[1] : undefined;
 }

@@ -1,3 +1,4 @@
+import { chunksOf } from './plan-rows.ts';
 import type { Rendered, RenderPlan } from './render-plan.ts';
 
 /** Shown instead of HAProxy's error about a secret part of the configuration, since HAProxy quotes the offending line. */
@@ -19,19 +20,14 @@ export function isSecretPlace(rendered: Files, path: string, line?: number): boo
 
 /** Whether a plan contains secret text in `haproxy.cfg` that the other plan lacks. */
 export function hasNewSecretText(
-  { sections }: Pick<RenderPlan, 'sections'>,
+  plan: Pick<RenderPlan, 'sections'>,
   before: Pick<RenderPlan, 'sections'> | undefined,
 ): boolean {
-  const old = before?.sections ?? [];
-  const shift = old.length - sections.length;
-  // Skip the sections that both plans share at the beginning and at the end.
-  let [start, end] = [0, sections.length];
-  while (start < end && Object.is(sections[start], old[start])) start++;
-  while (end > start && Object.is(sections[end - 1], old[end - 1 + shift])) end--;
-  const secret = sections.slice(start, end).filter((section) => section.secret === true);
-  if (secret.length === 0) return false;
-  const known = new Set(old.map(({ digest }) => digest));
-  return secret.some(({ digest }) => !known.has(digest));
+  const [now, old] = [new Set(chunksOf(plan, 'sections')), new Set(before && chunksOf(before, 'sections'))];
+  const secretIn = (chunks: typeof now) =>
+    [...chunks].flatMap((chunk) => chunk.filter(({ secret }) => secret));
+  const known = new Set(secretIn(old.difference(now)).map(({ digest }) => digest));
+  return secretIn(now.difference(old)).some(({ digest }) => !known.has(digest));
 }
 
 /** A message of HAProxy with the position of the problem. */

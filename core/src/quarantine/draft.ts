@@ -190,10 +190,11 @@ export class Draft {
  * Keeping the whole `Draft` would leak memory: it refers to the previously accepted snapshot, which refers to an earlier one.
  */
 export interface Settled {
-  readonly view: StoreView;
+  /** Undefined if it is the rendered one: a WeakMap value that refers to its key lives until a full garbage collection. */
+  readonly view: StoreView | undefined;
   readonly passed: readonly Entry[];
 }
 
-export function settledBy({ subject, passed }: Draft): Settled {
-  return { view: subject.view, passed };
+export function settledBy({ subject, view, passed }: Draft): Settled {
+  return { view: subject.view === view ? undefined : subject.view, passed };
 }

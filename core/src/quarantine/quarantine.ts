@@ -183,7 +183,7 @@ export class Quarantine {
   accept(subject: Pick<RenderSubject, 'view' | 'config' | 'fleet'>): void {
     const { view, config, fleet } = subject;
     const settled = this.#kept.get(view);
-    if (settled !== undefined) this.#release(settled);
+    if (settled !== undefined) this.#release(settled.passed, settled.view ?? view);
     const basis = basisOf(config, fleet);
     this.#reference = this.#reference.with({ view, basis });
     this.#forgetPassed();
@@ -192,10 +192,10 @@ export class Quarantine {
 
   /** Takes objects out of quarantine if they passed this validation or were deleted. */
   release(draft: Draft): void {
-    this.#release(settledBy(draft));
+    this.#release(draft.passed, draft.subject.view);
   }
 
-  #release({ passed, view }: Settled): void {
+  #release(passed: readonly Entry[], view: StoreView): void {
     const next = new Map(this.#entries);
     const mended: Entry[] = [];
     const deleted: Entry[] = [];

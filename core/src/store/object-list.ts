@@ -1,4 +1,5 @@
 import type { KubeObject } from '../contract/index.ts';
+import { partitionPoint } from '../contract/partition-point.ts';
 
 /** Maximum number of objects in one chunk. A change copies one chunk and the list of chunks. */
 const CHUNK = 128;
@@ -17,14 +18,7 @@ type Chunk = readonly KubeObject[];
 
 /** Index of the first item that is not below (namespace, name). */
 function lowerBound(chunk: Chunk, namespace: string, name: string): number {
-  let low = 0;
-  let high = chunk.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareTo(chunk[middle]!, namespace, name) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(chunk, (object) => compareTo(object, namespace, name) < 0);
 }
 
 /** The items of each list that the other one lacks. */
@@ -94,14 +88,7 @@ export class ObjectList {
 
   /** Index of the chunk for the name; the number of chunks if the name comes after all of them. */
   #chunkOf(namespace: string, name: string): number {
-    let low = 0;
-    let high = this.#chunks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compareTo(this.#chunks[middle]!.at(-1)!, namespace, name) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#chunks, (chunk) => compareTo(chunk.at(-1)!, namespace, name) < 0);
   }
 
   /** Replaces a chunk that lost an object. Small neighbours are joined, so that deletions do not leave many tiny chunks. */

@@ -2,21 +2,12 @@ import type { KubeObject, StoreView, WatchView } from '../contract/index.ts';
 import { Snapshot } from './snapshot.ts';
 import type { WatchTable } from './watch-table.ts';
 
-/** The lookup-recording wrapper of each snapshot. Cached, because plugins compare views and watches by identity. */
-const views = new WeakMap<Snapshot, StoreView>();
-const watches = new WeakMap<WatchTable, WatchView>();
-
 /** The view for renders and validators. It records their lookups, so that a change of other objects needs no render. */
 export function recordingView(view: StoreView): StoreView {
   if (!(view instanceof Snapshot)) return view;
-  if (!views.has(view)) {
-    const watch = (name: string): WatchView => recordingWatch(view.watch(name));
-    views.set(
-      view,
-      Object.freeze({ revision: view.revision, store: view.store, watches: view.watches, watch }),
-    );
-  }
-  return views.get(view)!;
+  const { revision, store, watches } = view;
+  const watch = (name: string): WatchView => recordingWatch(view.watch(name));
+  return (view.cache.recording ??= Object.freeze({ revision, store, watches, watch }));
 }
 
 /** Whether a render or a validator has looked for the object in this watch. */
@@ -25,8 +16,7 @@ export function wasLookedUp(view: StoreView, watch: string, object: KubeObject):
 }
 
 function recordingWatch(table: WatchTable): WatchView {
-  if (!watches.has(table)) watches.set(table, new RecordingWatch(table));
-  return watches.get(table)!;
+  return (table.recording ??= new RecordingWatch(table));
 }
 
 class RecordingWatch implements WatchView {

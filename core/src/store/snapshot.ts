@@ -30,6 +30,8 @@ export class Snapshot implements StoreView {
   readonly watches: readonly string[];
   readonly tables: Tables;
   readonly store: object | undefined;
+  /** Plugins compare views by identity. A WeakMap would keep this snapshot until a full garbage collection. */
+  readonly cache: { recording?: StoreView } = {};
 
   constructor(tables: Tables, revision: number, store?: object) {
     this.store = store;

@@ -34,6 +34,8 @@ export class WatchTable implements WatchView {
   readonly served: boolean;
   /** True after the first list, or if the API server lacks the resource. */
   readonly synced: boolean;
+  /** The wrapper of `recordingView`. Cached, because plugins compare watches by identity. */
+  recording: WatchView | undefined;
   readonly #definition: Definition;
   readonly #objects: ObjectList;
   readonly #unavailable: ObjectList;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Rendered, Section } from '@haptic/core/contract';
+import { CHUNKED_LISTS, type Rendered, type Section } from '@haptic/core/contract';
 import { filePatch } from './file-patch.ts';
 
 interface Part {
@@ -78,4 +78,26 @@ test('the patch for one added section is small', () => {
   const patch = filePatch('haproxy.cfg', setOf('haproxy.cfg', next), setOf('haproxy.cfg', parts));
   expect(patch?.parts.length).toBe(3);
   expect(patch?.parts[1]).toBe(Buffer.from('backend new\n').toString('base64'));
+});
+
+test('a patch copies the chunks of sections that both plans share, in any order', () => {
+  const groups = Array.from({ length: 6 }, (_, group) => {
+    const parts = ['a', 'b'].map((name) => ({ name, text: `${name}${group}\n`.repeat(400 + group) }));
+    return { parts, chunk: parts.map(sectionOf) };
+  });
+  const set = fc.shuffledSubarray(groups, { minLength: 5 }).map((some) => {
+    const rendered = setOf(
+      'haproxy.cfg',
+      some.flatMap(({ parts }) => parts),
+    );
+    const sections = { chunks: some.map(({ chunk }) => chunk) };
+    Object.defineProperty(rendered.plan, CHUNKED_LISTS, { value: { sections } });
+    return rendered;
+  });
+  const text = ({ files }: Rendered): string => Buffer.from(files.read('haproxy.cfg')).toString();
+  fc.assert(
+    fc.property(set, set, (before, now) => {
+      expect(patched(text(before), filePatch('haproxy.cfg', now, before)!)).toBe(text(now));
+    }),
+  );
 });

@@ -1,4 +1,11 @@
-import { MAIN_CONFIG, type FileEntry, type Rendered, type Section } from '@haptic/core/contract';
+import {
+  chunksOf,
+  MAIN_CONFIG,
+  type Chunks,
+  type FileEntry,
+  type Rendered,
+  type Section,
+} from '@haptic/core/contract';
 import { chunkParts, type FilePatch } from '@haptic/agent/protocol';
 
 /** Smaller files are sent as a whole, bytes. */
@@ -12,7 +19,7 @@ export function filePatch(path: string, next: Rendered, before: Rendered): FileP
   const bytes = piecesOf(next, path);
   const parts =
     path === MAIN_CONFIG
-      ? sectionParts(bytes, next.plan.sections, before.plan.sections)
+      ? sectionParts(bytes, chunksOf(next.plan, 'sections'), chunksOf(before.plan, 'sections'))
       : middlePart(bytes, piecesOf(before, path));
   const fresh = parts.reduce((sum, part) => sum + (typeof part === 'string' ? part.length : 0), 0);
   return fresh < now.size ? { from: old.digest, parts } : undefined;
@@ -62,14 +69,9 @@ function middlePart(next: Pieces, before: Pieces): FilePatch['parts'] {
 }
 
 /** A patch for haproxy.cfg that copies unchanged sections from the old file, even if they moved. */
-function sectionParts(
-  bytes: Pieces,
-  next: readonly Section[],
-  before: readonly Section[],
-): FilePatch['parts'] {
-  // Skip the first section: it holds the config digest and so always differs.
-  const same = commonEnds(next, before, 1);
-  const [now, old] = [spansOf(next, same), spansOf(before, same)];
+function sectionParts(bytes: Pieces, next: Chunks<Section>, before: Chunks<Section>): FilePatch['parts'] {
+  const shared = new Set(next).intersection(new Set(before));
+  const [now, old] = [spansOf(next, shared), spansOf(before, shared)];
   const digests = (spans: readonly Span[]): string[] => spans.map(({ digest }) => digest);
   const offsets = [0];
   for (const { length } of old) offsets.push(offsets.at(-1)! + length);
@@ -99,17 +101,17 @@ function sectionParts(
 
 type Span = Pick<Section, 'digest' | 'length'>;
 
-/** The digest and length of each haproxy.cfg section. The runs of unchanged sections at the start and the end become one span each. */
-function spansOf(sections: readonly Section[], { start, end }: Ends): readonly Span[] {
-  const last = sections.length - end;
-  const joined = (digest: string, from: number, to: number): readonly Span[] =>
-    from < to ? [{ digest, length: lengthOf(sections, from, to) }] : [];
-  return [
-    ...sections.slice(0, 1),
-    ...joined('start', 1, start),
-    ...sections.slice(start, last),
-    ...joined('end', last, sections.length),
-  ];
+const chunkSpans = new WeakMap<readonly Section[], Span>();
+let chunkCount = 0;
+
+/** A span for each section of haproxy.cfg, but only one for a chunk that both plans share. A serial number stands in for its digest. */
+function spansOf(chunks: Chunks<Section>, shared: ReadonlySet<readonly Section[]>): readonly Span[] {
+  return chunks.flatMap((chunk) => {
+    if (!shared.has(chunk)) return chunk;
+    if (!chunkSpans.has(chunk))
+      chunkSpans.set(chunk, { digest: `chunk ${++chunkCount}`, length: lengthOf(chunk) });
+    return chunkSpans.get(chunk)!;
+  });
 }
 
 function lengthOf(items: readonly { readonly length: number }[], from = 0, to = items.length): number {
@@ -124,10 +126,10 @@ interface Ends {
   readonly end: number;
 }
 
-/** Finds the common prefix and suffix of two lists, comparing by identity. @param from Items before this index are ignored. */
-function commonEnds<T>(next: readonly T[], before: readonly T[], from = 0): Ends {
+/** Finds the common prefix and suffix of two lists, comparing by identity. */
+function commonEnds<T>(next: readonly T[], before: readonly T[]): Ends {
   const most = Math.min(next.length, before.length);
-  let [start, end] = [from, 0];
+  let [start, end] = [0, 0];
   while (start < most && Object.is(next[start], before[start])) start += 1;
   while (end < most - start && Object.is(next.at(-1 - end), before.at(-1 - end))) end += 1;
   return { start, end };

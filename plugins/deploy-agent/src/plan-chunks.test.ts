@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { RenderPlan } from '@haptic/core/contract';
+import { CHUNKED_LISTS, type Chunks, type RenderPlan } from '@haptic/core/contract';
 import { PlanChunks } from './plan-chunks.ts';
 import { readStoredPlan } from './plan-schema.ts';
 
@@ -92,5 +92,27 @@ test('after edits that keep the other rows, the chunks equal those of a first pl
       }
     }),
     { numRuns: 30 },
+  );
+});
+
+test('the stored chunks do not depend on how a plan divides its lists', () => {
+  const rows = fc.array(
+    fc.nat(400).map((key) => [`h${key}`, 'a'] as const),
+    { maxLength: 60, size: 'max' },
+  );
+  const edit = fc.tuple(fc.nat(6), fc.nat(2), fc.array(rows, { maxLength: 4 }));
+  const digests = (of: PlanChunks, plan: RenderPlan) => of.of(plan).map(({ digest }) => digest);
+  fc.assert(
+    fc.property(fc.array(edit), (edits) => {
+      const known = new PlanChunks();
+      let chunks: Chunks<readonly [string, string]> = [];
+      for (const [at, removed, added] of edits) {
+        chunks = chunks.toSpliced(at, removed, ...added);
+        const plan = planOf([], []);
+        Object.defineProperty(plan.maps['maps/m.map'], CHUNKED_LISTS, { value: { entries: { chunks } } });
+        expect(digests(known, plan)).toEqual(digests(new PlanChunks(), planOf([], chunks.flat())));
+      }
+    }),
+    { numRuns: 50 },
   );
 });

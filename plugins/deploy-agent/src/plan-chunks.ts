@@ -16,9 +16,17 @@ interface CutChunk extends PlanChunk {
   readonly rows: readonly Row[];
 }
 
-interface CutPart {
-  readonly rows: readonly Row[];
+/** The stored chunks that begin in one array of `PlanPart.rows`. */
+interface Segment {
+  readonly isFirst: boolean;
+  /** That array, and the following ones up to the next boundary. Undefined stands for the end of the list. */
+  readonly sources: readonly (readonly Row[] | undefined)[];
   readonly chunks: readonly CutChunk[];
+}
+
+/** Consecutive rows of a part, from one chunk boundary to another. */
+interface Run extends Omit<PlanPart, 'rows'> {
+  readonly rows: readonly Row[];
 }
 
 /** On average a chunk has this many rows. The hash of a row decides whether a chunk begins there, so an added row changes one chunk. */
@@ -28,26 +36,61 @@ const ROWS = 32;
 export class PlanChunks {
   readonly #plans = new WeakMap<RenderPlan, readonly PlanChunk[]>();
   /** The parts of the previous plan by name. */
-  #last: ReadonlyMap<string, CutPart> = new Map();
+  #last: ReadonlyMap<string, readonly Segment[]> = new Map();
 
   of(plan: RenderPlan): readonly PlanChunk[] {
     const known = this.#plans.get(plan);
     if (known !== undefined) return known;
-    const parts = new Map<string, CutPart>();
-    for (const part of planParts(plan)) {
-      const former = this.#last.get(part.name);
-      const chunks = former?.rows === part.rows ? former.chunks : cut(part, former?.chunks ?? []);
-      parts.set(part.name, { rows: part.rows, chunks });
-    }
-    const list = ([] as PlanChunk[]).concat(...parts.values().map(({ chunks }) => chunks));
+    const parts = new Map<string, readonly Segment[]>();
+    for (const part of planParts(plan))
+      parts.set(part.name, segmentsOf(part, this.#last.get(part.name) ?? []));
+    const list = ([] as PlanChunk[]).concat(...parts.values().map(chunksIn));
     this.#last = parts;
     this.#plans.set(plan, list);
     return list;
   }
 }
 
+function chunksIn(segments: readonly Segment[]): readonly CutChunk[] {
+  return ([] as CutChunk[]).concat(...segments.map(({ chunks }) => chunks));
+}
+
+/** Reads only the rows in and beside arrays that the previous plan lacks. */
+function segmentsOf(part: PlanPart, former: readonly Segment[]): readonly Segment[] {
+  const unused = new Map(former.map((segment) => [segment.sources[0], segment]));
+  const kept = part.rows.map((rows, index) => {
+    const known = unused.get(rows);
+    const isSame =
+      known?.isFirst === (index === 0) &&
+      known.sources.every((source, at) => source === part.rows[index + at]);
+    if (!isSame) return undefined;
+    unused.delete(rows);
+    return known;
+  });
+  const reusable = chunksIn([...unused.values()]);
+  return kept.map((segment, index) => segment ?? segmentAt(part, index, reusable));
+}
+
+function segmentAt(part: PlanPart, index: number, former: readonly CutChunk[]): Segment {
+  const isFirst = index === 0;
+  const boundaryIn = (rows: readonly Row[]): number => rows.findIndex((row) => isStart(part.keyOf(row)));
+  const own = part.rows[index]!;
+  const sources: (readonly Row[] | undefined)[] = [own];
+  const start = isFirst ? 0 : boundaryIn(own);
+  if (start === -1) return { isFirst, sources, chunks: [] };
+  let rows = start === 0 ? own : own.slice(start);
+  for (let end = -1; end === -1;) {
+    const next = part.rows[index + sources.length];
+    sources.push(next);
+    if (next === undefined) break;
+    end = boundaryIn(next);
+    rows = rows.concat(end === -1 ? next : next.slice(0, end));
+  }
+  return { isFirst, sources, chunks: cut({ ...part, rows }, former) };
+}
+
 /** Splits a list into chunks, reusing the previous plan's chunks where their rows are unchanged. */
-function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
+function cut(part: Run, former: readonly CutChunk[]): readonly CutChunk[] {
   const { rows, keyOf } = part;
   const chunks: CutChunk[] = [];
   for (let at = 0, next = 0; at < rows.length; at += chunks.at(-1)!.rows.length) {
@@ -66,7 +109,7 @@ function cut(part: PlanPart, former: readonly CutChunk[]): readonly CutChunk[] {
 }
 
 /** Whether the previous plan's chunk `former[index]` can be reused: its rows recur from row `at` on, and end at a chunk boundary. */
-function isAt({ rows, keyOf }: PlanPart, at: number, former: readonly CutChunk[], index: number): boolean {
+function isAt({ rows, keyOf }: Run, at: number, former: readonly CutChunk[], index: number): boolean {
   const known = former[index]?.rows;
   if (known === undefined || at + known.length > rows.length) return false;
   for (let row = 0; row < known.length; row += 1) if (!sameRow(known[row]!, rows[at + row]!)) return false;
@@ -74,7 +117,7 @@ function isAt({ rows, keyOf }: PlanPart, at: number, former: readonly CutChunk[]
   return after === undefined || Object.is(after, former[index + 1]?.rows[0]) || isStart(keyOf(after));
 }
 
-function endOf({ rows, keyOf }: PlanPart, at: number): number {
+function endOf({ rows, keyOf }: Run, at: number): number {
   let end = at + 1;
   while (end < rows.length && !isStart(keyOf(rows[end]!))) end += 1;
   return end;
@@ -92,7 +135,7 @@ function isStart(key: string): boolean {
   return ((sum ^ (sum >>> 11)) & (ROWS - 1)) === 0;
 }
 
-function build({ name, stored }: PlanPart, key: string, rows: readonly Row[]): CutChunk {
+function build({ name, stored }: Run, key: string, rows: readonly Row[]): CutChunk {
   // Small zlib buffers: initialising the default ones takes longer than compressing a chunk, and each result would retain 16 KiB.
   const bytes = gzipSync(JSON.stringify({ name, rows: stored ? rows.map(stored) : rows }), {
     level: 1,

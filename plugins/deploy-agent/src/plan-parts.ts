@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { rowsOf, type RenderPlan } from '@haptic/core/contract';
+import { chunksOf, rowChunksOf, type Chunks, type RenderPlan } from '@haptic/core/contract';
 
 /** A list element of a plan, or a `[name, value]` entry of one of its records. */
 export type Row = object;
@@ -7,7 +7,7 @@ export type Row = object;
 /** A list in a plan that grows with the number of routes. */
 export interface PlanPart {
   readonly name: string;
-  readonly rows: readonly Row[];
+  readonly rows: Chunks<Row>;
   readonly keyOf: (row: Row) => string;
   /** The form in which a row is stored, if it is not stored whole. */
   readonly stored?: (row: Row) => Row;
@@ -19,26 +19,26 @@ const keyOfEntry = (row: Row): string => (row as readonly [string, unknown])[0];
 
 /** Splits a plan into its lists, each of which is stored in chunks. */
 export function* planParts(plan: RenderPlan): Iterable<PlanPart> {
-  const { schema, id, releaseId, textId, binds, sections, profiles, maps, crtLists, files } = plan;
+  const { schema, id, releaseId, textId, binds, profiles, maps, crtLists, files } = plan;
   // Omit Kubernetes resources, statuses and Events: a stored plan is only used to compute the next deployment.
   const head = { schema, id, releaseId, textId, binds, k8sResources: [], statuses: [], events: [] };
   const tables = { maps: without(maps, 'entries'), crtLists: without(crtLists, 'lines') };
-  yield { name: 'head', rows: [{ ...head, ...tables }], keyOf: () => '' };
+  yield { name: 'head', rows: [[{ ...head, ...tables }]], keyOf: () => '' };
   yield {
     name: 'sections',
-    rows: sections,
+    rows: chunksOf(plan, 'sections'),
     keyOf: (row) => (row as { readonly name: string }).name,
     stored: withoutObjects,
   };
-  yield { name: 'files', rows: files, keyOf: (row) => (row as { readonly path: string }).path };
-  yield { name: 'profiles', rows: Object.entries(profiles), keyOf: keyOfEntry };
-  for (const name of LARGE) yield { name, rows: rowsOf(plan, name), keyOf: keyOfEntry };
-  for (const [path, { entries }] of Object.entries(maps))
-    yield { name: `entries ${path}`, rows: entries, keyOf: keyOfEntry };
+  yield { name: 'files', rows: [files], keyOf: (row) => (row as { readonly path: string }).path };
+  yield { name: 'profiles', rows: [Object.entries(profiles)], keyOf: keyOfEntry };
+  for (const name of LARGE) yield { name, rows: rowChunksOf(plan, name), keyOf: keyOfEntry };
+  for (const [path, map] of Object.entries(maps))
+    yield { name: `entries ${path}`, rows: chunksOf(map, 'entries'), keyOf: keyOfEntry };
   for (const [path, { lines }] of Object.entries(crtLists)) {
     yield {
       name: `lines ${path}`,
-      rows: lines,
+      rows: [lines],
       keyOf: (row) => {
         const { certificate, sni } = row as { readonly certificate: string; readonly sni: readonly string[] };
         return `${certificate} ${sni.join(' ')}`;
@@ -53,10 +53,15 @@ function withoutObjects(row: Row): Row {
   return { ...section, provenance: { ...section.provenance, objects: [] } };
 }
 
+/** Does not read the omitted field, which may be built on first use. */
 function without(tables: Readonly<Record<string, object>>, field: string): Record<string, object> {
-  return Object.fromEntries(
-    Object.entries(tables).map(([path, table]) => [path, { ...table, [field]: undefined }]),
-  );
+  const rest = (table: object): object =>
+    Object.fromEntries(
+      Object.keys(table)
+        .filter((key) => key !== field)
+        .map((key) => [key, Reflect.get(table, key)]),
+    );
+  return Object.fromEntries(Object.entries(tables).map(([path, table]) => [path, rest(table)]));
 }
 
 const chunkSchema = z.object({ name: z.string(), rows: z.array(z.unknown()) });

@@ -1,4 +1,4 @@
-import type { Splice } from './splices.ts';
+import type { List, Splice } from './chunked-list.ts';
 
 /** The cached result for a run of consecutive list items. */
 export interface Chunk<V> {
@@ -29,7 +29,7 @@ export function isOneIn(count: number, key: string): boolean {
 export function rechunk<T, V>(
   known: readonly Chunk<V>[],
   edits: readonly Splice<unknown>[],
-  items: readonly T[],
+  items: List<T>,
   chunking: Chunking<T, V>,
 ): readonly Chunk<V>[] {
   if (edits.length === 0) return known;
@@ -39,7 +39,7 @@ export function rechunk<T, V>(
     while (done < end) {
       const from = done;
       let isClosed = false;
-      while (done < items.length && !isClosed) isClosed = chunking.ends(items[done++]!);
+      while (done < items.length && !isClosed) isClosed = chunking.ends(items.at(done++)!);
       chunks.push({ count: done - from, isClosed, value: chunking.build(items.slice(from, done)) });
     }
   };

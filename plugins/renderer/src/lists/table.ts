@@ -1,20 +1,26 @@
-import { spliced, type Changes, type Splice } from './splices.ts';
+import { ChunkedList, type List } from './chunked-list.ts';
+import type { Changes, Splice } from './splices.ts';
 
 /** An immutable list that is sorted by key. It holds one item for a key, and counts how often the key was added. */
 export class Table<T> {
-  readonly items: readonly T[];
+  readonly list: ChunkedList<T>;
   readonly #keyOf: (item: T) => string;
   /** The reference counts of keys that were added more than once. */
   readonly #repeats: ReadonlyMap<string, number>;
 
   constructor(
     keyOf: (item: T) => string,
-    items: readonly T[] = [],
+    items: List<T> = ChunkedList.empty,
     repeats: ReadonlyMap<string, number> = new Map(),
   ) {
-    this.items = items;
+    this.list = ChunkedList.of(items);
     this.#keyOf = keyOf;
     this.#repeats = repeats;
+  }
+
+  /** Costs the length of the table, once. */
+  get items(): readonly T[] {
+    return this.list.toArray();
   }
 
   get hasRepeats(): boolean {
@@ -32,10 +38,10 @@ export class Table<T> {
   /** Index of the key, or where it would be inserted. */
   placeOf(key: string): number {
     let low = 0;
-    let high = this.items.length;
+    let high = this.list.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#keyOf(this.items[middle]!) < key) low = middle + 1;
+      if (this.#keyOf(this.list.at(middle)!) < key) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -65,11 +71,11 @@ export class Table<T> {
       else if (this.#repeats.has(key)) (repeats ??= new Map(this.#repeats)).delete(key);
       if (item !== old) addEdit(edits, at, old, item);
     }
-    return { table: new Table(this.#keyOf, spliced(this.items, edits), repeats ?? this.#repeats), edits };
+    return { table: new Table(this.#keyOf, this.list.spliced(edits), repeats ?? this.#repeats), edits };
   }
 
   #at(index: number, key: string): T | undefined {
-    const item = this.items[index];
+    const item = this.list.at(index);
     return item !== undefined && this.#keyOf(item) === key ? item : undefined;
   }
 }

@@ -7,6 +7,8 @@ import {
   type RenderInput,
 } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
+import { concatenated } from '../lists/chunked-list.ts';
+import { listOf } from '../lists/lazy-arrays.ts';
 import type { RenderOutput } from '../templates/output.ts';
 import { entriesByMap, linesByCrtList } from '../templates/runtime/declared.ts';
 import { buildCrtLists, crtListPart } from './crt-list.ts';
@@ -70,13 +72,13 @@ function buildParts(
     declared.byPath.has(path) ||
     crtLists.some(({ entry }) => entry.path === path) ||
     Object.keys(config.maps).some((name) => filePath('map', name) === path);
-  const laidOut = layOut(output.pieces, { retained: retainedProfiles, isFile }, memo, problems);
+  const laidOut = layOut(listOf(output, 'pieces'), { retained: retainedProfiles, isFile }, memo, problems);
   const hasSpares = spareBackends > 0 && Object.hasOwn(config.maps, SPARES_MAP) && problems.count === 0;
   const spares = hasSpares
     ? assignSpareBackends(laidOut, { count: spareBackends, current: dispatched })
     : undefined;
   const entries = entriesByMap(output);
-  if (spares) entries.set(SPARES_MAP, [...(entries.get(SPARES_MAP) ?? []), ...spares.entries]);
+  if (spares) entries.set(SPARES_MAP, concatenated([entries.get(SPARES_MAP) ?? [], spares.entries]));
   const maps = [...buildMaps(config.maps, entries, memo, problems).values()];
   const resources = buildResources(output.k8sResources, memo, problems);
   problems.refuse();
@@ -107,8 +109,8 @@ export function assemble(
   const main = (memo.main = mainText(layout.sections, memo.main));
   const parts = [...maps.map(mapPart), ...crtLists.map(crtListPart)];
   const others = byPath(declared.entries).with({ removed: [], added: parts.map(({ entry }) => entry) });
-  memo.filesDigest = filesDigest(others.items, memo.filesDigest);
-  const files = fileSet(others.items, { main, piecesOf: reader(parts, declared) });
+  memo.filesDigest = filesDigest(others.list, memo.filesDigest);
+  const files = fileSet(others.list, { main, piecesOf: reader(parts, declared) });
   const lists = {
     binds: memo.binds.of(output.binds.map(({ address }) => ({ address }))),
     k8sResources: resources.all,
@@ -119,14 +121,18 @@ export function assemble(
     {
       schema: 1,
       ...idsOf(main.textId, memo.filesDigest, lists),
-      sections: main.sections,
       profiles: profileRecords(profiles),
       maps: frozenRecord(maps.map(({ entry, file }) => [entry.path, file])),
       crtLists: frozenRecord(crtLists.map(({ entry, record }) => [entry.path, record])),
       files: files.entries,
       ...lists,
     },
-    { backends: layout.rows, certificates: declared.certificateRows.items, caFiles: declared.caRows.items },
+    {
+      sections: main.sections,
+      backends: layout.rows,
+      certificates: declared.certificateRows.list,
+      caFiles: declared.caRows.list,
+    },
   );
   noteProfileUse(plan, use);
   const { requests } = output;

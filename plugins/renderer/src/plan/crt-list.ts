@@ -1,4 +1,5 @@
 import { didYouMean, filePath, type CrtList, type CrtListLine, type FileEntry } from '@haptic/core/contract';
+import { arrayOf, type List } from '../lists/chunked-list.ts';
 import { changesIn, mapSplices, spliced, splices } from '../lists/splices.ts';
 import type { CrtLineDeclaration } from '../templates/output.ts';
 import { crtIndex } from './crt-index.ts';
@@ -33,7 +34,7 @@ function textOf({ certificate, options, sni }: CrtListLine): string {
 const FORMAT = lineFormat(({ certificate, sni }) => sni[0] ?? certificate, textOf);
 
 export interface BuiltCrtList {
-  readonly declared: readonly CrtLineDeclaration[];
+  readonly declared: List<CrtLineDeclaration>;
   /** The declared certificates that the lines were checked against. */
   readonly certificates: DeclaredFiles['certificateRows'];
   readonly record: CrtList;
@@ -52,13 +53,9 @@ function lineOf(declaration: CrtLineDeclaration, problems: Problems): CrtListLin
   });
 }
 
-function reportMissing(
-  declared: readonly CrtLineDeclaration[],
-  files: DeclaredFiles,
-  problems: Problems,
-): void {
-  const names = new Set(files.certificates.map(({ name }) => name));
-  for (const { list, certificate, provenance } of declared) {
+function reportMissing(declared: List<CrtLineDeclaration>, files: DeclaredFiles, problems: Problems): void {
+  const names = new Set(files.certificates.toArray().map(({ name }) => name));
+  for (const { list, certificate, provenance } of arrayOf(declared)) {
     if (names.has(certificate)) continue;
     problems.add(
       provenance,
@@ -69,7 +66,7 @@ function reportMissing(
 
 function build(
   name: string,
-  declared: readonly CrtLineDeclaration[],
+  declared: List<CrtLineDeclaration>,
   files: DeclaredFiles,
   known: BuiltCrtList | undefined,
   problems: Problems,
@@ -81,7 +78,7 @@ function build(
   const certificates = files.certificateRows;
   const named = crtIndex(lines, before).certificates;
   const isMissing = (path: string): boolean => !certificates.has(path) && named.has(path);
-  const { removed } = changesIn(splices((known?.certificates ?? certificates).items, certificates.items));
+  const { removed } = changesIn(splices((known?.certificates ?? certificates).list, certificates.list));
   if (
     removed.some(([path]) => isMissing(path)) ||
     changesIn(edits).added.some((line) => isMissing(line.certificate))
@@ -95,11 +92,11 @@ function build(
 }
 
 export function crtListPart({ entry, text, declared }: BuiltCrtList): FilePart {
-  return { entry, pieces: () => piecesOf(text), locate: (line) => declared[line - 1]?.provenance };
+  return { entry, pieces: () => piecesOf(text), locate: (line) => arrayOf(declared)[line - 1]?.provenance };
 }
 
 export function buildCrtLists(
-  lists: ReadonlyMap<string, readonly CrtLineDeclaration[]>,
+  lists: ReadonlyMap<string, List<CrtLineDeclaration>>,
   files: DeclaredFiles,
   { crtLists: known }: { readonly crtLists: Map<string, BuiltCrtList> },
   problems: Problems,

@@ -1,5 +1,7 @@
 import { filePath, type FileEntry, type PlanRows, type Provenance } from '@haptic/core/contract';
-import { changesIn, mapSplices, spliced, splices, type Changes } from '../lists/splices.ts';
+import { ChunkedList } from '../lists/chunked-list.ts';
+import { listOf } from '../lists/lazy-arrays.ts';
+import { changesIn, mapSplices, splices, type Changes } from '../lists/splices.ts';
 import { keyOfRow, Table } from '../lists/table.ts';
 import type { CertificateDeclaration, FileDeclaration, RenderOutput } from '../templates/output.ts';
 import { pemRefusal } from '../templates/runtime/pem.ts';
@@ -16,13 +18,15 @@ interface Declared {
 type DigestRows = Table<PlanRows['certificates'][number]>;
 
 /** Certificates, CA files and plain files. */
-export interface DeclaredFiles extends Pick<RenderOutput, 'files' | 'certificates'> {
+export interface DeclaredFiles {
+  readonly files: ChunkedList<FileDeclaration>;
+  readonly certificates: ChunkedList<CertificateDeclaration>;
   /** The final text and file entry of each declaration in `files`, at the same index. Likewise `builtCertificates` for `certificates`. */
-  readonly builtFiles: readonly Declared[];
-  readonly builtCertificates: readonly Declared[];
+  readonly builtFiles: ChunkedList<Declared>;
+  readonly builtCertificates: ChunkedList<Declared>;
   readonly byPath: Table<Declared>;
   /** Sorted by path. */
-  readonly entries: readonly FileEntry[];
+  readonly entries: ChunkedList<FileEntry>;
   readonly certificateRows: DigestRows;
   readonly caRows: DigestRows;
 }
@@ -30,12 +34,12 @@ export interface DeclaredFiles extends Pick<RenderOutput, 'files' | 'certificate
 const NO_ROWS: DigestRows = new Table<PlanRows['certificates'][number]>(keyOfRow);
 
 export const NOTHING_DECLARED: DeclaredFiles = {
-  files: [],
-  certificates: [],
-  builtFiles: [],
-  builtCertificates: [],
+  files: ChunkedList.empty,
+  certificates: ChunkedList.empty,
+  builtFiles: ChunkedList.empty,
+  builtCertificates: ChunkedList.empty,
   byPath: new Table(({ entry }) => entry.path),
-  entries: [],
+  entries: ChunkedList.empty,
   certificateRows: NO_ROWS,
   caRows: NO_ROWS,
 };
@@ -98,8 +102,8 @@ function digestRows(
 export function withProvenance(
   all: DeclaredFiles,
 ): readonly (Declared & { readonly provenance: Provenance })[] {
-  const built = all.builtFiles.concat(all.builtCertificates);
-  return [...all.files, ...all.certificates].map(({ provenance }, index) => ({
+  const built = all.builtFiles.toArray().concat(all.builtCertificates.toArray());
+  return [...all.files.toArray(), ...all.certificates.toArray()].map(({ provenance }, index) => ({
     ...built[index]!,
     provenance,
   }));
@@ -107,12 +111,13 @@ export function withProvenance(
 
 /** Equal declarations of one file are allowed, because each route may repeat them. */
 export function buildFiles(
-  { files, certificates }: RenderOutput,
+  output: RenderOutput,
   memo: { files: DeclaredFiles },
   problems: Problems,
 ): DeclaredFiles {
   const { count } = problems;
   const known = memo.files;
+  const [files, certificates] = [listOf(output, 'files'), listOf(output, 'certificates')];
   const ofFiles = mapSplices(splices(known.files, files, FILES), known.builtFiles, (file) =>
     declareFile(file, problems),
   );
@@ -127,10 +132,10 @@ export function buildFiles(
   const all = {
     files,
     certificates,
-    builtFiles: spliced(known.builtFiles, ofFiles),
-    builtCertificates: spliced(known.builtCertificates, ofCertificates),
+    builtFiles: known.builtFiles.spliced(ofFiles),
+    builtCertificates: known.builtCertificates.spliced(ofCertificates),
     byPath,
-    entries: spliced(known.entries, ofEntries),
+    entries: known.entries.spliced(ofEntries),
     certificateRows: digestRows(known.certificateRows, 'certificate', changesIn(ofEntries)),
     caRows: digestRows(known.caRows, 'ca', changesIn(ofEntries)),
   };

@@ -1,5 +1,6 @@
 import type { Digest, FileEntry, RenderPlan } from '@haptic/core/contract';
 import { canonicalJson, sha256 } from '@haptic/core/tools';
+import type { List } from '../lists/chunked-list.ts';
 import { isOneIn, rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
 import { splices } from '../lists/splices.ts';
 
@@ -9,7 +10,7 @@ export function digestOfAll(texts: readonly string[]): Digest {
 
 /** The digest of all files except the main configuration. */
 export interface FilesDigest {
-  readonly entries: readonly FileEntry[];
+  readonly entries: List<FileEntry>;
   readonly chunks: readonly Chunk<Digest>[];
   readonly digest: Digest;
 }
@@ -27,7 +28,7 @@ const FILES: Chunking<FileEntry, Digest> = {
     ),
 };
 
-export function filesDigest(entries: readonly FileEntry[], known: FilesDigest): FilesDigest {
+export function filesDigest(entries: List<FileEntry>, known: FilesDigest): FilesDigest {
   const chunks = rechunk(known.chunks, splices(known.entries, entries), entries, FILES);
   if (chunks === known.chunks) return known;
   return { entries, chunks, digest: digestOfAll(chunks.map(({ value }) => value)) };

@@ -1,4 +1,5 @@
 import { Bug, MAIN_CONFIG, type FileEntry, type FileSet, type Provenance } from '@haptic/core/contract';
+import type { List } from '../lists/chunked-list.ts';
 import { Table } from '../lists/table.ts';
 import type { MainText } from './main-text.ts';
 import type { TextFacts } from './text-facts.ts';
@@ -24,7 +25,7 @@ export function fileEntry(
 }
 
 /** @param entries Sorted by path. */
-export function byPath(entries: readonly FileEntry[]): Table<FileEntry> {
+export function byPath(entries: List<FileEntry>): Table<FileEntry> {
   return new Table(({ path }) => path, entries);
 }
 
@@ -54,7 +55,7 @@ export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }):
 }
 
 /** Joins each file on first read, because most renders change few files and only those are read. */
-export function fileSet(others: readonly FileEntry[], contents: Contents): FileSet {
+export function fileSet(others: List<FileEntry>, contents: Contents): FileSet {
   const bytes = new Map<string, Uint8Array>();
   const pieces = (path: string): readonly Uint8Array[] => {
     const found = path === MAIN_CONFIG ? contents.main.pieces() : contents.piecesOf(path);

@@ -1,7 +1,8 @@
 import { MAIN_CONFIG, type Digest, type FileEntry, type Section } from '@haptic/core/contract';
 import { startSha256 } from '@haptic/core/tools';
+import { ChunkedList } from '../lists/chunked-list.ts';
 import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
-import { mapSplices, spliced, splices } from '../lists/splices.ts';
+import { mapSplices, splices } from '../lists/splices.ts';
 import type { BuiltSection } from './backend-section.ts';
 import { digestOfAll } from './digests.ts';
 import { stampSection } from './stamp.ts';
@@ -19,11 +20,11 @@ interface Written {
 /** The rendered haproxy.cfg, kept in chunks. They are concatenated only when the whole file is read. */
 export interface MainText {
   /** All sections except the stamp, the first section, which holds the digest of the others. */
-  readonly built: readonly BuiltSection[];
+  readonly built: ChunkedList<BuiltSection>;
   readonly chunks: readonly Chunk<Written>[];
   readonly textId: Digest;
   /** All sections, including the leading `stamp` section with the config digest. */
-  readonly sections: readonly Section[];
+  readonly sections: ChunkedList<Section>;
   readonly pieces: () => readonly Uint8Array[];
   readonly entry: FileEntry;
 }
@@ -67,18 +68,18 @@ function fileOf(stamp: string, chunks: MainText['chunks']): Pick<MainText, 'piec
   return { pieces, entry };
 }
 
-export function mainText(built: readonly BuiltSection[], known?: MainText): MainText {
+export function mainText(built: ChunkedList<BuiltSection>, known?: MainText): MainText {
   const edits = splices(known?.built ?? [], built);
   if (known !== undefined && edits.length === 0) return known;
   const chunks = rechunk(known?.chunks ?? [], edits, built, SECTIONS);
   const textId = digestOfAll(chunks.map(({ value }) => value.digest));
   const stamp = stampSection(textId);
-  const before = known?.sections ?? [stamp.section];
+  const before = known?.sections ?? ChunkedList.of([stamp.section]);
   const afterStamp = edits.map((edit) => ({ ...edit, at: edit.at + 1 }));
-  const sections = spliced(
-    before,
-    mapSplices(afterStamp, before, ({ section }) => section),
-  ).with(0, stamp.section);
+  const sections = before.spliced([
+    { at: 0, removed: before.slice(0, 1), added: [stamp.section] },
+    ...mapSplices(afterStamp, before, ({ section }) => section),
+  ]);
   // Reuse the previous file if its text is unchanged, e.g. when a section only moved to another line of its template.
   const { pieces, entry } = known?.textId === textId ? known : fileOf(stamp.text, chunks);
   return { built, chunks, textId, sections, pieces, entry };

@@ -6,7 +6,9 @@ import {
   type MapFile,
   type MapMatch,
 } from '@haptic/core/contract';
-import { changesIn, mapChanges, mapSplices, spliced, splices } from '../lists/splices.ts';
+import { arrayOf, ChunkedList, type List } from '../lists/chunked-list.ts';
+import { listOf, withLazyArrays } from '../lists/lazy-arrays.ts';
+import { changesIn, mapChanges, mapSplices, splices } from '../lists/splices.ts';
 import { keyOfRow, Table } from '../lists/table.ts';
 import { readPrefix } from '../templates/names/ip.ts';
 import type { EntryDeclaration } from '../templates/output.ts';
@@ -27,7 +29,7 @@ type Entry = MapFile['entries'][number];
 
 export interface BuiltMap {
   readonly content: MapContent;
-  readonly declared: readonly EntryDeclaration[];
+  readonly declared: List<EntryDeclaration>;
   readonly byKey: Table<Entry>;
   readonly text: LineText;
   readonly file: MapFile;
@@ -60,7 +62,7 @@ const NO_KEYS = new Table<Entry>(keyOfRow);
 function build(
   name: string,
   content: MapContent,
-  declared: readonly EntryDeclaration[],
+  declared: List<EntryDeclaration>,
   known: BuiltMap | undefined,
   problems: Problems,
 ): BuiltMap {
@@ -75,16 +77,18 @@ function build(
   const { table: byKey, edits: sorted } = (known?.byKey ?? NO_KEYS).edit(mapChanges(changes, tupleOf));
   if (byKey.hasRepeats)
     problems.duplicates(
-      declared,
+      arrayOf(declared),
       ({ key }) => key,
       (key) => `key${shown(key, content)} of map "${name}"`,
     );
   const { match, layer, secret } = content;
-  const before = known?.file.entries ?? [];
+  const before = known ? listOf(known.file, 'entries') : ChunkedList.of<Entry>([]);
   const edits = isUnordered(match) ? sorted : mapSplices(changed, before, tupleOf);
-  const entries = isUnordered(match) ? byKey.items : spliced(before, edits);
+  const entries = isUnordered(match) ? byKey.list : before.spliced(edits);
   const text = lineText(known?.text ?? NO_LINES, edits, entries, FORMAT);
-  const file = Object.freeze({ match, layer, secret, entries, digest: text.digest });
+  const file = Object.freeze(
+    Object.assign(withLazyArrays({ match, layer, secret }, { entries }), { digest: text.digest }),
+  );
   const entry = fileEntry({ path: filePath('map', name), kind: 'map', reloadOnChange: true, secret }, text);
   return { content, declared, byKey, text, file, entry };
 }
@@ -95,7 +99,7 @@ export function mapPart({ entry, text, file, declared }: BuiltMap): FilePart {
     entry,
     pieces: () => piecesOf(text),
     locate(line) {
-      byKey ??= new Map(declared.map((one) => [one.key, one]));
+      byKey ??= new Map(arrayOf(declared).map((one) => [one.key, one]));
       return byKey.get(file.entries[line - 1]?.[0])?.provenance;
     },
   };
@@ -104,14 +108,15 @@ export function mapPart({ entry, text, file, declared }: BuiltMap): FilePart {
 /** Builds all configured maps. A map without entries becomes an empty file, because the configuration refers to it anyway. */
 export function buildMaps(
   contents: Readonly<Record<string, MapContent>>,
-  declared: ReadonlyMap<string, readonly EntryDeclaration[]>,
+  declared: ReadonlyMap<string, List<EntryDeclaration>>,
   memo: MapMemo,
   problems: Problems,
 ): ReadonlyMap<string, BuiltMap> {
   for (const [name, entries] of declared) {
     if (Object.hasOwn(contents, name)) continue;
     const hint = didYouMean(name, Object.keys(contents));
-    for (const { provenance } of entries) problems.add(provenance, `no map is named "${name}"${hint}`);
+    for (const { provenance } of arrayOf(entries))
+      problems.add(provenance, `no map is named "${name}"${hint}`);
   }
   const maps = new Map<string, BuiltMap>();
   for (const [name, content] of Object.entries(contents)) {

@@ -1,5 +1,15 @@
-import { PLAN_ROWS, rowsOf, type LargeRecord, type PlanRows, type RenderPlan } from '@haptic/core/contract';
+import {
+  PLAN_ROWS,
+  rowChunksOf,
+  rowsOf,
+  type LargeRecord,
+  type PlanRows,
+  type RenderPlan,
+  type Section,
+} from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
+import { ChunkedList } from '../lists/chunked-list.ts';
+import { withLazyArrays } from '../lists/lazy-arrays.ts';
 
 const records = new WeakMap<object, object>();
 
@@ -20,9 +30,24 @@ const LARGE_RECORDS: Record<LargeRecord, PropertyDescriptor> = {
   caFiles: builtOnUse('caFiles'),
 };
 
-/** Builds a plan whose large records, such as `backends`, are created lazily. */
-export function planOf(fields: Omit<RenderPlan, LargeRecord>, rows: PlanRows): RenderPlan {
+type RowLists = { readonly [K in LargeRecord]: ChunkedList<PlanRows[K][number]> };
+
+/** Builds a plan whose sections and large records, such as `backends`, are created lazily. */
+export function planOf(
+  fields: Omit<RenderPlan, LargeRecord | 'sections'>,
+  { sections, ...rows }: RowLists & { readonly sections: ChunkedList<Section> },
+): RenderPlan {
+  // The JSON of a plan has its sections after the ids.
+  const { schema, id, releaseId, textId, ...rest } = fields;
+  const plan = Object.assign(withLazyArrays({ schema, id, releaseId, textId }, { sections }), rest);
   return Object.freeze(
-    Object.defineProperties(fields, { ...LARGE_RECORDS, [PLAN_ROWS]: { value: rows } }),
+    Object.defineProperties(plan, { ...LARGE_RECORDS, [PLAN_ROWS]: { value: withLazyArrays({}, rows) } }),
   ) as RenderPlan;
+}
+
+export function rowListOf<K extends LargeRecord>(
+  plan: RenderPlan,
+  record: K,
+): ChunkedList<PlanRows[K][number]> {
+  return new ChunkedList(rowChunksOf(plan, record));
 }

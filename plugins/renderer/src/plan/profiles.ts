@@ -1,5 +1,6 @@
 import { Bug, type Profile } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
+import type { ChunkedList } from '../lists/chunked-list.ts';
 import type { Changes } from '../lists/splices.ts';
 import {
   isBackend,
@@ -28,7 +29,7 @@ function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers 
 
 /** Finds the first backend that uses each `defaults` profile. Scans all backends only if one of these has changed. */
 export function firstUsers(
-  built: readonly (BuiltSection | undefined)[],
+  built: ChunkedList<BuiltSection | undefined>,
   { removed, added }: Changes<BuiltBackend>,
   known: FirstUsers,
 ): FirstUsers {
@@ -39,7 +40,9 @@ export function firstUsers(
       first?.profile!.digest !== backend.profile!.digest || built.indexOf(backend) <= built.indexOf(first)
     );
   };
-  return removed.some(wasFirst) || firstUsersIn(added).values().some(isFirst) ? firstUsersIn(built) : known;
+  return removed.some(wasFirst) || firstUsersIn(added).values().some(isFirst)
+    ? firstUsersIn(built.toArray())
+    : known;
 }
 
 /** Caches each `defaults` profile by the first backend that uses it, so that its section keeps its identity across renders. */

@@ -18,7 +18,7 @@ export function sectionLocator({ built, textId }: MainText): (line: number) => P
   let ends: readonly number[] | undefined;
   return (line) => {
     if (ends === undefined) {
-      sections = [stampSection(textId), ...built];
+      sections = [stampSection(textId), ...built.toArray()];
       let last = 0;
       ends = sections.map(({ text }) => (last += lineCount(text)));
     }

@@ -1,5 +1,6 @@
 import type { PlanRows, Section } from '@haptic/core/contract';
-import { changesIn, mapSplices, spliced, splices, type Splice } from '../lists/splices.ts';
+import { ChunkedList } from '../lists/chunked-list.ts';
+import { changesIn, mapSplices, splices, type Splice } from '../lists/splices.ts';
 import { Table } from '../lists/table.ts';
 import type { BackendPiece, Piece } from '../templates/output.ts';
 import {
@@ -18,8 +19,8 @@ import { PIECES, samePiece } from './same-declaration.ts';
 
 /** All sections of `haproxy.cfg` in order, except the leading `stamp` section with the config digest. */
 export interface Layout {
-  readonly sections: readonly BuiltSection[];
-  readonly rows: PlanRows['backends'];
+  readonly sections: ChunkedList<BuiltSection>;
+  readonly rows: ChunkedList<PlanRows['backends'][number]>;
 }
 
 /** The section built from one template declaration; undefined for the `{% profiles %}` placeholder. */
@@ -27,9 +28,9 @@ type Built = BuiltCore | BuiltBackend | undefined;
 
 /** The sections of `haproxy.cfg` together with the declarations that they were built from. */
 export interface LaidOut extends Layout {
-  readonly pieces: readonly Piece[];
+  readonly pieces: ChunkedList<Piece>;
   /** The built section for each item of `pieces`, at the same index. */
-  readonly built: readonly Built[];
+  readonly built: ChunkedList<Built>;
   readonly frame: Frame;
   /** The built backends, sorted by name. */
   readonly backends: Table<BuiltBackend>;
@@ -43,9 +44,9 @@ interface LayoutMemo extends BackendMemo {
 }
 
 const NOTHING: Omit<LaidOut, 'frame' | 'sections' | 'profiles'> = {
-  pieces: [],
-  built: [],
-  rows: [],
+  pieces: ChunkedList.empty,
+  built: ChunkedList.empty,
+  rows: ChunkedList.empty,
   backends: new Table(({ section }) => section.name),
   users: new Map(),
 };
@@ -55,7 +56,7 @@ const NOTHING: Omit<LaidOut, 'frame' | 'sections' | 'profiles'> = {
  * from it.
  */
 function buildPieces(
-  pieces: readonly Piece[],
+  pieces: ChunkedList<Piece>,
   memo: LayoutMemo,
   problems: Problems,
 ): { readonly frame: Frame; readonly edits: readonly Splice<Built>[] } {
@@ -65,7 +66,7 @@ function buildPieces(
   const keptFrame = removed.concat(added).every(({ kind }) => kind === 'backend')
     ? memo.layout?.frame
     : undefined;
-  const frame = keptFrame ?? buildFrame(pieces, memo.layout?.frame, problems);
+  const frame = keptFrame ?? buildFrame(pieces.toArray(), memo.layout?.frame, problems);
   const backendOf = (piece: BackendPiece): BuiltBackend => {
     const harm = frame.defaults.harm(piece.from);
     const old = known.backends.get(piece.name);
@@ -79,16 +80,18 @@ function buildPieces(
     piece.kind === 'backend' ? backendOf(piece) : frame.cores.get(piece);
   return {
     frame,
-    edits: keptFrame ? mapSplices(changed, known.built, build) : splices(known.built, pieces.map(build)),
+    edits: keptFrame
+      ? mapSplices(changed, known.built, build)
+      : splices(known.built, pieces.toArray().map(build)),
   };
 }
 
-function checkPlaceOfProfiles(built: readonly Built[], users: FirstUsers, problems: Problems): void {
+function checkPlaceOfProfiles(built: ChunkedList<Built>, users: FirstUsers, problems: Problems): void {
   const [first] = users.values();
   const place = built.indexOf(undefined);
   if (first === undefined || (place !== -1 && place < built.indexOf(first))) return;
   const fault = place === -1 ? 'a {% profiles %} is needed' : '{% profiles %} must stand';
-  for (const { piece, profile } of (place === -1 ? built : built.slice(0, place)).filter(isBackend)) {
+  for (const { piece, profile } of built.slice(0, place === -1 ? built.length : place).filter(isBackend)) {
     if (profile)
       problems.add(
         piece.provenance,
@@ -107,9 +110,11 @@ function checkNames({ built, frame, backends, profiles }: LaidOut, problems: Pro
   )
     return;
   const proxies = [
-    ...built.flatMap<Pick<Section, 'name' | 'provenance'>>((item) =>
-      isBackend(item) ? item.section : (item?.proxies ?? []),
-    ),
+    ...built
+      .toArray()
+      .flatMap<Pick<Section, 'name' | 'provenance'>>((item) =>
+        isBackend(item) ? item.section : (item?.proxies ?? []),
+      ),
     ...profiles.values().map(({ section }) => section),
   ];
   problems.duplicates(
@@ -119,7 +124,11 @@ function checkNames({ built, frame, backends, profiles }: LaidOut, problems: Pro
   );
 }
 
-function sectionsOf(built: readonly Built[], frame: Frame, profiles: BuiltProfiles): readonly BuiltSection[] {
+function sectionsOf(
+  built: ChunkedList<Built>,
+  frame: Frame,
+  profiles: BuiltProfiles,
+): ChunkedList<BuiltSection> {
   const moved = frame.moved.map((piece) => frame.cores.get(piece));
   const edits: Splice<BuiltSection | undefined>[] = [
     ...(moved.length > 0
@@ -130,15 +139,14 @@ function sectionsOf(built: readonly Built[], frame: Frame, profiles: BuiltProfil
   let last = -1;
   for (const core of moved)
     edits.push({ at: (last = built.indexOf(core, last + 1)), removed: [core], added: [] });
-  return spliced(
-    built,
+  return (built as ChunkedList<BuiltSection | undefined>).spliced(
     edits.filter(({ at }) => at !== -1).sort((a, b) => a.at - b.at),
-  ) as readonly BuiltSection[];
+  ) as ChunkedList<BuiltSection>;
 }
 
 /** Builds and orders the sections of haproxy.cfg, and checks rules across sections, such as unique proxy names. */
 export function layOut(
-  pieces: readonly Piece[],
+  pieces: ChunkedList<Piece>,
   keeping: Keeping,
   memo: LayoutMemo,
   problems: Problems,
@@ -146,16 +154,18 @@ export function layOut(
   const { count } = problems;
   const known = memo.layout ?? NOTHING;
   const { frame, edits } = buildPieces(pieces, memo, problems);
-  const built = spliced(known.built, edits);
+  const built = known.built.spliced(edits);
   const { removed, added } = changesIn(edits);
   const changes = { removed: removed.filter(isBackend), added: added.filter(isBackend) };
   const { table: backends, edits: sorted } = known.backends.edit(changes);
-  const rows = spliced(
-    known.rows,
+  const rows = known.rows.spliced(
     mapSplices(sorted, known.rows, ({ section, record }) => [section.name, record] as const),
   );
   const users = firstUsers(built, changes, known.users);
-  const profiles = profilesOf(users, built.includes(undefined) ? keptProfiles(keeping, frame.digest) : []);
+  const profiles = profilesOf(
+    users,
+    built.indexOf(undefined) === -1 ? [] : keptProfiles(keeping, frame.digest),
+  );
   const sections = sectionsOf(built, frame, profiles);
   const laidOut = { pieces, built, frame, backends, rows, users, profiles, sections };
   checkPlaceOfProfiles(built, users, problems);

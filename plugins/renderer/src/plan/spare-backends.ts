@@ -1,10 +1,17 @@
-import { backendOf, RETAINED_PROFILE, rowsOf, type Backend, type RenderPlan } from '@haptic/core/contract';
+import {
+  backendOf,
+  RETAINED_PROFILE,
+  type Backend,
+  type PlanRows,
+  type RenderPlan,
+} from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
-import { changesIn, splices, type Equality } from '../lists/splices.ts';
+import { changesIn, splices, type Equality, type Splice } from '../lists/splices.ts';
 import { keyOfRow, Table } from '../lists/table.ts';
 import type { EntryDeclaration } from '../templates/output.ts';
 import type { BuiltBackend, BuiltProfile, BuiltSection } from './backend-section.ts';
 import { byteLength } from './text-facts.ts';
+import { rowListOf } from './plan-of.ts';
 import { profileUse } from './retained-profiles.ts';
 import type { LaidOut, Layout } from './sections.ts';
 
@@ -91,7 +98,7 @@ function slotsOf(
   return { slots, free };
 }
 
-type Row = Layout['rows'][number];
+type Row = PlanRows['backends'][number];
 
 /** Compares backends to decide whether spare backends must be assigned. Servers are ignored: changing them needs no spare backend. */
 const LOADED: Equality<Row> = {
@@ -124,14 +131,14 @@ function findSlots(laidOut: LaidOut, { count, current }: SpareOptions): Slots {
   const none: Slots = new Map();
   if (current === undefined || profileUse(current).core !== frame.digest) return none;
   const spares = namesOfSpares(Object.keys(current.profiles), count);
-  const { removed, added } = changesIn(splices(rowsOf(current, 'backends'), laidOut.rows, LOADED));
+  const { removed, added } = changesIn(splices(rowListOf(current, 'backends'), laidOut.rows, LOADED));
   if (added.length > spares.size || removed.some(([name]) => !spares.has(name) || backends.has(name)))
     return none;
   const before = slotsOf(current, spares);
   const free = [...before.free];
   const slots = new Map<string, string>();
   for (const index of added.map(([name]) => built.indexOf(backends.get(name))).sort((a, b) => a - b)) {
-    const { piece, record } = built[index] as BuiltBackend;
+    const { piece, record } = built.at(index) as BuiltBackend;
     if (record.shape === 'static' || !profiles.has(record.profile)) return none;
     const prefix = `spare-${record.profile}-`;
     const old = before.slots.get(piece.name);
@@ -160,16 +167,17 @@ export function assignSpareBackends(
       .filter((spare) => !taken.has(spare) && !backends.has(spare))
       .map((spare) => empty(profile, spare)),
   );
-  const sections = laidOut.sections.concat(empties);
+  const edits: Splice<BuiltSection>[] = [{ at: laidOut.sections.length, removed: [], added: empties }];
   const changes = { removed: [] as Row[], added: empties.map(rowOf) };
   const entries: EntryDeclaration[] = [];
   for (const [name, slot] of slots) {
     const backend = backends.get(name)!;
     const written = writtenInSlot(backend, name, slot);
-    sections[sections.indexOf(backend)] = written;
+    edits.push({ at: laidOut.sections.indexOf(backend), removed: [backend], added: [written] });
     changes.removed.push([name, backend.record]);
     changes.added.push(rowOf(written));
     entries.push({ map: SPARES_MAP, key: name, value: slot, provenance: backend.piece.provenance });
   }
-  return { layout: { sections, rows: new Table<Row>(keyOfRow, laidOut.rows).with(changes).items }, entries };
+  const sections = laidOut.sections.spliced(edits.sort((a, b) => a.at - b.at));
+  return { layout: { sections, rows: new Table<Row>(keyOfRow, laidOut.rows).with(changes).list }, entries };
 }

@@ -1,13 +1,15 @@
-import { MAIN_CONFIG, mainSections, rowsOf, type Backend, type Rendered } from '@haptic/core/contract';
+import { MAIN_CONFIG, mainSections, type Backend, type Rendered } from '@haptic/core/contract';
 import { canonicalJson } from '@haptic/core/tools';
-import { changesIn, spliced, splices, type Equality } from '../lists/splices.ts';
+import { ChunkedList } from '../lists/chunked-list.ts';
+import { listOf } from '../lists/lazy-arrays.ts';
+import { changesIn, splices, type Equality } from '../lists/splices.ts';
 import { keyOfRow } from '../lists/table.ts';
 import type { BuiltSection } from './backend-section.ts';
 import { filesDigest, idsOf } from './digests.ts';
 import { byPath, contentsOf, fileSet, type Contents } from './file-set.ts';
 import { mainText } from './main-text.ts';
 import type { PlanMemo } from './memo.ts';
-import { planOf } from './plan-of.ts';
+import { planOf, rowListOf } from './plan-of.ts';
 import { noteProfileUse, profileUse } from './retained-profiles.ts';
 
 /**
@@ -35,22 +37,22 @@ function differsInServers(next: Backend, before: Backend): boolean {
 /** The file contents of a render. They are rebuilt from its text if another plugin created or changed the render. */
 function contentsIn({ plan, files }: Rendered): Contents {
   const known = contentsOf(files);
-  if (known?.main.sections === plan.sections) return known;
+  if (known && splices(known.main.sections, listOf(plan, 'sections')).length === 0) return known;
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   const built = Array.from(mainSections({ plan, files }), ({ section, bytes }) => ({
     section,
     text: decoder.decode(bytes),
   }));
-  return { main: mainText(built.slice(1)), piecesOf: (path) => [files.read(path)] };
+  return { main: mainText(ChunkedList.of(built.slice(1))), piecesOf: (path) => [files.read(path)] };
 }
 
 /** Copies `before`, replacing each item by its counterpart in `next` where `isWanted` accepts the change. */
 function takenFrom<T>(
-  before: readonly T[],
-  next: readonly T[],
+  before: ChunkedList<T>,
+  next: ChunkedList<T>,
   equality: Equality<T>,
   isWanted: (now: T, old: T) => boolean,
-): { readonly items: readonly T[]; readonly keys: ReadonlySet<unknown> } {
+): { readonly items: ChunkedList<T>; readonly keys: ReadonlySet<unknown> } {
   const changed = splices(before, next, equality);
   const offered = new Map(changesIn(changed).added.map((item) => [equality.keyOf(item), item]));
   const edits = changed.flatMap(({ at, removed }) =>
@@ -59,7 +61,7 @@ function takenFrom<T>(
       return now !== undefined && isWanted(now, old) ? { at: at + index, removed: [old], added: [now] } : [];
     }),
   );
-  return { items: spliced(before, edits), keys: new Set(changesIn(edits).added.map(equality.keyOf)) };
+  return { items: before.spliced(edits), keys: new Set(changesIn(edits).added.map(equality.keyOf)) };
 }
 
 const ROWS: Equality<readonly [string, Backend]> = {
@@ -81,8 +83,11 @@ const locate = (): undefined => undefined;
  */
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;
-  const moved = takenFrom(rowsOf(plan, 'backends'), rowsOf(next.plan, 'backends'), ROWS, ([, now], [, old]) =>
-    differsInServers(now, old),
+  const moved = takenFrom(
+    rowListOf(plan, 'backends'),
+    rowListOf(next.plan, 'backends'),
+    ROWS,
+    ([, now], [, old]) => differsInServers(now, old),
   );
   if (moved.keys.size === 0) return undefined;
   const contents = contentsIn(before);
@@ -96,8 +101,13 @@ export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo):
   const { schema, profiles, maps, crtLists, binds, k8sResources, statuses, events } = plan;
   const kept = { schema, profiles, maps, crtLists, binds, k8sResources, statuses, events };
   const made = planOf(
-    { ...kept, ...idsOf(main.textId, memo.filesDigest, plan), sections: main.sections, files: files.entries },
-    { backends: moved.items, certificates: rowsOf(plan, 'certificates'), caFiles: rowsOf(plan, 'caFiles') },
+    { ...kept, ...idsOf(main.textId, memo.filesDigest, plan), files: files.entries },
+    {
+      sections: main.sections,
+      backends: moved.items,
+      certificates: rowListOf(plan, 'certificates'),
+      caFiles: rowListOf(plan, 'caFiles'),
+    },
   );
   noteProfileUse(made, profileUse(plan));
   return Object.freeze({ plan: made, files, locate });

@@ -1,4 +1,5 @@
 import { filePath, type FileEntry, type RenderPlan, type MapFile } from '@haptic/core/contract';
+import { listOf } from '../../lists/lazy-arrays.ts';
 import { changesIn, splices, type Changes } from '../../lists/splices.ts';
 import { keyOfRow } from '../../lists/table.ts';
 import { changeOf, compareSorted } from './changes.ts';
@@ -82,7 +83,9 @@ function sameEntry(a: Entry, b: Entry): boolean {
 }
 
 function differingEntries(next: MapFile, before: MapFile): Changes<Entry> {
-  return changesIn(splices<Entry>(before.entries, next.entries, { keyOf: keyOfRow, same: sameEntry }));
+  return changesIn(
+    splices<Entry>(listOf(before, 'entries'), listOf(next, 'entries'), { keyOf: keyOfRow, same: sameEntry }),
+  );
 }
 
 /** Whether deletions from this map must be deferred: a running request may have read a key from another map and look it up here later. */

@@ -1,4 +1,5 @@
 import { backendOf, type Backend, type RenderPlan, type Section } from '@haptic/core/contract';
+import { listOf } from '../../lists/lazy-arrays.ts';
 import { changesIn, splices, type Equality } from '../../lists/splices.ts';
 import { changeOf, type Change } from './changes.ts';
 import { compareServers, runtimeServer } from './servers.ts';
@@ -41,7 +42,7 @@ function sameOrder(next: ReadonlyMap<string, Section>, before: ReadonlyMap<strin
 /** Compares the sections of both plans, except the `stamp` section, which is only a digest of the others. */
 export function compareSections(next: RenderPlan, before: RenderPlan, worker: Worker): void {
   const { steps, isLoaded } = worker;
-  const changes = changesIn(splices(before.sections, next.sections, SECTIONS));
+  const changes = changesIn(splices(listOf(before, 'sections'), listOf(next, 'sections'), SECTIONS));
   const of = (kind: Section['kind'], lists = changes) =>
     [byName(lists.added, kind), byName(lists.removed, kind)] as const;
   const isCoreTouched = of('core').some(({ size }) => size > 0);

@@ -1,3 +1,4 @@
+import type { List } from '../../lists/chunked-list.ts';
 import type { RenderOutput } from '../output.ts';
 import type { ListName, Run } from './declared.ts';
 import { limits } from './limits.ts';
@@ -50,9 +51,13 @@ export class DeclarationLog {
     this.runs.push({ list, items });
   }
 
-  addToFile<K extends 'entries' | 'crtLines'>(list: K, file: string, items: RenderOutput[K]): void {
+  addToFile<K extends 'entries' | 'crtLines'>(
+    list: K,
+    file: string,
+    items: List<RenderOutput[K][number]>,
+  ): void {
     const lists = [list, `${list} ${file}`] as const;
-    if (items.length === 1) for (const name of lists) this.#append(name, items[0]);
+    if (items.length === 1) for (const name of lists) this.#append(name, items.at(0));
     else if (items.length > 1) this.#addRuns(lists.map((name) => ({ list: name, items })));
   }
 

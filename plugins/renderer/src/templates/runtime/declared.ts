@@ -1,4 +1,5 @@
-import { joined } from '../../lists/splices.ts';
+import { ChunkedList, concatenated, type List } from '../../lists/chunked-list.ts';
+import { withLazyArrays } from '../../lists/lazy-arrays.ts';
 import type { CrtLineDeclaration, EntryDeclaration, RenderOutput } from '../output.ts';
 
 export type ListName = Exclude<keyof RenderOutput, 'requests'>;
@@ -7,11 +8,11 @@ export type ListName = Exclude<keyof RenderOutput, 'requests'>;
 export interface Run {
   /** The target list. Map entries and crt-list lines go into two: the overall list and that of their file. */
   readonly list: ListName | `entries ${string}` | `crtLines ${string}`;
-  readonly items: readonly unknown[];
+  readonly items: List<unknown>;
 }
 
-function itemsOf(runs: readonly Run[] = []): readonly never[] {
-  return joined(runs.map(({ items }) => items)) as readonly never[];
+function itemsOf(runs: readonly Run[] = []): List<never> {
+  return concatenated(runs.map(({ items }) => items)) as List<never>;
 }
 
 function byList(runs: readonly Run[]): ReadonlyMap<Run['list'], readonly Run[]> {
@@ -26,51 +27,39 @@ export function merged(runs: readonly Run[]): readonly Run[] {
 const RUNS = Symbol('runs');
 type WithRuns = RenderOutput & { readonly [RUNS]?: ReturnType<typeof byList> };
 
-/** A lazy getter for a combined list, such as the entries of all maps. Lazy because planning reads only the lists of single files. */
-function joinedOnUse(list: ListName): PropertyDescriptor {
-  const known = new WeakMap<WithRuns, readonly unknown[]>();
-  return {
-    enumerable: true,
-    get(this: WithRuns) {
-      if (!known.has(this)) known.set(this, itemsOf(this[RUNS]!.get(list)));
-      return known.get(this);
-    },
-  };
-}
-
-const LAZY = { entries: joinedOnUse('entries'), crtLines: joinedOnUse('crtLines') };
-
 export function outputOf(
   runs: readonly Run[],
   requests: NonNullable<RenderOutput['requests']>,
 ): RenderOutput {
   const lists = byList(runs);
-  const output: Omit<RenderOutput, keyof typeof LAZY> = {
-    pieces: itemsOf(lists.get('pieces')),
-    files: itemsOf(lists.get('files')),
-    certificates: itemsOf(lists.get('certificates')),
-    binds: itemsOf(lists.get('binds')),
-    k8sResources: itemsOf(lists.get('k8sResources')),
-    statuses: itemsOf(lists.get('statuses')),
-    events: itemsOf(lists.get('events')),
-    ...(requests.length > 0 && { requests }),
-  };
-  return Object.defineProperties(output, { ...LAZY, [RUNS]: { value: lists } }) as RenderOutput;
+  const all = (list: ListName) => ChunkedList.of(itemsOf(lists.get(list)));
+  const output = withLazyArrays(requests.length > 0 ? { requests } : {}, {
+    pieces: all('pieces'),
+    files: all('files'),
+    certificates: all('certificates'),
+    binds: all('binds'),
+    k8sResources: all('k8sResources'),
+    statuses: all('statuses'),
+    events: all('events'),
+    entries: all('entries'),
+    crtLines: all('crtLines'),
+  });
+  return Object.defineProperty(output, RUNS, { value: lists });
 }
 
 /** The declarations grouped by file; undefined if another template engine produced the output. */
-function byFile({ [RUNS]: lists }: WithRuns, prefix: string): Map<string, readonly never[]> | undefined {
+function byFile({ [RUNS]: lists }: WithRuns, prefix: string): Map<string, List<never>> | undefined {
   if (lists === undefined) return undefined;
-  const files = new Map<string, readonly never[]>();
+  const files = new Map<string, List<never>>();
   for (const [list, runs] of lists)
     if (list.startsWith(prefix)) files.set(list.slice(prefix.length), itemsOf(runs));
   return files;
 }
 
-export function entriesByMap(output: RenderOutput): Map<string, readonly EntryDeclaration[]> {
+export function entriesByMap(output: RenderOutput): Map<string, List<EntryDeclaration>> {
   return byFile(output, 'entries ') ?? Map.groupBy(output.entries, ({ map }) => map);
 }
 
-export function linesByCrtList(output: RenderOutput): Map<string, readonly CrtLineDeclaration[]> {
+export function linesByCrtList(output: RenderOutput): Map<string, List<CrtLineDeclaration>> {
   return byFile(output, 'crtLines ') ?? Map.groupBy(output.crtLines, ({ list }) => list);
 }

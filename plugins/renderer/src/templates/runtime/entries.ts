@@ -1,5 +1,6 @@
 import { didYouMean, type MapContent, type Provenance } from '@haptic/core/contract';
-import { changesIn, mapSplices, spliced, splices } from '../../lists/splices.ts';
+import { ChunkedList } from '../../lists/chunked-list.ts';
+import { changesIn, mapSplices, splices } from '../../lists/splices.ts';
 import type { EntryDeclaration } from '../output.ts';
 import type { DeclarationLog } from './declaration-log.ts';
 import { shown } from './escape.ts';
@@ -13,14 +14,14 @@ export interface EntryList {
   /** The array passed to the tag, kept only if it and its items are frozen. The same array in the next render then means no change. */
   readonly frozen?: unknown;
   /** The input items, for comparison with the next render. One that is not frozen is stored as `MUTABLE`, so that it is read again. */
-  readonly items: readonly unknown[];
-  readonly entries: readonly EntryDeclaration[];
+  readonly items: ChunkedList<unknown>;
+  readonly entries: ChunkedList<EntryDeclaration>;
   /** Total length of all keys and values. */
   readonly length: number;
 }
 
 const MUTABLE = Symbol('mutable');
-const NO_ENTRIES: EntryList = { items: [], entries: [], length: 0 };
+const NO_ENTRIES: EntryList = { items: ChunkedList.empty, entries: ChunkedList.empty, length: 0 };
 
 function lengthOf(entries: readonly EntryDeclaration[]): number {
   return entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
@@ -55,18 +56,19 @@ export class EntryTag {
         `the entries are ${kindOf(list)}, expected a list of {key, value, objects?}`,
       );
     }
-    const items = list === known.frozen ? known.items : [...(list as readonly unknown[])];
-    const changed = splices(known.items, items);
+    const changed = list === known.frozen ? [] : splices<unknown>(known.items, list);
     const edits = mapSplices(changed, known.entries, (item) => this.#listed(item, provenance));
     const { removed, added } = changesIn(edits);
     const kept = known.length - lengthOf(removed);
-    this.#log.count(kept, this.#site, items.length - added.length);
-    const entries = spliced(known.entries, edits);
+    this.#log.count(kept, this.#site, list.length - added.length);
+    const entries = known.entries.spliced(edits);
     this.#log.addToFile('entries', this.#map, entries);
     const areFrozen = changesIn(changed).added.every(Object.isFrozen);
     return {
       frozen: areFrozen && Object.isFrozen(list) ? list : undefined,
-      items: areFrozen ? items : items.map((item) => (Object.isFrozen(item) ? item : MUTABLE)),
+      items: known.items.spliced(
+        mapSplices(changed, known.items, (item) => (Object.isFrozen(item) ? item : MUTABLE)),
+      ),
       entries,
       length: kept + lengthOf(added),
     };

@@ -1,12 +1,13 @@
+import { ChunkedList, joined } from '../../lists/chunked-list.ts';
 import { rechunk, type Chunk, type Chunking } from '../../lists/chunks.ts';
-import { changesIn, joined, mapSplices, spliced, splices, type Splice } from '../../lists/splices.ts';
+import { changesIn, mapSplices, splices, type Splice } from '../../lists/splices.ts';
 import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
 import { merged } from './declared.ts';
 
 /** The cached output of a loop: for each item, for chunks of items, and for the whole list. */
 export interface LoopResults {
-  readonly items: readonly unknown[];
-  readonly iterations: readonly Iteration[];
+  readonly items: ChunkedList<unknown>;
+  readonly iterations: ChunkedList<Iteration>;
   readonly chunks: readonly Chunk<Kept>[];
   readonly all: Kept;
   /** Number of loop iterations executed over all renders. */
@@ -30,7 +31,13 @@ function sum(parts: readonly Kept[]): Kept {
 }
 
 const ITERATIONS: Chunking<Iteration, Kept> = { ends: ({ endsChunk }) => endsChunk, build: sum };
-const NO_RESULTS: LoopResults = { items: [], iterations: [], chunks: [], all: sum([]), made: 0 };
+const NO_RESULTS: LoopResults = {
+  items: ChunkedList.empty,
+  iterations: ChunkedList.empty,
+  chunks: [],
+  all: sum([]),
+  made: 0,
+};
 
 const NEGATIVE_ZERO = Symbol('-0');
 
@@ -43,7 +50,6 @@ export function asKey(value: unknown): unknown {
 export class MemoLoop {
   readonly missing: readonly unknown[];
   readonly #known: LoopResults;
-  readonly #items: readonly unknown[];
   readonly #edits: readonly Splice<unknown>[];
   /** The loop body's results for newly added items, and for removed items, in case they reappear elsewhere in the list. */
   readonly #iterations = new Map<unknown, Iteration>();
@@ -56,11 +62,9 @@ export class MemoLoop {
     this.#log = log;
     this.#start = log.mark();
     this.#made = known.made;
-    // A copy, because a plugin may change its list, and because frozen lists are slow.
-    this.#items = [...list];
-    this.#edits = splices(known.items, this.#items);
+    this.#edits = splices(known.items, list);
     for (const { at, removed } of this.#edits)
-      removed.forEach((item, index) => this.#iterations.set(asKey(item), known.iterations[at + index]!));
+      removed.forEach((item, index) => this.#iterations.set(asKey(item), known.iterations.at(at + index)!));
     this.missing = changesIn(this.#edits).added.filter((item) => !this.#iterations.has(asKey(item)));
   }
 
@@ -80,10 +84,10 @@ export class MemoLoop {
   #results(): LoopResults {
     const known = this.#known;
     const edits = mapSplices(this.#edits, known.iterations, (item) => this.#iterations.get(asKey(item))!);
-    const iterations = spliced(known.iterations, edits);
+    const iterations = known.iterations.spliced(edits);
     const chunks = rechunk(known.chunks, edits, iterations, ITERATIONS);
     return {
-      items: this.#items,
+      items: known.items.spliced(this.#edits),
       iterations,
       chunks,
       all: sum(chunks.map(({ value }) => value)),

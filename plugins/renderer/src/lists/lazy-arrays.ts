@@ -1,0 +1,31 @@
+import { CHUNKED_LISTS, chunksOf } from '@haptic/core/contract';
+import { ChunkedList } from './chunked-list.ts';
+
+type Lists = Readonly<Record<string, ChunkedList<unknown>>>;
+type Arrays<L extends Lists> = { readonly [K in keyof L]: ReturnType<L[K]['toArray']> };
+
+/** Shared by all objects: V8 keeps a getter that belongs to one object, and its closure, until a full garbage collection. */
+const getters: Record<string, PropertyDescriptor> = {};
+
+function getterOf(field: string): PropertyDescriptor {
+  return (getters[field] ??= {
+    enumerable: true,
+    get(this: { readonly [CHUNKED_LISTS]: Lists }) {
+      return this[CHUNKED_LISTS][field]!.toArray();
+    },
+  });
+}
+
+/** Adds lists to an object, as arrays that are joined on first use. */
+export function withLazyArrays<O extends object, L extends Lists>(owner: O, lists: L): O & Arrays<L> {
+  for (const field of Object.keys(lists)) Object.defineProperty(owner, field, getterOf(field));
+  return Object.defineProperty(owner, CHUNKED_LISTS, { value: lists }) as O & Arrays<L>;
+}
+
+/** Reads an array of an object without joining it. */
+export function listOf<K extends string, O extends Readonly<Record<K, readonly unknown[]>>>(
+  owner: O,
+  field: K,
+): ChunkedList<O[K][number]> {
+  return new ChunkedList(chunksOf(owner, field));
+}
