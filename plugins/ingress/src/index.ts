@@ -39,7 +39,7 @@ export default definePlugin({
     context.use(ROUTES).add({
       name: 'ingress',
       routes(input) {
-        const { routes, unavailable, ingresses: _, ...rest } = reader.read(input);
+        const { routes, unavailable, ingresses: _, ...rest } = reader.lists(input);
         return { routes: joined([routes, unavailable]), ...rest };
       },
     });
@@ -68,7 +68,7 @@ export default definePlugin({
           doc: '`{namespace, name, object, annotations, hosts, tls, routes}` each, by namespace and name.',
         },
       ],
-      build: (input) => withCopies({ ingresses: reader.read(input).ingresses }),
+      build: (input) => withCopies({ ingresses: reader.lists(input).ingresses }),
     });
   },
 });

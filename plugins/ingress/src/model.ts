@@ -38,6 +38,8 @@ export interface IngressModels {
   readonly hostTls: readonly HostTls[];
 }
 
+type ModelLists = Omit<IngressModels, 'ingresses'> & { readonly ingresses: List<IngressModel> };
+
 const settingsSchema = z.object({ listeners: z.array(z.string()).default([]) }).default({ listeners: [] });
 
 /** Translates Ingresses into routes and the model for templates. */
@@ -49,6 +51,12 @@ export class IngressReader {
   }
 
   read(input: GlobalInput): IngressModels {
+    const lists = this.lists(input);
+    return { ...lists, ingresses: lists.ingresses.toArray() };
+  }
+
+  /** As `read`, but `ingresses` costs nothing unless it is read. It is valid until the next call. */
+  lists(input: GlobalInput): ModelLists {
     return this.#listsOf(input.view).read(input);
   }
 }
@@ -76,7 +84,7 @@ class IngressLists {
     this.#options = options;
   }
 
-  read(input: GlobalInput): IngressModels {
+  read(input: GlobalInput): ModelLists {
     const { view, config, settings } = input;
     this.#listeners.setUnlessEqual(this.#listenersOf(settings['ingress']));
     const listeners = this.#listeners.value;
@@ -94,7 +102,7 @@ class IngressLists {
     lists.annotator.setView(view);
     return {
       listeners,
-      ingresses: lists.ingresses.toArray(),
+      ingresses: lists.ingresses,
       routes: lists.routes.toArray(),
       unavailable: lists.unavailable.toArray(),
       warnings: lists.warnings.toArray(),
@@ -124,7 +132,7 @@ class IngressLists {
 }
 
 const NOTHING = {
-  ingresses: NONE,
+  ingresses: new ListInput<IngressModel>(),
   routes: NONE,
   unavailable: NONE,
   warnings: NONE,

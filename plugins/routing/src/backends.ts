@@ -2,7 +2,15 @@ import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/cont
 import type { BackendFeatures } from './features/backend-model.ts';
 import { featuredServers, profileFeatures, type ProfileFeatures } from './features/profile.ts';
 import { featureKeywords } from './features/server-keywords.ts';
-import { Input, joined, lastResult, ListInput, perObject, WatchInput } from './incremental/index.ts';
+import {
+  Input,
+  joined,
+  lastResult,
+  ListInput,
+  perObject,
+  WatchInput,
+  type List,
+} from './incremental/index.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from './kube-objects.ts';
 import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from './quoted.ts';
@@ -65,7 +73,7 @@ export class BackendResolver {
 
   /** @param keywords Words that every server line begins with. */
   resolve(
-    wanted: readonly UsedBackend[],
+    wanted: readonly UsedBackend[] | List<UsedBackend>,
     view: StoreView,
     keywords: readonly string[] = [],
   ): ResolvedBackends {

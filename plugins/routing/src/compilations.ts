@@ -6,8 +6,10 @@ import {
   type StoreView,
 } from '@haptic/core/contract';
 import type { CompiledRoutes } from './compiler.ts';
+import type { List } from './incremental/index.ts';
 import type { RouteSource } from './service.ts';
 import type { SourcePort } from './source-port.ts';
+import type { Table } from './table.ts';
 
 type Input = Pick<RenderInput, 'config' | 'view'>;
 
@@ -17,7 +19,7 @@ export interface Compilation extends Pick<CompiledRoutes, 'tables'> {
 
 /** The compiled routes of each render, for as long as its input is in use. */
 export class Compilations {
-  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, Compilation['tables']>>();
+  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, List<Table>>>();
 
   readonly #sources: ReadonlyMap<string, RouteSource>;
 
@@ -25,7 +27,7 @@ export class Compilations {
     this.#sources = sources;
   }
 
-  add({ config, view }: Input, tables: Compilation['tables']): void {
+  add({ config, view }: Input, tables: List<Table>): void {
     this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, tables));
   }
 
@@ -34,7 +36,7 @@ export class Compilations {
     const tables = this.#known.get(input.config)?.get(input.view);
     return (
       tables && {
-        tables,
+        tables: tables.toArray(),
         ports: [...this.#sources.values()].flatMap((source) => source.ports?.(input) ?? []),
       }
     );

@@ -1,7 +1,7 @@
 import type { JsonObject } from '@haptic/core/contract';
 import { withinBudgets } from './budgets.ts';
 import { HostTables } from './host-tables.ts';
-import { Input, lastResult, ListInput, type List } from './incremental/index.ts';
+import { Input, lastResult, listCopier, ListInput, type List } from './incremental/index.ts';
 import { listenerKey, Listeners } from './listeners.ts';
 import type { MapEntry } from './map-entry.ts';
 import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
@@ -35,6 +35,9 @@ export interface CompiledRoutes {
   /** The served routes that have features, such as authentication or rewrites. */
   readonly featured: readonly PreparedRoute[];
 }
+
+type Long = 'hosts' | 'paths' | 'ids' | 'backends' | 'tables';
+type CompiledLists = Omit<CompiledRoutes, Long> & { readonly [K in Long]: List<CompiledRoutes[K][number]> };
 
 /** Compiles routes to map entries. Only the hosts whose routes differ from the last call are compiled again. */
 export class RouteCompiler {
@@ -73,7 +76,14 @@ export class RouteCompiler {
     this.#elaborate.flatMap(({ shadowed }) => shadowed),
   );
 
-  compile({ routes, listeners, tenancy, budgets = {}, defaultBackend }: RoutesToCompile): CompiledRoutes {
+  readonly #asArrays = listCopier();
+
+  compile(routes: RoutesToCompile): CompiledRoutes {
+    return this.#asArrays(this.update(routes));
+  }
+
+  /** As `compile`, with snapshots in place of the arrays that have an item for each host. */
+  update({ routes, listeners, tenancy, budgets = {}, defaultBackend }: RoutesToCompile): CompiledLists {
     this.#routes.set(routes);
     this.#defaultBackend.set(defaultBackend ? [defaultBackend] : []);
     this.#tenancy.set(tenancy);
@@ -82,14 +92,14 @@ export class RouteCompiler {
     this.#listeners.set(this.#listenersOf([...new Set([...listeners, ...ofRoutes])]));
     return {
       hosts: this.#hosts.update(),
-      paths: this.#paths.toArray(),
+      paths: this.#paths.snapshot(),
       lists: this.#lists.toArray(),
       weights: this.#weights.toArray(),
       redirects: this.#redirects.toArray(),
-      ids: this.#ids.toArray(),
-      backends: this.#backends.toArray(),
+      ids: this.#ids.snapshot(),
+      backends: this.#backends.snapshot(),
       shadowed: this.#shadowed.toArray(),
-      tables: this.#tables.toArray(),
+      tables: this.#tables.snapshot(),
       featured: this.#featured.toArray(),
     };
   }

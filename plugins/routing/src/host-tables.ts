@@ -54,11 +54,11 @@ export class HostTables {
     this.partial = lines.flatMap(({ partial }) => partial).unique(({ name }) => name);
   }
 
-  update(): readonly MapEntry[] {
+  update(): List<MapEntry> {
     this.#listenerHosts.set(this.#listeners.value.all);
     this.#hasWide.set(this.#wide.toArray().length > 0);
     this.#cache.keepOnly(this.partial.toArray());
-    return this.#entries.toArray();
+    return this.#entries.snapshot();
   }
 
   #line(key: string, covering: readonly string[], own: Table | undefined, before?: HostLine): HostLine {

@@ -62,7 +62,7 @@ export class RoutingBuilder {
       featured: routes,
       backends,
       ...compiled
-    } = this.#compiler.compile({
+    } = this.#compiler.update({
       routes: guarded.routes,
       listeners,
       tenancy,

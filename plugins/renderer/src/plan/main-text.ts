@@ -42,6 +42,16 @@ const SECTIONS: Chunking<BuiltSection, Written> = {
   }),
 };
 
+const DIGEST = Symbol('digest');
+
+/** One getter for all entries, for the same reason as in `withLazyArrays`. */
+const LAZY_DIGEST: PropertyDescriptor = {
+  enumerable: true,
+  get(this: { [DIGEST](): Digest }) {
+    return this[DIGEST]();
+  },
+};
+
 function bytesOf({ value }: Chunk<Written>): Uint8Array {
   return (value.bytes ??= encoded(value.built.map(({ text }) => text).join('')));
 }
@@ -54,17 +64,16 @@ function fileOf(stamp: string, chunks: MainText['chunks']): Pick<MainText, 'piec
   let known: readonly Uint8Array[] | undefined;
   let digest: Digest | undefined;
   const pieces = (): readonly Uint8Array[] => (known ??= [encoded(stamp), ...chunks.map(bytesOf)]);
-  const entry: FileEntry = Object.freeze({
-    path: MAIN_CONFIG,
-    kind: 'config',
-    get digest() {
-      return (digest ??= pieces()
-        .reduce((hash, piece) => hash.update(piece), startSha256())
-        .digest('hex'));
-    },
-    size: chunks.reduce((sum, { value }) => sum + value.length, stamp.length),
-    reloadOnChange: true,
-  });
+  const hashed = (): Digest =>
+    (digest ??= pieces()
+      .reduce((hash, piece) => hash.update(piece), startSha256())
+      .digest('hex'));
+  const size = chunks.reduce((sum, { value }) => sum + value.length, stamp.length);
+  const head = Object.defineProperties(
+    { path: MAIN_CONFIG, kind: 'config' },
+    { digest: LAZY_DIGEST, [DIGEST]: { value: hashed } },
+  );
+  const entry = Object.freeze(Object.assign(head, { size, reloadOnChange: true })) as FileEntry;
   return { pieces, entry };
 }
 

@@ -1,5 +1,5 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
-import { joined, lastResult, ListInput, optionalWatch, orEqual } from '../incremental/index.ts';
+import { joined, lastResult, ListInput, optionalWatch, orEqual, type List } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import type { Listener } from '../route.ts';
 import type { RouteWarning } from '../service.ts';
@@ -54,7 +54,7 @@ export interface TlsInput extends Pick<GlobalInput, 'view' | 'config' | 'setting
   readonly policies: HostPolicies;
   readonly listeners: readonly Listener[];
   /** The compiled routing table of each host. */
-  readonly tables: readonly Table[];
+  readonly tables: List<Table>;
   readonly isStrict: boolean;
 }
 

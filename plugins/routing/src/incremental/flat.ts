@@ -11,7 +11,7 @@ export interface Flat<T> {
 
 export const EMPTY: Flat<never> = { items: NONE, chunks: NONE, lengths: NONE };
 
-const [SHORTEST, USUAL] = [8, 32];
+const [SHORTEST, USUAL, LONGEST_MEAN] = [8, 32, 128];
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
 
@@ -20,6 +20,20 @@ const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length })
  * The values omit the array itself: a WeakMap key that its own value refers to is freed only by a full garbage collection.
  */
 const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
+
+/** Whether the chunks can be the input of a list without being split. */
+export function areShort(chunks: Chunks<unknown>): boolean {
+  return sum(lengthsOf(chunks)) <= chunks.length * LONGEST_MEAN;
+}
+
+export function hasItemsOf<T>(array: readonly T[], chunks: Chunks<T>): boolean {
+  let at = 0;
+  for (const chunk of chunks) {
+    if (!isAt(chunk, array, at)) return false;
+    at += chunk.length;
+  }
+  return at === array.length;
+}
 
 /** Flattens chunks into an array, reusing the array of `before` if the items are the same. */
 export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
@@ -30,7 +44,7 @@ export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
   const isSame = added.length === count && sameItems(added, before.items.slice(start, start + count));
   const items = isSame ? before.items : orBefore(replaced(before.items, start, count, added));
   const lengths = replaced(before.lengths, range.start, range.removed.length, lengthsOf(range.added));
-  if (items.length <= chunks.length * USUAL * 4) made.set(items, { chunks, lengths });
+  if (items.length <= chunks.length * LONGEST_MEAN) made.set(items, { chunks, lengths });
   return { items, chunks, lengths };
 }
 
@@ -83,7 +97,10 @@ function cut<T>(items: readonly T[], before: Chunks<T>): Chunks<T> {
 
 function fits<T>(chunk: readonly T[], items: readonly T[], start: number): boolean {
   const rest = items.length - start - chunk.length;
-  if (rest < 0 || (rest > 0 && chunk.length < SHORTEST)) return false;
+  return (rest === 0 || (rest > 0 && chunk.length >= SHORTEST)) && isAt(chunk, items, start);
+}
+
+function isAt<T>(chunk: readonly T[], items: readonly T[], start: number): boolean {
   for (let index = 0; index < chunk.length; index += 1)
     if (!Object.is(chunk[index], items[start + index])) return false;
   return true;

@@ -1,5 +1,6 @@
 export { joined, NONE, orBefore } from './chunks.ts';
+export { listCopier } from './copier.ts';
 export { changedKeys, Input, objectKey, optionalWatch, WatchInput } from './input.ts';
 export { ListInput, type Groups, type List } from './list.ts';
 export { isSameAnswer } from './reads.ts';
-export { lastResult, listCopier, orEqual, perObject, perStore } from './reuse.ts';
+export { lastResult, orEqual, perObject, perStore } from './reuse.ts';

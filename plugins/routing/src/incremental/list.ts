@@ -1,5 +1,5 @@
 import { joined, NONE, orBefore, type Chunks } from './chunks.ts';
-import { EMPTY, ofArray, ofChunks, type Flat } from './flat.ts';
+import { areShort, EMPTY, hasItemsOf, ofArray, ofChunks, type Flat } from './flat.ts';
 import { Grouping, type Reduce } from './grouping.ts';
 import { Mapping } from './mapping.ts';
 import { changes, Reader, Source } from './reads.ts';
@@ -28,6 +28,19 @@ export class List<T> {
   toArray(): readonly T[] {
     this.#flat = ofChunks(this.chunks(), this.#flat);
     return this.#flat.items;
+  }
+
+  /** An array that the caller may change: `before` if that has the same items, else a new one. */
+  toCopy(before: readonly T[] | undefined): readonly T[] {
+    const chunks = this.chunks();
+    if (before && hasItemsOf(before, chunks)) return before;
+    return chunks.length > 1 ? joined(chunks) : joined(chunks).slice();
+  }
+
+  /** The present items as a list that never changes. It copies nothing. */
+  snapshot(): List<T> {
+    const chunks = this.chunks();
+    return new List(() => chunks);
   }
 
   /** Undefined results are left out. `before` is the previous result for the item, which `compute` may return again. */
@@ -77,7 +90,7 @@ export class List<T> {
     return new List(() => unique.update(this.chunks()));
   }
 
-  protected chunks(): Chunks<T> {
+  chunks(): Chunks<T> {
     if (this.#updatedAt !== changes.count) {
       this.#chunks = Reader.record(undefined, this.#update);
       this.#updatedAt = changes.count;
@@ -110,23 +123,25 @@ export class Groups<K, T> extends List<readonly T[]> {
   }
 }
 
-/** A list that is set from an array. Changes are found by comparing its items by identity. */
+/** A list that is set from an array or a snapshot. Changes are found by comparing its items by identity. */
 export class ListInput<T> extends List<T> {
-  #items: readonly T[] = NONE;
-  #isCut = true;
+  #items: readonly T[] | List<T> = NONE;
+  #chunks: Chunks<T> | undefined;
   #cut: Flat<T> = EMPTY;
 
   constructor() {
-    super(() => {
-      if (!this.#isCut) this.#cut = ofArray(this.#items, this.#cut);
-      this.#isCut = true;
-      return this.#cut.chunks;
-    });
+    super(() => (this.#chunks ??= this.#chunksOf(this.#items)));
   }
 
-  set(items: readonly T[]): void {
+  #chunksOf(items: readonly T[] | List<T>): Chunks<T> {
+    const isReady = items instanceof List && areShort(items.chunks());
+    this.#cut = isReady ? EMPTY : ofArray(items instanceof List ? items.toArray() : items, this.#cut);
+    return isReady ? items.chunks() : this.#cut.chunks;
+  }
+
+  set(items: readonly T[] | List<T>): void {
     if (items === this.#items && (items === this.#cut.items || Object.isFrozen(items))) return;
-    this.#isCut = false;
+    this.#chunks = undefined;
     this.#items = items;
     changes.count += 1;
   }

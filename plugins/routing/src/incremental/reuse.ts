@@ -28,19 +28,6 @@ export function orEqual<T>(value: T, before: T | undefined): T {
   return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
 }
 
-/**
- * Returns a function that makes defensive copies of a template global's arrays. A plugin's helper may sort one in
- * place, which would corrupt the `List` behind it. A copy is reused while its items are unchanged.
- */
-export function listCopier(): <T extends object>(members: T) => T {
-  const copies: Record<string, unknown> = {};
-  return (members) => {
-    for (const [name, value] of Object.entries(members) as [string, unknown][])
-      if (!isSameAnswer(value, copies[name])) copies[name] = Array.isArray(value) ? value.slice() : value;
-    return { ...members, ...copies };
-  };
-}
-
 const FIXTURES = {};
 
 /** Keeps separate state for each store, and one for test fixtures, so that a validation test does not evict the cluster's cache. */
