@@ -161,3 +161,9 @@ test.each(pages)('every link of %s to a file has a target', async (page) => {
     await expect(access(path), `${page} links to ${target}`).resolves.toBeUndefined();
   }
 });
+
+test('the controller uses TimeLimit, since Node.js leaks combinations of timeout signals', async () => {
+  const sources = files.filter((path) => /^(?:core|kube|plugins)\/.*\.ts$/.test(path));
+  for (const path of sources.filter((one) => !/\.test\.ts$|\/testing\//.test(one)))
+    expect((await read(path)).includes('AbortSignal.timeout('), path).toBe(false);
+});

@@ -1,5 +1,5 @@
 import type { Duplex, Readable } from 'node:stream';
-import { unlessAborted } from '@haptic/core/tools';
+import { unlessAborted, TimeLimit } from '@haptic/core/tools';
 import { Cancelled, Retry } from '@haptic/core/contract';
 import { request } from 'undici';
 import { isApiError, parseRetryAfter, statusError } from './api-error.ts';
@@ -58,7 +58,7 @@ export class KubeApi {
 
   /** Like `json`, with status and headers. */
   async answer(call: ApiRequest): Promise<ApiAnswer> {
-    using deadline = new Deadline(call, this.#closed.signal);
+    using deadline = this.#deadline(call);
     return await guard(call, deadline, async () => {
       const { statusCode, headers, body } = await this.#send(call, deadline.signal);
       const text = await body.text();
@@ -69,7 +69,7 @@ export class KubeApi {
 
   /** Returns the open body of a successful answer. Destroying it ends the request. Throws like `json`. */
   async stream(call: ApiRequest): Promise<Readable> {
-    using deadline = new Deadline(call, this.#closed.signal);
+    using deadline = this.#deadline(call);
     return await guard(call, deadline, async () => {
       // The timeout covers only the response headers. The caller's and the client's signals also abort the body.
       const signal = AbortSignal.any([deadline.signal, ...deadline.sources]);
@@ -82,7 +82,7 @@ export class KubeApi {
   /** A connection to a port on the loopback interface of a pod, as with `kubectl port-forward`. Throws like `json`. */
   async portForward(namespace: string, pod: string, port: number): Promise<Duplex> {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward`;
-    using deadline = new Deadline({ path }, this.#closed.signal);
+    using deadline = this.#deadline({ path });
     const credentials = await unlessAborted(this.#credentials.current(), deadline.signal);
     try {
       return await forwardedConnection(`${this.server}${path}?ports=${port}`, credentials, deadline.signal);
@@ -104,6 +104,10 @@ export class KubeApi {
     await this.#credentials.close();
   }
 
+  #deadline({ signal, timeout = DEFAULT_TIMEOUT_MS }: ApiRequest): TimeLimit {
+    return new TimeLimit(timeout, this.#closed.signal, ...(signal ? [signal] : []));
+  }
+
   async #send(call: ApiRequest, signal: AbortSignal) {
     // Stop waiting for credentials when the request is aborted: an exec credential plugin may outlast the request's timeout.
     const { headers, dispatcher } = await unlessAborted(this.#credentials.current(), signal);
@@ -115,7 +119,7 @@ export class KubeApi {
       method: call.method ?? 'GET',
       dispatcher,
       signal,
-      // Disable undici's timeouts: `Deadline` limits ordinary calls, and watches stay open.
+      // Disable undici's timeouts: the deadline limits ordinary calls, and watches stay open.
       headersTimeout: 0,
       bodyTimeout: 0,
       headers: {
@@ -140,47 +144,15 @@ export class KubeApi {
   }
 }
 
-/**
- * Aborts when the caller's signal aborts, when the client is closed, or after the timeout of the call. It does without
- * `AbortSignal.any`, whose weak references keep the signals of each request until the next full garbage collection.
- */
-class Deadline implements Disposable {
-  readonly #controller = new AbortController();
-  readonly #abort = (): void => this.#controller.abort();
-  readonly #timer: NodeJS.Timeout;
-  /** The signals of the caller and of the client. */
-  readonly sources: readonly AbortSignal[];
-  readonly signal = this.#controller.signal;
-  expired = false;
-
-  constructor({ signal, timeout = DEFAULT_TIMEOUT_MS }: ApiRequest, closed: AbortSignal) {
-    this.sources = signal === undefined ? [closed] : [signal, closed];
-    this.#timer = setTimeout(() => {
-      this.expired = true;
-      this.#abort();
-    }, timeout);
-    for (const source of this.sources) source.addEventListener('abort', this.#abort);
-    if (this.isCalledOff) this.#abort();
-  }
-
-  get isCalledOff(): boolean {
-    return this.sources.some(({ aborted }) => aborted);
-  }
-
-  [Symbol.dispose](): void {
-    clearTimeout(this.#timer);
-    for (const source of this.sources) source.removeEventListener('abort', this.#abort);
-  }
-}
-
 /** Turns a failure into ApiError, Cancelled or Retry, by what ended the call. */
-async function guard<T>(call: ApiRequest, deadline: Deadline, work: () => Promise<T>): Promise<T> {
+async function guard<T>(call: ApiRequest, deadline: TimeLimit, work: () => Promise<T>): Promise<T> {
   const name = `${call.method ?? 'GET'} ${call.path}`;
   try {
     deadline.signal.throwIfAborted();
     return await work();
   } catch (error) {
-    if (deadline.isCalledOff) throw new Cancelled(`${name} was cancelled`, { cause: error });
+    if (deadline.sources.some(({ aborted }) => aborted))
+      throw new Cancelled(`${name} was cancelled`, { cause: error });
     if (deadline.expired) throw new Retry(`${name}: no answer in time`, { cause: error });
     if (error instanceof Error && error.name === 'ApiError') throw error;
     throw new Retry(`${name}: ${networkWords(error)}`, { cause: error });

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { TimeLimit } from '@haptic/core/tools';
 import { Agent, request } from 'undici';
 import { z } from 'zod';
 
@@ -38,7 +39,8 @@ export class OidcTokens {
     const data = settings['idp-certificate-authority-data'];
     const ca = data ? Buffer.from(data, 'base64') : file && readFileSync(file);
     const dispatcher = new Agent(ca ? { connect: { ca } } : {});
-    const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(LONGEST_RENEWAL_MS)]);
+    using limit = new TimeLimit(LONGEST_RENEWAL_MS, this.#signal);
+    const { signal } = limit;
     try {
       const found = await request(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
         dispatcher,

@@ -1,4 +1,4 @@
-import { asError, unlessAborted } from '@haptic/core/tools';
+import { asError, unlessAborted, TimeLimit } from '@haptic/core/tools';
 import { Cancelled, Outage, Retry, type Log, type Term } from '@haptic/core/contract';
 import { ApiError, isApiError } from '../api-error.ts';
 import { LeaseAccess, type LeasePlace } from './lease-access.ts';
@@ -176,8 +176,8 @@ export class Elector {
   }
 
   async #nextEpoch(signal: AbortSignal): Promise<number> {
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(this.#timing.renewDeadline)]);
-    const above = (await this.#options.floor?.(limited)) ?? 0;
+    using limit = new TimeLimit(this.#timing.renewDeadline, signal);
+    const above = (await this.#options.floor?.(limit.signal)) ?? 0;
     return Math.max(this.#lease.highestEpoch ?? 0, above) + 1;
   }
 

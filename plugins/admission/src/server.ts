@@ -2,6 +2,7 @@ import fastify, { type FastifyInstance } from 'fastify';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { redactText, type Log, type Meter, type MetricDefinition } from '@haptic/core/contract';
+import { TimeLimit } from '@haptic/core/tools';
 import { sameAuthorities, type Credentials, type FollowedCredentials } from '@haptic/tls';
 import { boundRequests } from './bounded-requests.ts';
 import { KindLabels } from './kind-labels.ts';
@@ -59,8 +60,8 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
       return reply.code(422).send({ error: 'expected an AdmissionReview of admission.k8s.io/v1' });
     const asked = review.data.request;
     const stop = meter.time(DURATION);
-    const signal = AbortSignal.timeout(Math.min(deadline, announcedTimeout(request.query)));
-    const answer = redacted(await judge(asked, signal));
+    using limit = new TimeLimit(Math.min(deadline, announcedTimeout(request.query)));
+    const answer = redacted(await judge(asked, limit.signal));
     stop();
     const { kind } = asked.object ?? asked.oldObject ?? { kind: 'unknown' };
     const result = answer.allowed ? 'allowed' : answer.code === 503 ? 'not_judged' : 'denied';

@@ -16,6 +16,7 @@ import {
   type Prelude,
 } from '@haptic/agent/protocol';
 import type { WorkerQuery, WorkerReading } from '@haptic/core/contract';
+import { TimeLimit } from '@haptic/core/tools';
 import type { z } from 'zod';
 import { AgentConnections, type AgentResponse, type ConnectionTarget } from './agent-connections.ts';
 
@@ -121,6 +122,7 @@ export class AgentClient {
     timeoutMs: number,
     signal: AbortSignal,
   ): Promise<AgentResponse> {
+    using limit = new TimeLimit(timeoutMs, signal);
     try {
       return await this.#connections.request({
         ...options,
@@ -134,7 +136,7 @@ export class AgentClient {
         },
         headersTimeout: timeoutMs,
         bodyTimeout: 30_000,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+        signal: limit.signal,
       });
     } catch (error) {
       signal.throwIfAborted();

@@ -1,5 +1,5 @@
 import type { RenderPlan, PluginContext } from '@haptic/core/contract';
-import { backoff } from '@haptic/core/tools';
+import { backoff, TimeLimit } from '@haptic/core/tools';
 import type { AgentState } from '@haptic/agent/protocol';
 import { AgentClient, AgentUnreachable, type AgentEndpoint, type StateRequest } from './agent-client.ts';
 import type { AgentSettings } from './agent-settings.ts';
@@ -140,14 +140,14 @@ export class AgentPoller {
 
   /** Like `ask` with a short time limit, while other pods wait for this one. @throws AgentUnreachable */
   async askBriefly(signal: AbortSignal): Promise<AgentState> {
-    const limit = AbortSignal.timeout(BRIEF_MS);
+    using limit = new TimeLimit(BRIEF_MS, signal);
     try {
-      return await this.ask(AbortSignal.any([signal, limit]));
+      return await this.ask(limit.signal);
     } catch (error) {
       signal.throwIfAborted();
       this.knowledge.lose();
       this.report();
-      if (!limit.aborted) throw error;
+      if (!limit.expired) throw error;
       throw new AgentUnreachable(`the agent did not answer within ${BRIEF_MS} ms`, { cause: error });
     }
   }

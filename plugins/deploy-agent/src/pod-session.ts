@@ -1,4 +1,5 @@
 import type { DeployPlan, Outcome, Pod, PodReading, Rendered, WorkerQuery } from '@haptic/core/contract';
+import { TimeLimit } from '@haptic/core/tools';
 import type { AgentState } from '@haptic/agent/protocol';
 import { AgentUnreachable } from './agent-client.ts';
 import { AgentPoller, type PollerOptions } from './agent-poller.ts';
@@ -119,7 +120,7 @@ export class PodSession {
   /** Requests the state if the last request failed. @throws AgentUnreachable */
   async reach(signal: AbortSignal): Promise<void> {
     if (this.state !== undefined) return;
-    await this.#poller.ask(this.#bounded(signal));
+    await this.#bounded(signal, (bounded) => this.#poller.ask(bounded));
     this.#poller.report();
   }
 
@@ -130,13 +131,13 @@ export class PodSession {
 
   /** @throws AgentUnreachable */
   async readPlan(signal: AbortSignal): Promise<void> {
-    await this.#poller.learnPlan(this.#bounded(signal));
+    await this.#bounded(signal, (bounded) => this.#poller.learnPlan(bounded));
     this.#poller.report();
   }
 
   /** Checks that the agent answers, before other pods wait for this one. @throws AgentUnreachable */
   async answersNow(signal: AbortSignal): Promise<void> {
-    await this.#poller.askBriefly(this.#bounded(signal));
+    await this.#bounded(signal, (bounded) => this.#poller.askBriefly(bounded));
   }
 
   /** The counters of the worker; undefined when the agent does not answer. */
@@ -198,7 +199,7 @@ export class PodSession {
   /** Whether the pod got this plan without a reload, so that its HAProxy never parsed it. Waits for running writes. */
   async carries(plan: string, signal: AbortSignal): Promise<boolean> {
     return await this.#serially(async () => {
-      const { applied, running } = await this.#poller.askBriefly(this.#bounded(signal));
+      const { applied, running } = await this.#bounded(signal, (bounded) => this.#poller.askBriefly(bounded));
       return applied === plan && running !== plan;
     });
   }
@@ -222,7 +223,7 @@ export class PodSession {
   async #write(signal: AbortSignal, work: (signal: AbortSignal) => Promise<Result>): Promise<Outcome> {
     const { clock } = this.#options;
     const startedAt = clock.now();
-    const ended = await this.#serially(() => work(this.#bounded(signal)));
+    const ended = await this.#serially(() => this.#bounded(signal, work));
     const result =
       this.left.aborted && ended.result === 'unreachable' ? { ...ended, message: REMOVED } : ended;
     this.#poller.report();
@@ -232,12 +233,12 @@ export class PodSession {
   /** Tells the agent that its plan passed validation. Returns false, or throws, if the agent does not respond. */
   async #confirm(order: Order, signal: AbortSignal): Promise<boolean> {
     const { id } = order.rendered.plan;
-    const { result } = await this.#serially(async (): Promise<Pick<Result, 'result'>> => {
-      const bounded = this.#bounded(signal);
+    const send = async (bounded: AbortSignal): Promise<Pick<Result, 'result'>> => {
       await this.reach(bounded);
       const isNew = this.state?.applied === id && this.state.lkg !== id;
       return isNew ? await this.#client.apply(order, bounded) : { result: 'noop' };
-    });
+    };
+    const { result } = await this.#serially(() => this.#bounded(signal, send));
     return result !== 'unreachable';
   }
 
@@ -247,9 +248,10 @@ export class PodSession {
     return run;
   }
 
-  #bounded(signal: AbortSignal): AbortSignal {
+  async #bounded<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { left, settings } = this.#options;
-    return AbortSignal.any([signal, left, AbortSignal.timeout(settings().applyTimeout + 5_000)]);
+    using limit = new TimeLimit(settings().applyTimeout + 5_000, signal, left);
+    return await work(limit.signal);
   }
 }
 

@@ -1,3 +1,4 @@
+import { TimeLimit } from '@haptic/core/tools';
 import { Agent, request, type Dispatcher } from 'undici';
 import { AddressRules } from './addresses.ts';
 import { guardedConnector, type Lookup } from './connector.ts';
@@ -57,7 +58,7 @@ export class Fetcher {
     known: Validators | undefined,
     signal: AbortSignal,
   ): Promise<Fetched> {
-    const timeUp = AbortSignal.timeout(limits.timeoutMs);
+    using limit = new TimeLimit(limits.timeoutMs, signal);
     // A new connection for each attempt, so that the address is resolved and checked every time.
     const dispatcher = new Agent({
       allowH2: false,
@@ -67,13 +68,10 @@ export class Fetcher {
       }),
     });
     try {
-      return await this.#follow(url, limits, known, {
-        dispatcher,
-        signal: AbortSignal.any([signal, timeUp]),
-      });
+      return await this.#follow(url, limits, known, { dispatcher, signal: limit.signal });
     } catch (error) {
       signal.throwIfAborted();
-      if (timeUp.aborted) throw new FetchFailure(`no complete answer within ${limits.timeoutMs / 1_000} s`);
+      if (limit.expired) throw new FetchFailure(`no complete answer within ${limits.timeoutMs / 1_000} s`);
       throw asFailure(error);
     } finally {
       await dispatcher.destroy();

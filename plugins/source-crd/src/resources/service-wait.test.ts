@@ -1,3 +1,4 @@
+import type { ObjectInterest } from '@haptic/core/contract';
 import { Store } from '@haptic/core/store';
 import { fakeClock, memoryLog } from '@haptic/core/testing';
 import { expect, test } from 'vitest';
@@ -5,60 +6,67 @@ import { coreWatch } from '../../../../test/kube/source-crd/scripted-scene.ts';
 import { routeInterests } from '../../../gateway/src/api/route-interests.ts';
 import { ingressInterest } from '../../../ingress/src/ingress-class.ts';
 import { Interests } from './interests.ts';
+import type { Selection, Subscriber } from './shared-watch.ts';
 import { Subscription } from './subscription.ts';
 
-const kinds = {
+const { own: _, ...ofIngress } = ingressInterest(
+  { controllerName: 'c', serveWithoutClasses: false },
+  memoryLog(),
+);
+const kinds: Record<string, { interest: ObjectInterest; spec: (service: string) => object }> = {
   Ingress: {
-    interest: { ...ingressInterest({ controllerName: 'c' }, memoryLog()), own: undefined },
+    interest: ofIngress,
     spec: (name) => ({ rules: [{ http: { paths: [{ backend: { service: { name } } }] } }] }),
   },
   HTTPRoute: {
-    interest: routeInterests[0],
+    interest: routeInterests[0]!,
     spec: (name) => ({ rules: [{ backendRefs: [{ name, port: 80 }] }] }),
   },
 };
 
 /** Runs steps such as `route a web`, and returns the stored routes after each: `a>web@STEP`. */
 async function play(
-  kind,
-  steps,
+  kind: string,
+  steps: string,
   indexBy = ['metadata.namespace', 'metadata.labels.kubernetes\\.io/service-name'],
 ) {
-  const { interest, spec } = kinds[kind];
+  const { interest, spec } = kinds[kind]!;
   const watches = {
     routes: { ...coreWatch(interest.resources), apiVersions: [interest.apiVersion] },
     services: coreWatch('services'),
     endpointslices: { ...coreWatch('endpointslices'), indexBy },
   };
-  const [sink, clock, interests, feeds] = [new Store(watches), fakeClock(), new Interests(), {}];
+  const [sink, clock, interests] = [new Store(watches), fakeClock(), new Interests()];
+  const feeds: Record<string, Subscriber> = {};
   interests.add(interest);
-  const subscribe = ({ resource }, subscriber) => {
+  const subscribe = ({ resource }: Selection, subscriber: Subscriber) => {
     feeds[resource.resource] = subscriber;
     subscriber.replace([]);
     return () => {};
   };
-  const discovery = { find: ([apiVersion], resource) => ({ apiVersion, resource }) };
+  const discovery = { find: ([apiVersion]: string[], resource: string) => ({ apiVersion, resource }) };
   const { signal } = new AbortController();
   const options = { watches, sink, clock, interests, discovery, signal };
-  await new Subscription({ ...options, pool: { subscribe }, log: memoryLog() }).fill();
-  const seen = [];
-  const write = (resource, name, spec, labels) => {
+  await new Subscription({ ...options, pool: { subscribe }, log: memoryLog() } as never).fill();
+  const seen: string[] = [];
+  const write = (resource: string, name: string, spec: object, labels = {}) => {
     const metadata = { namespace: 'n', name, labels: { ...labels, step: `${seen.length}` } };
-    feeds[resource].apply({ upserts: [{ apiVersion: 'v1', kind, metadata, spec }], deletes: [] });
+    feeds[resource]!.apply({ upserts: [{ apiVersion: 'v1', kind, metadata, spec }], deletes: [] });
   };
-  const actions = {
+  const actions: Record<string, (...words: string[]) => unknown> = {
     route: (name, service) => write(interest.resources, name, spec(service), { service }),
     service: (name, type) => write('services', name, { type }),
     slice: (name) => write('endpointslices', `${name}-1`, {}, { 'kubernetes.io/service-name': name }),
-    delete: (name) => feeds[interest.resources].apply({ upserts: [], deletes: [{ namespace: 'n', name }] }),
-    relist: () => feeds[interest.resources].replace([]),
+    delete: (name) => feeds[interest.resources]!.apply({ upserts: [], deletes: [{ namespace: 'n', name }] }),
+    relist: () => feeds[interest.resources]!.replace([]),
     wait: (ms) => clock.advance(Number(ms)),
   };
   for (const [action, ...words] of steps.split(', ').map((step) => step.split(' '))) {
-    await actions[action](...words);
+    await actions[action!]!(...words);
     const routes = sink.view().watch('routes').list();
     seen.push(
-      routes.map(({ metadata: m }) => `${m.name}>${m.labels.service}@${m.labels.step}`).join('+') || '-',
+      routes.map(({ metadata: m }) => `${m.name}>${m.labels!['service']}@${m.labels!['step']}`).join('+') ||
+        '-',
     );
   }
   return seen.join(' ');

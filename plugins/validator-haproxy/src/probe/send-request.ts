@@ -2,6 +2,7 @@ import { request, type ClientRequest, type IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { Refused, type ProbeAnswer, type RouteRequest } from '@haptic/core/contract';
+import { TimeLimit } from '@haptic/core/tools';
 import { LOOPBACK } from './held-ports.ts';
 
 type Answer = Pick<ProbeAnswer, 'status' | 'location'>;
@@ -56,12 +57,12 @@ function answerOf({ statusCode, headers: { location } }: IncomingMessage): Answe
  *
  * @throws Refused for a request that cannot be sent
  */
-export function sendRequest(port: number, asked: RouteRequest, signal: AbortSignal): Promise<Answer> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
-  return new Promise((resolve, reject) => {
+export async function sendRequest(port: number, asked: RouteRequest, signal: AbortSignal): Promise<Answer> {
+  using limit = new TimeLimit(TIMEOUT_MS, signal);
+  return await new Promise((resolve, reject) => {
     let client: ClientRequest;
     try {
-      client = open(port, asked, limit);
+      client = open(port, asked, limit.signal);
     } catch (error) {
       reject(new Refused(`${asked.method} ${asked.path} cannot be sent: ${(error as Error).message}`));
       return;
