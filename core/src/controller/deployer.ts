@@ -125,10 +125,6 @@ export class Deployer {
     return [...this.#attempts.planIds, this.checks.begun];
   }
 
-  get isSending(): boolean {
-    return this.#attempts.isRunning;
-  }
-
   /** Plans the deployment for all pods again, and sends what they lack. */
   refresh(): void {
     const wanted = this.#ahead?.merged ?? this.#wanted;

@@ -74,10 +74,6 @@ export class PodAttempts {
     return [...this.#attempts.values()].map(({ planId }) => planId);
   }
 
-  get isRunning(): boolean {
-    return this.#attempts.values().some(({ result }) => result === undefined);
-  }
-
   /** Forgets the attempt, because the pod runs the deployed plan. */
   settled(pod: string): void {
     this.#attempts.delete(pod);

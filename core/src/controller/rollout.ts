@@ -6,8 +6,6 @@ import type { Release } from './releases.ts';
 import type { Context, State } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
-/** How long `haproxy -c` waits for the first pod to respond, so that it does not compete with the deployment for CPU. */
-const HEAD_START_MS = 20;
 /** Longest debounce of `haproxy -c` during a burst of changes. If the previous check took less time, that time is the limit. */
 const BURST_MS = 1_000;
 
@@ -44,7 +42,7 @@ export class Rollout {
     this.#state.supersede(release.job);
     this.#deployer.update({ ...release, validated: false }, signal);
     checks.add(release, this.#deployer.underWay);
-    return { check: this.#deployer.isSending ? HEAD_START_MS : 0 };
+    return { check: 0 };
   }
 
   /** Accepts a render that every validator passed; a leader deploys it. */
