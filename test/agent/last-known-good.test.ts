@@ -3,8 +3,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RenderPlan } from '@haptic/core/contract';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
+import { until } from '../haproxy/until.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { fleetPod, startFleet } from './fleet.ts';
+
+/** So many that the agent prepares spare folders. */
+const files = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`page-${at}.txt`, `${at}`]));
 
 /** A pod whose plans are all replaced before their check ends. */
 async function busyPod(binary: string) {
@@ -14,7 +18,7 @@ async function busyPod(binary: string) {
   const app = { body: 'balance roundrobin\n', servers: { a: { port: 1 } } };
   let [count, extra] = [0, ''];
   const change = async (host = `h${++count}.test`): Promise<RenderPlan> => {
-    const rendered = controller.render({ backends: { app }, hosts: { [host]: 'app' }, extra });
+    const rendered = controller.render({ backends: { app }, hosts: { [host]: 'app' }, extra, files });
     controller.want(rendered, false);
     await controller.settled(rendered.plan);
     return rendered.plan;
@@ -42,6 +46,8 @@ async function busyPod(binary: string) {
 forEachVersion(({ binary }) => {
   test('the last known good follows the checks while changes outrun them', async () => {
     const { pod, controller, change, beginCheck, pass, first } = await busyPod(binary);
+    const spares = async () => (await pod.trees()).filter((name) => /^agent-[^.]+$/.test(name)).length - 1;
+    await until(async () => (await spares()) === 4, { what: 'spare folders' });
     let good = first;
     for (const host of ['one.test', 'two.test']) {
       const checked = await beginCheck(host);

@@ -1,4 +1,6 @@
 import { Cancelled } from '@haptic/core/contract';
+import { inBackground } from '../background.ts';
+import { SpareTrees } from '../files/spare-trees.ts';
 import type { ApplyMode } from '../hooks.ts';
 import { INVARIANT_VIOLATIONS } from '../metrics/definitions.ts';
 import type { ApplyAnswer, ApplyRequest, Conflict, Prelude } from '../protocol/index.ts';
@@ -29,6 +31,7 @@ export class Applier {
   readonly #transactions: Transactions;
   readonly #patcher: FilePatcher;
   readonly #early: EarlyOperations;
+  readonly #spares: SpareTrees;
   readonly #idleGc = new IdleGc();
   #waiting = 0;
   #queue: Promise<unknown> = Promise.resolve();
@@ -38,6 +41,16 @@ export class Applier {
     this.#schedule = new ReloadSchedule(options.clock, options.signal);
     this.#patcher = new FilePatcher(options.trees);
     this.#early = new EarlyOperations(options, () => this.#scheduleLoad(options.loader.waitMs()));
+    this.#spares = new SpareTrees({
+      trees: options.trees,
+      slowly: inBackground(this, options.signal),
+      betweenApplies: (work) =>
+        this.#serially(async () => {
+          work();
+          this.#collect();
+          this.#idleGc.restart();
+        }),
+    });
     this.#transactions = new Transactions({
       ...options,
       reloads: { later: (ms) => this.#scheduleLoad(ms), cancel: () => this.#schedule.cancel() },
@@ -197,7 +210,7 @@ export class Applier {
   }
 
   #finish(keep: () => void, answer: ApplyAnswer, mode: ApplyMode): void {
-    const { waiters, applied } = this.#options;
+    const { waiters, applied, signal, log } = this.#options;
     try {
       keep();
     } catch (error) {
@@ -208,6 +221,9 @@ export class Applier {
     this.#collect();
     waiters.wake();
     applied(answer, mode);
+    this.#spares.provide().catch((error: unknown) => {
+      if (!signal.aborted) log.warn({ err: error }, 'cannot prepare spare file trees');
+    });
   }
 
   #unexpected(error: unknown, message: string): void {
@@ -245,8 +261,8 @@ export class Applier {
   #collect(): void {
     const { trees, plans, record, log } = this.#options;
     try {
-      const { awaited } = this.#transactions.verdicts;
-      trees.collect([trees.pointer('current')?.record.restoreTo, record.value?.treeId, awaited?.id]);
+      const kept = [this.#transactions.verdicts.awaited?.id, ...this.#spares.inUse];
+      trees.collect([trees.pointer('current')?.record.restoreTo, record.value?.treeId, ...kept]);
       plans.collect(() => trees.all().flatMap((tree) => tree.record.plan));
     } catch (error) {
       log.warn({ err: error }, 'cannot remove old trees');

@@ -1,4 +1,5 @@
 import type { Clock, Operation } from '@haptic/core/contract';
+import { hasRoomFor } from '../files/free-space.ts';
 import type { ApplyAnswer, ApplyRequest, Prelude } from '../protocol/index.ts';
 import type { RunResult } from '../runtime/run-operations.ts';
 import type { Fence } from './fence.ts';
@@ -47,7 +48,8 @@ export class EarlyOperations {
     const current = trees.pointer('current');
     if (this.#isFailing || hasVerifiers() || current?.record.planId !== prelude.expect) return;
     if (fence.judge(prelude, prelude.expect).kind !== 'pass') return;
-    if (loader.knownBad.messageOf(prelude.planId) !== undefined || !trees.hasRoomFor(prelude.writes)) return;
+    if (loader.knownBad.messageOf(prelude.planId) !== undefined || !hasRoomFor(trees.baseDir, prelude.writes))
+      return;
     const problems: string[] = [];
     const ops = readOperations('ops', prelude.ops, problems);
     if (problems.length > 0 || ops.length === 0) return;

@@ -35,6 +35,11 @@ export class FileTable implements Iterable<FileFacts> {
     return new FileTable().with(files);
   }
 
+  /** All folders that hold a file, at any depth. */
+  get folders(): string[] {
+    return [...this.#folders.keys()];
+  }
+
   get size(): number {
     return this.#size;
   }

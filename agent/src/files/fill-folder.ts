@@ -129,12 +129,17 @@ function removeFiles(folder: string, paths: readonly string[]): ReadonlySet<stri
 
 /** Whether the folder holds exactly these files, and no symbolic link that a write would follow out of it. */
 export function holdsOnly(folder: string, files: FileTable): boolean {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
-  const folders = new Set([...files].flatMap(({ path }) => parents(path)));
-  return (
-    entries.length === files.size + folders.size &&
-    entries.every((entry) => entry.isFile() || entry.isDirectory())
-  );
+  // Node's recursive `readdir` is slow, since it normalises and stats each path.
+  const { folders } = files;
+  let count = 0;
+  // Sorted, so that each folder is known to be no link before it is read.
+  for (const path of ['', ...folders.toSorted()]) {
+    if (lstatSync(join(folder, path), { throwIfNoEntry: false })?.isDirectory() !== true) return false;
+    const entries = readdirSync(join(folder, path), { withFileTypes: true });
+    if (!entries.every((entry) => entry.isFile() || entry.isDirectory())) return false;
+    count += entries.length;
+  }
+  return count === files.size + folders.length;
 }
 
 function linkOrCopy(from: string, to: string): void {

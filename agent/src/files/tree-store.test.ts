@@ -12,7 +12,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { memoryLog } from '@haptic/core/testing';
 import { sha256 } from '@haptic/core/tools';
+import { inBackground } from '../background.ts';
 import { FileTable } from './file-table.ts';
+import { SpareTrees } from './spare-trees.ts';
 import { UNKNOWN_RECORD, type Tree } from './tree.ts';
 import type { Step } from '../steps.ts';
 import { TreeStore } from './tree-store.ts';
@@ -205,4 +207,43 @@ test('trees that the other process has removed are forgotten', () => {
   }
   const left = new Set(agent.all().map(({ id }) => id));
   expect(ids.filter((id) => supervisor.tree(id) !== undefined)).toEqual(ids.filter((id) => left.has(id)));
+});
+
+function largeStore() {
+  const steps: Step[] = [];
+  const store = new TreeStore({ baseDir: baseDir(), onStep: (step) => void steps.push(step) });
+  const files = Object.fromEntries(Array.from({ length: 210 }, (_, at) => [`certs/${at}`, `${at}`]));
+  const first = stage(store, files);
+  store.point('current', first);
+  const spares = new SpareTrees({
+    trees: store,
+    slowly: inBackground({ isBusy: false }, new AbortController().signal),
+    betweenApplies: async (work) => work(),
+  });
+  return { steps, store, files, first, spares };
+}
+
+test('with spare trees the first changes of a large set touch only the changed files', async () => {
+  const { steps, store, files, first, spares } = largeStore();
+  await spares.provide();
+  steps.length = 0;
+  const trees = [first];
+  for (const content of ['a', 'b', 'c', 'd']) {
+    store.collect(trees.map(({ id }) => id));
+    trees.push(stage(store, { ...files, 'certs/0': content }, ['certs/0']));
+  }
+  expect(steps.filter((step) => step === 'staged-file')).toHaveLength(4);
+  const restarted = new TreeStore({ baseDir: store.baseDir });
+  expect(restarted.all().map((tree) => restarted.check(tree))).toEqual([[], [], [], [], []]);
+});
+
+test.each<[string, (path: string) => void]>([
+  ['changed', (path) => writeFileSync(path, 'damaged')],
+  ['removed', (path) => rmSync(path)],
+])('no spare tree is made of a set with a %s file', async (_what, damage) => {
+  const { store, first, spares } = largeStore();
+  damage(join(first.folder, 'certs/7'));
+  store.check(first);
+  await expect(spares.provide()).rejects.toThrow();
+  expect(store.all()).toEqual([first]);
 });

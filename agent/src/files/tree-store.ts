@@ -1,18 +1,9 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  renameSync,
-  rmSync,
-  statfsSync,
-  statSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readlinkSync, renameSync, rmSync, statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Log } from '@haptic/core/contract';
 import { isTemporary, replaceLink, syncPath, unlinkIfThere, type Durability } from './durable.ts';
-import type { FileFacts, Prelude } from '../protocol/index.ts';
+import type { FileFacts } from '../protocol/index.ts';
 import type { Step } from '../steps.ts';
 import { fillFolder, holdsOnly } from './fill-folder.ts';
 import { makeFolder } from './make-folder.ts';
@@ -33,6 +24,8 @@ export interface StagedSet {
   readonly record: TreeRecord;
   /** Contents by digest, for files that the store lacks. */
   readonly contents: ReadonlyMap<string, Uint8Array>;
+  /** A folder whose subfolder `files` already holds the set. It becomes the file tree. */
+  readonly prepared?: string;
 }
 
 /** A symbolic link in the base directory that points at a file tree. */
@@ -44,11 +37,8 @@ const ROLLBACK_LINK = 'former';
 /** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
 
-/** Unused file trees kept for recycling. With fewer, applies would rebuild whole trees while the last known good tree is outdated. */
-const UNUSED_TREES = 3;
-
-/** Free disk space and inodes needed for folders, links and records, on top of an apply's files. */
-const MARGIN = { bytes: 256 * 1024, files: 64 };
+/** Steady changes need so many file trees: the next, the applied and the former one, the one being checked, and the last known good. */
+export const NEEDED_TREES = 5;
 
 /**
  * The file trees below the base directory. Each tree is a folder with a complete set of files; unchanged files are hard links. The
@@ -59,7 +49,7 @@ export class TreeStore {
   readonly baseDir: string;
   readonly #trees: string;
   readonly #maker: Maker;
-  readonly #durability: Durability;
+  readonly durability: Durability;
   readonly #onStep: (step: Step) => void;
   readonly #logs: Readonly<Record<Maker, TreeLog>>;
   readonly #cache = new Map<string, Tree>();
@@ -79,7 +69,7 @@ export class TreeStore {
     this.baseDir = baseDir;
     this.#trees = join(baseDir, 'trees');
     this.#maker = maker;
-    this.#durability = durability;
+    this.durability = durability;
     this.#onStep = onStep;
     makeFolder(this.#trees);
     this.#logs = {
@@ -118,19 +108,6 @@ export class TreeStore {
     }
   }
 
-  /** Whether the file system has room for these files. */
-  hasRoomFor({ files, bytes }: Prelude['writes']): boolean {
-    try {
-      const { bavail, bsize, ffree, files: inodes } = statfsSync(this.#trees);
-      // Some file systems do not count inodes.
-      return (
-        (bavail - files) * bsize >= bytes + MARGIN.bytes && (inodes === 0 || ffree >= files + MARGIN.files)
-      );
-    } catch {
-      return false;
-    }
-  }
-
   /** Writes a new file tree without activating it. A failure leaves nothing behind. */
   stage(set: StagedSet): Tree {
     if (this.#spare === undefined) return this.#stage(set);
@@ -142,11 +119,12 @@ export class TreeStore {
     }
   }
 
-  #stage({ record, contents }: StagedSet): Tree {
+  #stage({ record, contents, prepared }: StagedSet): Tree {
     const id = `${this.#maker}-${Date.now().toString(36)}-${randomBytes(4).toString('hex')}`;
     const building = join(this.#trees, `${id}${UNFINISHED}`);
     try {
-      const former = this.#reuseSpare(building);
+      if (prepared !== undefined) renameSync(prepared, building);
+      const former = prepared === undefined ? this.#reuseSpare(building) : record.files;
       makeFolders(building);
       this.#onStep('staging');
       const trees = this.#sources();
@@ -155,17 +133,17 @@ export class TreeStore {
         former,
         contentOf: (digest) => contents.get(digest),
         sourceOf: (file) => this.#source(trees, file),
-        durability: this.#durability,
+        durability: this.durability,
         onFile: () => this.#onStep('staged-file'),
       });
       this.#onStep('staged-files');
-      if (this.#durability === 'power') syncPath(building);
+      if (this.durability === 'power') syncPath(building);
       this.#logs[this.#maker].add(id, record, () =>
         this.all().filter((tree) => makerOf(tree.id) === this.#maker && tree.record !== UNKNOWN_RECORD),
       );
       this.#onStep('recorded');
       renameSync(building, join(this.#trees, id));
-      if (this.#durability === 'power') syncPath(this.#trees);
+      if (this.durability === 'power') syncPath(this.#trees);
     } catch (error) {
       rmSync(building, { recursive: true, force: true });
       throw error;
@@ -193,17 +171,17 @@ export class TreeStore {
 
   #rollBack(): void {
     renameSync(join(this.baseDir, ROLLBACK_LINK), this.workingDirectory);
-    if (this.#durability === 'power') syncPath(this.baseDir);
+    if (this.durability === 'power') syncPath(this.baseDir);
   }
 
   #link(name: string, tree: Tree): void {
-    replaceLink(join(this.baseDir, name), join('trees', tree.id, 'files'), this.#durability);
+    replaceLink(join(this.baseDir, name), join('trees', tree.id, 'files'), this.durability);
   }
 
   /** Removes the `current` or `lkg` symlink. Used when there is no file tree to roll back to. */
   unpoint(name: Pointer): void {
     unlinkIfThere(join(this.baseDir, name));
-    if (this.#durability === 'power') syncPath(this.baseDir);
+    if (this.durability === 'power') syncPath(this.baseDir);
   }
 
   /** All complete file trees on disk, including the one set aside for recycling. */
@@ -258,7 +236,7 @@ export class TreeStore {
     const unused = (this.#maker === 'agent' ? rest : [])
       .filter((name) => (this.tree(name)?.record ?? UNKNOWN_RECORD) !== UNKNOWN_RECORD)
       .toSorted()
-      .slice(-UNUSED_TREES);
+      .slice(1 - NEEDED_TREES);
     // Reuses the oldest unused file tree, so that replaced private keys do not stay on disk for long.
     this.#spare = unused[0];
     for (const name of rest) if (!unused.includes(name)) this.#remove(name);
@@ -289,7 +267,7 @@ export class TreeStore {
     const spare = name === undefined ? undefined : this.tree(name);
     if (name === undefined || spare === undefined) return undefined;
     const isClean = this.#clean.has(spare) || holdsOnly(spare.folder, spare.record.files);
-    const isDurable = this.#durability === 'process' || this.#durable.has(spare);
+    const isDurable = this.durability === 'process' || this.#durable.has(spare);
     if (this.drift(spare).length > 0 || !isClean || !isDurable) {
       this.#remove(name);
       return undefined;
@@ -336,13 +314,13 @@ export class TreeStore {
   }
 }
 
-function makerOf(id: string): Maker | undefined {
+export function makerOf(id: string): Maker | undefined {
   const [maker] = id.split('-', 1);
   return maker === 'agent' || maker === 'supervisor' ? maker : undefined;
 }
 
 /** Avoids recursive `mkdir`, which misreports a read-only file system as a missing folder. */
-function makeFolders(building: string): void {
+export function makeFolders(building: string): void {
   for (const path of [building, join(building, 'files')])
     if (!existsSync(path)) mkdirSync(path, { mode: 0o700 });
 }
