@@ -29,7 +29,7 @@ onNodes('Gateway API', (cluster) => {
     const release = await install(cluster(), suite);
     onCleanup(async () => {
       await release.helm('uninstall');
-      await cluster().kubectl(['delete', 'namespace', release.namespace]);
+      await release.deleteNamespace();
     });
     const lines: string[] = [];
     await runSuite(cluster(), release, suite, {

@@ -34,7 +34,7 @@ onNodes('an installation by Helm', (cluster) => {
     release = new Release(cluster(), 'ingress');
     // A repeated run finds what the failed one has left.
     await release.helm('uninstall', undefined, ['--ignore-not-found']);
-    await cluster().kubectl(['delete', 'namespace', release.namespace, '--ignore-not-found']);
+    await release.deleteNamespace();
     await apply(...(await webApplication()));
     await cluster().kubectl(['rollout', 'status', 'deployment/web', '--timeout=300s']);
     await cluster().kubectl(['create', 'namespace', release.namespace]);

@@ -54,6 +54,20 @@ export class Release {
     await until(gone, { deadlineMs: 60_000, what: 'the old pods are gone' });
   }
 
+  /**
+   * Deletes the pods first: if Kubernetes finds a pod in a deleted namespace, it waits half of the pod's grace period, which is minutes
+   * for HAProxy.
+   */
+  async deleteNamespace(): Promise<void> {
+    await this.kubectl('delete', 'deployments,jobs', '--all');
+    const isEmpty = async (): Promise<boolean> => {
+      await this.kubectl('delete', 'pods', '--all', '--grace-period=1');
+      return (await this.kubectl('get', 'pods', '--output=name')) === '';
+    };
+    await until(isEmpty, { what: 'the namespace has no pods' });
+    await this.#cluster.kubectl(['delete', 'namespace', this.namespace, '--ignore-not-found']);
+  }
+
   /** Removes a pod as `kubectl drain` does: not before the disruption budget allows it. */
   async evict({ metadata: { name } }: Pod): Promise<void> {
     const path = `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`;

@@ -57,8 +57,7 @@ export class Scene {
     onCleanup(async () => {
       await this.#traffic?.stop();
       await this.delivery.remove();
-      await this.release.kubectl('delete', 'pods', '--all', '--grace-period=1', '--wait=false');
-      await kubectl(['delete', 'namespace', namespace]);
+      await this.release.deleteNamespace();
     });
     const list = { apiVersion: 'v1', kind: 'List', items: [...(await webApplication()), ingress(host)] };
     await kubectl(['apply', `--namespace=${namespace}`, '--filename=-'], JSON.stringify(list));
