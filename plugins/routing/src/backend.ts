@@ -1,3 +1,4 @@
+import { flatText } from './flat-text.ts';
 import { digest } from './digest.ts';
 import type { BackendFeatures } from './features/backend-model.ts';
 import { lastResult, NONE, perObject } from './incremental/index.ts';
@@ -19,7 +20,7 @@ export function backendProblem({ namespace, service, port }: BackendRef): string
  * contain. A digest is appended if the reference has further options.
  */
 export function backendName(ref: BackendRef): string {
-  const name = `${ref.namespace}_${ref.service}_${ref.port}`;
+  const name = flatText(ref.namespace, '_', ref.service, '_', ref.port);
   const { profile = '', serverKeywords = NONE, features } = ref;
   if (features && Object.keys(features).length > 0)
     return `${name}_${digestWith(features)(profile, serverKeywords)}`;

@@ -1,3 +1,4 @@
+import { flatText } from './flat-text.ts';
 /** The hosts of a rule. Names are lower-case DNS names without a trailing dot. */
 export type HostPattern =
   | { readonly kind: 'exact'; readonly name: string }
@@ -53,7 +54,7 @@ export function coveringKeys(pattern: HostPattern): readonly string[] {
 
 /** The names of the routing tables for a host pattern and for all wider patterns, most specific first. */
 export function coveringTables(portKey: string, pattern: HostPattern): readonly string[] {
-  return coveringKeys(pattern).map((key) => `${portKey}/${key}`);
+  return coveringKeys(pattern).map((key) => flatText(portKey, '/', key));
 }
 
 function afterLabel(name: string): string | undefined {

@@ -1,4 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import { flatText } from './flat-text.ts';
 import { backendName, backendProblem } from './backend.ts';
 import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
 import { digest } from './digest.ts';
@@ -70,8 +71,7 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   });
   // The route id is part of the keys in redirects.map. Hash the redirects into it, so that a changed redirect gets a new key.
   const hash = digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]));
-  // Unlike `+`, `join` makes a flat string, which takes less memory and sorts faster.
-  const id = ['=', hash].join('');
+  const id = flatText('=', hash);
   const features = routeFeatures(route);
   const target = targetValue(route, id, features);
   const result: PreparedRoute = {
@@ -177,7 +177,9 @@ function targetValue(
     const backend = destinationName(target.to);
     const compiled = features?.compiled[index];
     const own = redirectId(id, targets.filter(({ to }) => to.kind === 'redirect').indexOf(target));
-    return compiled ? featuredValue(route, target, { id: own, backend }, compiled) : `${backend}|${own}|`;
+    return compiled
+      ? featuredValue(route, target, { id: own, backend }, compiled)
+      : flatText(backend, '|', own, '|');
   };
   const [only, second] = targets.filter(({ weight }) => weight > 0);
   if (only === undefined || features?.isClosed) {

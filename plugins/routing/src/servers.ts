@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { Server } from '@haptic/core/contract';
+import { flatText } from './flat-text.ts';
 import { digest } from './digest.ts';
 import type { Endpoint, EndpointSlice, Service } from './kube-objects.ts';
 import { compareText } from './precedence.ts';
@@ -103,6 +104,6 @@ function preferredFirst(a: Candidate, b: Candidate): number {
 }
 
 function serverGuid(backend: string, name: string): string {
-  const guid = `srv:${backend}:${name}`;
+  const guid = flatText('srv:', backend, ':', name);
   return guid.length <= longestGuid ? guid : `srv:${digest(guid)}`;
 }

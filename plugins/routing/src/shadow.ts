@@ -1,3 +1,4 @@
+import { flatText } from './flat-text.ts';
 import { hostKey } from './host.ts';
 import { quoted } from './quoted.ts';
 import type { Route, RouteOrigin } from './route.ts';
@@ -26,7 +27,7 @@ export interface Shadowed {
 
 /** The name of a route in logs: `namespace/name/rule`. */
 export function routeName({ object, rule }: RouteOrigin): string {
-  return `${object.namespace}/${object.name}/${rule}`;
+  return flatText(object.namespace, '/', object.name, '/', rule);
 }
 
 /** The name of a route in messages: `Ingress namespace/name rule 0 ("app.test/path")`. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
+import { flatText } from '../flat-text.ts';
 import { changes, Source } from './reads.ts';
 
 const whole = <S>(state: S): S => state;
@@ -36,7 +37,7 @@ export class Input<S> {
 
 /** The key under which lookups of one object are recorded. */
 export function objectKey(namespace: string | undefined, name: string): string {
-  return `${namespace ?? ''}/${name}`;
+  return flatText(namespace ?? '', '/', name);
 }
 
 /** The keys of the objects that differ between two states of a watch. Undefined: all may differ. */

@@ -98,9 +98,16 @@ export class Mapping<T, V, U> {
     for (const some of added) for (const { key } of some) this.#byKey.add(key, part);
     part.items = items;
     part.values = replaced(part.values, range.start, range.removed.length, values);
-    part.reads = replaced(part.reads, range.start, range.removed.length, reads);
+    part.reads = shared(replaced(part.reads, range.start, range.removed.length, reads));
     this.#parts.setOutput(part, this.#collect(part.values));
   }
+}
+
+const WITHOUT_READS = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => NONE));
+
+/** Most callbacks read nothing. Their chunks share one array for each length. */
+function shared(reads: readonly (readonly Read[])[]): readonly (readonly Read[])[] {
+  return reads.every((some) => some === NONE) ? (WITHOUT_READS[reads.length] ?? reads) : reads;
 }
 
 function whole<T, V>(part: Results<T, V>, items: readonly T[]): Edit<T, V> {

@@ -4,6 +4,16 @@ import { kindOf } from './values.ts';
 
 const refs = new WeakMap<object, ObjectRef>();
 
+const FIELDS: readonly string[] = ['apiVersion', 'kind', 'namespace', 'name', 'uid'];
+
+/** Whether the value is an immutable reference with nothing else in it, which needs no copy. Only `uid` may be missing. */
+function isRef(value: object): value is ObjectRef {
+  const keys = Object.keys(value);
+  const isField = (key: string, at: number): boolean =>
+    key === FIELDS[at] && typeof Reflect.get(value, key) === 'string';
+  return keys.length >= FIELDS.length - 1 && keys.every(isField) && Object.isFrozen(value);
+}
+
 function text(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
@@ -27,6 +37,7 @@ function refOf(value: object): ObjectRef | undefined {
 /** @throws SiteError for what is neither a Kubernetes object nor a reference to one */
 export function objectRef(value: unknown, site: number): ObjectRef {
   if (typeof value === 'object' && value !== null) {
+    if (isRef(value)) return value;
     const known = refs.get(value);
     if (known !== undefined) return known;
     const made = refOf(value);
