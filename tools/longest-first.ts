@@ -14,7 +14,7 @@ export const LONG = [
   'test/kube/reflector/reflector-chaos.test.ts',
   'test/chart/cluster/install.test.ts',
   'test/kube/cluster.test.ts',
-  'test/kube/publish/addresses.test.ts',
+  'test/chart/cluster/controller.test.ts',
   'test/kube/pods/leaders.test.ts',
   'test/kube/publish/late.test.ts',
   'test/kube/e2e/side-by-side.test.ts',
