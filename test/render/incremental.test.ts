@@ -3,7 +3,15 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { OPERATION_NAMES, Refused, rowsOf, type Rendered, type RenderPlan } from '@haptic/core/contract';
+import {
+  OPERATION_NAMES,
+  chunksOf,
+  Refused,
+  rowChunksOf,
+  rowsOf,
+  type Rendered,
+  type RenderPlan,
+} from '@haptic/core/contract';
 import { fakeClock, fixtureView } from '@haptic/core/fakes';
 import { deepFreeze } from '@haptic/core/tools';
 import { Renderer } from '@haptic/renderer';
@@ -182,6 +190,11 @@ it('with the shipped libraries a change builds only its own parts, and earlier r
     ...Object.entries(plan.maps).flatMap(([path, { entries }]) => [...entries, ...files.pieces!(path)]),
     ...files.pieces!('haproxy.cfg'),
   ];
+  const chunksIn = ({ plan }: Rendered): readonly (readonly object[])[] => [
+    ...chunksOf(plan, 'sections'),
+    ...rowChunksOf(plan, 'backends'),
+    ...Object.values(plan.maps).flatMap((map) => chunksOf(map, 'entries')),
+  ];
   let last = await render();
   let running = last;
   const first = [last.plan, last.plan.sections, last.files, rowsOf(last.plan, 'backends')].map(
@@ -190,10 +203,16 @@ it('with the shipped libraries a change builds only its own parts, and earlier r
   const memo = new PlanMemo();
   for (const name of ['app-999', 'app-5', 'app-10', 'app-998']) {
     world.apply([...site(`${name}-new`), sliceObject({ namespace: 'default', name }, 81)]);
-    const known = new Set(partsOf(last));
+    const known = new Set([...partsOf(last), ...chunksIn(last)]);
     last = await render({ current: last.plan });
     running = withEndpoints(running, last, memo)!;
     expect(partsOf(last).filter((part) => !known.has(part)).length).toBeLessThan(20);
+    // The four long lists have 6,000 items.
+    expect(
+      chunksIn(last)
+        .filter((chunk) => !known.has(chunk))
+        .flat().length,
+    ).toBeLessThan(1_400);
   }
   expect(outcomeOf(last, 97)).toEqual(outcomeOf(await world.renderer()(), 97));
   await setImmediate();

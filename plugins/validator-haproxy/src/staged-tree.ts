@@ -1,6 +1,7 @@
-import { lstatSync, rmSync, writeFileSync } from 'node:fs';
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { createWriteStream, lstatSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, normalize } from 'node:path';
+import { finished } from 'node:stream/promises';
 import { Bug, Cancelled, type FileEntry, type FileSet } from '@haptic/core/contract';
 import { inSlices } from '@haptic/core/tools';
 
@@ -75,7 +76,7 @@ export class StagedTree {
       }
     });
     for (const entry of large) {
-      await writeFile(this.#at(entry.path), files.read(entry.path), NEW_FILE);
+      await writePieces(this.#at(entry.path), files.pieces?.(entry.path) ?? [files.read(entry.path)]);
       this.#note(entry);
     }
   }
@@ -88,6 +89,13 @@ export class StagedTree {
   #at(path: string): string {
     return `${this.path}/${path}`;
   }
+}
+
+/** Joining the pieces would leave megabytes for each check, which only a full garbage collection frees. */
+async function writePieces(path: string, pieces: readonly Uint8Array[]): Promise<void> {
+  const file = createWriteStream(path, { flags: NEW_FILE.flag, mode: NEW_FILE.mode });
+  for (const piece of pieces) file.write(piece);
+  await finished(file.end());
 }
 
 /** Refuses paths that leave the tree. The core refuses them earlier; this check protects the disk. */
