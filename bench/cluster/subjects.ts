@@ -27,7 +27,7 @@ export interface Started {
 const LIBRARIES =
   'base features features-access features-backends features-http ingress ssl annotations'.split(' ');
 
-async function install(world: World): Promise<void> {
+async function install(world: World, more: object = {}): Promise<void> {
   const libraries = libraryObjects(world.namespace, 'all', LIBRARIES);
   const settings = {
     listeners: { i80: { bind: `127.0.0.1:${world.port}` } },
@@ -35,6 +35,7 @@ async function install(world: World): Promise<void> {
       listeners: { 'i80-tls': { bind: `127.0.0.1:${await freePort()}` } },
       redirect: { enabled: false },
     },
+    ...more,
   };
   await world.install();
   await world.apply(...libraries, configObject(world.namespace, libraries, { settings }));
@@ -43,15 +44,16 @@ async function install(world: World): Promise<void> {
 interface Additions {
   readonly nodeArgs?: readonly string[];
   readonly plugins?: readonly object[];
+  readonly settings?: object;
 }
 
-export function haptic(version: string, additions: Additions = {}): Subject {
+export function haptic(version: string, { settings, ...additions }: Additions = {}): Subject {
   return {
     name: `HAPTIC, HAProxy ${version}`,
     classController: 'haproxy-haptic.org/ingress-controller',
     async prepare(world) {
       const haproxy = await haproxyBinary(version);
-      await install(world);
+      await install(world, settings);
       const pod = await world.startPod('haproxy-0', haproxy, { haptic: installedCommand });
       const kubeconfig = await world.controllerKubeconfig();
       const reload = async (): Promise<void> => {

@@ -15,6 +15,7 @@ const flags = new Command('npm run bench -- memory')
   .option('--minutes <number>', 'duration of the changes', positive, 1)
   .option('--rate <number>', 'changes a second', positive, 2)
   .option('--certificates', 'give each site a certificate', false)
+  .option('--no-health-checks', 'check no servers; HAProxy needs a file descriptor for each checked one')
   .addOption(new Option('--output <format>', 'one line a period').choices(['text', 'json']).default('text'))
   .parse(process.argv.slice(3), { from: 'user' })
   .opts<ObserveOptions & { readonly output: 'text' | 'json' }>();

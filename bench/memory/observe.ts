@@ -15,6 +15,7 @@ export interface ObserveOptions {
   /** Changes a second. */
   readonly rate: number;
   readonly certificates: boolean;
+  readonly healthChecks: boolean;
 }
 
 /** docs/performance.md explains the fields. */
@@ -23,9 +24,11 @@ export type Row = Readonly<Record<string, number>>;
 const ROWS = 6;
 
 /** Yields the figures of the start, then those of equal periods of changes. The caller runs `cleanUp`. */
-export async function* observe({ routes, minutes, rate, certificates }: ObserveOptions): AsyncGenerator<Row> {
+export async function* observe(options: ObserveOptions): AsyncGenerator<Row> {
+  const { routes, minutes, rate, certificates, healthChecks } = options;
   const subject = haptic('3.4', {
     nodeArgs: [`--import=${import.meta.resolve('./probe.mjs')}`],
+    settings: healthChecks ? {} : { serverKeywords: [] },
     plugins: [{ use: '@haptic/publish', options: { addresses: [{ hostname: 'ingress.test' }] } }],
   });
   const sites = await Sites.open(routes, subject.classController, { certificates });
