@@ -1,10 +1,14 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { seenBy } from '../haproxy/origin.ts';
+import { origin, seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { apps } from './objects.ts';
 import { startSite, upstream, type Site } from './site.ts';
+import { secureGet } from './tls-client.ts';
+import { ingress, start as startSecure } from './tls-site.ts';
 
 const objects = apps({ web: (await upstream()).port, down: { endpoints: [] } });
 const host = 'web.test';
@@ -12,7 +16,7 @@ const trace = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331';
 /** With one thread, HAProxy drops no line and keeps their order. */
 const templateSnippets = { 'global-threads': { template: 'nbthread 1\n' } };
 
-/** The log up to a last request, which is answered 503. */
+/** The log up to a last request, for another host. */
 async function logOf({ port, haproxy }: Site): Promise<readonly Record<string, unknown>[]> {
   await request(port, { host: 'down.test' });
   await until(() => /down\.test.*\n/.test(haproxy.output()));
@@ -50,6 +54,26 @@ forEachVersion((haproxy) => {
     expect(await logOf(site)).toMatchObject(
       ids.map((id) => ({ id, trace: context.traceparent, route: 'shop/web/0' })),
     );
+  });
+
+  test('a line names the server, the TLS connection and the duration of each phase', async () => {
+    const slow = await origin('slow', { before: () => sleep(100) });
+    const config = { templateSnippets };
+    const options = { config, settings: { accessLog: 'json' }, servers: { slow: slow.port } };
+    const text = JSON.stringify(ingress('shop', [host], [])).replace('"web"', '"slow"');
+    const { site, port } = await startSecure(haproxy, [JSON.parse(text) as KubeObject], {}, options);
+    const [sni, cipher] = ['other.test', 'TLS_CHACHA20_POLY1305_SHA256'];
+    await secureGet(port, host, { servername: sni, ciphers: cipher });
+    const [line = {}] = await logOf(site);
+    expect(line).toMatchObject({ status: 200, tls: 'TLSv1.3', cipher, sni });
+    const { servers } = site.rendered.plan.backends[String(line['backend'])]!;
+    expect(servers).toMatchObject([{ name: line['server'], port: slow.port }]);
+
+    const phases = ['request', 'queue', 'connect', 'response'].map((name) => line[`${name}_ms`] as number);
+    for (const ms of phases) expect(ms).toBeGreaterThanOrEqual(0);
+    // Timers and HAProxy's clock round to milliseconds.
+    expect(line['response_ms']).toBeGreaterThan(90);
+    expect(line['total_ms']).toBeGreaterThanOrEqual(phases.reduce((sum, ms) => sum + ms));
   });
 
   test('a line is JSON whatever the client sends', async () => {

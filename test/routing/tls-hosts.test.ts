@@ -228,6 +228,30 @@ forEachVersion((haproxy) => {
     expect(warnings).toEqual(['guest ServiceMissing', 'guest TlsOptionIgnored']);
   });
 
+  test('a snippet ssl-passthrough-* refuses one client and passes another through', async () => {
+    const passthrough = { backend: { namespace: 'shop', service: 'vault', port: 80 } };
+    const templateSnippets = {
+      // Without the second snippet, this rule would turn passthrough off.
+      'frontend-before-block': { template: 'tcp-request connection reject if { src 127.0.0.2 }\n' },
+      'ssl-passthrough-block': { template: 'tcp-request content reject if { src 127.0.0.2 }\n' },
+    };
+    const rules = {
+      vault: { host: 'vault.test', passthrough },
+      shop: { host: 'a.shop.test', secretName: 'shop' },
+    };
+    const { port, warnings } = await startWith(haproxy, rules, {
+      servers: { vault: await tlsOrigin(await issue('vault', ['vault.test'])) },
+      config: { templateSnippets },
+    });
+    const from = (localAddress: string, host: string) =>
+      handshake(port, host, { socket: connect({ port, host: '127.0.0.1', localAddress }) });
+    for (const [certificate, { host }] of Object.entries(rules)) {
+      await expect(from('127.0.0.2', host)).rejects.toThrow(/disconnected|ECONNRESET/);
+      expect(await from('127.0.0.3', host)).toMatchObject({ certificate });
+    }
+    expect(warnings).toEqual([]);
+  });
+
   test('a host has its own ciphers, versions and protocols; invalid ones are ignored', async () => {
     const { port, warnings } = await startWith(
       haproxy,
