@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<string, string>> = {
 };
 
 const DRAIN_MS = 5_000;
-/** Cancels the work for a request when the request closes. All requests share this error, to avoid a stack trace for each. */
+/** The abort reason when a caller closes its request. All requests share this error, to avoid a stack trace for each. */
 const GONE = new Cancelled('the caller has gone');
 
 export interface ApiOptions {

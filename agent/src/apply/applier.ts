@@ -241,7 +241,7 @@ export class Applier {
     if (request.mode === 'revert_lkg') return undefined;
     const { trees } = this.#options;
     const current = trees.pointer('current');
-    // A delta does not list unchanged files, but a damaged one cannot be linked into the next file tree.
+    // A request may list only changed files; the rest are hard-linked from the current ones. Those damaged on disk need a new copy too.
     const damaged = (current ? trees.drift(current) : []).flatMap((path) => set.files.get(path) ?? []);
     const paths = [...new Set(trees.missing([...request.files, ...damaged], contents))];
     const added = request.plan.chunks.filter((part) => typeof part === 'string');
@@ -283,7 +283,10 @@ function messageOf(result: ApplyResult): Pick<ApplyAnswer, 'message'> {
   return message === undefined ? {} : { message };
 }
 
-/** The request's runtime operations that the running HAProxy version lacks. Ignores `inPlaceOps`: a reload follows them anyway. */
+/**
+ * The request's runtime operations that the running HAProxy version lacks. Ignores `inPlaceOps`, the endpoint changes made while a reload
+ * is delayed: that reload applies them anyway.
+ */
 function unsupported({ ops }: Incoming, { worker }: Observation): string[] {
   const supported = new Set<string>(supportedOperations(worker?.version));
   return [...new Set(ops.map(({ op }) => op))].filter((op) => !supported.has(op)).map((op) => `op ${op}`);

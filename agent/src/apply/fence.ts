@@ -16,7 +16,7 @@ const fenceRecordSchema = z.object({
   token: tokenSchema,
   planId: z.string(),
   answer: applyAnswerSchema.nullable(),
-  /** The most recent result of any apply. It may be that of a scheduled reload, which can end after a later request. */
+  /** The result of the apply or scheduled reload that ended last. Unlike `answer`, it need not belong to the request with `token`. */
   latest: applyAnswerSchema.nullable(),
   generation: z.int(),
 });

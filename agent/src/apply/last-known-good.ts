@@ -13,8 +13,9 @@ export function keepAsLastKnownGood(trees: TreeStore, tree: Tree, log: Log): voi
 }
 
 /**
- * Advances the last known good by the controller's verdicts. Under steady changes a plan is replaced before its check ends, so its file
- * tree is kept for the verdict. A restart forgets that tree, and the next check makes up for it.
+ * Marks a file tree as last known good when the controller reports that its plan passed validation. Under steady changes a plan is replaced
+ * before its validation ends, so its tree is kept until the verdict arrives. An agent restart forgets the kept tree; the last known good
+ * then advances with the next validated plan.
  */
 export class Verdicts {
   readonly #trees: TreeStore;
@@ -26,12 +27,12 @@ export class Verdicts {
     this.#log = log;
   }
 
-  /** The file tree whose check is running, unless a newer one has become the last known good. */
+  /** The file tree that the controller is still validating. Undefined if the last known good has changed since that was reported. */
   get awaited(): Tree | undefined {
     return this.#kept && this.#kept.lkg === this.#trees.pointer('lkg')?.id ? this.#kept.tree : undefined;
   }
 
-  /** @param applied The file tree at `current`, unless it waits for a reload. */
+  /** @param applied The active file tree; undefined if there is none or it still waits for a reload. */
   note({ validated, checking }: ApplyRequest, applied: Tree | undefined): void {
     const oldestFirst = [this.awaited, applied];
     this.#kept = undefined;

@@ -81,7 +81,7 @@ export class Transactions {
     const awaited = incoming.operated === undefined && current !== undefined && this.awaitsLoad(current);
     this.verdicts.note(request, awaited ? undefined : current);
     if (!loads && current !== undefined && this.#isApplied(current, incoming)) {
-      // A request that only marks the last known good fails if the mark cannot be written.
+      // Unlike `verdicts.note` above, this throws if the last known good cannot be marked: marking it is all that this request asks for.
       if (request.validated === request.planId) trees.point('lkg', current);
       return { outcome: 'noop', committed: false };
     }

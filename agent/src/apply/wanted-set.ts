@@ -52,7 +52,7 @@ function broken(problems: readonly string[]): Reading {
   return { kind: 'broken', problems };
 }
 
-/** The chunks that `[index, count]` ranges in a delta request refer to: those of the applied plan. */
+/** The chunk digests of the applied plan. A delta request names unchanged chunks as `[index, count]` ranges of this list. */
 function basePlan({ delta }: ApplyRequest, current: TreeRecord | undefined): readonly string[] {
   return delta === undefined ? [] : (current?.plan ?? []);
 }

@@ -11,7 +11,7 @@ const workerRecordSchema = z.object({
   startedAt: z.int(),
   /** The plan that the worker loaded when it started. */
   planId: z.string().nullable(),
-  /** The file tree that the worker matches. Null if runtime operations ran whose files are not committed yet. */
+  /** The file tree that the worker matches. Null if that is unknown, e.g. after runtime operations whose files are not committed yet. */
   treeId: z.string().nullable(),
   /** Objects that are still to be deleted from the worker. */
   deferred: z.array(deferredDeleteSchema).default([]),
@@ -41,8 +41,8 @@ export class WorkerRecordFile {
   }
 
   /**
-   * Persists the record after the worker has changed. A failed write is only logged: after a restart the outdated
-   * record does not match, which just causes one more reload.
+   * Persists the record after the worker has changed. A failed write is only logged: after an agent restart the outdated record does not
+   * match the worker or the files, which just causes one more reload.
    */
   learn(record: WorkerRecord): void {
     this.#record = record;

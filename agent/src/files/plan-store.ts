@@ -20,13 +20,16 @@ const LONGEST = 1024 * 1024;
 const HEADER_NAME = 'format'.padEnd(DIGEST_LENGTH, '-');
 const HEADER = lineOf(HEADER_NAME, Buffer.from(recordText({})));
 
-/** The chunks of stored plans, one line `<digest> <base64>` each. Successive plans share most chunks. */
+/**
+ * Stores render plans, so that a new leader can read back what the pod runs. The controller splits each plan into chunks, most of which
+ * successive plans share. Each chunk is one line, `<digest> <base64>`.
+ */
 export class PlanStore {
   readonly #path: string;
   readonly #file: AppendedFile;
   #places = new Map<string, Place>();
   #baseline = 0;
-  /** True while chunks of the applied plan may be absent from the disk. All chunks of a request are then checked, not only new ones. */
+  /** True while chunks of the applied plan may be absent from the disk. `missing` then checks all chunks of a plan, not only new ones. */
   #mayLack = true;
 
   constructor(baseDir: string, durability: Durability = 'process', log?: Log) {
@@ -136,7 +139,7 @@ function note(places: Map<string, Place>, lines: readonly string[], start: numbe
   }
 }
 
-/** Finds the offsets of a stored plan's chunks, each of which is one line of the file. Ignores an incomplete last line. */
+/** Indexes the file: the offset and length of each line, by the digest that begins it. Ignores an incomplete last line. */
 function placesIn(path: string): Map<string, Place> {
   const places = new Map<string, Place>();
   let handle: number;

@@ -6,9 +6,9 @@ import { fillFolder } from './fill-folder.ts';
 import type { Tree } from './tree.ts';
 import { makeFolders, makerOf, NEEDED_TREES, type TreeStore } from './tree-store.ts';
 
-/** An apply links fewer files than this within a few milliseconds. */
+/** File sets smaller than this get no spare copies: an apply hard-links all their files into a new folder within a few milliseconds. */
 const MANY_FILES = 200;
-/** Files that are linked without a pause. */
+/** How many files are hard-linked in one step of a background copy, without yielding to applies. */
 const BATCH = 16;
 const UNFINISHED_COPY = 'agent-copy.new';
 
@@ -19,7 +19,10 @@ export interface SpareTreesOptions {
   readonly betweenApplies: (work: () => void) => Promise<void>;
 }
 
-/** Copies the applied file tree in the background, so that applies find folders to recycle and need not link every file. */
+/**
+ * Makes spare copies of the applied file tree in the background. Each apply needs a folder with the complete file set: in a spare copy it
+ * writes only the changed files, while in a new folder it must also hard-link every unchanged one.
+ */
 export class SpareTrees {
   readonly #options: SpareTreesOptions;
   readonly #folder: string;
@@ -31,12 +34,15 @@ export class SpareTrees {
     this.#folder = join(options.trees.baseDir, 'trees', UNFINISHED_COPY);
   }
 
-  /** The folders of a running copy, which must not be collected. */
+  /** The source and target folders of the copy in progress, which the clean-up of unused file trees must not remove. */
   get inUse(): readonly string[] {
     return this.#source === undefined ? [] : [this.#source.id, UNFINISHED_COPY];
   }
 
-  /** Makes the missing file trees, once a process. @throws when one cannot be written; applies then make their own. */
+  /**
+   * Copies the applied file tree until the agent has `NEEDED_TREES` trees. Does so only once in the life of the process.
+   * @throws when a copy cannot be written; applies then create new folders as they need them.
+   */
   async provide(): Promise<void> {
     const { trees } = this.#options;
     const source = this.#isDone ? undefined : trees.pointer('current');

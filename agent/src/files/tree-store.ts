@@ -37,7 +37,10 @@ const ROLLBACK_LINK = 'former';
 /** Suffix of a file tree that is being built. */
 const UNFINISHED = '.new';
 
-/** Steady changes need so many file trees: the next, the applied and the former one, the one being checked, and the last known good. */
+/**
+ * How many file trees are in use at most under steady changes: the one being written, the applied one, the previous one (for a rollback),
+ * the one that the controller is validating, and the last known good.
+ */
 export const NEEDED_TREES = 5;
 
 /**
@@ -57,11 +60,11 @@ export class TreeStore {
   readonly #drift = new Map<string, ReadonlySet<string>>();
   /** Caches, for each file set, an index from content digest to a path with that content. */
   readonly #paths = new WeakMap<FileTable, ReadonlyMap<string, string>>();
-  /** An unused file tree whose folder is recycled for the next tree. */
+  /** An unused file tree whose folder the next tree takes over, so that only the files that differ must be written. */
   #spare: string | undefined;
   /** File trees whose folders are known to contain no stray files. */
   readonly #clean = new WeakSet<Tree>();
-  /** File trees that this process wrote. Only these are known to be flushed to disk, so durability `power` recycles no others. */
+  /** File trees that this process wrote, and so knows to be flushed to disk. With durability `power`, only their folders are reused. */
   readonly #durable = new WeakSet<Tree>();
 
   constructor(options: TreeStoreOptions) {
@@ -226,8 +229,8 @@ export class TreeStore {
   }
 
   /**
-   * Removes unused file trees of this process, and leftovers of killed processes. Trees that a link points at and those
-   * in `keep` stay. The agent also keeps the newest unused trees, out of which it makes the next ones.
+   * Removes unused file trees of this process, and leftovers of killed processes. The trees at `current` and `lkg` and those in `keep`
+   * stay. The agent also keeps its newest unused trees: updating one of their folders is cheaper than filling a new folder.
    */
   collect(keep: readonly (string | null | undefined)[]): void {
     this.#onStep('collecting');

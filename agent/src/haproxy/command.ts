@@ -24,7 +24,7 @@ export class CommandRefused extends SocketFailure {
   override readonly name: string = 'CommandRefused';
 }
 
-/** Another client lists or changes certificates, and HAProxy refuses all other commands about them meanwhile. */
+/** HAProxy refused a certificate command because another client is listing or changing certificates. */
 export class CertificatesLocked extends CommandRefused {
   override readonly name = 'CertificatesLocked';
   /** The commands of the line that were not carried out. */

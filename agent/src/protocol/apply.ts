@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Version of the messages. Both sides ignore unknown fields; an agent reports unknown names in `skew`. */
+/** Version of the messages. Both sides ignore unknown fields; an agent lists unknown modes, operations and file kinds in `skew`. */
 export const PROTOCOL_VERSION = 2;
 
 /** Limits of an agent. Sizes in bytes. */
@@ -48,7 +48,10 @@ const patchSchema = z.object({
 /** A file as its difference from another file. */
 export type FilePatch = z.output<typeof patchSchema>;
 
-/** A plan in chunks. The agent does not interpret them, and returns them with its state. */
+/**
+ * A serialised render plan, split into chunks so that an apply sends only the changed ones. The agent does not interpret them: it stores
+ * them, and returns them with its state to a controller that does not know the plan.
+ */
 export const storedPlanSchema = z.object({
   /** Digests of the chunks in their order. */
   chunks: z.array(digestSchema).max(LIMITS.files),
@@ -128,8 +131,8 @@ export const applyRequestSchema = z.object({
     .max(4_096)
     .default([]),
   /**
-   * Id of a plan that passed validation. The agent marks it last known good if it is this request's plan (`planId`), the one being
-   * replaced (`expect`) or the one kept for `checking`. Agents without the capability `prelude` do so only for `planId`.
+   * Id of a plan that passed validation. The agent marks it last known good if it is this request's plan (`planId`), the one being replaced
+   * (`expect`) or one that earlier requests named in `checking`. Older agents, whose state lacks `prelude: true`, do so only for `planId`.
    */
   validated: planIdSchema.optional(),
   /** Id of a plan that is being validated. An agent that has applied it keeps its files for as long as requests name it. */

@@ -5,8 +5,8 @@ import { applyRequestSchema } from './apply.ts';
 export const WITH_PRELUDE = 'application/x-ndjson';
 
 /**
- * The operations of an apply, sent while the controller still computes digests and patches. The agent may run them at once. The apply
- * repeats them, so it has the same result when the agent ignores the prelude.
+ * The runtime operations of an apply, sent while the controller still computes the digests and patches of its files. The agent may run them
+ * at once. The complete request repeats them, so the result is the same when the agent ignores the prelude.
  */
 export const preludeSchema = applyRequestSchema
   .pick({ planId: true, token: true, expect: true, ops: true })

@@ -8,8 +8,8 @@ import { gone, isAliveWith, send } from './processes.ts';
 import { readStartRecord, removeStartRecord } from './start-record.ts';
 
 /**
- * Handles the HAProxy of a killed supervisor. It is adopted if the parent process is the same; otherwise it belongs to an earlier run and is
- * stopped, and its sockets are removed.
+ * Handles the HAProxy of a killed supervisor. It is adopted if that supervisor had the same parent process as this one; otherwise it
+ * belongs to an earlier run and is stopped, and its sockets are removed.
  */
 export async function adoptOrEnd(layout: Layout, log: Log): Promise<HaproxyProcess | undefined> {
   const record = readStartRecord(layout.startRecord);

@@ -9,7 +9,7 @@ const startRecordSchema = z.object({
   master: z.int().min(2),
   /** Parent process of the supervisor. Only a supervisor with the same parent adopts this HAProxy. */
   parent: z.int(),
-  /** Id of the loaded file tree; null when an apply replaced the tree during the start. */
+  /** Id of the loaded file tree; null while HAProxy starts, and afterwards if an apply replaced the tree during the start. */
   treeId: z.string().nullable(),
 });
 export type StartRecord = z.output<typeof startRecordSchema>;

@@ -19,7 +19,7 @@ export function keyOf({ address, port }: Endpoint): string {
   return `${address}:${port}`;
 }
 
-/** Assigns clients to weighted targets. Its multiples modulo 1 spread evenly, so even a few clients are split by weight. */
+/** The multiples of this number modulo 1 spread evenly, so even a few clients are split among the targets by weight. */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 /** The server for the n-th client. */
