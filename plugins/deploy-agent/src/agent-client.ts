@@ -53,7 +53,10 @@ export interface StateRequest {
 }
 
 const ANSWER_LIMIT = 1.5 * LIMITS.plan;
-/** Pause between the two parts of an apply, so that all pods get the first part early and an agent on this node gets CPU time. */
+/**
+ * Pause between sending an apply's runtime operations and building the rest of the request, which blocks this process. Meanwhile the
+ * operations go out to all pods, and an agent on this node gets CPU time.
+ */
 const PRELUDE_MS = 3;
 /** Timeout for reading from a running HAProxy. Short, because a user is waiting. */
 const READ_MS = 3_000;

@@ -25,7 +25,10 @@ export const PAUSES = { first: 100, most: 5_000 };
  * Short, because that confirmation does not end a waiting poll.
  */
 const UNSETTLED_MS = 1_000;
-/** Timeout of a state request while other pods wait for this one, milliseconds. Longer than the agent itself waits for HAProxy. */
+/**
+ * Timeout of a state request before a canary deployment or a reload, for which other pods must wait, milliseconds. Longer than the agent
+ * itself waits for HAProxy.
+ */
 const BRIEF_MS = 10_000;
 
 export const DRIFT_REPAIRS = {
@@ -123,7 +126,8 @@ export class AgentPoller {
   async ask(signal: AbortSignal): Promise<AgentState> {
     const before = this.state?.generation ?? 0;
     const state = await this.client.state({ plan: false }, signal);
-    // An apply finished meanwhile. Keep its newer state: one captured in the middle of the apply would cause a reload.
+    // An apply finished during this request. Keep the state that it returned: this response may date from the middle of the apply, when
+    // worker and files differ, and would cause a needless reload.
     if (this.state !== undefined && this.state.generation > Math.max(before, state.generation))
       return this.state;
     this.knowledge.learn(state);
@@ -138,7 +142,7 @@ export class AgentPoller {
     return state;
   }
 
-  /** Like `ask` with a short time limit, while other pods wait for this one. @throws AgentUnreachable */
+  /** Like `ask` with a short time limit, so that a silent agent does not hold up the rollout to other pods. @throws AgentUnreachable */
   async askBriefly(signal: AbortSignal): Promise<AgentState> {
     using limit = new TimeLimit(BRIEF_MS, signal);
     try {

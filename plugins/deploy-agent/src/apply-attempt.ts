@@ -10,7 +10,10 @@ export class ApplyAttempt {
   full = false;
   sendAll = false;
   outbid = false;
-  /** True for the first attempt. Only that one sends its runtime operations ahead of the files, since a retry may reach another agent. */
+  /**
+   * True for the first attempt. Only that one sends its runtime operations ahead of the files, since the agent may have been restarted or
+   * replaced before a retry.
+   */
   isFirst = true;
 
   constructor(order: Order) {

@@ -58,7 +58,7 @@ export class ApplyClient {
     this.#knownBad = new KnownBad(options.clock);
   }
 
-  /** Learns the end of a scheduled reload from the state of the agent. */
+  /** Once the agent's scheduled reload has ended, remembers its plan as refused if the pod no longer has that plan. */
   learned(state: AgentState): void {
     if (this.#scheduled === undefined || state.pendingReload !== null) return;
     const { plan } = this.#scheduled;
@@ -250,7 +250,7 @@ export class ApplyClient {
     await poller.ask(signal);
     // A `noop` request only tells the pod that its plan passed validation. The pod has another plan by now, so do not retry.
     if (mode === 'noop' && conflict.reason !== 'stale_epoch') return { result: 'noop', reasons };
-    // The agent has other files than expected, so fall back to sending all files and reloading.
+    // The pod may have other files than expected, so retry with a reload in place of runtime operations.
     attempt.full = mode !== 'noop';
     attempt.sendAll = conflict.reason === 'unknown_baseline';
     attempt.token = undefined;

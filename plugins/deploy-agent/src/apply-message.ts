@@ -93,7 +93,7 @@ function contentOf(
   const patch = before === undefined ? undefined : filePatch(path, rendered, before);
   if (patch !== undefined) return { patch };
   const bytes = rendered.files.read(path);
-  // Send only pure ASCII as text: one other character makes V8 store the whole request with two bytes a character.
+  // Send only pure ASCII as text: a single non-ASCII character can make V8 store the whole request with two bytes a character.
   return protocol >= TEXT_SINCE && isAscii(bytes) ? { text: toAscii(bytes) } : { content: toBase64(bytes) };
 }
 

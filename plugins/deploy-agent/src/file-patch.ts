@@ -104,7 +104,10 @@ type Span = Pick<Section, 'digest' | 'length'>;
 const chunkSpans = new WeakMap<readonly Section[], Span>();
 let chunkCount = 0;
 
-/** A span for each section of haproxy.cfg, but only one for a chunk that both plans share. A serial number stands in for its digest. */
+/**
+ * The units in which two versions of haproxy.cfg are compared: one for each section, but only one for a whole array of sections (chunk)
+ * that both plans share. A serial number stands in for the digest of such an array.
+ */
 function spansOf(chunks: Chunks<Section>, shared: ReadonlySet<readonly Section[]>): readonly Span[] {
   return chunks.flatMap((chunk) => {
     if (!shared.has(chunk)) return chunk;

@@ -16,15 +16,18 @@ interface CutChunk extends PlanChunk {
   readonly rows: readonly Row[];
 }
 
-/** The stored chunks that begin in one array of `PlanPart.rows`. */
+/**
+ * The chunks whose first row lies in one input array. A plan holds each long list as several arrays (`PlanPart.rows`), whose ends need not
+ * be chunk boundaries. The next plan reuses the segment if it has the same arrays.
+ */
 interface Segment {
   readonly isFirst: boolean;
-  /** That array, and the following ones up to the next boundary. Undefined stands for the end of the list. */
+  /** The input array, and the following ones up to the next chunk boundary. Undefined stands for the end of the list. */
   readonly sources: readonly (readonly Row[] | undefined)[];
   readonly chunks: readonly CutChunk[];
 }
 
-/** Consecutive rows of a part, from one chunk boundary to another. */
+/** Consecutive rows of one list of a plan, from one chunk boundary to another. */
 interface Run extends Omit<PlanPart, 'rows'> {
   readonly rows: readonly Row[];
 }
@@ -35,7 +38,7 @@ const ROWS = 32;
 /** Splits plans into chunks. Successive plans share most chunks, which are not compressed again. */
 export class PlanChunks {
   readonly #plans = new WeakMap<RenderPlan, readonly PlanChunk[]>();
-  /** The parts of the previous plan by name. */
+  /** The chunks of the previous plan, by the name of the list that they hold, e.g. `backends`. */
   #last: ReadonlyMap<string, readonly Segment[]> = new Map();
 
   of(plan: RenderPlan): readonly PlanChunk[] {
@@ -55,7 +58,10 @@ function chunksIn(segments: readonly Segment[]): readonly CutChunk[] {
   return ([] as CutChunk[]).concat(...segments.map(({ chunks }) => chunks));
 }
 
-/** Reads only the rows in and beside arrays that the previous plan lacks. */
+/**
+ * Splits one list of a plan into chunks. Keeps each segment of the previous plan (`former`) whose input arrays are the same objects, so
+ * only the rows in and next to changed arrays are read.
+ */
 function segmentsOf(part: PlanPart, former: readonly Segment[]): readonly Segment[] {
   const unused = new Map(former.map((segment) => [segment.sources[0], segment]));
   const kept = part.rows.map((rows, index) => {

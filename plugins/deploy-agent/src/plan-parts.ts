@@ -53,7 +53,7 @@ function withoutObjects(row: Row): Row {
   return { ...section, provenance: { ...section.provenance, objects: [] } };
 }
 
-/** Does not read the omitted field, which may be built on first use. */
+/** Copies each table without `field`. Avoids reading that field, which may be a getter that builds a long list. */
 function without(tables: Readonly<Record<string, object>>, field: string): Record<string, object> {
   const rest = (table: object): object =>
     Object.fromEntries(

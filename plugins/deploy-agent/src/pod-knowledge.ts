@@ -61,7 +61,7 @@ export class PodKnowledge {
     this.#state = undefined;
   }
 
-  /** Marks the pod as drifted until `repaired`, so that the next deployment sends all files and reloads. */
+  /** Marks the pod as drifted until `repaired`, so that the next deployment lists all files, not only the changed ones, and reloads. */
   drifted(): void {
     this.#drifted = true;
   }

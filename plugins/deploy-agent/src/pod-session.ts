@@ -85,7 +85,10 @@ export class PodSession {
     return this.#poller.knowledge.paths;
   }
 
-  /** Fingerprint of the pod's version and paths; a deployment is replanned if it changes. Undefined until the agent first responds. */
+  /**
+   * Fingerprint of the pod's HAProxy version, its paths and `isPlanUnread`; a deployment is replanned if it changes. Undefined until the
+   * agent first responds.
+   */
   get kind(): string | undefined {
     const { paths, version } = this;
     return paths && JSON.stringify([version, paths.base, paths.workerSocket, this.isPlanUnread]);
@@ -96,7 +99,7 @@ export class PodSession {
     return this.#poller.knowledge.runs;
   }
 
-  /** A plan that was rolled back elsewhere while this agent was unreachable, and that the pod still has. */
+  /** A plan that this pod still has because its agent was unreachable when the controller rolled the plan back. */
   get overdue(): string | undefined {
     const { applied, running } = this.state ?? {};
     return applied != null && applied !== running && this.#rolledBack.hasAll([applied]) ? applied : undefined;
@@ -135,7 +138,7 @@ export class PodSession {
     this.#poller.report();
   }
 
-  /** Checks that the agent answers, before other pods wait for this one. @throws AgentUnreachable */
+  /** Checks that the agent answers, before a canary deployment or a reload that other pods must wait for. @throws AgentUnreachable */
   async answersNow(signal: AbortSignal): Promise<void> {
     await this.#bounded(signal, (bounded) => this.#poller.askBriefly(bounded));
   }

@@ -3,7 +3,10 @@ import type { Prelude, Token } from '@haptic/agent/protocol';
 import { LIMITS } from '@haptic/agent/protocol';
 import { replacedFiles } from './file-delta.ts';
 
-/** Maximum size in bytes of a change whose operations are sent ahead. A larger request might be refused after they ran. */
+/**
+ * Runtime operations are sent ahead of the files only if the changed files have at most this many bytes. The agent might refuse a larger
+ * request for its size after it has run the operations.
+ */
 const LARGEST = LIMITS.body / 4;
 
 interface PreludeOptions {

@@ -8,7 +8,7 @@ export class ReloadLane {
   readonly #taken = new Set<string>();
   /** Reserved slots by pod, with their expiry. */
   readonly #reserved = new Map<string, number>();
-  /** Rollbacks that wait for a reload slot. They have priority over reservations. */
+  /** Rollbacks that wait for a reload slot. They get a free slot before any deployment that has not reserved one yet. */
   readonly #waiting: { readonly pod: string; readonly enter: () => void }[] = [];
 
   /** @param width Number of slots. */

@@ -98,7 +98,7 @@ export class Waves {
     this.recheck();
   }
 
-  /** Whether the others still wait because the health check of this pod failed. */
+  /** Whether the rollout is still halted because this pod failed its health check. */
   isUnhealthy(version: string | undefined, pod: string): boolean {
     return this.#group(version).unhealthy?.pod === pod;
   }
