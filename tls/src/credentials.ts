@@ -18,7 +18,7 @@ export interface Credentials {
   readonly key: string;
   readonly ca: string | undefined;
   readonly leaf: X509Certificate;
-  /** SHA-256 digests in lower-case hexadecimal digits: of the leaf, and of the CAs in order. */
+  /** SHA-256 digests in lower-case hex: of the leaf, and of the CAs, sorted by digest. */
   readonly fingerprints: { readonly leaf: string; readonly authorities: readonly string[] };
 }
 
