@@ -12,7 +12,7 @@ function treatsPathsAlike({
   route: { host, declaredHost, path, security },
   features,
 }: PreparedRoute): boolean {
-  // Require the prefix `/` on an exact host. A wildcard host does not qualify: the hosts below it may have rules for single paths.
+  // Only the prefix `/` on an exact host can treat all paths alike. Hosts below a wildcard may have rules for single paths.
   if (
     security ||
     features?.isClosed ||

@@ -82,7 +82,7 @@ export class RouteCompiler {
     return this.#asArrays(this.update(routes));
   }
 
-  /** As `compile`, with snapshots in place of the arrays that have an item for each host. */
+  /** Like `compile`, but returns the long results (those named in `Long`) as immutable `List`s, which avoids copying them to arrays. */
   update({ routes, listeners, tenancy, budgets = {}, defaultBackend }: RoutesToCompile): CompiledLists {
     this.#routes.set(routes);
     this.#defaultBackend.set(defaultBackend ? [defaultBackend] : []);

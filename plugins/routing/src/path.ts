@@ -1,7 +1,7 @@
 /** Maximum length of a rule's path in bytes. It becomes a map key, which must stay far below HAProxy's limit for a line. */
 const longestPath = 4096;
 const unreserved = /^[A-Za-z0-9._~-]$/;
-/** Printable ASCII characters except those with a meaning in URLs or escapes: `/`, `?`, `#` and `%`. */
+/** Escapes of printable ASCII characters are decoded in map keys, except those of `delimiters`, which have a meaning in URLs. */
 const printable = /^[!-~]$/;
 const delimiters = '/?#%';
 
@@ -77,7 +77,10 @@ export function prefixKey(canonical: string): string {
   return canonical.endsWith('/') ? canonical : `${canonical}/`;
 }
 
-/** The key of an exact rule. The frontend appends `/?` to paths, and paths hold no other `?`, so only the whole path matches. */
+/**
+ * The `paths.map` key of an exact rule. The frontend appends `/?` to the request's path and looks up the longest matching prefix. Paths
+ * contain no other `?`, so this key matches only the whole path.
+ */
 export function exactKey(canonical: string): string {
   return `${canonical}/?`;
 }

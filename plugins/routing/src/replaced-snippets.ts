@@ -36,7 +36,10 @@ export function hasOwnErrorFiles({ templateSnippets }: MergedConfig): boolean {
 
 const CONNECTION_RULE = /^[ \t]*tcp-request\s+connection\s+(?:reject|silent-drop|track-sc)/m;
 
-/** Why the operator's snippets rule out TLS passthrough, if they do. It moves all TLS ports to another frontend, which affects every host. */
+/**
+ * Why the operator's snippets rule out TLS passthrough, or undefined. Passthrough for one host moves the TLS ports of all hosts to a
+ * separate TCP frontend, which would bypass the operator's `bind` options and connection rules.
+ */
 export function passthroughObstacle({ templateSnippets: snippets }: MergedConfig): string | undefined {
   if (snippets['frontend-bind-ssl']?.template.includes('passesThrough') === false)
     return 'the replaced snippet "frontend-bind-ssl" does not support passthrough';

@@ -2,7 +2,7 @@ import type { ObjectRef } from '@haptic/core/contract';
 import type { HostPattern } from './host.ts';
 import type { BackendRef } from './route.ts';
 
-/** A port that a route source, such as a Gateway, opens. Used only by `haptic why`, not for rendering. */
+/** A port that a route source, such as a Gateway, opens. Used only by inspection, such as `haptic why`, not for rendering. */
 export interface SourcePort {
   readonly portKey: string;
   /** The number that clients use, and the one that HAProxy binds. */

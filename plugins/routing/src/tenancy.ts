@@ -18,8 +18,8 @@ export const tenancySchema = z
 export type Tenancy = z.output<typeof tenancySchema>;
 
 /**
- * The routes of a host that tenancy allows: with `strict`, those of the namespace with the oldest route. Rules without a host are
- * not restricted, nor are routes of Gateways, which decide themselves which routes may attach.
+ * The routes of a host that tenancy allows: with `strict`, those of the namespace with the oldest route. Rules without a host are not
+ * restricted, nor are routes on a Gateway's own ports, since the Gateway decides which routes may attach.
  */
 export function ownedRoutes(
   routes: readonly PreparedRoute[],

@@ -68,7 +68,7 @@ export class CertificateTable {
     const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
     return judgeClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
   });
-  // The certificates within their namespace's quota. A renewal keeps the same objects here, so the crt-list is not recomputed.
+  // The certificates within their namespace's quota. A `Candidate` keeps its identity on renewal, so the crt-list is not recomputed.
   readonly #allowed = withinCertificateBudget(
     this.#judged.map(({ valid }) => valid?.candidate),
     this.#budget,

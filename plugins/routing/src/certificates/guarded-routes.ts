@@ -20,7 +20,10 @@ function changing(change: Partial<Route>): (route: Route) => Route {
 const closed = changing({ targets: [{ to: { kind: 'status', status: 503 }, weight: 1 }] });
 const confined = changing({ ownHostOnly: true });
 
-/** Makes sure that no request reaches a route without the client certificate that its object asks for. */
+/**
+ * Enforces the client certificate checks that objects ask for. A route answers 503 if its host does not check as strictly as its object
+ * asks, unless it only redirects. The routes of a wildcard host that checks clients get no requests that fall through from other hosts.
+ */
 export function guardedRoutes(
   routes: readonly Route[],
   wanted: readonly HostTls[],

@@ -11,7 +11,7 @@ export interface Assigned {
   readonly candidate: Candidate;
   /** The hosts for which this certificate was chosen. */
   readonly hosts: readonly SecureHost[];
-  /** The requested hosts that get this certificate. Includes those where the request of another object for the same Secret won. */
+  /** The requested hosts that are served with this Secret: `hosts`, and those won by another claim that names the same Secret. */
   readonly secured: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
 }

@@ -4,7 +4,7 @@ import type { Listener, Route } from '../route.ts';
 import type { Table } from '../table.ts';
 import { wildcardOf } from './wildcard.ts';
 
-/** Whether `settings.ssl` applies to this route. Gateway listeners have their own TLS settings. */
+/** Whether the route is on a port of the Ingresses, where `settings.ssl` applies. A Gateway's own ports have their own TLS settings. */
 export function isOnSharedListener({ listener }: Pick<Route, 'listener'>): boolean {
   return listener.fallThrough === 'namespace';
 }

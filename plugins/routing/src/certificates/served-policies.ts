@@ -28,7 +28,8 @@ export function servedPolicies(
   const uses = passed.flatMap(({ backend }) => backend ?? []);
   const backends = Array.from(Map.groupBy(uses, ({ name }) => name).values(), mergedUses);
   return {
-    // `*.shop.test` gets the key `~.shop.test`, as in `hosts.map`. A client can also hit that key by sending it literally as its host.
+    // `*.shop.test` gets the key `~.shop.test`, as in `hosts.map`. So a client that sends this key literally as its host, and thereby
+    // reaches the wildcard's routes, gets the wildcard's TLS policy too.
     entries: served.flatMap(([host, policy]) => {
       const own = { key: host.replace('*', '~'), value: valueOf(policy), objects: policy.objects };
       const pages = policy.clients?.pages ?? [];

@@ -14,7 +14,7 @@ const mostShaRounds = 20_000;
 const mostBcryptRounds = 2 ** 12;
 const mostBcryptRoundsTogether = 2 ** 15;
 
-/** Why HAProxy cannot check the passwords, or undefined. The text holds nothing of a Secret. */
+/** Why HAProxy cannot check the passwords, or undefined. The message contains no user names or hashes, which are secret. */
 export function usersProblem(users: BasicAuth['users']): string | undefined {
   let together = 0;
   for (const [index, { hash }] of users.entries()) {
@@ -31,7 +31,10 @@ export function usersProblem(users: BasicAuth['users']): string | undefined {
   return 'the bcrypt hashes are too slow together, expected at most 32 of cost 10 or 1024 of cost 5';
 }
 
-/** The id of a user list in `features-users.map`. It is not secret, so unsalted password hashes are left out of it. */
+/**
+ * The id of a user list in `features-users.map`. The id also appears in files that are not secret, so it is computed without unsalted
+ * hashes and plain passwords, which could be guessed from it.
+ */
 export const usersId = perObject((users: BasicAuth['users']): string =>
   digest(JSON.stringify(users.map(({ name, hash }) => [name, unsalted.test(hash) ? '' : hash]))).slice(0, 16),
 );

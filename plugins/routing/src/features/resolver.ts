@@ -34,7 +34,10 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly callTimeout: number;
   /** The port of redirects to HTTPS: `settings.ssl.redirect.port`, or 443 without the template library `ssl`. */
   readonly httpsPort: number;
-  /** Whether the frontend enforces size limits on bodies without Content-Length. If not, HAProxy proxies them to itself to do so. */
+  /**
+   * Whether the frontend counts the bytes of bodies without Content-Length, to enforce size limits. If false, HAProxy proxies these
+   * requests to itself and counts in that extra hop.
+   */
   readonly countsInFrontend: boolean;
   readonly hasOwnErrorFiles: boolean;
 }

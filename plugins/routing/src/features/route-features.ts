@@ -28,7 +28,7 @@ export function featuresOf({ features: shared }: Route, target: Target | undefin
   return { ...shared, ...own, ...Object.fromEntries(joined) };
 }
 
-/** Compiles a route's features, if any. A route with invalid ones still matches, so its requests cannot fall through. */
+/** Compiles a route's features, if any. If they are invalid, the route answers 503, so its requests cannot fall through to another. */
 export function routeFeatures(route: Route): RouteFeatures | undefined {
   if (route.features === undefined && route.targets.every(isPlain)) return undefined;
   const compiled = route.targets.map((): CompiledFeatures | undefined => undefined);

@@ -6,7 +6,7 @@ import type { RouteWarning } from '../service.ts';
 import { describeRoute } from '../shadow.ts';
 import type { Call } from './callee.ts';
 
-/** The settings by which the operator permits features. The templates enforce them; here they only cause warnings. */
+/** The settings by which the operator permits features. This file only warns about routes that lack one; it enforces nothing. */
 export type Permissions = Readonly<
   Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf' | 'watchesPods', boolean>
 >;

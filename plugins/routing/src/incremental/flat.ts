@@ -21,7 +21,7 @@ const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length })
  */
 const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
 
-/** Whether the chunks can be the input of a list without being split. */
+/** Whether the chunks are short enough on average to be reused. An edit reprocesses a whole chunk, so long ones are split first. */
 export function areShort(chunks: Chunks<unknown>): boolean {
   return sum(lengthsOf(chunks)) <= chunks.length * LONGEST_MEAN;
 }

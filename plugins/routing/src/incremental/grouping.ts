@@ -2,7 +2,8 @@ import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } 
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
 /**
- * Shrinks a group to the items that matter, e.g. the oldest; at least one. Applied to each chunk of the list, then to the joined results.
+ * Shrinks a group to the items that matter, such as the oldest, and must keep at least one. It runs on the group's items within each chunk
+ * (a short slice of the input list), then again on the concatenated results.
  */
 export type Reduce<T> = (items: readonly T[]) => readonly T[];
 

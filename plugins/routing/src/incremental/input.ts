@@ -35,7 +35,7 @@ export class Input<S> {
   }
 }
 
-/** The key under which lookups of one object are recorded. */
+/** Identifies a Kubernetes object in `Input.ask` and `Input.set`, so that its change reruns only the callbacks that read it. */
 export function objectKey(namespace: string | undefined, name: string): string {
   return flatText(namespace ?? '', '/', name);
 }

@@ -1,4 +1,7 @@
-/** Maps each lookup key to the list chunks that depend on it, with reference counts. The key `undefined` is ignored. */
+/**
+ * Finds the parts of a list to recompute after a change. It maps each key that a `List.map` callback has read, such as a Service's
+ * `namespace/name`, to the slices of the list (`P`) whose items read it, with reference counts. The key `undefined` is ignored.
+ */
 export class KeyIndex<P extends object> {
   /** Most keys have a single dependent, which is stored directly instead of in a Map. */
   readonly #byKey = new Map<unknown, P | Map<P, number>>();

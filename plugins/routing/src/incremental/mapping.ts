@@ -59,7 +59,7 @@ export class Mapping<T, V, U> {
     return this.#parts.output();
   }
 
-  /** The ranges to recompute: the changed items, and every whole chunk that depends on a changed key. */
+  /** The ranges to recompute: the changed items, and each whole chunk with an item that has read a since-changed `Input` or group. */
   #editsOf(changes: readonly Change<T, Results<T, V>>[]): readonly Edit<T, V>[] {
     const { changed } = this.#reader;
     const doubtful = changed ? this.#byKey.find(changed) : new Set(this.#parts.all);
@@ -105,7 +105,7 @@ export class Mapping<T, V, U> {
 
 const WITHOUT_READS = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => NONE));
 
-/** Most callbacks read nothing. Their chunks share one array for each length. */
+/** Saves memory: most items have no dependencies, so all chunks of equal length without any share one array of empty entries. */
 function shared(reads: readonly (readonly Read[])[]): readonly (readonly Read[])[] {
   return reads.every((some) => some === NONE) ? (WITHOUT_READS[reads.length] ?? reads) : reads;
 }

@@ -2,7 +2,8 @@ import { sameItems } from '../same-items.ts';
 import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
 
 /**
- * The state that an operation such as `map` keeps for one chunk of its input list. It survives edits of the chunk and is never reordered.
+ * The state that an operation such as `map` keeps for one chunk (a short slice) of its input list. An edited chunk keeps its `Part`.
+ * `position` is the chunk's index; it may shift, but two parts never swap their order.
  */
 export interface Part {
   position: number;
@@ -41,7 +42,10 @@ export class Parts<T, P extends Part, U> {
     const indexOf = finder(removed);
     const parts: P[] = [];
     let next = 0;
-    /** Gives each new chunk before `chunkEnd` the state of a replaced chunk before `partEnd`, or a fresh one. Leftovers are removed. */
+    /**
+     * Pairs the `added` chunks before index `chunkEnd` with the `former` parts before index `partEnd`, in order. A surplus chunk gets a new
+     * part, and a surplus part is emptied.
+     */
     const pairUpTo = (chunkEnd: number, partEnd: number): void => {
       while (parts.length < chunkEnd) {
         const part = next < partEnd ? former[next++]! : this.#create();

@@ -30,7 +30,10 @@ export function orEqual<T>(value: T, before: T | undefined): T {
 
 const FIXTURES = {};
 
-/** Keeps separate state for each store, and one for test fixtures, so that a validation test does not evict the cluster's cache. */
+/**
+ * Keeps separate state for each store of watched objects that views are taken from. Views of test fixtures have no store and share another
+ * state, so that a validation test does not evict the cluster's cache.
+ */
 export function perStore<T>(create: () => T): (view: StoreView) => T {
   const stateOf = perObject(create);
   return ({ store = FIXTURES }) => stateOf(store);
