@@ -55,7 +55,7 @@ export class IngressReader {
     return { ...lists, ingresses: lists.ingresses.toArray() };
   }
 
-  /** As `read`, but `ingresses` costs nothing unless it is read. It is valid until the next call. */
+  /** Like `read`, but `ingresses` is a lazy `List`, computed only if it is read. Read it before the next call, which changes it. */
   lists(input: GlobalInput): ModelLists {
     return this.#listsOf(input.view).read(input);
   }

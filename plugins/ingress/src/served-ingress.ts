@@ -44,7 +44,7 @@ function combine({ plain, routes, warnings }: Annotated): ServedIngress {
     hosts: hosts ?? [],
     secretName: secretName ?? '',
   }));
-  // Whether the paths are matched literally. False for a canary, which has no routes and follows its main Ingress.
+  // The warning `PathIsLiteral` is dropped if annotations made a path a regex, and for a canary, which has no routes of its own.
   const isLiteral =
     routes === plain.routes || (routes.length > 0 && routes.every(({ path }) => path.kind !== 'regex'));
   return {

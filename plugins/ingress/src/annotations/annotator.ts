@@ -77,7 +77,7 @@ function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: Annot
     warn: (reason, message) => void warnings.push({ object: objectRef(ingress.object), reason, message }),
   };
   const { plain, rules, isQuarantined } = ingress;
-  /** Routes of rules with a host but no paths, dropped because another rule matches all paths. Their TLS annotations still apply. */
+  /** Routes of rules with a host but no paths, dropped because the host has a catch-all rule. Their TLS annotations still apply. */
   const unserved: Route[] = [];
   let routes = joined(
     rules.map((rule) => {

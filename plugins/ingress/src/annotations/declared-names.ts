@@ -4,8 +4,8 @@ import { AnnotationTables } from './tables.ts';
 import { valueTypes } from './value-types.ts';
 
 /**
- * Collects two sets of annotation names: those that refer to Secrets, which must be watched, and those that control access. If a refused
- * update changes one of the latter, the object's previous revision is not served, since it may allow more.
+ * Collects the names of annotations that refer to Secrets, which must be watched, and of those that control access. If a refused update
+ * changes an access annotation, the quarantine does not serve the object's previous revision, since it may allow more.
  */
 export class DeclaredNames {
   /** Names are never removed, because the previous configuration serves until the next one is accepted. */

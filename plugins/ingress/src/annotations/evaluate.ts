@@ -35,7 +35,7 @@ export class Evaluation<T> {
   readonly #context: Context;
   /** The annotations to evaluate, in the order in which they were added. */
   readonly #queue: Entry<T>[] = [];
-  /** The annotations to evaluate, sorted by name. They are too few to justify a Map. */
+  /** The entries of `#queue`, sorted by name, for lookups and for the result. They are too few to justify a Map. */
   readonly #sorted: Entry<T>[] = [];
   readonly #isOn = (row: Row): boolean => isOn(this.#valueOf(row));
   readonly #siblingOf: SiblingOf = ({ prefix }, short) => {

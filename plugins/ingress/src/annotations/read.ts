@@ -78,8 +78,8 @@ function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>):
   for (const entry of evaluated) {
     if (chosen.has(entry.row)) inheritMissing(entry, evaluated);
     if (entry.problem) blame(tables, entry, origins.get(entry.row), revised);
-    // `haptic migrate` keeps an annotation if it is valid, controls access, or refers to a Secret that could not be
-    // read.
+    // `spelling` is what `haptic migrate` writes. It keeps valid annotations, those that name a missing or unusable object, and faulty
+    // access checks, unless these are merely inactive.
     const stays =
       !entry.problem ||
       entry.problem.kind === 'missing' ||
@@ -136,8 +136,8 @@ function blame(
 ): void {
   const { kind, message } = problem!;
   const sources = origins ?? [outcomeOf({ row }, undefined)];
-  // Whether `other` is an invalid prerequisite of the annotation `row`. If `row` is an access check, its routes then answer 503. If the
-  // prerequisite is merely absent, the check is ignored, as other controllers do.
+  // Whether the outcome `other` is that of an invalid annotation which `row` needs. An access check that is inactive for this reason makes
+  // its routes answer 503. If the needed annotation is merely absent, a translated check is ignored, as in its own controller.
   const breaksNeed = (other: Outcome): boolean =>
     other.kind === 'invalid' &&
     targetsOf(tables.rows.get(other.declared!)!.content).some((name) =>

@@ -55,8 +55,8 @@ export function respell(
 
 /**
  * Whether the annotation `source` appends to the HAPTIC annotation that it translates to, instead of replacing its value. Annotations of
- * other controllers append to lists of lines, such as headers. HAPTIC's own append only to request rules, because the rules translated from
- * an nginx snippet may be access checks.
+ * other controllers append to lists of lines, such as headers. A HAPTIC annotation appends only if it holds request rules: replacing the
+ * rules that were translated from an nginx snippet could drop an access check.
  */
 export function appends(source: Row, { content }: Row): boolean {
   return isForeign(source)

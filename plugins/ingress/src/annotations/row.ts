@@ -37,7 +37,8 @@ export function rowOf(
   configured: string | undefined,
   position: number,
 ): Row {
-  // Strict checks apply only to annotations that this plugin reads. Those that only templates read may have any form.
+  // An annotation that only templates read, and this plugin does not, may have several lines as a `string`, and its declared default is not
+  // parsed.
   const isRead = content.feature ?? content.means ?? content.values ?? content.syntax ?? content.needs;
   const parse = valueParser(
     isRead === undefined && content.type === 'string' ? { ...content, type: 'text' } : content,

@@ -6,7 +6,7 @@ import type { AnnotationTables, Dialect } from './tables.ts';
 /** An annotation as it stands on an object. */
 export type Written = Pick<Outcome, 'name' | 'value' | 'on'>;
 
-/** Limits "did you mean" hints for one object: each searches all declarations, and it may have thousands of annotations. */
+/** Limits "did you mean" hints for one object: each hint searches all declarations, and an object may have thousands of annotations. */
 const MOST_SUGGESTIONS = 20;
 
 /** The annotations of an object that concern HAPTIC, by name. */
@@ -63,8 +63,8 @@ function inactive(written: Written, row: Row, message: string): Outcome {
 }
 
 /**
- * The outcome of an undeclared annotation. A misspelt access check of HAPTIC makes the routes answer 503. One of another controller
- * does not, since that controller ignored it too.
+ * The outcome of an undeclared annotation. If it looks like a misspelt access annotation of HAPTIC, the routes answer 503. A misspelt
+ * annotation of another controller is only reported, since that controller ignored it too.
  */
 function unknown(tables: AnnotationTables, written: Written, suggests: boolean): Outcome {
   const outcome = { ...written, kind: 'unknown', closes: false, spelling: {} } as const;

@@ -24,7 +24,10 @@ function editOf(scope: Scope, kind: 'set' | 'add', name: string, written: string
   return value === '' ? { kind: 'remove', name } : { kind, name, value };
 }
 
-/** Translates a header directive. Only response headers may be skipped: a client could forge a skipped request header. */
+/**
+ * Translates a header directive. If that fails, a response header is skipped, but a request header makes the routes answer 503: otherwise a
+ * client could send its own value of that header.
+ */
 function edit(
   scope: Scope,
   side: Side,

@@ -96,7 +96,7 @@ class Walk {
     const headers = scope.phases.headers.toSorted((a, b) => a.when.length - b.when.length);
     if (scope.place === 'server' && scope.within.length === 0)
       return [...headers, ...flow, ...nested, ...access];
-    // Find the first rewrite: it may skip later rules, so no access check may come after it.
+    // Insert the access checks before the first rewrite, because a rewrite may skip all later rules.
     const first = flow.findIndex(({ action }) => action.kind === 'rewrite');
     return [...headers, ...nested, ...flow.toSpliced(first === -1 ? flow.length : first, 0, ...access)];
   }

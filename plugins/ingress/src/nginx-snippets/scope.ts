@@ -34,8 +34,8 @@ export type Remark = { readonly differs: string } | { readonly unneeded: string 
 export type Translator = (directive: Directive, scope: Scope) => Remark | void;
 
 /**
- * Checks the number of arguments. A wrong one usually means a missing semicolon, which would swallow the next directive. @throws
- * Untranslatable
+ * Checks the number of arguments. Too many usually mean a missing semicolon, which would swallow the next directive.
+ * @throws Untranslatable
  */
 export function argumentsOf({ args }: Directive, fewest: number, most = fewest): [string, ...string[]] {
   if (args.length >= fewest && args.length <= most) return args as [string, ...string[]];

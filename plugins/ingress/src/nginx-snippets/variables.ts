@@ -7,7 +7,7 @@ type Part = string | Variable;
 /** Variables that control the behaviour of ingress-nginx itself. */
 const STEERING = /^(proxy_\w+|pass_\w+|service_\w+|limit_rate)$/;
 
-/** Limit for the total length of all values. Variables that repeat each other could grow exponentially. */
+/** Limit for the total length of all expanded values. Variables that each contain the previous one twice grow exponentially. */
 const LONGEST = 65_536;
 
 export const negated = ({ not, ...test }: Test): Test => (not ? test : { ...test, not: true });

@@ -45,7 +45,7 @@ export const permittedReaders: Readonly<Record<string, Reader>> = {
     needs(context.settings.has.externalNames, 'settings.externalNames');
     return text;
   },
-  // The header is read only from trusted proxies. Without any, access lists would see the address of a load balancer.
+  // HAProxy honours this client address header only from trusted proxies. Without any, access lists would see the load balancer.
   'source-header'({ text }, { context }) {
     needs(context.settings.has.trustedProxies, 'a list of networks in settings.trustedProxies');
     return text;

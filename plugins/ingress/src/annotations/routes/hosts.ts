@@ -34,7 +34,7 @@ interface Host {
   readonly rules: Map<string, ReadRule[]>;
   /** Namespaces with a rule that turns all paths into regular expressions. */
   regexes?: Set<string>;
-  /** The oldest Ingress path whose annotation `host-rules` acts on the whole host, by affected namespace; `''` stands for all. */
+  /** The oldest rule with the annotation `host-rules`, by the namespace that it affects. The empty key stands for all namespaces. */
   ruling?: Map<string, ReadRule>;
   /** The oldest rule with host aliases, by the namespace that it affects. The empty key stands for all namespaces. */
   aliasing?: Map<string, ReadRule>;

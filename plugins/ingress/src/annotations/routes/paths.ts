@@ -6,7 +6,7 @@ import type { Hosts } from './hosts.ts';
 import { annotatedType } from './protections.ts';
 import type { Work } from './work.ts';
 
-/** A regex length that the route compiler refuses, which makes the rule answer 503. */
+/** The route compiler refuses longer regexes and the rule then answers 503, so `protectedPrefixes` stops collecting at this length. */
 const TOO_LONG = 1024;
 
 /**

@@ -11,7 +11,7 @@ import type { Work } from './work.ts';
 
 const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, weight: 1 }];
 
-/** The routes of one rule with its annotations. A canary has none: it becomes a part of the routes of its main rule. */
+/** The routes of one rule with its annotations. A canary rule gets none: it is merged into the rule with the same host and path. */
 export function ruleRoutes(rule: ReadRule, work: Work): readonly Route[] {
   const { model, closed } = rule.effect;
   // A rule with invalid access annotations still claims its TCP port, which would otherwise go to a newer Ingress.

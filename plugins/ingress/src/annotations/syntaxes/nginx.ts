@@ -63,7 +63,7 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
     if (text.includes(`?${name}=`) || text.includes(`&${name}=`)) return text;
     return `${text}${text.includes('?') ? '&' : '?'}${name}=$scheme://$http_host$escaped_request_uri`;
   },
-  /** Use the whole Authorization header for `$remote_user`: as a cache key it is at least as specific. */
+  /** Replaces `$remote_user`, which HAPTIC lacks, by the whole Authorization header: as a cache key it is at least as specific. */
   'nginx-cache-key': ({ text }) =>
     text.replace(/\$remote_user\b|\$\{remote_user\}/g, () => '${http_authorization}'),
   'nginx-cache-duration': ({ text }) =>
