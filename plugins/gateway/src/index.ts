@@ -55,7 +55,7 @@ export default definePlugin({
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
-        // The model is cached by snapshot, so ask for the very snapshot that the templates saw.
+        // `reader` caches its result per view object, so pass the same view that the render used, to avoid translating again.
         const model = reader.read(previews?.asRendered(input) ?? input);
         return model ? statuses.of(model) : [];
       },

@@ -20,7 +20,7 @@ export function isConflict(fault: Fault | undefined): fault is Fault {
 
 /**
  * Whether a listener reserves its hostnames: all do, except conflicted ones and those with an unknown protocol. If an invalid listener
- * released its hosts, one with fewer checks, such as a wildcard without client certificates, could serve them.
+ * released its hosts, a laxer listener could serve them, such as a wildcard that asks for no client certificates.
  */
 export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
   return transport !== undefined && !isConflict(refusal);

@@ -21,8 +21,8 @@ export function liveService({ object }: Gateway, cluster: Cluster): KubeObject |
 }
 
 /**
- * The Service that gives a Gateway its address, and its EndpointSlices. A selector cannot find the HAProxy pods, which are in another
- * namespace.
+ * The Service that gives a Gateway its address, and its EndpointSlices. The controller writes the slices itself, because a Service's
+ * selector cannot find the HAProxy pods, which are in another namespace.
  */
 export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster): readonly PluginResource[] {
   const ports = gateway.ports.flatMap((port) => {

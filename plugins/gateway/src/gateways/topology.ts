@@ -13,7 +13,7 @@ export interface Topology extends Cluster {
   readonly classes: ReadonlyMap<KubeObject, Fault | undefined>;
   /** The oldest first. */
   readonly gateways: readonly Gateway[];
-  /** Gateways that no controller serves or reports on, each with the reason. */
+  /** Gateways with an unreadable spec or a missing GatewayClass, each with the reason. They get a warning, but no status. */
   readonly ignored: ReadonlyMap<KubeObject, Fault>;
   /** The Gateways and ListenerSets that routes can attach to, by `parentKey`. */
   readonly parents: ReadonlyMap<string, readonly [Gateway, Parent]>;

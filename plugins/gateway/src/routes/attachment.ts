@@ -15,7 +15,10 @@ export interface Place {
   readonly port: Port;
   readonly portKey: string;
   readonly isShared: boolean;
-  /** Whether an HTTPS listener for Ingresses uses the same routing tables. The route must then be limited to plain HTTP. */
+  /**
+   * Whether an Ingress bind in `settings.ssl.listeners` has the same `portKey`, and so the same routes. The route must then refuse requests
+   * over TLS, because it is attached only to an HTTP listener.
+   */
   readonly hasTlsTwin: boolean;
   /** The port that clients connect to. */
   readonly publicPort: number;
@@ -83,8 +86,8 @@ export function placesOn(
 }
 
 /**
- * Returns a function that looks up the HAProxy socket of a Gateway's port. The result is a tuple of primitives, so that it compares equal
- * across renders and cached routes stay valid.
+ * Returns a function that looks up the HAProxy socket of a Gateway's port. A route is translated again when that result changes. Arrays are
+ * compared item by item, so a tuple of primitives stays equal across renders, where a new object would not.
  */
 function socketOf(port: Port) {
   return ({ sockets, settings }: Topology) => {

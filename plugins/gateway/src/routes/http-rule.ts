@@ -131,7 +131,7 @@ function problemOf({ problem, features, backend }: Effect): string | undefined {
   return problem ?? (features && featuresProblem(features)) ?? (backend && backendFeaturesProblem(backend));
 }
 
-/** Reports an access check that both a rule and its backendRef set: that of the backendRef would silently replace the other. */
+/** Reports an access check that is set on both a rule and its backendRef: the backendRef's would silently replace the rule's. */
 function replacedCheck(rule: Features = {}, share: Features = {}): string | undefined {
   const twice = ['allow', 'deny', 'basicAuth', 'externalAuth', 'limits'].find(
     (name) => name in rule && name in share,

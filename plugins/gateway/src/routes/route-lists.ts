@@ -69,7 +69,10 @@ export class RouteLists {
   }
 }
 
-/** The lookup keys of the objects that changed. Undefined if every lookup must be repeated. */
+/**
+ * The objects that changed between two renders, as `namespace/name`, or as the namespace for the watches in `BY_NAMESPACE`. Only routes
+ * that read one of them are rechecked. Undefined if all routes must be rechecked.
+ */
 function changedObjects(now: Topology, before: Topology | undefined): readonly string[] | undefined {
   if (before === undefined || !sameItems(unkeyed(now), unkeyed(before))) return undefined;
   const keys = [

@@ -12,7 +12,10 @@ import { GatewayStatus } from './gateway-status.ts';
 import { ownStatus, sharedStatus } from './merge.ts';
 import { SUPPORTED_FEATURES } from './supported-features.ts';
 
-/** The statuses of all objects. Routes and policies of other controllers are included, since they may have outdated entries of this one. */
+/**
+ * The statuses of all Gateway API objects. Routes and policies that use none of this controller's Gateways are included, so that the status
+ * entries that this controller wrote earlier are removed.
+ */
 export class Statuses {
   readonly #routes = new ListInput<TranslatedRoute>();
   readonly #controllerName = new Input<string>();
