@@ -7,7 +7,7 @@ export function examples(lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join('\n')}`;
 }
 
-/** Flags of several commands. Each has an environment variable, except lists. */
+/** Flags of several commands. Each has an environment variable, except the flags that may be repeated. */
 export const shared = {
   hostConfig: (): Option =>
     new Option('--host-config <file>', 'the host configuration (plugins and their options)').env(

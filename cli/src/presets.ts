@@ -60,7 +60,7 @@ export interface FolderChoice {
   /** The folder of the config and of libraries, which may replace shipped ones. */
   readonly config?: string | undefined;
   readonly resources?: readonly string[] | undefined;
-  /** Other controllers whose annotations are read. */
+  /** The ingress controllers whose annotations are read besides those of HAPTIC, such as `ingress-nginx`. */
   readonly annotations?: readonly string[] | undefined;
   /** Override the settings of the configuration. */
   readonly settings?: object;

@@ -34,9 +34,7 @@ function wanted([name = '']: readonly string[]): readonly string[] {
   return Object.hasOwn(commands, name) ? [name] : Object.keys(commands);
 }
 
-/**
- * Builds the command line parser for these arguments. It throws instead of exiting; `main` turns errors into exit codes.
- */
+/** Builds the command line parser for these arguments. It throws instead of exiting; `runProgram` turns errors into exit codes. */
 export async function createProgram(terminal: Terminal, args: readonly string[]): Promise<Command> {
   const program = new Command('haptic')
     .description('A template-driven HAProxy ingress controller.')

@@ -16,7 +16,7 @@ export const shippedLibraries: readonly string[] = [
   'annotations',
 ].map(pathOf);
 
-/** Other controllers whose annotations have a library, which is off by default. */
+/** The ingress controllers that HAPTIC can emulate. Each has an annotation library, which is off by default. */
 export const DIALECTS: readonly string[] = ['ingress-nginx', 'haproxy-ingress', 'haproxytech'];
 
 /** The shipped libraries, plus the annotation libraries for these ingress controllers. */

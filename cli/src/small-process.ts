@@ -23,9 +23,9 @@ const AGENT: Memory = {
 const OLD_GENERATION = ['--heap-growing-percent=20', '--initial-old-space-size=96'];
 
 /**
- * The controller reads all objects of a cluster at start. They live long, so a large young generation only holds
- * garbage. It has its full size from the beginning, which saves collections at start. malloc's fixed mmap threshold
- * returns large buffers and the compiler's work space to the system.
+ * The controller reads all objects of a cluster at start. They live long, so a larger young generation would only hold garbage. The young
+ * generation starts at its full size, which saves collections at start. malloc's fixed mmap threshold returns large buffers and the
+ * compiler's work space to the system.
  */
 const CONTROLLER: Memory = {
   flags: ['--min-semi-space-size=8', '--max-semi-space-size=8', ...OLD_GENERATION],
@@ -46,7 +46,7 @@ export function missingFlags(
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
   // Skip `--lite-mode` when running from source: it disables WebAssembly, which Node.js needs to strip types.
   if (main.endsWith('.ts')) given.add('--lite-mode');
-  // Omit our old-generation flags if the operator sets a heap size: NODE_OPTIONS could not override them on the command line.
+  // Omit our old-generation flags if the operator sets a heap size: on the command line they would win over the operator's NODE_OPTIONS.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   if (given.has('--max-semi-space-size')) given.add('--min-semi-space-size');
   return COMMANDS.get(command ?? '')?.flags.filter((flag) => !given.has(nameOf(flag))) ?? [];

@@ -5,7 +5,7 @@ export interface Terminal {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   readonly style: Style;
-  /** Prints a line that the next call replaces, or removes. Absent if the output is no terminal. */
+  /** Shows a status line in place of the previous one; `undefined` removes it. Absent if standard error is not a terminal. */
   readonly progress?: (text: string | undefined) => void;
   /** Clears the screen. Absent if the output is no terminal. */
   readonly clear?: () => void;

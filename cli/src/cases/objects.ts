@@ -3,7 +3,7 @@ import { PREFIXES, type Case, type CaseController, type CaseIngress } from './ca
 import type { Authority } from './certificates.ts';
 import type { Pods } from './pods.ts';
 
-/** Hashes of the password "secret". The first kind is the default of htpasswd. */
+/** Hashes of the password "secret": Apache MD5, which htpasswd writes by default, and SHA-256 crypt. */
 const APR1 = '$apr1$haptic$Imm8fuBJ4bCFKjJ8s4Pd/.';
 const CRYPT = '$5$haptic$6BpAXRV5MNoMF9jq9MNWofYaVlruANUbTGsQuLrRaU9';
 

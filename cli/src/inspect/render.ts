@@ -16,7 +16,7 @@ import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 import type { TargetFlags } from './target.ts';
 
-/** The folders of HAProxy in renders of `haptic render`. */
+/** The paths on HAProxy pods that a local render assumes. `haptic render` uses the same ones. */
 const paths = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
 
 export interface Run<Flags = TargetFlags> {

@@ -21,7 +21,8 @@ export function read(candidate: Candidate, tables: AnnotationTables, { find }: I
   const readingOf = (name: string): Reading => {
     const service = name === '' ? undefined : find('Service', candidate.namespace, name);
     const reading = readAnnotations(tables, { ingress: asRead(candidate), service, find });
-    // Look up Services that annotation URLs name (`//auth.infra.svc`), so that they are fetched even from namespaces not yet read.
+    // `find` queues unknown objects to be fetched. Call it for Services in annotation URLs (`//auth.infra.svc`), which may be in namespaces
+    // that were not listed.
     for (const [, called, namespace] of Object.values(reading.spelling)
       .join()
       .matchAll(/\/\/([\w-]+)\.([\w-]+)\.svc\b/g))
@@ -158,7 +159,7 @@ function explain(
   return there ? `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[there]}` : message;
 }
 
-/** Reports ImplementationSpecific paths, which the former controllers also match in the middle of a segment. */
+/** Reports ImplementationSpecific paths: the controller being replaced matches `/app` against `/appx` too, HAPTIC does not. */
 function ofPaths({ spec, readings }: Read): Item[] {
   if (readings.values().some(({ model }) => model.rules?.pathType !== undefined)) return [];
   return (spec.rules ?? [])

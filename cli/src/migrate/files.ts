@@ -10,7 +10,7 @@ export function toYaml(...documents: readonly object[]): string {
     .join('---\n');
 }
 
-/** Users edit the written files, so none is ever replaced. @throws Refused */
+/** @throws Refused if the output folder is not empty: it may hold files of an earlier run that the user has edited. */
 export async function assertUnused(folder: string): Promise<void> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];

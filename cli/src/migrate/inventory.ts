@@ -26,7 +26,7 @@ export const RESOURCES = {
 } as const satisfies Record<string, Resource>;
 export type Kind = keyof typeof RESOURCES;
 
-/** The label by which the charts of the controllers mark their ConfigMaps. */
+/** The label by which the Helm charts of the ingress controllers being replaced mark their ConfigMaps. */
 export const NAME_LABEL = 'app.kubernetes.io/name';
 export const CHART_NAMES: ReadonlyMap<string | undefined, string> = new Map([
   ['ingress-nginx', 'ingress-nginx'],

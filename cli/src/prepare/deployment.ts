@@ -26,7 +26,10 @@ const resource: Resource = {
 };
 const fieldManager = 'haptic-prepare';
 const POLL_MS = 500;
-/** Time limit of a clean-up write, which ignores cancellation. It is below the grace period of a pod. */
+/**
+ * Time limit for patching the image and then giving up ownership of the patched fields. These writes ignore cancellation, so the limit is
+ * below the termination grace period of a pod.
+ */
 const CLEAN_UP_MS = 20_000;
 
 const keyOf = ({ metadata: { namespace, name } }: Workload): ObjectKey => ({ resource, namespace, name });

@@ -13,7 +13,7 @@ interface Secure {
   readonly secret: Named | undefined;
 }
 
-/** Builds the listeners of the one Gateway that replaces the ingress controller. Those beyond its limit go into ListenerSets. */
+/** Builds the listeners of the one Gateway that replaces the ingress controller. Listeners after the first 64 go into ListenerSets. */
 export class Listeners {
   readonly #gateway: Named;
   readonly #secure = new Map<string, Secure>();
