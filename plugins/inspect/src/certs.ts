@@ -58,7 +58,7 @@ export function certificateRows(served: Served, now: number): CertificateRow[] {
   );
 }
 
-/** The index of the line that HAProxy takes for a server name: its own, that of a wildcard, or the first. */
+/** The index of the crt-list line that HAProxy picks for an SNI name: an exact match, else a wildcard match, else the first line. */
 export function lineFor(lines: readonly CrtListLine[], name: string): number {
   const own = lines.findIndex(({ sni }) => sni.includes(name));
   if (own >= 0) return own;

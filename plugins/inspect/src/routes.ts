@@ -26,7 +26,7 @@ export function routes(served: Served, search: string): { readonly routes: reado
   return { routes: rows.sort((a, b) => compareText(a.host, b.host) || compareText(a.path, b.path)) };
 }
 
-/** All served routes, deduplicated: a route with a wildcard host appears in several tables. */
+/** All served routes, deduplicated: routes are grouped in tables by host pattern, and one with a wildcard host is in several. */
 export function routesInForce({ tables }: Served): readonly Route[] {
   return [...new Set(tables.flatMap((table) => table.routes.map(({ route }) => route)))];
 }

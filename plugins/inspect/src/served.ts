@@ -61,7 +61,7 @@ export class Served {
     return hit;
   }
 
-  /** Finds a backend by name, or the pre-declared spare backend that stands in for it. */
+  /** Finds a backend by name. If it was added without a reload, returns the placeholder backend that serves it (`spares.map`). */
   backend(wanted: string): (Pick<Backend, 'servers'> & { readonly name: string }) | undefined {
     const name = this.lookup('spares', wanted)?.value ?? wanted;
     const backend = this.plan.backends[name];

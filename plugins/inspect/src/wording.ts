@@ -8,7 +8,7 @@ export function listed(items: readonly string[], most = 5): string {
   return items.slice(0, most).join(', ') + (items.length > most ? ` and ${items.length - most} more` : '');
 }
 
-/** Escapes control characters other than line feeds, so that a tenant's text cannot send escape sequences to a terminal. */
+/** Escapes control characters except line feeds and tabs, so that a tenant's text cannot send escape sequences to a terminal. */
 export function printable(text: string): string {
   return text.replaceAll(
     /(?![\n\t])\p{Cc}/gu,

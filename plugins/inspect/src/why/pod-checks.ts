@@ -10,7 +10,10 @@ export interface PodCheck {
   readonly text: string;
 }
 
-/** Repeats the lookups in the running HAProxy of each pod, and reads its certificate and servers. No request reaches an application. */
+/**
+ * Repeats the trace's map lookups in the running HAProxy of each pod, and reads the certificate and the server states there. No request
+ * reaches an application.
+ */
 export async function checkPods(
   live: Live,
   trace: Trace,

@@ -24,7 +24,7 @@ export const requestSchema = z.object({
       ]),
     )
     .max(200),
-  /** Selects a listener by its port key, if several match the scheme and port. */
+  /** Selects a listener by the name that `haptic routes` shows, such as `i80`, if several match the scheme and port. */
   listener: name.optional(),
   /** Whether the client shows a valid certificate. */
   clientCertificate: z.boolean().optional(),

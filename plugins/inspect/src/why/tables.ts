@@ -24,7 +24,7 @@ export function routesOf({ served }: Trace, table: string): readonly PreparedRou
   return served.tables.find(({ name }) => name === table)?.routes ?? [];
 }
 
-/** Searches the tables of a host in turn, as router.lua does. `path` is spelled as in the maps. */
+/** Searches a host's routing tables in order, as HAProxy's Lua router does. `path` must be the result of `canonicalPath`. */
 export function findRoute(trace: Trace, tables: readonly string[], path: string): Route | undefined {
   for (const table of tables) {
     const entry = trace.lookup('paths', `${table}${path}/?`);
@@ -77,7 +77,10 @@ function* rulesOf(trace: Trace, list: string): Generator<readonly [string, Entry
   }
 }
 
-/** Whether a condition of `lists.map` holds; undefined if only HAProxy can tell. */
+/**
+ * Whether the request meets one condition of a routing rule, as encoded in `lists.map`: `m` (method), `p` (path), `h` (header) or `q`
+ * (query parameter), compared by `=` or by regex (`~`). Undefined if only HAProxy can tell.
+ */
 function holds(trace: Trace, condition: string, path: string): boolean | undefined {
   if (condition === '') return true;
   const [, kind, name = '', operator, wanted = ''] =

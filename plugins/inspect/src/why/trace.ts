@@ -61,7 +61,7 @@ export class Trace {
     return this.request.scheme === 'https';
   }
 
-  /** All values of a header, joined as the router joins them. */
+  /** All values of a header, joined by commas as in HAProxy's Lua router. */
   header(name: string): string | undefined {
     if (name === 'host') return this.request.host;
     const values = this.request.headers
