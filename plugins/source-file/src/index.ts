@@ -26,7 +26,7 @@ const path = z.string().min(1).transform(normalize);
 const options = z.strictObject({
   /** The config set's folder: libraries, and at most one config. */
   config: path.exactOptional(),
-  /** Files of shipped libraries, in the order in which they are merged where the config does not say. */
+  /** Files of shipped libraries, in the order in which they are merged if the config has no `libraryRefs`. */
   libraries: z.array(path).default([]),
   /** Folders of Kubernetes objects. */
   resources: z.array(path).default([]),

@@ -121,8 +121,8 @@ function readConfigDocument(path: string, document: YamlDocument, alone: boolean
 }
 
 /**
- * The libraries and configs of one file: Kubernetes objects, or the spec of one library, which gets the name of the file.
- * @throws Refused with all other documents.
+ * The libraries and configs of one file: Kubernetes objects, or the bare spec of one library, which gets the name of the file.
+ * @throws Refused if a document is invalid YAML or no config or library object, or if a bare spec is not alone in its file.
  */
 export function readConfigFile(
   path: string,
@@ -140,6 +140,6 @@ export function readConfigFile(
     }
   });
   if (problems.length > 0) throw new Refused(problems);
-  // A half-written configuration is often valid, so treat every change as possibly truncated.
+  // A half-written configuration is often valid, so always set `isSmaller`: a change then counts only once the file has stopped changing.
   return { value, problems, isSmaller: true };
 }

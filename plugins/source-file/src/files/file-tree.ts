@@ -5,7 +5,7 @@ import { QUIET_MS, TrackedFile, type ScanResult, type TrackedFileOptions } from 
 
 /** Longest delay of a rescan while files keep changing. */
 const LONGEST_QUIET_MS = 50;
-/** Interval of rescans without a file event, since network file systems and full queues lose events. */
+/** Interval of rescans without a file event, since network file systems and overflowing inotify queues lose events. */
 const RESYNC_MS = 10_000;
 /** Interval of rescans for folders that cannot be watched or do not exist. */
 const POLL_MS = 1000;
@@ -164,7 +164,7 @@ export class FileTree<T> {
     return { changed: file.value !== undefined || file.problems.length > 0 };
   }
 
-  /** Logs once when a path is skipped, and once when that ends, at the same level. */
+  /** Logs once when a path is skipped, and once when it no longer is. */
   #report({ ignored, broken }: Listing): void {
     const { log } = this.#options;
     const before = this.#passedOver;

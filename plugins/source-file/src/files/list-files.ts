@@ -14,7 +14,7 @@ export interface Listing {
   readonly broken: ReadonlyMap<string, string>;
 }
 
-/** Called for every folder before it is read, so that no change is lost between reading and watching. */
+/** Called for every folder before it is listed, so that the caller can start watching it without missing a change. */
 export type VisitFolder = (path: string, stats: BigIntStats) => void;
 
 /** The prefix of the reason that is reported for an unreadable path. */

@@ -14,8 +14,8 @@ interface Scan {
 let last: Scan = { begun: 0, written: new Set() };
 
 /**
- * Whether a process has a file open for writing, as far as `/proc` shows it: processes of other users and of other machines stay
- * unseen. A scan takes long, so its result is kept for all files that were closed then and have not changed since.
+ * Whether a process has a file open for writing, as far as `/proc` shows it: processes of other users and of other machines stay unseen.
+ * Scanning `/proc` is slow, so the last scan is reused if it found no writer of the file and the file has not changed since.
  */
 export async function isOpenForWriting(file: BigIntStats): Promise<boolean> {
   const isKnown = last.begun > Number(file.ctimeMs) + CLOCK_MS && !last.written.has(identityOf(file));

@@ -164,7 +164,7 @@ export class TrackedFile<T> {
     return true;
   }
 
-  /** Detects a writer that finished and closed the file during the scan for open files. */
+  /** Whether the file has changed since `stats`. Detects a writer that finished while `isOpenForWriting` was scanning `/proc`. */
   async #hasChangedSince(stats: BigIntStats): Promise<boolean> {
     if (this.#value === undefined) return false;
     const now = await stat(this.#path, { bigint: true }).catch(() => undefined);

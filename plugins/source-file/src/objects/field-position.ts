@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { readDocuments, Refused, type Position } from '@haptic/core/contract';
 
 /**
- * The position of a field of the object that begins at `start`. The object is parsed again, so that no syntax tree stays in memory.
- * For an item of a list, and for a file that cannot be read any more, it is `start`.
+ * The position of a field of the object that begins at `start`. The object is parsed again, so that no syntax tree stays in memory. Returns
+ * `start` if the object is indented, as an item of a `List` is, or if the file cannot be read any more.
  */
 export function fieldPosition(start: Position, field: readonly (string | number)[]): Position {
   if (field.length === 0 || start.column !== 1) return start;

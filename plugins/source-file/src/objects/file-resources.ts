@@ -107,7 +107,7 @@ export class FileResources implements ResourceSource, ObjectFiles {
     this.#reportUnwatched();
   }
 
-  /** Reads the files at the first call of `watch`, when all plugins have registered their checks. */
+  /** Reads the files only at the first call of `watch`. By then all plugins have registered the checks that each object must pass. */
   async #read(): Promise<void> {
     this.#started ??= this.#start().then(() => this.update());
     try {

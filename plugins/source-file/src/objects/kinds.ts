@@ -1,4 +1,4 @@
-/** Cluster-scoped kinds. All others count as namespaced, because cluster-scoped custom kinds are rare among routes. */
+/** Cluster-scoped kinds. Every other kind counts as namespaced: custom kinds that matter for routing are rarely cluster-scoped. */
 const CLUSTER_SCOPED = new Set([
   'APIService',
   'ClusterRole',
