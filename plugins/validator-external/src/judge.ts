@@ -137,7 +137,7 @@ export class ExternalJudge {
     return client;
   }
 
-  /** Removes clients of changed or deleted validators when their connections are closed. */
+  /** Removes the clients that have no connection and no pending request, so that those of changed or deleted validators do not pile up. */
   #forgetUnused(): void {
     for (const [key, client] of this.#clients) if (client.isUnused) this.#clients.delete(key);
   }

@@ -39,7 +39,7 @@ function resultOf({ errors, warnings }: Response): Response['result'] {
 
 function parseJson(body: Buffer): unknown {
   try {
-    // Keeps a byte order mark, which makes the JSON invalid.
+    // `ignoreBOM` leaves a byte order mark in the text, so that `JSON.parse` refuses it.
     return JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(body));
   } catch (cause) {
     throw new Unanswered('sent an answer that is not JSON in UTF-8', { cause });

@@ -21,7 +21,7 @@ export async function socketProblem(path: string, clock: Clock): Promise<string 
     () => undefined,
     () => silent,
   );
-  await allArrived(); // time that this process was busy does not count
+  await allArrived(); // before the timer starts, so that a busy event loop here does not count against the validator
   const done = new AbortController();
   const sayLate = (): string => silent;
   const late = clock.sleep(ACCEPT_MS, done.signal).then(sayLate, sayLate);

@@ -28,7 +28,7 @@ export function readAnswer(body: Buffer): Answer {
 
 function readJson(body: Buffer): unknown {
   try {
-    // Keeps a byte order mark, which makes the JSON invalid.
+    // `ignoreBOM` leaves a byte order mark in the text, so that `JSON.parse` refuses it.
     return JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(body));
   } catch (cause) {
     const start = JSON.stringify(body.subarray(0, 60).toString('latin1'));

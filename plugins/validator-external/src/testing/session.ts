@@ -15,7 +15,7 @@ export interface ConformanceOptions {
   readonly file?: SampleFile;
   /** Files with known results. */
   readonly samples?: { readonly [K in Answer['result']]?: SampleFile };
-  /** When the validator gives up on an incomplete request. Without it this is not checked. */
+  /** Milliseconds after which the validator gives up on an incomplete request. If absent, that timeout is not checked. */
   readonly stallMs?: number;
 }
 
