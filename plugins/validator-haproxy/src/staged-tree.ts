@@ -91,7 +91,7 @@ export class StagedTree {
   }
 }
 
-/** Joining the pieces would leave megabytes for each check, which only a full garbage collection frees. */
+/** Writes a file piece by piece: a joined buffer would leave megabytes of garbage per check, which only a full collection frees. */
 async function writePieces(path: string, pieces: readonly Uint8Array[]): Promise<void> {
   const file = createWriteStream(path, { flags: NEW_FILE.flag, mode: NEW_FILE.mode });
   for (const piece of pieces) file.write(piece);

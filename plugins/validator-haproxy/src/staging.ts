@@ -5,7 +5,10 @@ import { Retry, type FileSet } from '@haptic/core/contract';
 import { StagedTree } from './staged-tree.ts';
 import { WorkFolder } from './work-folder.ts';
 
-/** File sets this large use separate folders, so that a small test render does not evict thousands of certificates. */
+/**
+ * File sets with this many files get their own pool of folders. Reusing a folder deletes the files that the new set lacks, so a small test
+ * render would otherwise force the next large check to write thousands of certificates again.
+ */
 const MANY_FILES = 100;
 
 /** Writes file sets to disk for `haproxy -c`. Each running check has a folder of its own, which a later check reuses. */

@@ -17,7 +17,7 @@ function headersOf({ host, headers }: RouteRequest): Readonly<Record<string, str
   return { ...(host !== undefined && { host }), ...Object.fromEntries(own), connection: 'close' };
 }
 
-/** Accepts any certificate: tests bring their own, and the server is known. */
+/** Connects without verifying the certificate: it comes from a test fixture, and the server is our own HAProxy on loopback. */
 function secure(port: number, { tls, host }: RouteRequest): TLSSocket {
   const name = tls === undefined || tls === true ? host?.replace(/:\d+$/, '') : (tls.sni ?? host);
   return connectTls({
