@@ -1,4 +1,4 @@
-/** A failed attempt. `forbidden` means that the options do not allow it, so that an early retry is useless. */
+/** A failed fetch. `forbidden`: an allowlist or a rule for redirects does not allow the request, so an early retry is useless. */
 export class FetchFailure extends Error {
   override readonly name = 'FetchFailure';
   readonly forbidden: boolean;

@@ -49,7 +49,7 @@ export class Fetcher {
   /**
    * One attempt, redirects included.
    *
-   * @param known Validators of the present text. If the server still has it, the result is `unchanged`.
+   * @param known The ETag and Last-Modified of the body fetched before. If the server answers 304, the result is `unchanged`.
    * @throws FetchFailure for every failure; the signal's reason if it aborts
    */
   async fetch(
