@@ -8,7 +8,7 @@ export default definePlugin({
   name: 'state-file',
   apiVersion: 1,
   options: z.strictObject({
-    /** The folder of one controller. Default: `controller` in the folder of the local HAProxy pod, if there is one. */
+    /** The state folder; each controller needs its own. Default: `controller` in the `KEPT_FOLDER`, if a plugin provides one. */
     folder: z.string().startsWith('/', 'expected an absolute path').optional(),
   }),
   setup({ provide, tryUse, health, onDispose }, { folder }) {
