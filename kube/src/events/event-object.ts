@@ -53,8 +53,8 @@ export function eventNamespace({ regarding }: Occurrence): string {
 }
 
 /**
- * Name of the Event object, shared by its repetitions. It differs between processes, because `eventTime` is immutable, so one
- * process cannot overwrite the Event of another.
+ * Name of the Event object, shared by its repetitions. Each process uses its own names: an update of another process's Event would fail,
+ * because `eventTime` is immutable.
  */
 export function eventName(series: Series, reporter: Reporter): string {
   const identity = `${reporter.instance}${series.eventTime}${seriesKey(series.occurrence)}`;

@@ -62,7 +62,7 @@ export class CredentialSource {
     this.#plugin?.discard();
   }
 
-  /** Stops a running credential plugin and closes connections. Those from before a certificate change close when their requests end. */
+  /** Stops a running credential plugin and closes the current connections. Those with older certificates close after their requests. */
   async close(): Promise<void> {
     this.#closing.abort();
     const pool = this.#pool;

@@ -267,7 +267,7 @@ export class Elector {
     this.#notifyWaiters();
   }
 
-  /** Waits for the work of an ended term. This process does not acquire the Lease again before that. */
+  /** Waits for the `lead` callback of an ended term. This process does not acquire the Lease again before that. */
   async #windUp(work: Promise<void>): Promise<void> {
     await work;
     this.#leftover = undefined;
@@ -311,7 +311,7 @@ export class Elector {
     const late = clock.sleep(Math.max(0, until - clock.now()), settled.signal).catch(() => undefined);
     const inTime = await Promise.race([leadership.work.then(() => true), late.then(() => false)]);
     settled.abort();
-    // Work of the term is still running, so the Lease is left to expire: another leader must not work beside it.
+    // If the `lead` callback is still running, let the Lease expire instead of releasing it: a new leader must not work beside it.
     if (!inTime) return;
     try {
       const claim = {

@@ -81,7 +81,7 @@ export interface LeaseClaim {
   readonly epoch: number;
   /** Milliseconds. */
   readonly duration: number;
-  /** Milliseconds after which the holder no longer leads; the whole duration if the Lease has no deadline. */
+  /** Milliseconds without a renewal after which the holder stops leading; `duration` if the Lease has no deadline annotation. */
   readonly deadline: number;
   readonly renewTime: string;
 }

@@ -16,7 +16,7 @@ export const defaultLeaseTiming: LeaseTiming = {
   retryPeriod: 2_000,
 };
 
-/** Cap for the duration read from a Lease. This controller never writes a longer one. */
+/** Cap for the duration read from a Lease, in milliseconds, so that a huge value cannot block a takeover. */
 const LONGEST_PROMISE = 300_000;
 
 /**
@@ -84,7 +84,7 @@ export class LeaseTerm {
     return this.left > 0;
   }
 
-  /** Called when a renewal with new timing is sent. Until it is confirmed, the earlier of the old and new deadlines applies. */
+  /** Called before a renewal with new timing is sent. Until it succeeds, the shorter of the old and new renew deadlines applies. */
   promises({ renewDeadline }: LeaseTiming): void {
     this.#deadline = Math.min(this.#deadline, renewDeadline);
   }

@@ -242,8 +242,8 @@ export class Reflector {
   }
 
   /**
-   * Whether a list is needed after a failure. After a broken connection the watch continues at its position. An error of the watch itself
-   * (410, or a version that the server has not reached after a restored backup) and unreadable data need a list.
+   * Whether to list again after a failure. After a broken connection, 429 or 503 the watch resumes at its `resourceVersion`. Unreadable
+   * data and all other API errors need a list, e.g. 410, or a version that the server has not reached after a restore from backup.
    */
   #mustList(error: unknown): boolean {
     if (error instanceof ApiError) return error.code !== 429 && error.code !== 503;
