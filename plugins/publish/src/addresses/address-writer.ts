@@ -97,7 +97,10 @@ export class AddressWriter {
     this.#attempts.end();
   }
 
-  /** Records the served objects. Returns those whose status needs a check, and recorded ones that are not served any more. */
+  /**
+   * Adds the served objects to the address list. Returns those whose status needs a check (`due`), and listed ones that are not served any
+   * more (`lost`).
+   */
   async #survey(
     kinds: readonly ServedKind[],
     addresses: string | undefined,

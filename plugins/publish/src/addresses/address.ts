@@ -87,7 +87,7 @@ export function placesOf({ objects }: PublishedAddresses): readonly Place[] {
   });
 }
 
-/** Upper bound for remembered addresses that are no longer in use. */
+/** Upper bound for remembered addresses. Those in use are kept even beyond it. */
 const MOST_ADDRESSES = 32;
 
 /** Returns the addresses that this controller may have written, in the order of their last use. The oldest unused ones are dropped. */

@@ -15,7 +15,7 @@ const IGNORED_FIELDS = [
   ['status'],
 ];
 
-/** Fields that every watch of a kind removes from its objects. */
+/** Fields that at least one watch of a kind removes from its objects. */
 export function ignoredFields(
   { apiVersion, resources }: Pick<ReachableKind, 'apiVersion' | 'resources'>,
   watches: MergedConfig['watchedResources'],

@@ -19,7 +19,7 @@ export interface ConfigStatusOptions {
 /** Writes the latest validation result into the status of the HAProxyTemplateConfig. */
 export class ConfigStatusWriter {
   readonly #options: ConfigStatusOptions;
-  /** A validation result whose status update got no response, and so may have been applied. */
+  /** The verdict of a status update that may have been applied, even without a response. `onNewVerdict` is still to be called for it. */
   #sent: ConfigVerdict | undefined;
 
   constructor(parts: ConfigStatusOptions) {

@@ -4,7 +4,7 @@ import { sha256 } from '@haptic/core/tools';
 import type { ConfigVerdict } from '../config-status/verdict.ts';
 import { configRef } from '../names.ts';
 
-/** Makes the Event of a warning that a template or a library's model reports for the owner of an object. */
+/** Makes the Event for a warning that a render reports about an object. */
 export function plannedOccurrence({ object, reason, message }: PlannedEvent): Occurrence {
   return { regarding: object, type: 'Warning', reason, action: 'Render', note: redactText(message) };
 }
@@ -62,7 +62,7 @@ export interface EventMemory {
   keep(told: readonly string[]): void;
 }
 
-/** Maximum number of stored Event digests. The next leader emits Events beyond it again. */
+/** Maximum number of stored Event digests. The next leader repeats the Events whose digests did not fit. */
 const MOST_KEPT = 3_000;
 
 export function latest(told: Iterable<string>): readonly string[] {

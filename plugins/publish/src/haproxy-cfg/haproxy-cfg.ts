@@ -55,7 +55,7 @@ export class HAProxyCfg {
     for (const outcome of outcomes) this.#outcomes.set(outcome.pod, { outcome, uid: uids.get(outcome.pod) });
   }
 
-  /** Writes nothing while the config is gone or replaced, since the garbage collector would delete the object. */
+  /** Leaves the spec unwritten while the config, which owns the object, is gone or replaced: the garbage collector would delete it. */
   async write({ rendered, config, content }: DesiredCfg, { signal }: Pick<Pass, 'signal'>): Promise<void> {
     const { api, pods, clock } = this.#options;
     await this.#awaitFirstDeployment(rendered, signal);
@@ -83,7 +83,10 @@ export class HAProxyCfg {
       throw new Later('it was deleted meanwhile and is created again');
   }
 
-  /** Delays the first write, which would compete with the deployment and show the pods as outdated for a whole interval. */
+  /**
+   * Waits a limited time for the first deployment. An earlier write would compete with it, and would show the pods as outdated until the
+   * next write, `publish.interval` later.
+   */
   async #awaitFirstDeployment({ plan }: Rendered, signal: AbortSignal): Promise<void> {
     const { pods, clock } = this.#options;
     const ended = this.#firstDeployment;

@@ -10,7 +10,7 @@ const condition = z.strictObject({
   message: z.string().max(32_768).describe('The reason in words.'),
 });
 
-/** Upper bound for each list. */
+/** Maximum number of entries in each list of a HAProxyCfg's spec. */
 export const MOST_LINES = 4_096;
 
 /** The spec of a HAProxyCfg: digests of the last validated and deployed render, and optionally its texts. Never anything secret. */

@@ -18,7 +18,7 @@ interface Options
 const PACE_MS = 100;
 /** Interval for syncing plugins' resources, such as Gateway Services. Traffic depends on them, so they do not wait for a deployment. */
 const FOLLOW_MS = 1_000;
-/** The longest time that an unwritable object, such as one beyond a tenant's quota, delays the others. */
+/** Longest pause after a failed pass. Short, so that one unwritable object, e.g. over a tenant's quota, hardly delays the others. */
 const LONGEST_RETRY_MS = 3_000;
 const LONGEST_WAIT_MS = 3_000;
 

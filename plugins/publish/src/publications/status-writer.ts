@@ -47,7 +47,7 @@ export class StatusWriter {
 
   /** @throws Later if objects could not be written */
   async write(statuses: readonly PluginStatus[], { signal, thorough, requeueAt }: Pass): Promise<void> {
-    // A full resync compares all statuses with the cluster. Its retries skip that, or one failing object would have all listed again.
+    // A full resync compares all statuses with the cluster, but not when it is retried: one failing object would cause repeated LISTs.
     if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
     const due: PluginStatus[] = [];
     await inSlices(statuses, (status) => {

@@ -26,9 +26,9 @@ export interface ResourceWriterOptions {
 }
 
 /**
- * Applies the objects that the templates declare, and deletes those that are not declared any longer. Each object is
- * recorded in the state before it is applied, so none is left behind. Objects without the label of the installation are
- * never touched. Without a config nothing is written.
+ * Applies the objects that templates or plugins declare, and deletes those that are not declared any longer. Each object is recorded in the
+ * state store before it is applied, so that a later leader can delete it. Objects without the installation's label are never touched.
+ * Objects that the config owns are not written while it is gone.
  */
 export class ResourceWriter {
   readonly #options: ResourceWriterOptions;

@@ -9,8 +9,8 @@ export interface InventoryOptions<S extends z.ZodType> {
 }
 
 /**
- * A state document that lists objects before they are written, so that the next leader knows which objects may exist. Read again in each
- * term, since another process may have led.
+ * A document in the state store that lists objects before they are written to the cluster, so that the next leader knows which may exist.
+ * Read again in each term, since another process may have led.
  */
 export class Inventory<S extends z.ZodType> {
   readonly #options: InventoryOptions<S>;

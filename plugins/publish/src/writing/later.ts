@@ -5,7 +5,7 @@ import { apiErrorOf } from '@haptic/kube';
 export class Later extends Retry {
   readonly unanswered: boolean;
 
-  /** @param options `cause`: the failure to resolve, if it is known. */
+  /** @param options `cause`: an authentication or RBAC error of the pass, which the health check then reports. */
   constructor(
     message: string,
     { unanswered = false, cause }: { readonly unanswered?: boolean; readonly cause?: Error | undefined } = {},
