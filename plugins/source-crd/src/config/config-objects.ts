@@ -15,7 +15,7 @@ export interface ConfigObjectsOptions extends Pick<PluginContext, 'clock' | 'log
   readonly changed: () => void;
 }
 
-/** The current config and all libraries of its namespace. Changes of their status and metadata are ignored. */
+/** The current config and all libraries of its namespace. Changes of their status are ignored. */
 export class ConfigObjects {
   readonly libraries = new Map<string, KubeObject>();
   readonly #config: Reflector;

@@ -10,7 +10,10 @@ export function resourceKey({
 
 const SECRETS = resourceKey({ apiVersion: 'v1', resources: 'secrets' });
 
-/** Which objects and Secrets plugins need. Read when a watch begins, after the set-up of all plugins. */
+/**
+ * Collects what plugins say about watched kinds: which objects are ours, and which Secrets and Services an object refers to. Read when a
+ * watch begins, after the set-up of all plugins.
+ */
 export class Interests implements ObjectInterests {
   readonly #byResource = new Map<string, ObjectInterest[]>();
   readonly #rules = new Map<string, KeepRule>();

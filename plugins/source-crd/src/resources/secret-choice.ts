@@ -59,7 +59,7 @@ export class SecretChoice {
   /** The Secrets watched by name. Undefined until the TLS Secrets are listed, since those need no watch of their own. */
   #named: ReadonlySet<string> | undefined;
   readonly #byType = new Set<string>();
-  /** The Secrets watched by name whose initial list has completed; undefined before the first one. */
+  /** The Secrets watched by name whose initial list has completed; undefined until the first set of these watches has synced. */
   #answered: ReadonlySet<string> | undefined;
 
   constructor(selection: Selection, references: SecretReferences, pool: WatchPool) {
@@ -128,7 +128,7 @@ export class SecretChoice {
     else this.#byType.delete(key);
   }
 
-  /** The referenced Secrets that match the watch's selectors but are not among the TLS Secrets. */
+  /** The referenced Secrets in the watched namespaces that are not among the TLS Secrets. */
   #missing(): readonly string[] {
     return [...this.#references.names()].filter((key) => !this.#byType.has(key) && this.#isSeen(key));
   }

@@ -2,7 +2,7 @@ import type { KubeObject, ObjectName, PluginContext } from '@haptic/core/contrac
 import type { Changes } from '@haptic/kube';
 import { objectKey } from './secret-references.ts';
 
-/** Enough for another watch to catch up, or for Kubernetes to write the first EndpointSlice of a Service. */
+/** Longest wait for a Service. Enough for its watch to catch up, or for Kubernetes to write its first EndpointSlice. */
 const LONGEST_WAIT_MS = 250;
 
 export interface ServiceWaitOptions extends Pick<PluginContext, 'clock' | 'log'> {

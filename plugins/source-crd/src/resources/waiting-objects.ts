@@ -2,9 +2,7 @@ import type { KubeObject, PluginContext } from '@haptic/core/contract';
 import type { Changes } from '@haptic/kube';
 import { objectKey } from './secret-references.ts';
 
-/**
- * Longest wait for a Secret, which exceeds the time of a normal list. Without a limit a server that does not answer would block objects.
- */
+/** Longest wait for a Secret; a list normally takes less. Without a limit, a server that does not answer would block objects. */
 const LONGEST_WAIT_MS = 5_000;
 
 export interface WaitingObjectsOptions extends Pick<PluginContext, 'clock' | 'log'> {

@@ -19,7 +19,7 @@ export interface FeedOptions extends Pick<PluginContext, 'clock' | 'log'> {
   readonly pool: WatchPool;
   readonly interests: Interests;
   readonly references: SecretReferences;
-  /** Called when the set of named Secrets may have changed. */
+  /** Called when the set of Secrets that objects refer to, or of those that need a watch of their own, may have changed. */
   readonly secretNamed: () => void;
   /** Whether it is still unknown if a Secret exists. */
   readonly awaitsSecret: (name: string) => boolean;
@@ -237,7 +237,8 @@ export class WatchFeed {
     this.serviceWait.apply(this.#waiting.hold({ upserts, deletes }));
     if (this.#secrets === undefined) return;
     this.#secrets.applied({ upserts, deletes });
-    // Re-evaluate the watches by name: a deleted TLS Secret may be recreated with another type.
+    // TLS Secrets are watched by type, other referenced Secrets each by name. A deleted TLS Secret may come back with another type, so it
+    // now needs a watch by name if an object refers to it.
     if (deletes.length > 0) secretNamed();
     secretsCame();
   }

@@ -62,8 +62,9 @@ export class WatchPool {
 }
 
 /**
- * Decides by the objects of another kind which objects belong to this installation, as IngressClasses do for Ingresses. Calls back with a
- * filter when those objects are listed and whenever they change the answer. Returns a function that ends this.
+ * Watches the kind that decides which objects belong to this installation, as IngressClasses do for Ingresses. Calls `changed` with a
+ * filter after the first list and whenever the filter changes; with undefined if nothing is filtered. Returns a function that stops the
+ * watch.
  */
 export function followOwn(
   interests: readonly ObjectInterest[],
