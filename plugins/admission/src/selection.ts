@@ -29,8 +29,8 @@ export function isSelected(selection: Selection, object: KubeObject): boolean {
 }
 
 /**
- * Whether a watch of Secrets has the field selector `metadata.name=…`. Such a watch also gets a Secret that is not of the TLS type and that
- * no other object refers to.
+ * Whether a watch of Secrets has the field selector `metadata.name=…`. It then gets that Secret in any case, whereas other watches of
+ * Secrets get only TLS Secrets and those that a watched object refers to.
  */
 export function namesItsSecret(selection: Selection): boolean {
   return (
@@ -55,7 +55,7 @@ export function namespaceSelector({
   return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }] };
 }
 
-/** The API server calls the webhook if the old or the new object matches, so an object that enters or leaves the selection is validated. */
+/** The webhook's `objectSelector`. It matches on the old or the new object, so one that enters or leaves the selection is validated. */
 export function objectSelector({ labelSelector = '' }: Selection): ObjectSelector | undefined {
   const matchExpressions = parseLabelRequirements(labelSelector)
     .filter(({ operator }) => operator !== 'Gt' && operator !== 'Lt')

@@ -10,8 +10,8 @@ export interface WebhookTarget {
   /** The Ingress classes of this installation, as in `spec.ingressClassName` or the class annotation. `''` stands for no class. */
   readonly ingressClasses: readonly string[];
   /**
-   * Secrets and ConfigMaps that controllers need to work. They are never sent: a webhook whose certificate has expired would deny the
-   * write of a new one.
+   * Secrets and ConfigMaps that controllers need to work. They are never sent to the webhook: once its certificate has expired, it would
+   * block the write of a new one.
    */
   readonly own?: { readonly namespace: string; readonly names: readonly string[] };
 }
@@ -50,8 +50,8 @@ function notOwn({ namespace, names }: NonNullable<WebhookTarget['own']>): object
 }
 
 /**
- * Makes the ValidatingWebhookConfiguration for the watches with `admission: true`. Deletions are not sent, since they always take effect.
- * The kinds of this project are not sent either: a webhook sees one object at a time and cannot judge a change of several.
+ * Makes the ValidatingWebhookConfiguration for the watches with `admission: true`. Deletions are not sent to the webhook: they are never
+ * refused. Nor are the config and its libraries: they change together, and a webhook sees only one object at a time.
  */
 export function webhookConfiguration(
   target: WebhookTarget,
