@@ -73,7 +73,7 @@ export async function createDefaultCertificate(validity: Validity): Promise<KeyP
 
 function fields({ from, until }: Validity) {
   return {
-    // A positive number, so that its encoding has no sign byte.
+    // The leading 01 keeps the number positive in DER without an extra sign byte.
     serialNumber: `01${randomBytes(15).toString('hex')}`,
     notBefore: new Date(from),
     notAfter: new Date(until),

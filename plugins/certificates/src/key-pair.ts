@@ -7,7 +7,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** Common names of CAs that this plugin created begin with it. Only such CAs are removed from `ca.crt`. */
+/** Prefix of the common name of CAs that this plugin creates. Other CAs are never removed from `ca.crt` while they are valid. */
 export const AUTHORITY_NAME = 'haptic-authority-';
 
 /** Certificates are valid from an hour before they are made, because the clocks of machines differ. Milliseconds. */

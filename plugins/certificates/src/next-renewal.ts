@@ -49,7 +49,7 @@ export interface Renewal {
 
 export interface RenewalRules {
   readonly lifetimes: Lifetimes;
-  /** The DNS names for the agents' and the controllers' certificates. The first name identifies the role. */
+  /** The DNS names for the agents' and the controllers' certificates. By the first name a peer tells an agent from a controller. */
   readonly names: Readonly<Record<Side, readonly [string, ...string[]]>>;
   readonly createAuthority: (validity: { from: number; until: number }) => Promise<KeyPair>;
   readonly createCertificate: (
@@ -182,8 +182,8 @@ class Trust {
   }
 
   /**
-   * The CAs for `ca.crt`. A previous one stays until every certificate that it signed has expired. Those of a user stay
-   * until they expire themselves.
+   * The CAs for `ca.crt`. A replaced CA stays until every certificate that it signed has expired. A CA that a user added stays until it
+   * expires itself.
    */
   #trusted(side: Side): readonly X509Certificate[] {
     const { newest, former } = this.#authorities;
