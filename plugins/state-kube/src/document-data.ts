@@ -30,7 +30,7 @@ export function documentData(name: string, document: string): DocumentData {
 }
 
 /**
- * The Secret data that replaces a document. If a newer HAPTIC release wrote `current`, it is also saved under another key.
+ * The Secret data that replaces a document. If a newer HAPTIC release wrote `current`, a backup of it is kept under another key.
  * @throws Refused for a document that is too large
  */
 export function replacingData(name: string, current: string | undefined, document: string): DocumentData {

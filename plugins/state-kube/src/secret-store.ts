@@ -35,8 +35,8 @@ export interface SecretStoreOptions {
 }
 
 /**
- * Stores documents as keys of one Secret, because the copy of the accepted configuration may contain passwords. Writes are sequential and
- * demand the last known resourceVersion, so a late request of another process changes nothing.
+ * Stores documents as keys of one Secret, not a ConfigMap, because the copy of the accepted configuration may contain passwords. Writes are
+ * sequential and demand the last known resourceVersion, so a late request of another process changes nothing.
  */
 export class SecretStore implements StateStore {
   readonly #options: SecretStoreOptions;
@@ -90,8 +90,8 @@ export class SecretStore implements StateStore {
   }
 
   /**
-   * Begins a leader term. The next write fetches the Secret again. A read first writes `mark` to an annotation of the Secret, which changes
-   * its resourceVersion, so that delayed writes of previous leaders fail.
+   * Begins a leader term. The next read or write fetches the Secret again and first writes `mark` to an annotation. That changes the
+   * resourceVersion, so that delayed writes of previous leaders fail.
    */
   begin(mark: string, signal: AbortSignal): void {
     void this.#inSequence(async () => {

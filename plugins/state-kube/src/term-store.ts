@@ -18,8 +18,8 @@ const LONGEST_RETRY_MS = 60_000;
 const NOT_KEPT = 'state from before the term cannot be written, it is tried again';
 
 /**
- * Lets only the leader write documents. A write of another replica is kept in memory, and written when its own term begins, unless a leader
- * has written the document since.
+ * Lets only the leader write documents. A standby replica keeps its writes in memory and stores them when it becomes the leader, unless
+ * another leader has written the document since.
  */
 export class TermStore implements StateStore {
   readonly #options: TermStoreOptions;
