@@ -27,7 +27,7 @@ export default definePlugin({
     hooks.merge.tap(context.name, (merged) => {
       if (!isAsked) return merged;
       const { matchLabels } = selectorOf(merged);
-      // Start watching before the configuration is accepted, because a new leader queries the pods first.
+      // Start watching before the configuration is accepted: a candidate asks the pods for their highest epoch before it takes the Lease.
       if (!watch.isSelecting) watch.select(matchLabels);
       return merged;
     });
