@@ -19,7 +19,7 @@ export class DeployMetrics {
   readonly #fleet: () => Pick<Fleet, 'pods'> | undefined;
   /** The pods that currently have metric series. */
   readonly #measured = new Set<string>();
-  /** The last render that reached all pods. Pods that start later do not count towards its propagation time. */
+  /** `releaseId` of the last render that reached all pods. Its propagation time is recorded once, not again for pods that start later. */
   #propagated: string | undefined;
 
   constructor(meter: Meter, fleet: () => Pick<Fleet, 'pods'> | undefined) {

@@ -6,10 +6,7 @@ import { measureLeadership, measureState } from './state-metrics.ts';
 import { options } from './options.ts';
 import { measureRenders } from './render-metrics.ts';
 
-/**
- * Exports the metrics of the controller, the host and all plugins to Prometheus. First in the order, so that no measurement is
- * lost.
- */
+/** Exports the metrics of the core and all plugins to Prometheus. Set up before the other plugins, so that no measurement is lost. */
 export default definePlugin({
   name: 'metrics',
   apiVersion: 1,
