@@ -17,7 +17,7 @@ export const options = z.strictObject({
   /** All interfaces, so that probes reach the server. `/debug` only answers on loopback. */
   host: z.string().min(1).default('0.0.0.0'),
   port: z.int().min(0).max(65_535).default(8080),
-  /** Returns the program's version and source hash. Called at the first request. */
+  /** Returns the program's version and source hash. Called when the first configuration is accepted, or at an earlier `/build` request. */
   build: z.custom<() => Promise<BuildFacts>>((value) => typeof value === 'function').optional(),
   debug: z
     .strictObject({

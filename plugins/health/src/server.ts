@@ -40,8 +40,8 @@ interface Readiness {
 }
 
 /**
- * Readiness depends only on the serving configuration. A refused new configuration or an unreachable validator does not
- * make the controller unready: its replicas have the same problem, and the old configuration still serves.
+ * Readiness depends only on the serving configuration. A refused new configuration or an unreachable validator does not make the controller
+ * unready: the other replicas have the same problem, and the old configuration still serves.
  */
 async function readiness(controller: ControllerAccess): Promise<Readiness> {
   const { phase, problem } = controller.status();
