@@ -29,7 +29,7 @@ const Document = z.strictObject({
   ),
 });
 
-/** Serialises the retained `defaults` profiles. Secret ones are left out, so each costs one reload after a restart. */
+/** Serialises the retained profiles, except those of `secret` backends: using one of these again after a restart costs a reload. */
 function describeRetention({ profiles, lastUse }: ProfileRetention): string {
   const newest = profiles
     .filter(({ secret }) => !secret)
@@ -106,7 +106,7 @@ export class KeptProfiles implements ProfileStore {
     if (this.#retention.profiles !== profiles) this.#put();
   }
 
-  /** Drops unused `defaults` profiles, which must not block a render. Returns whether there were any. */
+  /** Forgets all retained profiles, so that an unused one cannot block the next render. Returns whether any were retained. */
   forget(): boolean {
     if (this.#retention.profiles.length === 0) return false;
     this.#retention = NOTHING_RETAINED;

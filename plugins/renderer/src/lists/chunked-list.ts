@@ -28,7 +28,10 @@ export class ChunkedList<T> {
     this.length = length;
   }
 
-  /** Wraps an array as one chunk. A frozen array is copied: a loop that has seen one is five times slower for all arrays in V8. */
+  /**
+   * Wraps an array as one chunk. A frozen array is copied: in V8, a loop that has once read a frozen array becomes five times slower for
+   * all arrays.
+   */
   static of<T>(list: List<T>): ChunkedList<T> {
     if (list instanceof ChunkedList) return list;
     return new ChunkedList([Object.isExtensible(list) ? list : [...list]]);
@@ -53,7 +56,7 @@ export class ChunkedList<T> {
     return [...joined(this.#range(from, to))];
   }
 
-  /** Costs the length of the list, once. */
+  /** The first call concatenates the chunks in O(n); the array is cached. */
   toArray(): readonly T[] {
     return (this.#array ??= joined(this.chunks));
   }
@@ -148,7 +151,7 @@ export function arrayOf<T>(list: List<T>): readonly T[] {
   return list instanceof ChunkedList ? list.toArray() : list;
 }
 
-/** Lists that are shorter on average are not worth a chunk each. */
+/** `concatenated` copies lists of at most this average length into one array, because they are not worth a chunk each. */
 const SHORTEST_SHARED = 16;
 
 /** Joins lists. Long ones are shared with the result, short ones are copied. */

@@ -4,7 +4,7 @@ import { ChunkedList } from './chunked-list.ts';
 type Lists = Readonly<Record<string, ChunkedList<unknown>>>;
 type Arrays<L extends Lists> = { readonly [K in keyof L]: ReturnType<L[K]['toArray']> };
 
-/** Shared by all objects: V8 keeps a getter that belongs to one object, and its closure, until a full garbage collection. */
+/** One getter per field, shared by all objects. V8 would keep a per-object getter, and its closure, until a full garbage collection. */
 const getters: Record<string, PropertyDescriptor> = {};
 
 function getterOf(field: string): PropertyDescriptor {
@@ -16,13 +16,13 @@ function getterOf(field: string): PropertyDescriptor {
   });
 }
 
-/** Adds lists to an object, as arrays that are joined on first use. */
+/** Adds an array property to `owner` for each chunked list. The chunks are concatenated only when the property is first read. */
 export function withLazyArrays<O extends object, L extends Lists>(owner: O, lists: L): O & Arrays<L> {
   for (const field of Object.keys(lists)) Object.defineProperty(owner, field, getterOf(field));
   return Object.defineProperty(owner, CHUNKED_LISTS, { value: lists }) as O & Arrays<L>;
 }
 
-/** Reads an array of an object without joining it. */
+/** Reads an array property as a chunked list. For a property from `withLazyArrays`, this avoids concatenating its chunks. */
 export function listOf<K extends string, O extends Readonly<Record<K, readonly unknown[]>>>(
   owner: O,
   field: K,

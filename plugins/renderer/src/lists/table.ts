@@ -18,7 +18,7 @@ export class Table<T> {
     this.#repeats = repeats;
   }
 
-  /** Costs the length of the table, once. */
+  /** The first read builds the array in O(n); it is cached. */
   get items(): readonly T[] {
     return this.list.toArray();
   }

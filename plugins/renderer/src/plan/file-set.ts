@@ -54,7 +54,7 @@ export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }):
   return files[CONTENTS];
 }
 
-/** Joins each file on first read, because most renders change few files and only those are read. */
+/** Builds a file set. A file's bytes are concatenated on its first read, because most renders change few files and only those are read. */
 export function fileSet(others: List<FileEntry>, contents: Contents): FileSet {
   const bytes = new Map<string, Uint8Array>();
   const pieces = (path: string): readonly Uint8Array[] => {

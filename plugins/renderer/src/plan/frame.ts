@@ -22,8 +22,8 @@ const isSection = (piece: Piece, prefix: string): boolean =>
   piece.kind === 'section' && piece.name.startsWith(prefix);
 
 /**
- * Hoists `named defaults …` sections above all other `defaults` sections, which may inherit from them. This lets a
- * library add one even if the operator has replaced the main template.
+ * Hoists `named defaults …` sections above all other `defaults` sections, which may inherit from them. So a library can declare one at any
+ * position, and does not depend on the order in the main template, which the operator may have replaced.
  */
 function inOrder(
   pieces: readonly Piece[],

@@ -13,7 +13,7 @@ interface Written {
   readonly digest: Digest;
   readonly length: number;
   readonly built: readonly BuiltSection[];
-  /** The chunk as UTF-8. Encoded lazily, so that runtime operations can be sent first. */
+  /** The chunk as UTF-8. Encoded on first read, so that encoding does not delay sending runtime operations to the pods. */
   bytes: Uint8Array | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface MainText {
   readonly entry: FileEntry;
 }
 
-/** Average number of sections in a chunk. Changing it changes the config digest (`textId`). */
+/** Average number of sections in a chunk. Changing it changes the config digest (`textId`), which is a hash of the chunks' digests. */
 const MEAN_LENGTH = 64;
 
 const SECTIONS: Chunking<BuiltSection, Written> = {
@@ -44,7 +44,7 @@ const SECTIONS: Chunking<BuiltSection, Written> = {
 
 const DIGEST = Symbol('digest');
 
-/** One getter for all entries, for the same reason as in `withLazyArrays`. */
+/** One getter shared by all file entries. V8 would keep a per-object getter, and its closure, until a full garbage collection. */
 const LAZY_DIGEST: PropertyDescriptor = {
   enumerable: true,
   get(this: { [DIGEST](): Digest }) {

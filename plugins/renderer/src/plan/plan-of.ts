@@ -37,7 +37,7 @@ export function planOf(
   fields: Omit<RenderPlan, LargeRecord | 'sections'>,
   { sections, ...rows }: RowLists & { readonly sections: ChunkedList<Section> },
 ): RenderPlan {
-  // The JSON of a plan has its sections after the ids.
+  // Split `fields` to keep the order of keys in the JSON of a plan: the ids, then `sections`, then the rest.
   const { schema, id, releaseId, textId, ...rest } = fields;
   const plan = Object.assign(withLazyArrays({ schema, id, releaseId, textId }, { sections }), rest);
   return Object.freeze(

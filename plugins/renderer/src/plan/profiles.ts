@@ -27,7 +27,7 @@ function firstUsersIn(built: readonly (BuiltSection | undefined)[]): FirstUsers 
   return users;
 }
 
-/** Finds the first backend that uses each `defaults` profile. Scans all backends only if one of these has changed. */
+/** Finds the first backend that uses each profile. Scans all backends only if a first user was removed, or an added backend may be one. */
 export function firstUsers(
   built: ChunkedList<BuiltSection | undefined>,
   { removed, added }: Changes<BuiltBackend>,

@@ -26,7 +26,10 @@ const KEPT_MS = 24 * 60 * 60 * 1_000;
 /** Maximum number of unused `defaults` profiles. The most recently used stay. */
 const KEPT_UNUSED = 256;
 
-/** Digest of all template-written sections. A shared `defaults` section may refer to their userlists, caches or error pages. */
+/**
+ * Digest of all `{% section %}` blocks. A profile may refer to their userlists, caches or error pages, so an unused profile stays in
+ * haproxy.cfg only while this digest is unchanged.
+ */
 export function coreDigest(sections: readonly Section[]): Digest {
   return sha256(
     sections
@@ -86,8 +89,8 @@ function kept(
 }
 
 /**
- * Updates the retained `defaults` profiles after a render is accepted. The clock is used only here. So time changes the
- * input of the next render, never its result for equal input.
+ * Updates the retained `defaults` profiles after a render is accepted. Unused profiles expire here and not during a render, so that the
+ * result of a render depends only on its input, not on the clock.
  *
  * @param now Milliseconds since the epoch.
  */

@@ -51,7 +51,10 @@ const addable: Readonly<Record<string, number>> = {
   verifyhost: 1,
 };
 
-/** Matches files that a worker always has loaded: built-in ones such as `@system-ca`, and those named `preloaded-…`. */
+/**
+ * Matches files that a worker always has loaded: built-in ones such as `@system-ca`, and those named `preloaded-…`, which the library
+ * `features-backends.yaml` makes HAProxy load at start through a dummy backend.
+ */
 const PRELOADED = /^@|\/preloaded-/;
 
 /** Why a server with these keywords cannot be added at run time; undefined if it can. */

@@ -83,7 +83,10 @@ function empty(profile: BuiltProfile, spare: string): Spare {
   return fresh;
 }
 
-/** The assigned and free spare backends of a plan. One released in this plan is not free yet: it may still have connections. */
+/**
+ * The assigned and free spare backends of the running `plan`. A spare that the plan being built releases does not count as free: it may
+ * still have connections.
+ */
 function slotsOf(
   plan: RenderPlan,
   spares: ReadonlySet<string>,

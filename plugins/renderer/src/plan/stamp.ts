@@ -12,8 +12,8 @@ const provenance: Provenance = Object.freeze({
 });
 
 /**
- * Builds the first section of haproxy.cfg, which sets an environment variable to `textId`, the digest of all other sections. Its length is
- * fixed and it does not count towards `textId`, so it can be written before validation.
+ * Builds the first section of haproxy.cfg, of fixed length, which sets an environment variable to `textId`. That digest covers only the
+ * other sections, so this one can be written during the render, and validation sees the same file that pods load.
  */
 export function stampSection(textId: Digest): BuiltSection {
   const text = `global\n    setenv ${STAMP_VARIABLE} ${textId}\n`;

@@ -78,8 +78,8 @@ const SECTIONS: Equality<BuiltSection> = {
 const locate = (): undefined => undefined;
 
 /**
- * Returns the render `before` with the servers of `next`, in backends that are otherwise equal. It keeps the endpoints of a pod current
- * while the pod may not load `next` yet. Undefined if no endpoints changed.
+ * Returns the render `before` with the servers of `next`, in backends that are otherwise equal. This keeps the endpoints current on a pod
+ * that must not reload to `next` yet. Undefined if no endpoints changed.
  */
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;

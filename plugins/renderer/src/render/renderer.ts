@@ -30,7 +30,10 @@ interface Compiled {
 /** @throws Refused with all problems of the templates. */
 export type Compile = (config: MergedConfig, dropped: readonly DroppedContent[]) => Program;
 
-/** Number of spare backends for each `defaults` profile. HAProxy versions that add backends at run time need none. */
+/**
+ * Number of spare backends for each profile: empty placeholders that stand in for new backends without a reload. HAProxy versions that add
+ * backends at run time need none.
+ */
 function spareBackends({ config, fleet }: RenderInput): number {
   if (isSupportedBy(fleet.haproxyVersion, 'backend.add')) return 0;
   const { spareBackends: count = 4 } = config.settings;

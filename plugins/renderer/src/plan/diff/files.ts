@@ -93,12 +93,15 @@ function isReadLater({ layer }: MapFile): boolean {
   return layer === 'leaf' || layer === 'list';
 }
 
-/** Updates a map entry by entry. In a prefix map the longest match wins, so `/a/b` is added before `/a` and removed after it. */
+/**
+ * Updates a map entry by entry. In a prefix map, `/a/b` is added before `/a` and removed after it, so that `/a` never briefly takes the
+ * requests for `/a/b`.
+ */
 function compareKeys(map: string, next: MapFile, before: MapFile, steps: Steps): void {
   const { layer, match } = next;
   const reason = `map_changed:${map}`;
   const deferred = isReadLater(before);
-  // In maps of request paths, exact keys are added before all prefixes and removed after them, since they may restrict access.
+  // An exact path may restrict access, so in maps of request paths it is added before all prefixes and removed after them.
   const whole = layer === 'path' ? Number.MAX_SAFE_INTEGER : 0;
   const rank = (key: string): number => (match === 'beg' ? key.length : whole);
   const changes = differingEntries(next, before);

@@ -1,4 +1,4 @@
-/** Reads an own property only. Users choose names such as `constructor`, which a plan that came back from an agent would inherit. */
+/** Reads an own property only. Users choose keys such as `constructor`, which the objects of a plan parsed from JSON inherit. */
 export function lookup<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }

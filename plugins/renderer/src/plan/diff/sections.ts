@@ -77,7 +77,7 @@ function added(name: string, backend: Backend, { steps, isLoaded }: Worker): voi
 
 function removed(name: string, { shape, servers, spareFor }: Backend, { steps }: Worker): void {
   const reason = `backend_removed:${name}`;
-  // An unused spare backend gets no traffic, so it may stay in the worker until the next reload.
+  // An unused spare (an empty placeholder backend) gets no traffic, so it may stay in the worker until the next reload.
   if (spareFor === '') return steps.note(reason);
   if (shape === 'static' || !steps.supports('backend.del')) return steps.reload(reason);
   steps.run('backends-gone', reason, {

@@ -7,7 +7,10 @@ import {
   type Pod,
 } from '@haptic/core/contract';
 
-/** Order of operations on a worker: an object exists before anything refers to it, and stays until nothing refers to it. */
+/**
+ * Order of operations on a worker: an object exists before anything refers to it, and stays until nothing refers to it. `-gone` phases
+ * delete. Maps refer to each other in the order host, path, list, leaf: the values of one are keys of the next.
+ */
 const PHASES = [
   'tls',
   'crt-lines',

@@ -34,7 +34,10 @@ interface Unit {
   readonly allowsUnknownNames?: true;
 }
 
-/** Limit of compiler passes over one template. The escaping states converge sooner, so reaching it is a bug. */
+/**
+ * Limit of compiler passes over one template. Passes repeat until the escaping state at the start of each loop body, such as "inside
+ * quotes", is stable. That takes fewer passes, so reaching the limit is a bug.
+ */
 const PASSES = 50;
 
 /**
@@ -83,8 +86,8 @@ export class Linker implements UnitLinker {
   }
 
   /**
-   * Compiles the snippets that no template includes or imports as parts of HAProxy's configuration, to report their mistakes
-   * early. Must be called after everything else is compiled. @returns their names
+   * Finds the snippets that no template includes or imports, and compiles each as if haproxy.cfg included it, to report its mistakes early.
+   * Must be called after everything else is compiled. @returns their names
    */
   checkUnused(mode: TextMode): readonly string[] {
     const unused: string[] = [];

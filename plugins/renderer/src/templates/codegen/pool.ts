@@ -8,7 +8,7 @@ export interface Site extends Span {
   readonly source: TemplateSource;
 }
 
-/** Constants that compiled code refers to by index. So text of a template never becomes code. */
+/** Values that generated code refers to by index, such as `K[3]`, so that they need not be written into the code as source text. */
 export class Pool {
   readonly sites: Site[] = [];
   readonly constants: unknown[] = [];

@@ -22,7 +22,7 @@ import { kindOf, text } from './values.ts';
 
 const bindAddress = /^[^\s"'\\#$%{}\0-\x20\x7f]+$/;
 
-/** Checks the values of the tags that declare something, and logs the declarations. */
+/** Checks the arguments of declaring tags, such as `{% backend %}` and `{% entry %}`, and adds the results to the render's output. */
 export class Declarations {
   /** Objects of the current section or backend. */
   objects: readonly ObjectRef[] = [];

@@ -2,8 +2,8 @@ import { SiteError } from './site-error.ts';
 import { text } from './values.ts';
 
 /**
- * Sets of ASCII characters. For short texts this check takes a fifth of the time of a regular expression, and a render checks
- * every value.
+ * A lookup table of allowed ASCII characters. Checking a short text against it takes a fifth of the time of a regular expression, and a
+ * render checks every value.
  */
 type CharacterSet = Uint8Array;
 

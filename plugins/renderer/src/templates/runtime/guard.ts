@@ -52,7 +52,7 @@ export function guard(value: string, bits: number, site: number): string {
 
 /**
  * Checks the last word of `output` as a whole, since interpolated values that are harmless alone may combine to HAProxy syntax.
- * @param bits A bit mask of what the word must not contain.
+ * @param bits Flags from `guards`: the kinds of syntax that the word must not be.
  * @throws SiteError
  */
 export function guardWord(output: string, bits: number, rt: StepCounter, site: number): void {

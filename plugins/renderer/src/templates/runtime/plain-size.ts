@@ -1,9 +1,9 @@
 import { limits } from './limits.ts';
 
 /**
- * The minimum length of a value as JSON. Repeated values count each time, because they are written each time: forty nested pairs
- * of one list would exceed all memory. So the length is checked before writing. @throws Error for a value that is not JSON, too
- * large or nested too deeply.
+ * The minimum length of a value as JSON, to be checked before serialising. A value that occurs several times counts each time: after forty
+ * rounds of `x = [x, x]`, `x` is small in memory, but its JSON would exhaust the memory.
+ * @throws Error for a value that is not JSON, too large or nested too deeply.
  */
 export function plainSize(value: unknown): number {
   let size = 0;

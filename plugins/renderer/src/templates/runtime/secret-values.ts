@@ -1,9 +1,9 @@
 import type { KubeObject, StoreView } from '@haptic/core/contract';
 import { decodeBase64 } from './pem.ts';
 
-/** Minimum length of a redacted text. Shorter texts occur by chance. */
+/** From this length on, a quoted text in a message is redacted if a Secret's value contains it. Shorter texts match by chance. */
 const SHORTEST_QUOTE = 4;
-/** Minimum length of a redacted word. Shorter words occur in any message. */
+/** A Secret's value, or a word of it, is redacted anywhere in a message from this length on. Shorter words occur in any message. */
 const SHORTEST_WORD = 6;
 const HIDDEN = '"[secret]"';
 const QUOTED = /"(?:[^"\\]|\\.)*"/g;
@@ -52,7 +52,7 @@ function unquoted(quoted: string): string {
 /**
  * Removes values of Secrets from an error message, because messages are logged and published.
  *
- * @param isSecret The error is in a secret part, so all values are removed.
+ * @param isSecret True if the error is in a section or backend marked `secret`. Then every quoted value is removed.
  */
 export function withoutSecretValues(message: string, view: StoreView, isSecret: boolean): string {
   const values = valuesOf(view);

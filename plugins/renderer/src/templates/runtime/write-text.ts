@@ -4,7 +4,9 @@ import { clean } from './escape.ts';
 import { kindOf, text } from './values.ts';
 import { LINE_START, readText, SOMEWHERE } from '../text/word-state.ts';
 
-/** Writes values into files other than HAProxy's configuration. */
+/**
+ * Functions that compiled templates call to write values into plain, PEM and YAML files, and to check words and raw text of haproxy.cfg.
+ */
 
 /** Writes a value without escaping. */
 export function plain(value: unknown, site: number): string {

@@ -18,7 +18,7 @@ export interface Closer {
   readonly start: number;
 }
 
-/** Each `elif` counts as a nested block, because it is compiled as one. */
+/** Limit of branches in one `{% if %}`. Each `elif` compiles to a nested `else if`, and deep nesting could exhaust the stack. */
 const MOST_BRANCHES = 200;
 
 type TagParser = (reader: TagReader, context: TagContext) => StatementNode;

@@ -205,7 +205,7 @@ function guardsOfRole({ kind, dash, operator, keyword }: ArgumentRole): number {
   );
 }
 
-/** The injection checks for a value that is interpolated at the beginning of a word. */
+/** The injection checks (`guards` flags) for one interpolated value. After literal text in the same word, only addresses are checked. */
 function guardsOf({ word }: WordState, role: ArgumentRole, isPath: boolean): number {
   const address = role.kind === 'address' && !isPath ? guards.address : 0;
   return address + (word.literal ? 0 : guardsOfRole(role));

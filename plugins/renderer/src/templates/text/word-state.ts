@@ -25,7 +25,7 @@ export interface OpenWord {
   readonly valued: boolean;
   /** Whether the word may combine an interpolated value with other text. */
   readonly mixed: boolean;
-  /** Whether, in any template branch, the previous word is a keyword that takes a file name. */
+  /** Whether, in some template branch, this word is a keyword such as `ca-file`, so that the next word may be a file name. */
   readonly file: boolean;
   /** Whether the word contains literal template text in every branch. */
   readonly literal: boolean;
@@ -79,7 +79,8 @@ const opensExpression = /(?:^|[^%])(?:%%)*%$/;
 /** `%[` in a log-format begins an expression, independent of parentheses and quotes before it. */
 function beginExpression(nesting: Nesting, kind: ArgumentRole['kind']): Nesting {
   const isSure = kind === 'format' || nesting.parens === 0;
-  // Inside parentheses, `%[` may also be text in a converter's argument. If unsure, act as if in single quotes, where values are refused.
+  // Inside parentheses, `%[` may also be text in a converter's argument. If unsure, act as if in single quotes, where only paths and values
+  // with `| word` are accepted.
   return { parens: 0, quote: isSure ? '' : "'", escaped: false, expression: true };
 }
 
