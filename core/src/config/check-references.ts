@@ -77,7 +77,7 @@ export function checkReferences(
   }
 }
 
-/** Checks that `controller.skipTests` names only library tests, which overrides can break. A config can just delete its own tests. */
+/** Checks that `controller.skipTests` names only tests of libraries. Skipping exists because the config's overrides may break those. */
 export function checkSkippedTests(
   { source, controller, content }: ParsedSource,
   tests: Readonly<Record<string, ValidationTest>>,

@@ -20,7 +20,7 @@ function contentsOf(contents: Readonly<Record<string, Originated>>): object {
   );
 }
 
-/** The digest of a configuration's content. It does not depend on which source supplied the content. */
+/** The digest of a configuration. It covers each entry and the name of its source, but not file positions, `overrides` or `sources`. */
 export function digestOf(config: Omit<MergedConfig, 'digest'>, hash: Hash): string {
   const { overrides: _overrides, sources: _sources, ...effective } = config;
   return hash(

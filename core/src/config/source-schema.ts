@@ -81,7 +81,6 @@ const libraryRef = z.strictObject({
     ),
 });
 
-/** The revision of a template library. */
 export const revision = z
   .string()
   .min(1)

@@ -68,7 +68,6 @@ export interface HealthReport {
   readonly problem: string | undefined;
 }
 
-/** A loaded plugin and its origin. */
 export interface LoadedPlugin {
   readonly name: string;
   /** Package or path, as in the preset or the host configuration. */
@@ -76,7 +75,7 @@ export interface LoadedPlugin {
   readonly version?: string;
 }
 
-/** Access to the controller for plugins. During `setup` its phase is `idle`, and the other methods throw. */
+/** Access to the controller for plugins. During `setup` the phase is `idle`, `served` returns undefined, and the other methods throw. */
 export interface ControllerAccess {
   status(): ControllerStatus;
   /** Runs the health checks of all plugins. */

@@ -76,7 +76,10 @@ export interface Deployment {
   readonly plans: readonly DeployPlan[];
   /** True if all validators passed the plan, including `haproxy -c`. */
   readonly validated: boolean;
-  /** Ids of the deployed plans that `haproxy -c` last began to check and last passed. A pod keeps the first for its verdict. */
+  /**
+   * Plans that were deployed before their `haproxy -c`. `begun`: the last one whose check began; agents keep its files, so that they can
+   * still make them the last known good after a newer deployment. `passed`: the last one whose check passed.
+   */
   readonly checks?: { readonly begun?: string; readonly passed?: string };
 }
 
@@ -91,7 +94,7 @@ export interface Outcome {
   readonly pod: string;
   readonly result: OutcomeResult;
   readonly reasons: readonly string[];
-  /** The step of the apply at which the plan was rejected: `limits`, `fence`, `stage`, `bind`, `reload`, … */
+  /** The failed step: `limits` (request malformed or too large), `fence` (newer leader), `stage` (writing files), `bind`, `reload`, … */
   readonly stage?: string;
   /** The error message from HAProxy or the agent. */
   readonly message?: string;

@@ -34,7 +34,6 @@ export function parseDuration(value: unknown): number {
 /** A duration as text, parsed to milliseconds. */
 export const duration = measureSchema(parseDuration, { type: 'string', pattern: TEXT });
 
-/** A duration of more than 0. */
 export const positiveDuration = duration.refine((ms) => ms > 0, 'must be longer than nothing');
 
 /** Like `duration`, but also accepts a plain number of milliseconds, as options of plugins do. */

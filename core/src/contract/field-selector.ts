@@ -1,7 +1,6 @@
 import { Refused } from './errors.ts';
 import { parseFieldPath, readField } from './field-path.ts';
 
-/** Returns whether an object matches. */
 export type FieldSelector = (object: unknown) => boolean;
 
 /** One requirement of a field selector: the field equals this text, or does not. */
@@ -18,7 +17,7 @@ function fieldText(object: unknown, names: readonly string[]): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** Parses a field selector of the Kubernetes API: `metadata.name=web,spec.type!=ExternalName`. @throws Refused for other texts */
+/** Parses a field selector of the Kubernetes API: `metadata.name=web,spec.type!=ExternalName`. @throws Refused for bad syntax */
 export function parseFieldRequirements(text: string): readonly FieldRequirement[] {
   return (text.trim() === '' ? [] : text.split(/(?<!\\),/)).map((part) => {
     const match = /^\s*([^=!]+?)(==|=|!=)(.*)$/s.exec(part);

@@ -63,13 +63,11 @@ export interface Hooks {
   readonly leadership: SyncHook<[{ readonly leader: boolean; readonly epoch: number }]>;
 }
 
-/** Why a configuration was rejected, and which version. */
 export interface Rejection {
   readonly reason: RejectionReason;
   readonly version?: ConfigVersion;
 }
 
-/** The trigger and the duration of a deployment. */
 export interface AppliedFacts {
   /** Duration of the deployment in milliseconds. */
   readonly durationMs: number;

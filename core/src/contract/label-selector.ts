@@ -1,7 +1,6 @@
 import { Refused } from './errors.ts';
 import type { Labels } from './observability.ts';
 
-/** Returns whether an object with these labels matches. */
 export type LabelSelector = (labels: Labels | undefined) => boolean;
 
 /** One requirement of a label selector, with the operators of Kubernetes. `Gt` and `Lt` only exist in lists and watches. */
@@ -70,7 +69,7 @@ function holds({ key, operator, values }: LabelRequirement, labels: Labels): boo
   }
 }
 
-/** Parses a label selector of the Kubernetes API: `app=web, tier in (a, b), !canary`. @throws Refused for other texts */
+/** Parses a label selector of the Kubernetes API: `app=web, tier in (a, b), !canary`. @throws Refused for bad syntax */
 export function parseLabelRequirements(text: string): readonly LabelRequirement[] {
   // Commas inside parentheses belong to their set.
   const parts = text.trim() === '' ? [] : text.split(/,(?![^(]*\))/).map((part) => part.trim());
@@ -83,7 +82,7 @@ export function parseLabelRequirements(text: string): readonly LabelRequirement[
   });
 }
 
-/** Reads the selectors of the Kubernetes API: `app=web, tier in (a, b), !canary`. @throws Refused for other text. */
+/** Reads the selectors of the Kubernetes API: `app=web, tier in (a, b), !canary`. @throws Refused for bad syntax */
 export function parseLabelSelector(text: string): LabelSelector {
   const requirements = parseLabelRequirements(text);
   return (labels = {}) => requirements.every((requirement) => holds(requirement, labels));

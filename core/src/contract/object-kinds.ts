@@ -1,7 +1,6 @@
 import type { KubeObject } from './object.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
 
-/** A problem in an object, with its path. */
 export interface ObjectProblem {
   readonly path: readonly (string | number)[];
   /** States what was expected. */
@@ -62,7 +61,7 @@ export interface ObjectInterest {
   };
   /** The Secrets that an object names. They are watched whatever their type is. Pure. */
   secrets?(object: KubeObject): readonly ObjectName[];
-  /** The Services that an object sends traffic to. An object that arrives before them waits a moment. Pure. */
+  /** The Services that an object sends traffic to. The source briefly delays an object that arrives before them, to avoid 503s. Pure. */
   services?(object: KubeObject): readonly ObjectName[];
 }
 

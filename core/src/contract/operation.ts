@@ -5,16 +5,16 @@
  * come from the file at `path`. Every operation changes the worker towards these files. So when HAProxy refuses one, the agent
  * stops and reloads instead.
  *
- * `diff` guarantees this order, so that no request meets a half-made change:
+ * The planner guarantees this order, so that no request meets a half-made change:
  *
  * 1. certificates and CA files, then lines of crt-lists
  * 2. new backends with their servers; then, in existing backends, servers added, changed and removed
- * 3. map entries added, set and replaced by layer: leaves, lists, paths, hosts
+ * 3. map entries added, set and replaced, in the order of their maps' `MapLayer`: leaves, lists, paths, hosts
  * 4. map entries removed: hosts and paths; lists and leaves are `deferred`, because running requests may still read them
  * 5. backends removed, then lines of crt-lists, then certificates and CA files
  *
  * An operation with a deferred part is done when its immediate part is. The agent does the rest from a queue, with a bounded
- * wait. An operation that brings something back removes its deferred deletion from the queue.
+ * wait. Adding an entry, server or backend again takes its deferred deletion off that queue.
  */
 export type Operation = MapOperation | ServerOperation | BackendOperation | TlsOperation;
 

@@ -21,7 +21,7 @@ export class Outage {
 
   /**
    * Whether to log a failure: the first of each reason, then one every ten minutes.
-   * @param reason One of few values, such as the class of an error: all are kept until the next success.
+   * @param reason Each distinct reason is kept in memory until the next success, so pass one of few values, such as an error's class.
    */
   isNews(reason: string): boolean {
     const [now, last] = [this.#clock.now(), this.#loggedAt.get(reason)];

@@ -24,13 +24,13 @@ export function rowsOf<K extends LargeRecord>(plan: WithRows, record: K): PlanRo
   return rows as PlanRows[K];
 }
 
-/** A long list in parts. Successive plans share the unchanged parts. */
+/** A long list, split into consecutive arrays (chunks). Successive plans share the chunks that did not change. */
 export type Chunks<T> = readonly (readonly T[])[];
 
-/** Key under which an object holds the chunks of arrays that it builds on first use. Not enumerable. */
+/** A non-enumerable property of an object whose long arrays are built on first use. It holds their `Chunks`, by field name. */
 export const CHUNKED_LISTS: unique symbol = Symbol('chunked lists');
 
-/** `plan.sections` or the `entries` of a map, without the cost of building that array. */
+/** Reads a long array, such as `plan.sections` or a map's `entries`, as `Chunks`. This avoids joining them into one array. */
 export function chunksOf<K extends string, O extends Readonly<Record<K, readonly unknown[]>>>(
   owner: O & { readonly [CHUNKED_LISTS]?: Partial<Record<string, { readonly chunks: Chunks<never> }>> },
   field: K,
@@ -38,7 +38,7 @@ export function chunksOf<K extends string, O extends Readonly<Record<K, readonly
   return owner[CHUNKED_LISTS]?.[field]?.chunks ?? [owner[field]];
 }
 
-/** As `rowsOf`, without the cost of building one array. */
+/** The entries of a plan's `backends`, `certificates` or `caFiles` as `Chunks`, sorted by name. This avoids joining them. */
 export function rowChunksOf<K extends LargeRecord>(plan: WithRows, record: K): Chunks<PlanRows[K][number]> {
   return plan[PLAN_ROWS] ? chunksOf(plan[PLAN_ROWS], record) : [rowsOf(plan, record)];
 }

@@ -8,7 +8,7 @@ export interface Served {
   readonly objects: readonly KubeObject[];
   /** Quarantined objects that have no earlier valid revision. Their status is left unchanged. */
   readonly unavailable: readonly KubeObject[];
-  /** The members of `objects` that were taken over from another controller, whose addresses are removed from their status. */
+  /** The members of `objects` that were taken over from another controller. All addresses in their status are replaced by ours. */
   readonly adopted?: ReadonlySet<KubeObject>;
 }
 

@@ -45,7 +45,10 @@ export interface RenderInput {
   readonly contents?: Contents;
   /** The last accepted plan, which templates read as `current`. */
   readonly current?: RenderPlan;
-  /** The plan last sent to pods, if not fully validated yet. Backends keep the spare slots they have in it, so pods need few changes. */
+  /**
+   * The plan last sent to pods, if not fully validated yet. Before HAProxy 3.4, a new backend takes over a pre-declared empty one to avoid
+   * a reload. The render keeps this plan's assignments, so that pods need few changes.
+   */
   readonly dispatched?: RenderPlan;
   /** A stub that replaces all backend servers, so that a test HAProxy connects to no other machine. */
   readonly standIn?: StandIn;

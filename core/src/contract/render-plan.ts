@@ -61,7 +61,7 @@ export interface Backend {
   readonly directives?: Digest;
   /** Why the servers change only by a reload; undefined if they change at run time. */
   readonly serversReason?: string;
-  /** Set on a placeholder backend, which lets a backend be added without a reload: the name of the backend that uses it, or '' if free. */
+  /** Set on a pre-declared backend that a new backend can take over without a reload: the name of that new backend, or '' while free. */
   readonly spareFor?: string;
   /** Sorted by name in code units. */
   readonly servers: readonly Server[];

@@ -46,7 +46,6 @@ export interface JudgeBinary {
 }
 export const JUDGE_BINARY: ServiceKey<JudgeBinary> = serviceKey('judge-binary');
 
-/** A documented member of a template global. */
 export interface MemberDoc {
   readonly name: string;
   readonly doc: string;

@@ -3,7 +3,6 @@ import type { Clock, StoreChange } from '../contract/index.ts';
 /** Maximum number of object names in one log line; a relist can change every object of a cluster. */
 const LISTED = 20;
 
-/** What triggered a render. */
 export interface Trigger {
   /** Names of changed objects, `updated ingresses default/shop`; none for a new configuration. */
   readonly changes: readonly string[];

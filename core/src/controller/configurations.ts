@@ -208,7 +208,7 @@ export class Configurations {
     return { contents: 0, recheck: RECHECK_MS, ...(isBehind && { reconcile: 0 }) };
   }
 
-  /** The serving configuration stays. A refused configuration waits for a change by its users; other failures are retried. */
+  /** Reports why a new configuration failed, and schedules a retry if one may help. The serving configuration stays. */
   #rejected(stage: Stage, error: Error, version: ConfigVersion | undefined): RequeueAfter {
     const { hooks, log } = this.#context;
     const serving = this.serving !== undefined;

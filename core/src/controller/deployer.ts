@@ -48,7 +48,7 @@ export class Deployer {
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
   #wanted: Wanted | undefined;
-  /** Set while the endpoints of render `newer` are deployed ahead of its other changes. `merged` is the current render with them. */
+  /** Set while the endpoints of render `newer` are deployed ahead of its other changes. `merged`: `#wanted` with those endpoints. */
   #ahead: { readonly newer: Release; readonly merged: Wanted | undefined } | undefined;
   #signal: AbortSignal | undefined;
   /** The `RenderPlan.releaseId` of the last deployment. */
@@ -120,7 +120,7 @@ export class Deployer {
     }
   }
 
-  /** Plans that are being sent or checked. A pod may run one before it reports it. */
+  /** Ids of plans that `haproxy -c` is checking or that were sent to pods. A pod may run such a plan before its agent reports that. */
   get underWay(): readonly (string | undefined)[] {
     return [...this.#attempts.planIds, this.checks.begun];
   }

@@ -8,7 +8,7 @@ import {
   type RenderPlan,
 } from '../contract/index.ts';
 
-/** Number of recent renders that are kept although no pod reports them: a pod may report one late. */
+/** How many recent renders are kept although no pod reports running them. A pod's report may arrive after newer renders were sent. */
 const KEPT = 4;
 
 /** Plans that change only endpoints, for pods that must not load the new render yet. Endpoint changes never wait for a reload. */

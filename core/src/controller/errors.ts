@@ -10,7 +10,7 @@ export class ConfigRefusal extends Refused {
   }
 }
 
-/** @param stage `load`: it could not be loaded or merged. `config`: its validation failed. */
+/** @param stage `load`: the configuration could not be loaded or merged. `config`: its validation failed. */
 export function rejectionReason(stage: 'load' | 'config', error: Error): RejectionReason {
   if (error instanceof Held || error instanceof ConfigRefusal) return error.reason;
   return stage === 'load' && error instanceof Refused ? 'ConfigInvalid' : 'LoadGateFailed';

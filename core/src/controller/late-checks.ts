@@ -26,7 +26,7 @@ interface Check {
   readonly notBefore: number;
 }
 
-/** How many recent plans are kept in case a pod reports one late. Limited because each holds a render's files. */
+/** How many recently deployed plans are kept, since a pod may report late that it runs one. Limited because each holds its files. */
 const KEPT_SPARE = 16;
 /** How many `haproxy -c` results are cached. */
 const KEPT_VERDICTS = 64;
@@ -83,7 +83,10 @@ export class LateChecks {
     this.#mode = OPEN;
   }
 
-  /** @param underWay Plans that are being sent to pods or checked. They stay, or frequent changes would discard every verdict. */
+  /**
+   * Queues the check of a deployed render, and drops the checks of plans that no pod can be running.
+   * @param underWay Plans being sent or checked. Their checks are kept, or under frequent changes no verdict would ever be used.
+   */
   add(release: Unvalidated, underWay: readonly (Digest | undefined)[]): void {
     const { id } = release.rendered.plan;
     const { failures = 0, notBefore = -Infinity } = this.#checks.get(id) ?? {};
@@ -119,8 +122,7 @@ export class LateChecks {
   /** Schedules a retry of an inconclusive `haproxy -c`, with back-off. Returns whether renders must now be checked before deployment. */
   postpone(id: Digest): boolean {
     const check = this.#checks.get(id);
-    // Checking before deployment ends when the newest deployed plan passes `haproxy -c`. So request that mode only while this plan still
-    // awaits its check.
+    // Validate-first mode ends when the newest deployed plan passes its check, so ask for the mode only while that check is pending.
     const isAwaited = this.#newest !== undefined && this.#checks.has(this.#newest);
     if (check === undefined) return false;
     const failures = check.failures + 1;

@@ -69,12 +69,12 @@ export class PodAttempts {
     this.#attempts.set(pod, { ...running, result, failures, notBefore: this.#clock.now() + wait });
   }
 
-  /** Plans that are being sent to pods, or that pods accepted and have not reported yet. */
+  /** The plan of each pod's last deployment, while that is running, has failed, or awaits the pod's turn or report. */
   get planIds(): readonly string[] {
     return [...this.#attempts.values()].map(({ planId }) => planId);
   }
 
-  /** Forgets the attempt, because the pod runs the deployed plan. */
+  /** Forgets the pod's last deployment, because the pod runs the plan or the deployment was cancelled. */
   settled(pod: string): void {
     this.#attempts.delete(pod);
   }

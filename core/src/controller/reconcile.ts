@@ -208,7 +208,7 @@ export class Reconciler {
   #ended(run: Run, next: RequeueAfter = {}): RequeueAfter {
     this.#runs = this.#runs.filter((other) => other !== run);
     const later = this.#state.isLeading && { recheck: RECHECK_MS, ...this.#nextRetry(run.input, 0) };
-    // Schedule the validation of pending URL bodies: this render may have requested one that was fetched for a new configuration.
+    // This render may be the first of the serving configuration to request a URL whose body is already fetched, so validate that body.
     const hasPending = this.#undecided === 0 && this.#state.contents.hasPending;
     const now = { ...(hasPending && { contents: 0 }), ...(this.#isWaiting && { reconcile: 0 }) };
     return sooner(next, { ...later, ...now });

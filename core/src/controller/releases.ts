@@ -18,7 +18,6 @@ export class Releases {
   readonly #profiles: ProfileStore;
   /** The render that pods should run: the accepted one, or a newer one that HAProxy has not checked yet. */
   deployed: Release | undefined;
-  /** The last render that passed all validators. */
   accepted: Release | undefined;
   #warnings: readonly Finding[] = [];
 

@@ -135,7 +135,7 @@ export class State {
   }
 
   /**
-   * Schedules a render. The first change is rendered at once. Later changes within the interval, which begins with the last
+   * Schedules a render. The first change is rendered at once. Later changes within the debounce interval, which begins with the last
    * render, are rendered together.
    */
   objectsChanged(changes: readonly StoreChange[], config: MergedConfig): RequeueAfter {

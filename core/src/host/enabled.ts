@@ -73,7 +73,7 @@ interface Ordered {
   readonly plugin: { readonly name: string; readonly after?: readonly string[] };
 }
 
-/** Keeps the given order, except that a plugin with `after` moves directly behind the last plugin that it names. */
+/** Keeps the given order, except that the plugins named in a plugin's `after` move up before it if they are listed later. */
 export function sortPlugins<P extends Ordered>(enabled: readonly P[]): P[] {
   const byName = new Map<string, P>();
   for (const entry of enabled) {

@@ -22,7 +22,7 @@ type Deadlines<H> = { readonly [K in keyof H]?: Deadline };
 
 /** Options of a plugin host. The controller and the agent each run one, with different hooks. */
 export interface HostOptions<H extends object> {
-  /** Hooks by name; validator hooks are in a `HookMap`. Existing taps get deadlines and error handling too. */
+  /** Hooks by name; validator hooks are in a `HookMap`. Taps added before the host starts get deadlines and error handling too. */
   readonly hooks: H;
   /** Hooks whose taps only observe. Their failures are logged and counted, and go no further. */
   readonly observers: readonly (keyof H & string)[];

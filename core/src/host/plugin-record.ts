@@ -4,7 +4,6 @@ import type { HealthCheck } from '../contract/plugin.ts';
 
 type Dispose = () => void | Promise<void>;
 
-/** Everything that a plugin registered. */
 export class PluginRecord {
   readonly name: string;
   /** Names of tapped hooks, in order. */

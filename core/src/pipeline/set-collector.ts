@@ -7,7 +7,6 @@ import {
   type ConfigVersion,
 } from '../contract/index.ts';
 
-/** Takes the configuration set from the source. */
 export class SetCollector implements ConfigSetCollector {
   readonly #source: string;
   #set: ConfigSet | undefined;

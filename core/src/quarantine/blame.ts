@@ -101,7 +101,7 @@ export class Investigation {
     );
   }
 
-  /** Blames the most recently changed objects. Used when no error names an object and the configuration passed before. */
+  /** Blames the objects that changed since the last accepted render, if they are few. For errors that name no object. */
   #guess(traced: readonly Traced[]): Blame {
     const { view } = this.#draft.subject;
     const reason = traced.map(({ message }) => message).join('\n');

@@ -40,7 +40,7 @@ export interface DraftSubject {
   readonly basis: Basis;
   /** What is served in place of each quarantined object when the validation begins. */
   readonly holds: readonly Hold[];
-  /** Quarantined objects that this render tries again: those due for a retry, and edited ones unless their namespace is throttled. */
+  /** Quarantined objects that this render tries again: those due for a retry, and edited ones unless their namespace keeps failing. */
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;
@@ -190,7 +190,10 @@ export class Draft {
  * Keeping the whole `Draft` would leak memory: it refers to the previously accepted snapshot, which refers to an earlier one.
  */
 export interface Settled {
-  /** Undefined if it is the rendered one: a WeakMap value that refers to its key lives until a full garbage collection. */
+  /**
+   * The snapshot before quarantined objects were replaced. Undefined if it is also the rendered one, which is this record's key in a
+   * WeakMap: a value that refers to its key lives until a full garbage collection.
+   */
   readonly view: StoreView | undefined;
   readonly passed: readonly Entry[];
 }

@@ -13,7 +13,7 @@ export function basisOf(
   return `${config.digest} ${fleet.haproxyVersion}`;
 }
 
-/** How many earlier accepted snapshots of the store are kept. They share unchanged objects. */
+/** How many earlier accepted snapshots are kept, to find a fallback for an object whose accepted revision a pod refuses. */
 const EARLIER = 4;
 
 interface Accepted {

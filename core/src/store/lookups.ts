@@ -1,6 +1,6 @@
 import type { KubeObject, StoreChange } from '../contract/index.ts';
 
-/** Limit of tracked lookup keys. Beyond it, every change in the watch triggers a render. */
+/** Most names and index keys to remember of the lookups that renders make in one watch. Beyond it, every change there triggers a render. */
 const MOST_KEYS = 200_000;
 
 /** The keys of an object in an index; undefined for a field that the object lacks. */
@@ -36,7 +36,10 @@ export class Lookups {
     this.#add(this.#keysByIndex, index, keys.join('\0'));
   }
 
-  /** True if the changed object was never looked up, so no render is needed. False in an unread watch: it may exist to trigger renders. */
+  /**
+   * Whether no render or validator has looked up the changed object, so that the change needs no render. Always false for a watch without
+   * any lookups: it may be declared only to trigger renders.
+   */
   misses({ before, after }: StoreChange): boolean {
     return this.#size > 0 && ![before, after].some((object) => object !== undefined && this.find(object));
   }

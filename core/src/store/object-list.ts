@@ -1,7 +1,7 @@
 import type { KubeObject } from '../contract/index.ts';
 import { partitionPoint } from '../contract/partition-point.ts';
 
-/** Maximum number of objects in one chunk. A change copies one chunk and the list of chunks. */
+/** An `ObjectList` stores its objects in arrays (chunks) of at most this length, so that a change copies one chunk, not all objects. */
 const CHUNK = 128;
 
 function compareNames(aNamespace: string, aName: string, bNamespace: string, bName: string): number {

@@ -30,7 +30,7 @@ export class Snapshot implements StoreView {
   readonly watches: readonly string[];
   readonly tables: Tables;
   readonly store: object | undefined;
-  /** Plugins compare views by identity. A WeakMap would keep this snapshot until a full garbage collection. */
+  /** Caches the result of `recordingView`, since plugins compare views by identity. A WeakMap would keep this snapshot until a full GC. */
   readonly cache: { recording?: StoreView } = {};
 
   constructor(tables: Tables, revision: number, store?: object) {

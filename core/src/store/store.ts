@@ -33,7 +33,7 @@ export class Store implements StoreSink {
   }
 
   /**
-   * Calls the listener after every change of content. It gets an empty list when a watch is filled for the first time, or when the API
+   * Calls the listener after every change of content. It is also called, even with no changes, when a watch first syncs or the API
    * server begins or ceases to serve it. A listener must not throw, since the exception would reach the resource source.
    * @returns a function that removes the listener
    */

@@ -34,7 +34,7 @@ export class WatchTable implements WatchView {
   readonly served: boolean;
   /** True after the first list, or if the API server lacks the resource. */
   readonly synced: boolean;
-  /** The wrapper of `recordingView`. Cached, because plugins compare watches by identity. */
+  /** Caches the wrapper that records the lookups of renders in this table, because plugins compare watches by identity. */
   recording: WatchView | undefined;
   readonly #definition: Definition;
   readonly #objects: ObjectList;
@@ -170,7 +170,7 @@ export class WatchTable implements WatchView {
   }
 }
 
-/** The API server changes this field at every write, whatever the content. */
+/** Removed from stored objects: the API server changes this field at every write, so equal objects would count as changed. */
 const MANAGED_FIELDS = ['metadata', 'managedFields'];
 
 /**

@@ -15,7 +15,6 @@ export interface MemoryLog extends Log {
   child(bindings: object): MemoryLog;
 }
 
-/** Keeps all log lines in memory. */
 export function memoryLog(): MemoryLog {
   return logInto([], {});
 }

@@ -30,7 +30,7 @@ function equalJson(a: unknown, b: unknown): boolean {
   return isFields(a) && isFields(b) && equalFields(a, b, NONE);
 }
 
-/** Whether two revisions of an object are equal, apart from the numbers that the API server counts up. */
+/** Whether two revisions of an object are equal, apart from `resourceVersion` and `generation`. */
 export function sameContent(a: KubeObject, b: KubeObject): boolean {
   return (
     equalFields(a, b, ['metadata']) &&

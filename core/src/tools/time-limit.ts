@@ -1,6 +1,6 @@
 /**
  * A signal that aborts after a time or with one of `sources`, until it is disposed. Use it instead of `AbortSignal.timeout`: Node.js 24
- * never frees a combination with such a signal that is passed to `AbortSignal.any` again.
+ * never frees the result of `AbortSignal.any([timeout, …])` once that result is passed to `AbortSignal.any` again.
  */
 export class TimeLimit implements Disposable {
   readonly #controller = new AbortController();

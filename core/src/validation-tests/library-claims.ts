@@ -47,8 +47,8 @@ function unnamed(config: MergedConfig, additions: readonly Addition[]): Readonly
 }
 
 /**
- * Removes the snippets and files that later libraries and the config add after `library`. Their overrides and settings
- * still apply. Returns the configuration itself if nothing was added.
+ * Removes the snippets and files that later libraries and the config add after `library`, unless a remaining template names them. Overrides
+ * and settings of those later sources still apply. Returns the configuration itself if nothing is removed.
  */
 export function withoutAdditions(config: MergedConfig, library: Source): MergedConfig {
   const left = unnamed(config, additionsTo(config, library));

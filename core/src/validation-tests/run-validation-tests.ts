@@ -87,7 +87,7 @@ function reasonOf(error: unknown): string {
   return `${error.message}\ntests fetch nothing: add the contents that templates need to "httpResources"`;
 }
 
-/** A test that could not be judged fails with the reason. A cancelled test has no result. */
+/** Runs one test. An unexpected error fails the test and becomes its reason. @throws Cancelled */
 async function runTest(stage: TestStage, name: string): Promise<TestResult> {
   const started = stage.clock.now();
   let judged: Judged;
@@ -146,7 +146,7 @@ function claimsValid({ assertions }: ValidationTest): boolean {
   return assertions.some(({ type }) => type === 'haproxy_valid');
 }
 
-/** External and custom validators see every render. `haproxy -c` costs a process, so it runs only where a test claims `haproxy_valid`. */
+/** External and custom validators see every render. `haproxy -c` costs a process, so it runs only where a test asserts `haproxy_valid`. */
 function kindsFor(test: ValidationTest, { noHaproxy }: TestStage): readonly JudgeKind[] {
   return claimsValid(test) && noHaproxy === undefined
     ? ['haproxy', 'external', 'custom']

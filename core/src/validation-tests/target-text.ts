@@ -36,7 +36,7 @@ function plainText(text: string, secret = false): TargetText {
   return { kind: 'text', text, shown: secret ? undefined : text.split('\n') };
 }
 
-/** One line for each event: `Ingress shop/web InvalidAnnotation: …`. */
+/** One line for each event: `Ingress shop/web AnnotationInvalid: …`. */
 function eventLine({ object, reason, message }: PlannedEvent): string {
   const name = object.namespace === '' ? object.name : `${object.namespace}/${object.name}`;
   return `${object.kind} ${name} ${reason}: ${message}`;

@@ -5,7 +5,7 @@ import { throwAll, type EnabledPlugin } from '../enabled.ts';
 import type { ConfigEntry, HostConfig } from './host-config.ts';
 import { importPlugin, resolvePlugin } from './import-plugin.ts';
 
-/** A shipped plugin. The preset is data, so that only the `cli` package imports plugins. */
+/** An entry of the preset, the list of shipped plugins. The `cli` package passes that list in, so that the core imports no plugin. */
 export interface PresetEntry<H> {
   /** Package name. */
   readonly use: string;

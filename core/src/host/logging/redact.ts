@@ -69,7 +69,7 @@ function isSecret(value: object): boolean {
   return 'kind' in value && (value.kind === 'Secret' || value.kind === 'SecretList');
 }
 
-/** Keeps only the identity of a Secret. Its annotations may contain a copy of the data by kubectl. */
+/** Keeps only the identity of a Secret. Even annotations are dropped: kubectl's `last-applied-configuration` repeats the data. */
 function copySecret(value: object, parents: readonly object[]): object {
   const { apiVersion, kind, metadata, namespace, name } = value as Record<string, unknown>;
   const identity = { apiVersion, kind, ...identityOf(metadata), ...identityOf({ namespace, name }) };
