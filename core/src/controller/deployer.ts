@@ -130,7 +130,7 @@ export class Deployer {
     const wanted = this.#ahead?.merged ?? this.#wanted;
     if (wanted === undefined || this.#signal?.aborted !== false) return;
     const { rendered } = wanted;
-    const pods = this.#parts.fleet.pods();
+    const [pods, now] = [this.#parts.fleet.pods(), this.#parts.clock.now()];
     this.#attempts.keepOnly(pods);
     this.#endpoints.remember(rendered);
     this.#endpoints.keepOnly(pods);
@@ -143,7 +143,7 @@ export class Deployer {
     for (const { pod, mode } of plans) if (mode === 'noop') this.#attempts.settled(pod);
     const due = this.#due(wanted, plans);
     if (due.length > 0) this.#start(wanted, due, pods, this.#signal);
-    const next = this.#attempts.nextTry();
+    const next = this.#attempts.nextTry(now);
     if (next !== undefined) this.#parts.retryIn(next);
   }
 

@@ -79,9 +79,13 @@ export class PodAttempts {
     this.#attempts.delete(pod);
   }
 
-  /** Milliseconds until the next deployment to a pod that failed, or that has not reported its plan. */
-  nextTry(): number | undefined {
-    const times = [...this.#attempts.values()].map(({ notBefore }) => notBefore).filter(Number.isFinite);
-    return times.length === 0 ? undefined : Math.max(0, Math.min(...times) - this.#clock.now());
+  /**
+   * Milliseconds until the next deployment to a pod that failed, or that has not reported its plan. Ignores pods that were due at
+   * `plannedAt` and were skipped: planning them again at once would never end.
+   */
+  nextTry(plannedAt: number): number | undefined {
+    const times = [...this.#attempts.values()].map(({ notBefore }) => notBefore);
+    const next = Math.min(...times.filter((time) => time > plannedAt));
+    return next === Infinity ? undefined : Math.max(0, next - this.#clock.now());
   }
 }

@@ -264,6 +264,32 @@ describe('while the gate is open', () => {
 });
 
 describe('when HAProxy refuses what is out', () => {
+  it('a pod that loads the plan after the refusal is not polled without a pause', async () => {
+    await using rig = await start(['a']);
+    const reloaded = Promise.withResolvers<void>();
+    rig.fleet.deploy = async (deployment, outcomes) => {
+      await reloaded.promise;
+      const plans = deployment.plans.map((plan) => ({ ...plan, mode: 'reload' as const }));
+      rig.fleet.take({ ...deployment, plans }, outcomes);
+    };
+    const judge = slowJudge();
+    rig.judge = judge.run;
+    await put(rig, 'bad');
+    await judge.answer(refusing);
+    await rig.settle();
+    reloaded.resolve();
+    await rig.settle();
+    let { pods } = rig.fleet;
+    let reads = 0;
+    Object.defineProperty(rig.fleet, 'pods', {
+      // A loop that spins would never return to the test. It ends when the pod is gone.
+      get: () => (++reads > 1_000 ? [] : pods),
+      set: (next: Pod[]) => void (pods = next),
+    });
+    await rig.clock.advance(40_000);
+    expect(reads).toBeLessThan(100);
+  });
+
   it('pods that did not load it go back, those whose own HAProxy did are left, and the next render waits', async () => {
     await using rig = await start(['a', 'b']);
     const accepted = rig.fleet.deployments[0]!.rendered.plan;
