@@ -46,7 +46,7 @@ export class ReloadLane {
       reject(signal.reason as Error);
     };
     signal.addEventListener('abort', abort, { once: true });
-    this.#admit();
+    this.admit();
     try {
       await promise;
     } finally {
@@ -57,10 +57,11 @@ export class ReloadLane {
   free(pod: string): void {
     this.#taken.delete(pod);
     this.#reserved.delete(pod);
-    this.#admit();
+    this.admit();
   }
 
-  #admit(): void {
+  /** Gives free slots to waiting rollbacks. Must be called after a reservation has expired. */
+  admit(): void {
     while (this.#waiting.length > 0 && this.#isFree()) {
       const { pod, enter } = this.#waiting.shift()!;
       this.#taken.add(pod);

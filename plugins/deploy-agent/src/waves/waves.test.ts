@@ -1,5 +1,7 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '@haptic/core/contract';
+import { SLOT_MS } from './reload-lane.ts';
 import type { Trial, WaveOrder } from './wave-group.ts';
 import { Waves, type Entry } from './waves.ts';
 
@@ -305,4 +307,20 @@ test('an unreachable pod leaves the queue', () => {
   waves.recheck();
   runs.set('b', undefined);
   expect(held()).toEqual([]);
+});
+
+test('a rollback gets the reload slot of a reservation that expires unused', async () => {
+  let now = 0;
+  const members = ['a', 'b'].map((name) => ({ id: name, name, version: '3.4', runs: undefined }));
+  const waves = new Waves({
+    now: () => now,
+    settings: () => ({ size: 1, soak: 0 }),
+    members: () => members,
+    released: () => {},
+  });
+  waves.lane.reserve('a');
+  const rollback = waves.lane.take('b', new AbortController().signal).then(() => 'entered');
+  now = SLOT_MS;
+  waves.recheck();
+  expect(await Promise.race([rollback, turn('waits')])).toBe('entered');
 });

@@ -125,6 +125,7 @@ export class Waves {
 
   /** Re-evaluates queued pods, and releases those that may be deployed to or whose reason for waiting has changed. */
   recheck(): void {
+    this.lane.admit();
     const members = this.#options.members();
     for (const [version, group] of this.#groups) {
       group.keepOnly(members.filter((member) => keyOf(member.version) === version));
