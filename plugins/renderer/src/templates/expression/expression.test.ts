@@ -80,6 +80,8 @@ describe('what expressions can say', () => {
     ['data.names.keys()', [0, 1]],
     ["'a-b-a'.replace('a', '$&')", '$&-b-a'],
     ["'a-b-a'.replaceAll('a', '$&')", '$&-b-$&'],
+    ["'ab'.replaceAll('', '-')", '-a-b-'],
+    ["''.replaceAll('', '-')", '-'],
     ["'a,b'.split(',')", ['a', 'b']],
     ["' a '.trim().padStart(3, '.').toUpperCase()", '..A'],
     ["'ab'.repeat(2).slice(1).indexOf('b')", 0],

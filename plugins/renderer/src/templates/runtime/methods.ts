@@ -90,7 +90,8 @@ const textMethods: Readonly<Record<string, Method<string>>> = {
 };
 
 function replaceAll(value: string, search: string, replacement: string, site: number): string {
-  const parts = value.split(search);
+  // An empty search text matches at both ends too, which `split` leaves out.
+  const parts = search === '' ? ['', ...value.split(''), ''] : value.split(search);
   // The length is computed first, because each match may add the whole replacement.
   checkLength(parts.length * replacement.length, site);
   return bounded(parts.join(replacement), site);

@@ -1,4 +1,4 @@
-import { directives, families, fileKeywords, type Argument, type Directive } from './directives.ts';
+import { directives, entryOf, families, fileKeywords, type Argument, type Directive } from './directives.ts';
 
 /** What is known at compile time about a word of a HAProxy line. `many` stands for any number of unknown words. */
 export interface Word {
@@ -50,15 +50,17 @@ function actionOf(word: Word | undefined): string | undefined {
 function directiveOf(words: readonly Word[]): { directive: Directive; from: number } | undefined {
   const name = exact(words[0]);
   if (name === undefined) return undefined;
-  const family = families[name];
+  const family = entryOf(families, name);
   const plain: Directive = { positional: [], keywords: {} };
-  if (family === undefined) return { directive: directives[name] ?? plain, from: 1 };
+  if (family === undefined) return { directive: entryOf(directives, name) ?? plain, from: 1 };
   const { before, actions } = family;
   if (words.slice(1, before + 1).some(isMany)) return undefined;
   // The next word is still part of the directive's name, like `deny` in `http-request deny`, so it is not a log-format.
   if (words.length <= before) return { directive: plain, from: words.length };
   const action = actionOf(words[before]);
-  return action === undefined ? undefined : { directive: actions[action] ?? plain, from: before + 1 };
+  return action === undefined
+    ? undefined
+    : { directive: entryOf(actions, action) ?? plain, from: before + 1 };
 }
 
 /** The role of the word after `words`, all on one line, outside comments. */
@@ -87,7 +89,7 @@ export function roleOf(words: readonly Word[]): ArgumentRole {
   const condition = inCondition(words, from + directive.positional.length);
   if (condition !== undefined) return condition;
   // Only rules can end with a condition. In other lines `if` is an ordinary word.
-  const family = families[exact(words[0]) ?? ''];
+  const family = entryOf(families, exact(words[0]) ?? '');
   const isRule = family !== undefined && family.rule !== false;
   return { ...safe, operator: isRule ? 'any' : 'none', ...byKeyword(directive, rest) };
 }
@@ -104,7 +106,7 @@ function byKeyword(
     // An interpolated value could be any keyword, so the role of the next word is unknown.
     if (keyword === undefined && hasKeywords) return unsure;
     if (isMany(rest[at])) return { ...unsure, kind: 'plain' };
-    const args = directive.keywords[keyword ?? ''] ?? [];
+    const args = entryOf(directive.keywords, keyword ?? '') ?? [];
     const index = rest.length - at - 1;
     if (index < args.length) return { ...safe, kind: args[index]! };
     at += 1 + args.length;

@@ -189,10 +189,14 @@ export const fileArgument = /(?:map(?:_[a-z]+)*|-acl)\([^,)]*$|jwt_[a-z_]+\([^)]
 /** Matches the text `(a,` in `{{ name }}(a,`: the open argument list of a converter or action whose name is unknown at compile time. */
 export const namedByValue = /^[\w-]*\([^)]*$/;
 
+/** Looks up a word of a template in one of these tables. A word such as `constructor` must not find an inherited property. */
+export function entryOf<T>(table: Readonly<Record<string, T>>, word: string): T | undefined {
+  return Object.hasOwn(table, word) ? table[word] : undefined;
+}
+
 /** Whether a word may be followed by the name of a file: a keyword, or a directive that takes one anywhere. */
 export function namesFile(word: string): boolean {
-  const directive = Object.hasOwn(directives, word) ? directives[word] : undefined;
-  return fileKeywords.has(word) || directive?.positional.includes('file') === true;
+  return fileKeywords.has(word) || entryOf(directives, word)?.positional.includes('file') === true;
 }
 
 /** Keywords that begin a section at the start of a line. */
