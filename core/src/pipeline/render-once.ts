@@ -22,7 +22,7 @@ export interface RenderedOnce {
   readonly verdict?: Verdict;
 }
 
-/** The folders of HAProxy in pods of the chart. */
+/** The folders of HAProxy that a render assumes when no pod has reported its own. */
 const paths: FleetFacts['paths'] = Object.freeze({
   base: '/etc/haproxy',
   workerSocket: '/var/run/haproxy/worker.sock',
