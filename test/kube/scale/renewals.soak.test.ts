@@ -18,6 +18,7 @@ import { ingress, ingressClass, service } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
 import { percentile, tell, timeUntil } from './measure.ts';
 import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
+import { expectNotFarAbove } from './steps.ts';
 
 const SITES = 3_000;
 /** For handshakes with one pod. */
@@ -128,6 +129,8 @@ withOwnClusters((start) => {
           p50: percentile(times, 0.5),
           max: Math.max(...times),
         });
+        // For 100 certificates this guards the measured time: on two cores, the two HAProxies alone need about 50 ms.
+        expectNotFarAbove(`${count} renewed`, percentile(times, 0.5), count === 1 ? 50 : 200);
       }
       expect(await workers()).toEqual(before);
     });
