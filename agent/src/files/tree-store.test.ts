@@ -68,6 +68,19 @@ test('a tree that cannot be built leaves nothing behind', () => {
   expect(readdirSync(join(dir, 'trees'))).toEqual([]);
 });
 
+test('the store knows no tree whose folder is gone, also if it listed the trees while one was being built', () => {
+  const dir = baseDir();
+  const onDisk = (): string[] => readdirSync(join(dir, 'trees')).toSorted();
+  const seen = new Set<string>();
+  const store = new TreeStore({ baseDir: dir, onStep: () => onDisk().forEach((name) => seen.add(name)) });
+  for (let turn = 0; turn < 20; turn += 1) {
+    store.point('current', stage(store, { a: String(turn) }));
+    store.collect([]);
+  }
+  expect(() => stage(store, { a: 'not sent' }, [])).toThrow('neither sent nor held');
+  expect([...seen].filter((name) => store.tree(name) !== undefined).toSorted()).toEqual(onDisk());
+});
+
 test('a file that changed on the disk is found, and is not linked into the next tree', () => {
   const store = new TreeStore({ baseDir: baseDir() });
   const tree = stage(store, { a: 'one' });

@@ -93,6 +93,8 @@ export class TreeStore {
 
   /** Undefined when the file tree is not complete. A tree whose record cannot be read has `UNKNOWN_RECORD`. */
   tree(id: string): Tree | undefined {
+    // An unfinished folder is about to be renamed, so its cache entry would never be removed.
+    if (id.endsWith(UNFINISHED)) return undefined;
     const known = this.#cache.get(id);
     if (known !== undefined) return known;
     const folder = join(this.#trees, id, 'files');
