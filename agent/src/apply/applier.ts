@@ -33,6 +33,8 @@ export class Applier {
   readonly #early: EarlyOperations;
   readonly #spares: SpareTrees;
   readonly #idleGc = new IdleGc();
+  /** While a scheduled reload runs, the time at which it was due. */
+  #runningDueAt: number | undefined;
   #waiting = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -57,9 +59,9 @@ export class Applier {
     });
   }
 
-  /** When the scheduled reload is due, by the monotonic clock. */
+  /** When the scheduled reload is due, by the monotonic clock. Stays set until the reload has ended: controllers wait for that. */
   get reloadDueAt(): number | undefined {
-    return this.#schedule.dueAt;
+    return this.#runningDueAt ?? this.#schedule.dueAt;
   }
 
   get isBusy(): boolean {
@@ -174,10 +176,19 @@ export class Applier {
   }
 
   async #loadPending(): Promise<void> {
-    const { trees, watch, fence, clock, log, signal } = this.#options;
     // Skip the scheduled reload if an apply has cancelled it while it waited for its turn.
     if (this.#schedule.dueAt === undefined) return;
+    this.#runningDueAt = this.#schedule.dueAt;
     this.#schedule.cancel();
+    try {
+      await this.#loadCurrent();
+    } finally {
+      this.#runningDueAt = undefined;
+    }
+  }
+
+  async #loadCurrent(): Promise<void> {
+    const { trees, watch, fence, clock, log, signal } = this.#options;
     const startedAt = clock.now();
     const tree = trees.pointer('current');
     if (tree === undefined || !this.#transactions.awaitsLoad(tree)) return;

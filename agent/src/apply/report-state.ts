@@ -28,7 +28,7 @@ export async function reportState(
 ): Promise<AgentState> {
   const { trees, fence, applier } = options;
   const checked = query.verify ? await check(options, signal) : undefined;
-  const observed = recent ?? (await options.watch.observe(signal));
+  const observed = recent ?? (await observe(options, signal));
   const current = trees.pointer('current');
   const applied = current?.record.planId ?? null;
   const { worker, record } = observed;
@@ -49,14 +49,22 @@ export async function reportState(
     token: fence.token,
     ...(query.plan && { plan: storedPlan(trees, options.plans) }),
     ...files(trees, query, checked?.pid === worker?.pid ? checked?.ofWorker : undefined),
-    ...(query.health && { health: await health(options.layout, signal) }),
     pendingReload:
       applier.reloadDueAt === undefined || applied === null
         ? null
         : { planId: applied, dueMs: Math.max(0, applier.reloadDueAt - options.clock.now()) },
     pendingDeletes: options.deferred.names,
     lastApply: fence.lastAnswer,
+    // Last, so that no `await` separates the fields above: they must describe one moment.
+    ...(query.health && { health: await health(options.layout, signal) }),
   };
+}
+
+/** Asks HAProxy again if a reload ended meanwhile. The first answer may be from the old worker, which does not match the new files. */
+async function observe({ watch, record }: StateOptions, signal: AbortSignal): Promise<Observation> {
+  const before = record.value?.pid;
+  const observed = await watch.observe(signal);
+  return record.value?.pid === before ? observed : await watch.observe(signal);
 }
 
 /** Compares the files with their digests, and the worker with the files. Applies go on meanwhile. */

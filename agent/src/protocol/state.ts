@@ -46,6 +46,7 @@ export const stateSchema = z.object({
     .object({ pid: z.int(), requests: z.number().min(0), serverErrors: z.number().min(0) })
     .nullable()
     .optional(),
+  /** A scheduled reload that has not ended yet. `dueMs` is 0 while it runs. */
   pendingReload: z.object({ planId: z.string(), dueMs: z.number() }).nullable(),
   pendingDeletes: z.array(z.string()),
   lastApply: applyAnswerSchema.nullable(),
