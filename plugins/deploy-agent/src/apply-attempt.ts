@@ -8,6 +8,8 @@ export class ApplyAttempt {
   expect: string | null = null;
   /** If true, the request sends no runtime operations and asks for a reload. */
   full = false;
+  /** Whether the pod's drift was already known when the request with `token` was first sent. */
+  knowsDrift = false;
   sendAll = false;
   outbid = false;
   /**
@@ -18,5 +20,10 @@ export class ApplyAttempt {
 
   constructor(order: Order) {
     this.order = order;
+  }
+
+  /** Whether the request asks for a reload. */
+  get loads(): boolean {
+    return this.full || this.order.plan.mode === 'reload';
   }
 }

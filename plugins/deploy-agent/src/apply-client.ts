@@ -109,7 +109,7 @@ export class ApplyClient {
       plans.sent(order.rendered.plan);
       const reply = await poller.client.apply('text' in sent ? sent.text : sent, signal);
       if (reply.kind === 'conflict') return await this.#settle(reply.conflict, attempt, signal);
-      if (reply.kind === 'answer') return await this.#accept(reply.answer, order, signal);
+      if (reply.kind === 'answer') return await this.#accept(reply.answer, attempt, signal);
       if (reply.kind === 'broken') return overLimits(reply.message, reasons);
       const size = bytes(Buffer.byteLength('text' in sent ? sent.text : sent.rest()));
       return this.#tooLarge(
@@ -186,10 +186,11 @@ export class ApplyClient {
 
   #token(attempt: ApplyAttempt, state: AgentState): Token {
     const { order } = attempt;
-    const { tokens } = this.#options;
+    const { poller, tokens } = this.#options;
     if (attempt.token === undefined) {
       attempt.token = tokens.next(state.token);
       attempt.expect = state.applied;
+      attempt.knowsDrift = poller.knowledge.hasDrifted;
       // Fall back to a full reload if the operations were computed against a plan that the pod does not run.
       attempt.full ||= order.plan.mode !== 'reload' && order.plan.from !== state.applied;
     }
@@ -214,7 +215,6 @@ export class ApplyClient {
     // Whether every listed file is sent with its content, as for a pod without files or a request that lists only changed files. Otherwise
     // only the contents that the agent reported missing are sent.
     const sendsAll = attempt.sendAll || state.applied === null || base !== undefined;
-    const loads = attempt.full || order.plan.mode === 'reload';
     const kept = new Set(
       sendsAll || before === undefined ? [] : chunks.of(before.plan).map(({ digest }) => digest),
     );
@@ -223,7 +223,7 @@ export class ApplyClient {
       protocol: state.protocol,
       token,
       expect: attempt.expect,
-      mode: loads ? 'reload' : 'auto',
+      mode: attempt.loads ? 'reload' : 'auto',
       changes: attempt.full ? undefined : order.plan,
       validated: order.validated,
       chunks,
@@ -257,14 +257,15 @@ export class ApplyClient {
     return conflict;
   }
 
-  async #accept(received: AnswerWithState, { plan, rendered }: Order, signal: AbortSignal): Promise<Result> {
+  async #accept(received: AnswerWithState, attempt: ApplyAttempt, signal: AbortSignal): Promise<Result> {
+    const { plan, rendered } = attempt.order;
     const { message } = received;
     const answer =
       message === undefined ? received : { ...received, message: withoutSecretWords(message, rendered) };
     const { poller, tokens } = this.#options;
     const unbindable = this.#noteBinds(received, rendered);
     poller.knowledge.remember(rendered.plan);
-    this.#noteAccepted(answer, rendered);
+    this.#noteAccepted(answer, attempt);
     tokens.accepted();
     if (answer.outcome === 'rejected' && answer.stage === 'reload' && !unbindable) {
       this.#knownBad.note(rendered.plan.id, answer.message ?? '');
@@ -303,11 +304,13 @@ export class ApplyClient {
   }
 
   /** Remembers what the agent stores, so that the next message contains only the difference. */
-  #noteAccepted({ outcome, planId }: ApplyAnswer, rendered: Rendered): void {
+  #noteAccepted({ outcome, planId }: ApplyAnswer, attempt: ApplyAttempt): void {
     const { poller } = this.#options;
+    const { rendered } = attempt.order;
     if (outcome === 'rejected' || planId !== rendered.plan.id) return;
     this.#accepted = rendered;
-    poller.knowledge.repaired();
+    // Only a reload repairs drift, and only one requested after the drift was found: an earlier one may have kept a damaged file.
+    if (attempt.knowsDrift && (attempt.loads || outcome === 'reload')) poller.knowledge.repaired();
   }
 }
 
