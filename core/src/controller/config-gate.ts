@@ -43,8 +43,6 @@ export interface GatePassed {
   readonly prepared: Prepared;
   readonly input: RenderInput;
   readonly evaluation: Evaluation;
-  /** Revision of the store that was rendered. */
-  readonly revision: number;
   /** Objects to quarantine if the candidate configuration is accepted. */
   readonly draft: Draft;
 }
@@ -126,7 +124,7 @@ export async function passLiveObjects(
   if (evaluation.verdict.kind === 'interrupted') throw verdictError(evaluation.verdict);
   const { draft, subject, refusal } = last.evaluated!;
   if (refusal !== undefined) throw refusal;
-  return { prepared, input: { ...subject, contents }, evaluation, revision: input.view.revision, draft };
+  return { prepared, input: { ...subject, contents }, evaluation, draft };
 }
 
 interface Evaluated {

@@ -180,7 +180,7 @@ export class Configurations {
 
   #passed(passed: GatePassed, job: number, since: number): RequeueAfter {
     const { state, jobs, quarantine } = this.#context;
-    const { prepared, evaluation, input, draft, revision } = passed;
+    const { prepared, evaluation, input, draft } = passed;
     if (state.isRestoring) {
       this.#postponed = () => this.#passed(passed, job, since);
       return { config: 0 };
@@ -204,7 +204,7 @@ export class Configurations {
     this.#reportAccepted();
     const origin = { input: { ...input, contents }, trigger: { changes: [], since }, job };
     this.#rollout.deployValidated(evaluation, origin);
-    const isBehind = prepared.watching.view().revision !== revision;
+    const isBehind = prepared.watching.view().revision !== draft.subject.view.revision;
     return { contents: 0, recheck: RECHECK_MS, ...(isBehind && { reconcile: 0 }) };
   }
 

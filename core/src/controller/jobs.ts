@@ -39,17 +39,14 @@ export class Jobs {
   start<T>(name: JobName, options: JobOptions<T>): void {
     const off = new AbortController();
     const signal = AbortSignal.any([off.signal, options.signal]);
-    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    const job = { name, signal, cancel: () => off.abort(), ended };
     const run = async (): Promise<void> => {
       const result = await resultOf(options, signal);
       this.#jobs.delete(job);
-      end();
       // The job may be cancelled while its result waits in the queue.
       if (!signal.aborted) this.#queue.post(() => (signal.aborted ? {} : result()));
     };
+    const job = { name, signal, cancel: () => off.abort(), ended: run() };
     this.#jobs.add(job);
-    void run();
   }
 
   /**
