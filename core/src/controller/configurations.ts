@@ -314,6 +314,7 @@ export class Configurations {
   }
 
   #retryCandidate({ merged }: Candidate): RequeueAfter {
-    return { config: this.serving === undefined ? merged.controller.debounce : RETRY_MS };
+    // The debounce may be 0, but `validate` polls a running validation with this delay and must not spin.
+    return { config: this.serving === undefined ? Math.max(merged.controller.debounce, 10) : RETRY_MS };
   }
 }

@@ -180,3 +180,26 @@ describe('while a configuration is judged', () => {
     expect(rig.told).not.toContain('accepted second');
   });
 });
+
+it('without a debounce, the loop rests when an object changes during the first validation', async () => {
+  const { promise, resolve: answer } = Promise.withResolvers<void>();
+  await using rig = await controllerRig((made) => {
+    made.source.spec = rigSpec('x', { controller: { debounce: '0s' } });
+    made.judge = () => promise;
+  });
+  // Each round of the loop reads the term. Stop a spinning loop, which would block this test, too.
+  const { current } = rig.term;
+  let reads = 0;
+  const get = (): typeof current => {
+    if (++reads === 100) void rig.stop();
+    return current;
+  };
+  Object.defineProperty(rig.term, 'current', { get });
+  await put(rig, 'one');
+  answer();
+  expect(reads).toBeLessThan(100);
+  await rig.settle();
+  await rig.clock.advance(50);
+  await rig.settle();
+  expect(sent(rig).at(-1)).toBe('x one');
+});

@@ -1,3 +1,4 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Cancelled } from '../contract/index.ts';
 import { fakeClock } from '../testing/index.ts';
@@ -56,6 +57,24 @@ describe('the work queue', () => {
       await clock.advance(40);
     }
     expect(isTaken).toBe(true);
+  });
+
+  it.each<[string, (queue: WorkQueue) => void]>([
+    ['a key is always due', (queue) => queue.add({ config: 0 })],
+    ['jobs end without I/O', (queue) => queueMicrotask(() => queue.post(() => ({})))],
+  ])('yields to the event loop after many rounds, but not after a few, when %s', async (_what, feed) => {
+    const queue = new WorkQueue(fakeClock());
+    for (let repeat = 0; repeat < 3; repeat++) {
+      let rounds = 0;
+      const turned = turn().then(() => rounds);
+      for (; rounds < 1_000; rounds++) {
+        feed(queue);
+        await queue.take(signal);
+      }
+      expect(await turned).toBeGreaterThan(50);
+      expect(await turned).toBeLessThan(1_000);
+      await turn();
+    }
   });
 
   it.each([0, 1_000])('ends with its signal while it waits (next key in %i ms)', async (delay) => {

@@ -28,6 +28,9 @@ export function sooner(one: RequeueAfter, other: RequeueAfter): RequeueAfter {
 /** A step of the reconcile loop. Handlers are synchronous and are the only code that changes the loop's state. */
 export type Handler = () => RequeueAfter;
 
+/** How often `take` returns within one turn of the event loop. An ordinary change needs far fewer rounds. */
+const MOST_ROUNDS = 100;
+
 interface Entry {
   readonly at: number;
   /** When the key was first added. */
@@ -40,6 +43,7 @@ export class WorkQueue {
   readonly #entries = new Map<Key, Entry>();
   #results: Handler[] = [];
   #wake: () => void = () => {};
+  #rounds = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -78,6 +82,9 @@ export class WorkQueue {
 
   /** Waits until something is due, and takes all of it. @throws Cancelled */
   async take(signal: AbortSignal): Promise<{ results: readonly Handler[]; keys: ReadonlySet<Key> }> {
+    // Count the rounds of this turn of the event loop. Yield after many, or a handler that requeues at once would block all I/O.
+    if (++this.#rounds === 1) setImmediate(() => (this.#rounds = 0));
+    if (this.#rounds > MOST_ROUNDS) await new Promise((resolve) => setImmediate(resolve));
     for (;;) {
       if (signal.aborted) throw new Cancelled();
       const keys = new Set(KEYS.filter((key) => this.isDue(key)));
