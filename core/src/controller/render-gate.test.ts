@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { OPERATION_NAMES, type Candidate, type Pod, type Refusal } from '../contract/index.ts';
+import {
+  MAIN_CONFIG,
+  OPERATION_NAMES,
+  type Candidate,
+  type KubeObject,
+  type Pod,
+  type Refusal,
+} from '../contract/index.ts';
 import { controllerRig, ingress, type JudgeRun, type Rig } from '../../../test/core/controller-rig.ts';
 
 const runtimePod = (name: string): Pod => ({ name, ops: OPERATION_NAMES, haproxyVersion: '3.4.7' });
@@ -284,7 +291,9 @@ describe('when HAProxy refuses what is out', () => {
     Object.defineProperty(rig.fleet, 'pods', {
       // A loop that spins would never return to the test. It ends when the pod is gone.
       get: () => (++reads > 1_000 ? [] : pods),
-      set: (next: Pod[]) => void (pods = next),
+      set(next: Pod[]) {
+        pods = next;
+      },
     });
     await rig.clock.advance(40_000);
     expect(reads).toBeLessThan(100);
@@ -448,6 +457,41 @@ describe('when HAProxy refuses what is out', () => {
     expect(rig.fleet.pods).toMatchObject([{ applied: planOf(rig, -1).id }]);
     expect(sent(rig).at(-1)).toBe('good,one');
   });
+
+  it.each(['a retry released the object', 'the object was deleted and created again'])(
+    'a pod that refuses the same plan again gets the object quarantined again: %s',
+    async (how) => {
+      await using rig = await start();
+      const refused: string[] = [];
+      rig.fleet.deploy = async (deployment, outcomes) => {
+        const { files, plan } = deployment.rendered;
+        if (!('bad' in plan.backends)) return rig.fleet.take(deployment, outcomes);
+        refused.push(plan.id);
+        const lines = new TextDecoder().decode(files.read(MAIN_CONFIG)).split('\n');
+        const message = `[${MAIN_CONFIG}:${lines.findIndex((line) => line.startsWith('backend bad')) + 1}] : no`;
+        outcomes.add({ pod: 'a', result: 'rejected', stage: 'reload', reasons: [], message, durationMs: 1 });
+      };
+      // The rig's backends name objects of this namespace as their origin.
+      const metadata = { namespace: 'default', name: 'bad' };
+      const apply = async (upserts: KubeObject[], deletes: (typeof metadata)[] = []): Promise<void> => {
+        rig.source.watching[0]!.sink.apply('ingresses', { upserts, deletes });
+        await rig.settle();
+        await rig.clock.advance(5_000);
+        await rig.settle();
+      };
+      await apply([{ ...ingress('bad'), metadata }]);
+      expect(rig.controller.status().quarantine).toMatchObject([{ object: metadata }]);
+      if (how.startsWith('a retry')) await rig.clock.advance(11 * 60_000);
+      else {
+        await apply([], [metadata]);
+        await apply([{ ...ingress('bad'), metadata }]);
+      }
+      await rig.settle();
+      expect(rig.controller.status().quarantine).toMatchObject([{ object: metadata }]);
+      expect(refused).toEqual([refused[0], refused[0]]);
+      expect(sent(rig).at(-1)).toBe('one');
+    },
+  );
 
   it('whoever looks on is told that it is taken back, and what it was about', async () => {
     await using rig = await start();

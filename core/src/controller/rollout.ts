@@ -16,8 +16,6 @@ export class Rollout {
   readonly #context: Context;
   readonly #state: State;
   readonly #deployer: Deployer;
-  /** The last plan that the HAProxy of a pod refused. Refusals of the same plan by other pods are ignored. */
-  #rejectedPlan: string | undefined;
   #burstMs = 0;
   /** When the pending `haproxy -c` first became due. Limits how long a burst of changes can postpone it. */
   #dueSince: number | undefined;
@@ -33,10 +31,9 @@ export class Rollout {
 
   /** Deploys a render that HAProxy has not checked yet. */
   deployUnvalidated(pending: PendingCheck, origin: Origin): RequeueAfter {
-    const { releases, checks, signal } = this.#state;
+    const { checks, signal } = this.#state;
     const release = { ...origin, rendered: pending.candidate.rendered, pending };
-    releases.deployed = release;
-    this.#state.supersede(release.job);
+    this.#state.setDeployed(release);
     this.#deployer.update({ ...release, validated: false }, signal);
     checks.add(release, this.#deployer.underWay);
     return { check: 0 };
@@ -44,11 +41,10 @@ export class Rollout {
 
   /** Accepts a render that every validator passed; a leader deploys it. */
   deployValidated(evaluation: Evaluation, origin: Origin): void {
-    const { releases, checks, signal, isLeading } = this.#state;
+    const { checks, signal, isLeading } = this.#state;
     const { rendered, verdict } = evaluation;
     const release = { ...origin, rendered };
-    releases.deployed = release;
-    this.#state.supersede(release.job);
+    this.#state.setDeployed(release);
     this.#accept(release, verdict);
     if (!isLeading) return;
     this.#deployer.update({ ...release, validated: true }, signal);
@@ -173,9 +169,9 @@ export class Rollout {
   #rejected(rendered: Rendered, { stage, message = '' }: Outcome): RequeueAfter {
     const { id } = rendered.plan;
     const { deployed } = this.#state.releases;
-    const isNew = deployed?.rendered.plan.id === id && this.#rejectedPlan !== id;
+    const isNew = deployed?.rendered.plan.id === id && this.#state.rejectedPlan !== id;
     if (stage !== 'reload' || !isNew) return {};
-    this.#rejectedPlan = id;
+    this.#state.rejectedPlan = id;
     return this.#findCulprit({ kind: 'pod', rendered, message, view: deployed.input.view });
   }
 

@@ -21,7 +21,7 @@ import { FetchedContents } from './contents.ts';
 import type { Jobs } from './jobs.ts';
 import type { FormerConfig } from '../proposals/index.ts';
 import { LateChecks } from './late-checks.ts';
-import { Releases } from './releases.ts';
+import { Releases, type Release } from './releases.ts';
 import type { Watching } from '../store/index.ts';
 import type { RequeueAfter, WorkQueue } from './work-queue.ts';
 
@@ -77,6 +77,8 @@ export class State {
   problem: Error | undefined;
   /** Why HAProxy refused an already deployed plan. The next render finds and quarantines the objects at fault. */
   lateFailure: Failure | undefined;
+  /** The deployed plan, if the HAProxy of a pod refused it. Further refusals are ignored until another plan is deployed. */
+  rejectedPlan: string | undefined;
   /** Aborts when the process stops. */
   readonly stopping: AbortSignal;
   readonly #options: LoopOptions;
@@ -109,10 +111,12 @@ export class State {
     this.version = this.#jobs + 1;
   }
 
-  /** Marks the results of earlier jobs as stale: deploying one would undo the render of this job. */
-  supersede(job: number): void {
-    this.version = Math.max(this.version, job);
-    if (job > (this.unsentEndpoints?.job ?? 0)) this.unsentEndpoints = undefined;
+  /** Records the render that pods should run. Marks the results of earlier jobs as stale: deploying one would undo this render. */
+  setDeployed(release: Release): void {
+    this.releases.deployed = release;
+    if (release.rendered.plan.id !== this.rejectedPlan) this.rejectedPlan = undefined;
+    this.version = Math.max(this.version, release.job);
+    if (release.job > (this.unsentEndpoints?.job ?? 0)) this.unsentEndpoints = undefined;
   }
 
   /** Whether this process may deploy. */
