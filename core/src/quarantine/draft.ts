@@ -44,6 +44,8 @@ export interface DraftSubject {
   readonly retried: ReadonlyMap<string, Entry>;
   /** Keys of the quarantined objects that a background retry validates again. */
   readonly retry: ReadonlySet<string>;
+  /** Entries of deleted objects when the validation begins. An object that is quarantined later may just be newer than `view`. */
+  readonly gone: readonly Entry[];
 }
 
 function proposalOf({ watch, object, instead, accepted }: Hold): Overlay {
@@ -186,18 +188,14 @@ export class Draft {
 }
 
 /**
- * What is needed to release objects from quarantine once a render is accepted: its snapshot, and the retried objects that passed.
- * Keeping the whole `Draft` would leak memory: it refers to the previously accepted snapshot, which refers to an earlier one.
+ * The entries to release from quarantine once a render is accepted. Keeping the whole `Draft` would leak memory: it refers to the
+ * previously accepted snapshot, which refers to an earlier one.
  */
 export interface Settled {
-  /**
-   * The snapshot before quarantined objects were replaced. Undefined if it is also the rendered one, which is this record's key in a
-   * WeakMap: a value that refers to its key lives until a full garbage collection.
-   */
-  readonly view: StoreView | undefined;
   readonly passed: readonly Entry[];
+  readonly gone: readonly Entry[];
 }
 
-export function settledBy({ subject, view, passed }: Draft): Settled {
-  return { view: subject.view === view ? undefined : subject.view, passed };
+export function settledBy({ subject: { gone }, passed }: Draft): Settled {
+  return { passed, gone };
 }

@@ -192,3 +192,42 @@ describe('one bad object among a hundred', () => {
     expect(rig.held()).toEqual(['bad nothing']);
   });
 });
+
+describe.each(['a late check', 'a retry'])('when %s passes an older snapshot', (what) => {
+  /** Begins to validate the present snapshot. The returned function lets it pass. */
+  function begin({ quarantine, subject }: ReturnType<typeof quarantineRig>): () => void {
+    const input = subject();
+    const draft = quarantine.draft(input);
+    if (what === 'a retry') return () => quarantine.endRetry(draft, new Set(), 'passed');
+    quarantine.keep(draft);
+    return () => quarantine.accept({ ...input, view: draft.view });
+  }
+
+  it.each(['created', 'created again'])('a bad object that was %s since stays in quarantine', async (how) => {
+    const rig = quarantineRig();
+    rig.put(...crowd());
+    if (how === 'created again') rig.put(watchedIngress('bad', { bad: 'first' }));
+    await rig.reconcile();
+    rig.remove('bad');
+    const pass = begin(rig);
+    rig.put(watchedIngress('bad', { bad: 'bogus' }));
+    await rig.reconcile();
+    pass();
+    expect(rig.held()).toEqual(['bad unavailable']);
+    expect(rig.changes.flatMap(({ released }) => released)).toEqual([]);
+  });
+
+  it('a deleted object is released although its retry was refused meanwhile', async () => {
+    const rig = quarantineRig();
+    rig.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
+    await rig.reconcile();
+    await rig.clock.advance(11 * 60_000);
+    const due = rig.quarantine.dueRetries(rig.subject());
+    const retried = rig.quarantine.draft(rig.subject(), due);
+    rig.remove('bad');
+    const pass = begin(rig);
+    rig.quarantine.endRetry(retried, due, 'refused');
+    pass();
+    expect(rig.changes.at(-1)?.released).toMatchObject([{ because: 'deleted' }]);
+  });
+});

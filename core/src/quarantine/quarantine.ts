@@ -140,8 +140,9 @@ export class Quarantine {
     retry: ReadonlySet<string> = new Set(),
   ): Draft {
     const { holds, retried } = this.#situation(view).resolve(retry);
+    const gone = [...this.#entries.values()].filter((entry) => isGone(entry, view));
     return new Draft(
-      { view, config, basis: basisOf(config, fleet), holds, retried, retry },
+      { view, config, basis: basisOf(config, fleet), holds, retried, retry, gone },
       {
         revisions: this.#revisions,
         security: this.#options.security,
@@ -183,7 +184,7 @@ export class Quarantine {
   accept(subject: Pick<RenderSubject, 'view' | 'config' | 'fleet'>): void {
     const { view, config, fleet } = subject;
     const settled = this.#kept.get(view);
-    if (settled !== undefined) this.#release(settled.passed, settled.view ?? view);
+    if (settled !== undefined) this.#release(settled);
     const basis = basisOf(config, fleet);
     this.#reference = this.#reference.with({ view, basis });
     this.#forgetPassed();
@@ -191,11 +192,7 @@ export class Quarantine {
   }
 
   /** Takes objects out of quarantine if they passed this validation or were deleted. */
-  release(draft: Draft): void {
-    this.#release(draft.passed, draft.subject.view);
-  }
-
-  #release(passed: readonly Entry[], view: StoreView): void {
+  #release({ passed, gone }: Settled): void {
     const next = new Map(this.#entries);
     const mended: Entry[] = [];
     const deleted: Entry[] = [];
@@ -206,8 +203,11 @@ export class Quarantine {
       next.delete(key);
       mended.push(entry);
     }
-    for (const [key, entry] of next) {
-      if (!isGone(entry, view)) continue;
+    for (const { watch, object, revision } of gone) {
+      const key = keyOf(watch, object);
+      const entry = next.get(key);
+      // Another revision means that the object was created again and refused meanwhile.
+      if (entry?.revision !== revision) continue;
       next.delete(key);
       deleted.push(entry);
     }
@@ -233,7 +233,7 @@ export class Quarantine {
     }
     if (verdict === 'passed') {
       this.keep(draft);
-      this.release(draft);
+      this.#release(settledBy(draft));
       return;
     }
     const now = this.#options.clock.wall();
