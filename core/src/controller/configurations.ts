@@ -4,6 +4,7 @@ import {
   Retry,
   type ConfigVersion,
   type MergedConfig,
+  type Rejection,
   type StoreChange,
 } from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
@@ -61,8 +62,10 @@ export class Configurations {
   #since: number | undefined;
   /** A callback that accepts a validated configuration. It waits here until this new leader has loaded its predecessor's state. */
   #postponed: Handler | undefined;
-  /** Why the newest configuration does not serve. */
-  problem: Error | undefined;
+  /** Why the last load or validation failed. */
+  #problem: Error | undefined;
+  /** Set while the newest configuration is refused at loading. A later verdict is about the serving one and must not hide this. */
+  #loadRefusal: readonly [Error, Rejection] | undefined;
   /** The candidate configuration whose refusal was reported. */
   #refused: Candidate | undefined;
   /** The uid and generation of the config resource that was last passed to the `configAccepted` hook. */
@@ -71,6 +74,11 @@ export class Configurations {
   constructor(context: Context, rollout: Rollout) {
     this.#context = context;
     this.#rollout = rollout;
+  }
+
+  /** Why the newest configuration does not serve. */
+  get problem(): Error | undefined {
+    return this.#loadRefusal?.[0] ?? this.#problem;
   }
 
   /** Whether renders must wait until the candidate configuration is validated. */
@@ -154,27 +162,20 @@ export class Configurations {
   }
 
   #loaded(candidate: Candidate): RequeueAfter {
-    const { jobs, state, log } = this.#context;
-    const serving = this.serving;
-    jobs.cancel('config');
-    state.contents.setRequests('candidate', {});
+    const { log } = this.#context;
+    const { serving, problem } = this;
     this.#failures.load = 0;
-    this.#postponed = undefined;
-    this.#filling = undefined;
-    const isNew =
-      serving === undefined ||
-      candidate.merged.digest !== serving.merged.digest ||
-      unservedOf(candidate) !== serving.unserved;
-    this.#setCandidate(isNew ? candidate : undefined);
-    this.#stopUnused(isNew ? serving : { ...serving, version: candidate.version });
-    if (isNew) return { config: 0 };
+    this.#loadRefusal = undefined;
+    this.#replaceCandidate(candidate);
+    if (serving === undefined || this.#candidate !== undefined) return { config: 0 };
     const { version } = candidate;
+    this.serving = { ...serving, version };
     const known = this.#reported;
     const isReported = version?.uid === known?.uid && version?.generation === known?.generation;
-    if (this.problem !== undefined)
+    if (problem !== undefined)
       log.info({ config: serving.config.digest }, 'the configuration is the serving one again');
-    if (this.problem !== undefined || !isReported) this.#reportAccepted();
-    this.problem = undefined;
+    if (problem !== undefined || !isReported) this.#reportAccepted();
+    this.#problem = undefined;
     return {};
   }
 
@@ -195,7 +196,7 @@ export class Configurations {
     state.invalidate();
     state.problem = undefined;
     this.#failures.config = 0;
-    this.problem = undefined;
+    this.#problem = undefined;
     this.#setCandidate(undefined);
     this.#stopUnused(prepared);
     quarantine.keep(draft);
@@ -212,23 +213,27 @@ export class Configurations {
   #rejected(stage: Stage, error: Error, version: ConfigVersion | undefined): RequeueAfter {
     const { hooks, log } = this.#context;
     const serving = this.serving !== undefined;
-    const isRepeated = this.#refused === this.#candidate && this.problem?.message === error.message;
+    const isRepeated = this.#refused === this.#candidate && this.#problem?.message === error.message;
     if (stage === 'config') {
       this.#stale = 0;
       this.#since = undefined;
     }
     const next = this.#nextTry(stage, error);
     if (error instanceof Cancelled) return next;
-    this.problem = error;
+    this.#problem = error;
+    const facts = Object.freeze({ reason: rejectionReason(stage, error), ...(version && { version }) });
+    if (stage === 'load') this.#loadRefusal = error instanceof Refused ? [error, facts] : undefined;
     if (error instanceof Retry) {
       log.warn({ err: error, serving }, 'a configuration got no verdict, it is validated again');
     } else if (stage === 'load' || !isRepeated) {
       this.#refused = this.#candidate;
       log.error({ err: error, serving }, 'a configuration was rejected');
-      const reason = rejectionReason(stage, error);
-      hooks.configRejected.call(error, Object.freeze({ reason, ...(version && { version }) }));
+      hooks.configRejected.call(...(this.#loadRefusal ?? [error, facts]));
     }
-    return next;
+    if (stage === 'config' || !(error instanceof Refused)) return next;
+    // The refused configuration supersedes the candidate. The serving one is still validated if the cluster's kinds changed.
+    this.#replaceCandidate(this.serving);
+    return { config: 0 };
   }
 
   #nextTry(stage: Stage, error: Error): RequeueAfter {
@@ -238,11 +243,12 @@ export class Configurations {
     return isVerdict ? { config: backoff(++this.#refusals, REFUSED_PAUSES) } : {};
   }
 
-  /** Calls the `configAccepted` hook with the serving configuration and the version of its custom resource. */
+  /** Calls the `configAccepted` hook with the serving configuration. Repeats the refusal of a newer one: observers keep the last call. */
   #reportAccepted(): void {
     const { config, version } = this.serving!;
     this.#reported = version;
     this.#context.hooks.configAccepted.call(config, version);
+    if (this.#loadRefusal !== undefined) this.#context.hooks.configRejected.call(...this.#loadRefusal);
   }
 
   #logAccepted(config: MergedConfig): void {
@@ -303,6 +309,19 @@ export class Configurations {
   #needsRender(watching: Watching, changes: readonly StoreChange[]): boolean {
     if (changes.length === 0 || this.#context.jobs.isRunning('render')) return true;
     return !changes.every((change) => watching.isUnread(change));
+  }
+
+  /** Ends all work on the previous candidate. `next` takes its place, unless it serves already, for the same resource kinds. */
+  #replaceCandidate(next: Candidate | undefined): void {
+    const serving = this.serving;
+    const isServing =
+      next && next.merged.digest === serving?.merged.digest && unservedOf(next) === serving.unserved;
+    this.#context.jobs.cancel('config');
+    this.#context.state.contents.setRequests('candidate', {});
+    this.#postponed = undefined;
+    this.#filling = undefined;
+    this.#setCandidate(isServing ? undefined : next);
+    this.#stopUnused(serving);
   }
 
   #setCandidate(candidate: Candidate | undefined): void {
