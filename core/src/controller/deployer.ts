@@ -1,11 +1,16 @@
 import {
   Bug,
   Cancelled,
+  type Clock,
   type DeployPlan,
   type Deployment,
+  type Fleet,
+  type Hooks,
+  type Log,
   type Outcome,
   type Pod,
   type Rendered,
+  type Renderer,
   type RenderPlan,
 } from '../contract/index.ts';
 import type { Trigger } from './changed-objects.ts';
@@ -13,9 +18,24 @@ import { EndpointPlans } from './endpoint-plans.ts';
 import { asError } from '../tools/as-error.ts';
 import { PodAttempts } from './pod-attempts.ts';
 import type { Release } from './releases.ts';
-import type { Context } from './state.ts';
 
-export interface Wanted extends Release {
+export interface DeployerOptions {
+  readonly hooks: Pick<Hooks, 'plan' | 'deploy' | 'applied'>;
+  readonly renderer: Pick<Renderer, 'withEndpoints'>;
+  readonly fleet: Fleet;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Schedules a call of `refresh` after this many milliseconds. */
+  readonly retryIn: (ms: number) => void;
+  /** Requests a new render. Called when the pods already have newer endpoints than the render being deployed. */
+  readonly onBehind: () => void;
+  /** Called when a pod rejected a plan. */
+  readonly onRejected: (rendered: Rendered, outcome: Outcome) => void;
+}
+
+export interface Wanted extends Partial<Release> {
+  readonly rendered: Rendered;
+  readonly trigger: Trigger;
   /** False while HAProxy has not checked the render. All other validators have passed it. */
   readonly validated: boolean;
 }
@@ -23,8 +43,7 @@ export interface Wanted extends Release {
 /** Deploys the newest render to all pods. A pod that hangs delays no other pod. */
 export class Deployer {
   readonly checks: { begun?: string; passed?: string } = {};
-  readonly #context: Context;
-  readonly #onRejected: (rendered: Rendered, outcome: Outcome) => void;
+  readonly #parts: DeployerOptions;
   readonly #attempts: PodAttempts;
   readonly #endpoints: EndpointPlans;
   readonly #running = new Set<Promise<void>>();
@@ -43,20 +62,17 @@ export class Deployer {
   /** Refused plans. A pod whose own HAProxy loaded one keeps it until there is a newer plan. */
   readonly #refused = new Set<string>();
 
-  /** @param onRejected Called when a pod rejected a plan. */
-  constructor(context: Context, onRejected: (rendered: Rendered, outcome: Outcome) => void) {
-    this.#context = context;
-    this.#onRejected = onRejected;
-    this.#attempts = new PodAttempts(context.clock);
-    this.#endpoints = new EndpointPlans((next, pod) => this.#diff(next, pod), context.renderer);
+  constructor(parts: DeployerOptions) {
+    this.#parts = parts;
+    this.#attempts = new PodAttempts(parts.clock);
+    this.#endpoints = new EndpointPlans((next, pod) => this.#diff(next, pod), parts.renderer);
   }
 
   update(wanted: Wanted, signal: AbortSignal): void {
     this.#refused.clear();
     this.#want(wanted, this.#ahead?.newer);
     this.#signal = signal;
-    // The pods already have newer endpoints than this render, so render again.
-    if (this.#ahead?.merged !== undefined) this.#context.queue.add({ reconcile: 0 });
+    if (this.#ahead?.merged !== undefined) this.#parts.onBehind();
     this.refresh();
   }
 
@@ -69,8 +85,9 @@ export class Deployer {
   #want(wanted: Wanted | undefined, newer: Release | undefined): void {
     this.#wanted = wanted;
     this.#ahead = undefined;
-    if (!wanted || !newer || newer.job < wanted.job || newer.input.config !== wanted.input.config) return;
-    const rendered = this.#context.renderer.withEndpoints(wanted.rendered, newer.rendered);
+    if (!wanted || !newer || newer.job < (wanted.job ?? 0) || newer.input.config !== wanted.input?.config)
+      return;
+    const rendered = this.#parts.renderer.withEndpoints(wanted.rendered, newer.rendered);
     this.#ahead = { newer, merged: rendered && { ...newer, rendered, validated: false } };
   }
 
@@ -84,7 +101,7 @@ export class Deployer {
 
   /** Rolls back every pod whose own HAProxy did not load the plan. */
   async rollBack(plan: RenderPlan, accepted: Wanted | undefined, signal: AbortSignal): Promise<void> {
-    const { fleet, log } = this.#context;
+    const { fleet, log } = this.#parts;
     this.#refused.add(plan.id);
     this.#rollingBack.add(plan.id);
     const isNewest = this.#wanted?.rendered.plan.id === plan.id;
@@ -99,7 +116,7 @@ export class Deployer {
       if (!signal.aborted) log.error({ err: error, planId: plan.id }, 'a rollback failed');
     } finally {
       this.#rollingBack.delete(plan.id);
-      if (!signal.aborted) this.#context.queue.add({ pods: 0 });
+      if (!signal.aborted) this.#parts.retryIn(0);
     }
   }
 
@@ -113,7 +130,7 @@ export class Deployer {
     const wanted = this.#ahead?.merged ?? this.#wanted;
     if (wanted === undefined || this.#signal?.aborted !== false) return;
     const { rendered } = wanted;
-    const [pods, now] = [this.#context.fleet.pods(), this.#context.clock.now()];
+    const [pods, now] = [this.#parts.fleet.pods(), this.#parts.clock.now()];
     this.#attempts.keepOnly(pods);
     this.#endpoints.remember(rendered);
     this.#endpoints.keepOnly(pods);
@@ -127,7 +144,7 @@ export class Deployer {
     const due = this.#due(wanted, plans);
     if (due.length > 0) this.#start(wanted, due, pods, this.#signal);
     const next = this.#attempts.nextTry(now);
-    if (next !== undefined) this.#context.queue.add({ pods: next });
+    if (next !== undefined) this.#parts.retryIn(next);
   }
 
   /** Resolves when no deployment runs any more. */
@@ -136,7 +153,7 @@ export class Deployer {
   }
 
   #diff(next: RenderPlan, pod: Pod): DeployPlan {
-    const plan = this.#context.hooks.plan.call(Object.freeze({ next, pod }));
+    const plan = this.#parts.hooks.plan.call(Object.freeze({ next, pod }));
     if (plan === undefined) throw new Bug('no plugin planned');
     return plan;
   }
@@ -175,7 +192,7 @@ export class Deployer {
   }
 
   async #run(deployment: Deployment, trigger: Trigger | undefined, signal: AbortSignal): Promise<void> {
-    const { hooks, clock, log } = this.#context;
+    const { hooks, clock, log } = this.#parts;
     const { rendered, plans } = deployment;
     const start = clock.now();
     const missing = new Set(plans.map(({ pod }) => pod));
@@ -204,7 +221,7 @@ export class Deployer {
   }
 
   #ended(outcome: Outcome, rendered: Rendered, signal: AbortSignal): void {
-    const { log } = this.#context;
+    const { log } = this.#parts;
     const { pod, result, reasons, stage, message, durationMs } = outcome;
     if (signal.aborted) return this.#attempts.settled(pod);
     this.#attempts.ended(outcome);
@@ -218,7 +235,7 @@ export class Deployer {
     else if (result !== 'noop') log.info(fields, 'deployed a plan to a pod');
     // If a pod failed to reload an interim endpoints-only update, stop sending it to all pods. Other failures concern only that pod.
     if (stage === 'reload' && rendered === this.#ahead?.merged?.rendered) this.#ahead = undefined;
-    if (result === 'rejected') this.#onRejected(rendered, outcome);
-    this.#context.queue.add({ pods: 0 });
+    if (result === 'rejected') this.#parts.onRejected(rendered, outcome);
+    this.#parts.retryIn(0);
   }
 }

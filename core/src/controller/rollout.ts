@@ -24,9 +24,12 @@ export class Rollout {
     const { queue, state } = context;
     this.#context = context;
     this.#state = state;
-    this.#deployer = new Deployer(context, (rendered, outcome) =>
-      queue.post(() => this.#rejected(rendered, outcome)),
-    );
+    this.#deployer = new Deployer({
+      ...context,
+      retryIn: (ms) => queue.add({ pods: ms }),
+      onBehind: () => queue.add({ reconcile: 0 }),
+      onRejected: (rendered, outcome) => queue.post(() => this.#rejected(rendered, outcome)),
+    });
   }
 
   /** Deploys a render that HAProxy has not checked yet. */
