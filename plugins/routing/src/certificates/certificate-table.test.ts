@@ -66,6 +66,28 @@ test('of two certificates for a host, that of the older object is served, in any
   expect(serve(claims.toReversed()).hosts.toSorted()).toEqual(both);
 });
 
+test('only the namespace of the oldest object adds a key type to a host, in any order and across chunks', () => {
+  const rivals = [claim(1, 'red/rsa', 'x.test'), claim(2, 'blue/a', 'x.test')];
+  expect(serve(rivals)).toMatchObject({
+    hosts: ['red_rsa x.test'],
+    warnings: ['i2 CertificateShadowed', 'i1 CertificateContested'],
+  });
+  const others = Array.from({ length: 100 }, (_, at) => claim(10 + at, 'red/c', `${at}.test`));
+  const all = [...rivals, claim(3, 'red/a', 'x.test'), ...others];
+  const table = new CertificateTable();
+  fc.assert(
+    fc.property(fc.shuffledSubarray(all, { minLength: all.length }), (claims) => {
+      const { hosts, warnings } = serve(claims, {}, table);
+      expect(hosts.filter((line) => line.includes('x.test')).toSorted()).toEqual([
+        'red_a x.test',
+        'red_rsa x.test',
+      ]);
+      expect(warnings).toEqual(['i2 CertificateShadowed', 'i1 CertificateContested']);
+    }),
+    { numRuns: 30 },
+  );
+});
+
 test('two objects may name the same Secret for a host', () => {
   const claims = [claim(1, 'red/a', 'x.test'), claim(2, 'red/a', 'x.test', 'y.test')];
   expect(serve(claims)).toMatchObject({ hosts: ['red_a x.test y.test'], warnings: [] });

@@ -33,16 +33,32 @@ export type MayServe = (host: string, namespace: string) => boolean;
 
 /**
  * Gives each host one certificate of each key type. If several objects name different Secrets for a host, the oldest object decides.
+ * Only its namespace may add further key types: HAProxy prefers ECDSA, so a younger ECDSA certificate displaces an older RSA one.
  */
 export function assignHosts(candidates: List<Candidate>, mayServe: Input<MayServe | undefined>): Assignment {
-  const winners = candidates
+  const offers = candidates
     .flatMap((candidate) => candidate.hosts.map(({ name }) => ({ host: name, candidate })))
-    .filter(({ host, candidate }) => mayServe.value?.(host, candidate.claim.object.namespace) !== false)
-    .groupBy(({ host }) => host, oldestOffers);
+    .filter(({ host, candidate }) => mayServe.value?.(host, namespaceOf(candidate)) !== false);
+  // A grouping of its own: a reducer sees one chunk at a time, so it cannot know which namespace has the oldest offer.
+  const oldest = offers.groupBy(
+    ({ host }) => host,
+    (rivals) => [oldestOf(rivals)!],
+  );
+  const winners = offers
+    .filter(({ host, candidate }) => namespaceOf(oldest.get(host)[0]!.candidate) === namespaceOf(candidate))
+    .groupBy(({ host }) => host, oldestByKeyType);
   return { winners, assigned: candidates.map((candidate) => assign(candidate, winners)) };
 }
 
-function oldestOffers(offers: readonly Offer[]): readonly Offer[] {
+function namespaceOf({ claim }: Candidate): string {
+  return claim.object.namespace;
+}
+
+function oldestOf(offers: readonly Offer[]): Offer | undefined {
+  return offers.toSorted((a, b) => compareClaims(a.candidate, b.candidate))[0];
+}
+
+function oldestByKeyType(offers: readonly Offer[]): readonly Offer[] {
   const byKeyType = new Map<string, Offer>();
   for (const offer of offers) {
     const { candidate } = offer;
@@ -55,8 +71,14 @@ function oldestOffers(offers: readonly Offer[]): readonly Offer[] {
 
 function assign(candidate: Candidate, winners: Assignment['winners']): Assigned {
   const { keyType, hosts } = candidate;
-  const winnerOf = ({ name }: SecureHost): Candidate | undefined =>
-    winners.get(name).find((offer) => offer.candidate.keyType === keyType)?.candidate;
+  const winnerOf = ({ name }: SecureHost): Candidate | undefined => {
+    const served = winners.get(name);
+    // A younger winner of this key type did not beat the candidate: the oldest offer did, by deciding the namespace.
+    const winner = served.find(
+      (offer) => offer.candidate.keyType === keyType && compareClaims(offer.candidate, candidate) <= 0,
+    );
+    return (winner ?? oldestOf(served))?.candidate;
+  };
   if (hosts.every((host) => winnerOf(host) === candidate))
     return { candidate, hosts, secured: hosts, warnings: NONE };
   const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
