@@ -173,6 +173,40 @@ forEachVersion((haproxy) => {
     expect(await certificates(port, Object.keys(wanted))).toEqual(wanted);
   });
 
+  test('with strict tenancy, a wildcard certificate that lost still serves the hosts of its namespace', async () => {
+    const { port, site } = await start(
+      haproxy,
+      [
+        ingress('open', ['open.x.test', '*.y.test'], []),
+        ingress('a', ['a.x.test'], wide, 2, 'red'),
+        ingress('b', ['a.x.test', 'b.x.test', 'b.y.test', 'open.x.test', 'pay.x.test'], wide, 3, 'blue'),
+        ingress('pay', ['pay.x.test'], [{ secretName: 'pay' }], 4, 'blue'),
+      ],
+      {},
+      {
+        secrets: [...wildcards, tlsSecret('blue', 'pay', await rsaPair('pay', ['pay.x.test']))],
+        config: { tenancy: { hosts: 'strict' } },
+      },
+    );
+    const wanted = {
+      'a.x.test': 'red',
+      'b.x.test': 'blue',
+      // The owner of *.y.test has no certificate.
+      'b.y.test': 'blue',
+      'pay.x.test': 'pay',
+      'other.x.test': 'red',
+      'other.y.test': SELF_SIGNED,
+      'open.x.test': SELF_SIGNED,
+    };
+    expect(await certificates(port, Object.keys(wanted))).toEqual(wanted);
+    expect(await redirected(site, Object.keys(wanted))).toEqual([
+      'a.x.test',
+      'b.x.test',
+      'b.y.test',
+      'pay.x.test',
+    ]);
+  });
+
   test('HTTP/2 is offered, and old protocols are refused', async () => {
     const { port } = await start(haproxy, [], {});
     const offer = (...ALPNProtocols: string[]): Promise<unknown> =>

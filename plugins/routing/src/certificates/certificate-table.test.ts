@@ -46,6 +46,7 @@ function serve(
     hostOptions: new Map(),
     mayServe: () => true,
     ruleHosts: () => [],
+    namespacesOn: () => [],
     now: Date.now(),
   };
   const served = table.serve({ claims, secrets: watch, ...defaults, ...options });

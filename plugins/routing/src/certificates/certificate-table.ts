@@ -11,7 +11,7 @@ import type { HandshakeOptions } from './handshake-options.ts';
 import { assignHosts, secureHosts, type MayServe } from './hosts.ts';
 import type { LastGood } from './last-good.ts';
 import { isStapled, type OcspSetting } from './ocsp.ts';
-import type { HostsBelow } from './rule-hosts.ts';
+import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
 
 /** A certificate in the template global `routing`. */
 export interface ServedCertificate extends CrtLines {
@@ -36,6 +36,7 @@ export interface CertificatesToServe {
   /** Whether a namespace may supply a host's certificate. Undefined if there is no restriction. */
   readonly mayServe: MayServe | undefined;
   readonly ruleHosts: HostsBelow;
+  readonly namespacesOn: NamespacesOn;
   readonly hostOptions: ReadonlyMap<string, HandshakeOptions>;
   /** Milliseconds since the Unix epoch. Only warnings depend on it. */
   readonly now: number;
@@ -59,6 +60,7 @@ export class CertificateTable {
   readonly #ocsp = new Input<OcspSetting>();
   readonly #mayServe = new Input<MayServe | undefined>();
   readonly #ruleHosts = new Input<HostsBelow>();
+  readonly #namespacesOn = new Input<NamespacesOn>();
   /** The current time. Dependent lists are recomputed only when a certificate has expired. */
   readonly #clock = new Input<{ now: number; nextExpiry: number } | undefined>();
   readonly #below: HostsBelow = (wildcard) => this.#ruleHosts.value(wildcard);
@@ -73,7 +75,7 @@ export class CertificateTable {
     this.#judged.map(({ valid }) => valid?.candidate),
     this.#budget,
   );
-  readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe);
+  readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe, this.#namespacesOn);
   readonly #secureHosts = secureHosts(this.#assignment.assigned, this.#below);
   readonly #crtList = new CrtList(
     this.#assignment,
@@ -106,6 +108,7 @@ export class CertificateTable {
     this.#ocsp.set(input.ocsp);
     this.#mayServe.set(input.mayServe);
     this.#ruleHosts.set(input.ruleHosts);
+    this.#namespacesOn.set(input.namespacesOn);
     this.#crtList.setOptions(input.hostOptions);
     this.#setTime(input.now);
     const { lines = [], options = [] } = this.#defaultLines.toArray()[0] ?? {};

@@ -4,7 +4,7 @@ import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
-import type { HostsBelow } from './rule-hosts.ts';
+import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
 
 export interface Assigned {
@@ -35,19 +35,56 @@ export type MayServe = (host: string, namespace: string) => boolean;
  * Gives each host one certificate of each key type. If several objects name different Secrets for a host, the oldest object decides.
  * Only its namespace may add further key types: HAProxy prefers ECDSA, so a younger ECDSA certificate displaces an older RSA one.
  */
-export function assignHosts(candidates: List<Candidate>, mayServe: Input<MayServe | undefined>): Assignment {
+export function assignHosts(
+  candidates: List<Candidate>,
+  mayServe: Input<MayServe | undefined>,
+  namespacesOn: Input<NamespacesOn>,
+): Assignment {
   const offers = candidates
-    .flatMap((candidate) => candidate.hosts.map(({ name }) => ({ host: name, candidate })))
+    .flatMap((candidate) => offersOf(candidate, candidate.hosts))
     .filter(({ host, candidate }) => mayServe.value?.(host, namespaceOf(candidate)) !== false);
   // A grouping of its own: a reducer sees one chunk at a time, so it cannot know which namespace has the oldest offer.
   const oldest = offers.groupBy(
     ({ host }) => host,
     (rivals) => [oldestOf(rivals)!],
   );
+  const stranded = (candidate: Candidate): readonly SecureHost[] =>
+    candidate.hosts.some(({ name }) => isWildcard(name)) && mayServe.value
+      ? strandedHosts(candidate, oldest, namespacesOn.value)
+      : NONE;
+  const fallbacks = candidates
+    .when(() => mayServe.value !== undefined)
+    .flatMap((candidate) => offersOf(candidate, stranded(candidate)));
   const winners = offers
     .filter(({ host, candidate }) => namespaceOf(oldest.get(host)[0]!.candidate) === namespaceOf(candidate))
+    .concat(fallbacks)
     .groupBy(({ host }) => host, oldestByKeyType);
-  return { winners, assigned: candidates.map((candidate) => assign(candidate, winners)) };
+  const assigned = candidates.map((candidate) =>
+    assign(candidate, joined([candidate.hosts, stranded(candidate)]), winners),
+  );
+  return { winners, assigned };
+}
+
+/**
+ * With strict tenancy, the certificate of a wildcard is not served for hosts of other namespaces. Finds the rule hosts that this leaves
+ * without a certificate, so that the candidate's own wildcard certificate is served for them by name. Hosts that a claim names are left out.
+ */
+function strandedHosts(
+  candidate: Candidate,
+  oldest: Groups<string, Offer>,
+  namespacesOn: NamespacesOn,
+): readonly SecureHost[] {
+  const namespace = namespaceOf(candidate);
+  const isLost = (wildcard: string): boolean =>
+    !oldest.get(wildcard).some((offer) => namespaceOf(offer.candidate) === namespace);
+  return candidate.hosts
+    .flatMap(({ name, rules }) => (isWildcard(name) && isLost(name) ? rules : NONE))
+    .filter((host) => !isWildcard(host) && !oldest.has(host) && namespacesOn(host).includes(namespace))
+    .map((name) => ({ name, rules: [name] }));
+}
+
+function offersOf(candidate: Candidate, hosts: readonly SecureHost[]): readonly Offer[] {
+  return hosts.map(({ name }) => ({ host: name, candidate }));
 }
 
 function namespaceOf({ claim }: Candidate): string {
@@ -69,8 +106,12 @@ function oldestByKeyType(offers: readonly Offer[]): readonly Offer[] {
   return [...byKeyType.keys()].sort().map((keyType) => byKeyType.get(keyType)!);
 }
 
-function assign(candidate: Candidate, winners: Assignment['winners']): Assigned {
-  const { keyType, hosts } = candidate;
+function assign(
+  candidate: Candidate,
+  hosts: readonly SecureHost[],
+  winners: Assignment['winners'],
+): Assigned {
+  const { keyType } = candidate;
   const winnerOf = ({ name }: SecureHost): Candidate | undefined => {
     const served = winners.get(name);
     // A younger winner of this key type did not beat the candidate: the oldest offer did, by deciding the namespace.

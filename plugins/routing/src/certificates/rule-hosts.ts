@@ -1,5 +1,5 @@
 import type { HostPattern } from '../host.ts';
-import { ListInput } from '../incremental/index.ts';
+import { ListInput, NONE } from '../incremental/index.ts';
 import type { Listener, Route } from '../route.ts';
 import type { Table } from '../table.ts';
 import { wildcardOf } from './wildcard.ts';
@@ -24,6 +24,9 @@ export function hostName(host: HostPattern): string {
 /** Given `*.shop.test`, finds the hosts with routing rules that it covers, such as `a.shop.test` and `*.shop.test` itself. */
 export type HostsBelow = (wildcard: string) => readonly string[];
 
+/** The namespaces that have served routes for exactly this host, such as `shop.test` or `*.shop.test`. */
+export type NamespacesOn = (host: string) => readonly string[];
+
 /** An index of the hosts that have served routes. An incremental `List` that looks a host up here is updated when the answer changes. */
 export class RuleHosts {
   readonly tables = new ListInput<Table>();
@@ -33,6 +36,8 @@ export class RuleHosts {
   readonly #byWildcard = this.#byHost.map(([table]) => hostOf(table!)).groupBy(wildcardOf);
 
   readonly below: HostsBelow = (wildcard) => this.#byWildcard.get(wildcard);
+
+  readonly namespacesOn: NamespacesOn = (host) => this.#byHost.get(host).at(-1)?.namespaces ?? NONE;
 
   /** Whether a host is unclaimed or has routes of this namespace. For `strict` tenancy, where only one namespace has routes on a host. */
   readonly isOpenTo = (host: string, namespace: string): boolean =>

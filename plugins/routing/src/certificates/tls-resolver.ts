@@ -128,6 +128,7 @@ export class TlsResolver {
       ocsp: options.ocsp,
       mayServe: isStrict ? this.#ruleHosts.isOpenTo : undefined,
       ruleHosts: this.#ruleHosts.below,
+      namespacesOn: this.#ruleHosts.namespacesOn,
       hostOptions: hosts.options,
       now: Date.now(),
     });
