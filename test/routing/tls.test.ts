@@ -58,6 +58,20 @@ test('tenancy, budgets and settings decide which certificates are served', async
   });
 });
 
+/** Those of the hosts whose plain requests are redirected to https. */
+async function redirected(site: Site, hosts: readonly string[]): Promise<readonly string[]> {
+  const answers = await Promise.all(
+    hosts.map((host) => site.send('i80', requestBytes({ method: 'GET', host, path: '/' }))),
+  );
+  return hosts.filter((_, index) => answers[index]!.status === 308);
+}
+
+/** For the namespaces red and blue, a Secret `wide` for `*.x.test` and `*.y.test`. Its common name is the namespace. */
+const wildcards = await Promise.all(
+  ['red', 'blue'].map(async (name) => tlsSecret(name, 'wide', await issue(name, ['*.x.test', '*.y.test']))),
+);
+const wide = [{ hosts: ['*.x.test', '*.y.test'], secretName: 'wide' }];
+
 forEachVersion((haproxy) => {
   test('faults 23, 29: each host has the certificate of its Secret; a bad Secret affects only its own hosts', async () => {
     const garbage = { cert: 'garbage', key: 'garbage' };
@@ -206,6 +220,27 @@ forEachVersion((haproxy) => {
       'pay.x.test',
     ]);
   });
+
+  test.each([
+    ['shared', ['a.x.test', 'b.x.test', 'open.x.test']],
+    ['strict', ['a.x.test', 'b.x.test']],
+  ])(
+    'with %s hosts, each namespace with a copy of a wildcard certificate has its hosts redirected',
+    async (hosts, wanted) => {
+      const ingresses = [
+        ingress('open', ['open.x.test', 'plain.x.test'], []),
+        ingress('a', ['a.x.test', 'open.x.test'], wide, 2, 'red'),
+        ingress('b', ['b.x.test'], wide, 3, 'blue'),
+      ];
+      const { site } = await start(
+        haproxy,
+        ingresses,
+        {},
+        { secrets: wildcards, config: { tenancy: { hosts } } },
+      );
+      expect(await redirected(site, ['a.x.test', 'b.x.test', 'open.x.test', 'plain.x.test'])).toEqual(wanted);
+    },
+  );
 
   test('HTTP/2 is offered, and old protocols are refused', async () => {
     const { port } = await start(haproxy, [], {});

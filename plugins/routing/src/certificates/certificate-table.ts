@@ -8,10 +8,11 @@ import type { CertificateClaim } from './claim.ts';
 import { CrtList, DEFAULT, type CrtLines, type NamedLines } from './crt-lines.ts';
 import { exceptionsIn } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
-import { assignHosts, secureHosts, type MayServe } from './hosts.ts';
+import { assignHosts, type MayServe } from './hosts.ts';
 import type { LastGood } from './last-good.ts';
 import { isStapled, type OcspSetting } from './ocsp.ts';
 import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
+import { secureHosts } from './secure-hosts.ts';
 
 /** A certificate in the template global `routing`. */
 export interface ServedCertificate extends CrtLines {
@@ -76,7 +77,7 @@ export class CertificateTable {
     this.#budget,
   );
   readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe, this.#namespacesOn);
-  readonly #secureHosts = secureHosts(this.#assignment.assigned, this.#below);
+  readonly #secureHosts = secureHosts(this.#allowed.candidates, this.#mayServe, this.#below);
   readonly #crtList = new CrtList(
     this.#assignment,
     exceptionsIn(this.#assignment, this.#mayServe, this.#below),

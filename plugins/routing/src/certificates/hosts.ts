@@ -1,18 +1,15 @@
 import { describeRef } from '@haptic/core/contract';
 import { joined, NONE, type Groups, type Input, type List } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
-import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
-import { isWildcard, wildcardOf } from './wildcard.ts';
+import type { NamespacesOn } from './rule-hosts.ts';
+import { isWildcard } from './wildcard.ts';
 
 export interface Assigned {
   readonly candidate: Candidate;
   /** The hosts for which this certificate was chosen. */
   readonly hosts: readonly SecureHost[];
-  /** The requested hosts that are served with this Secret: `hosts`, and those won by another claim that names the same Secret. */
-  readonly secured: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
 }
 
@@ -120,14 +117,12 @@ function assign(
     );
     return (winner ?? oldestOf(served))?.candidate;
   };
-  if (hosts.every((host) => winnerOf(host) === candidate))
-    return { candidate, hosts, secured: hosts, warnings: NONE };
-  const isSecured = (host: SecureHost): boolean => winnerOf(host)?.name === candidate.name;
-  const lost = hosts.find((host) => !isSecured(host));
+  if (hosts.every((host) => winnerOf(host) === candidate)) return { candidate, hosts, warnings: NONE };
+  // Losing to another claim that names the same Secret changes nothing for clients.
+  const lost = hosts.find((host) => winnerOf(host)?.name !== candidate.name);
   return {
     candidate,
     hosts: hosts.filter((host) => winnerOf(host) === candidate),
-    secured: hosts.filter(isSecured),
     warnings: lost
       ? [shadowed(candidate, lost, winnerOf(lost)), ...contested(candidate, lost, winnerOf(lost))]
       : NONE,
@@ -154,24 +149,4 @@ function contested(
   if (winner === undefined || describeRef(winner.claim.object) === describeRef(object)) return [];
   const message = `it is served for ${name}, for which ${describeRef(object)} names another certificate`;
   return [warned(winner.claim, 'CertificateContested', message).warning];
-}
-
-/** Map entries that say which hosts have a certificate (`yes`). A host without one under a `yes` wildcard gets `no`. */
-export function secureHosts(assigned: List<Assigned>, ruleHosts: HostsBelow): List<MapEntry> {
-  const byHost = assigned.flatMap(entriesOf).groupBy(({ key }) => key);
-  const secure = byHost.map((entries) => entries[0]);
-  const insecure = secure
-    .flatMap(({ key }) => (isWildcard(key) ? ruleHosts(key) : NONE))
-    .map<MapEntry>((key) => {
-      const [wildcard] = byHost.has(key) ? NONE : byHost.get(wildcardOf(key));
-      return wildcard && Object.freeze({ ...wildcard, key, value: 'no' });
-    });
-  return secure.concat(insecure);
-}
-
-function entriesOf({ candidate, secured }: Assigned): readonly MapEntry[] {
-  const objects = [candidate.claim.object];
-  return joined(secured.map(({ rules }) => rules)).map((key) =>
-    Object.freeze({ key, value: 'yes', objects }),
-  );
 }
