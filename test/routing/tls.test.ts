@@ -242,6 +242,36 @@ forEachVersion((haproxy) => {
     },
   );
 
+  test('a host without a rule of its own is redirected if a wider route of its Ingress serves it', async () => {
+    const tls = (...hosts: string[]) => [{ hosts, secretName: 'any' }];
+    const withDefault = (object: KubeObject): KubeObject => {
+      const defaultBackend = { service: { name: 'web', port: { number: 80 } } };
+      return { ...object, spec: { ...(object['spec'] as object), defaultBackend } };
+    };
+    const wanted = ['default.test', 'hostless.test', 'a.all.test', 'a.wide.test'];
+    const foreign = ['foreign.test', 'a.foreign.test', 'foreign.all.test', 'foreign.wide.test'];
+    const plain = [...foreign, 'b.wide.test', 'a.b.wide.test', 'unrouted.test', 'unnamed.test'];
+    const { site } = await start(
+      haproxy,
+      [
+        withDefault(ingress('default', [], tls('default.test'))),
+        ingress('hostless', [''], tls('hostless.test', '*.all.test', 'foreign.test', 'a.foreign.test')),
+        ingress('wide', ['*.wide.test'], tls('a.wide.test', 'a.b.wide.test', 'foreign.wide.test')),
+        // Beside rules, a default backend serves only the hosts of these rules.
+        withDefault(ingress('unrouted', ['other.test'], tls('unrouted.test'))),
+        ingress(
+          'foreign',
+          ['foreign.test', '*.foreign.test', 'foreign.all.test', 'foreign.wide.test'],
+          [],
+          2,
+          'red',
+        ),
+      ],
+      { any: await issue('any', wanted) },
+    );
+    expect(await redirected(site, [...wanted, ...plain])).toEqual(wanted);
+  });
+
   test('HTTP/2 is offered, and old protocols are refused', async () => {
     const { port } = await start(haproxy, [], {});
     const offer = (...ALPNProtocols: string[]): Promise<unknown> =>

@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { objectRef, parseHost, type CertificateClaim, type SecureHost } from '@haptic/routing';
+import { objectRef, parseHost, type CertificateClaim, type Route, type SecureHost } from '@haptic/routing';
+import { hostName } from './annotations/routes/hosts.ts';
 import type { IngressSpec } from './ingress-object.ts';
 import { ageOf } from './translate.ts';
 
@@ -7,10 +8,15 @@ import { ageOf } from './translate.ts';
 export function certificateClaims(
   object: KubeObject,
   { rules, tls }: IngressSpec,
+  routes: readonly Route[],
 ): readonly CertificateClaim[] {
   const { namespace = '' } = object.metadata;
   const age = ageOf(object);
   const ofRules = hostNames((rules ?? []).map(({ host }) => host ?? ''));
+  // A regex alias is a route without a host, but its condition limits it to some hosts.
+  const routed = new Set(
+    routes.filter(({ conditions }) => conditions.length === 0).map(({ host }) => hostName(host)),
+  );
   return (tls ?? []).map(({ hosts, secretName }, index) => {
     const names = hosts && hosts.length > 0 ? hostNames(hosts) : ofRules;
     return Object.freeze({
@@ -19,7 +25,13 @@ export function certificateClaims(
       ...(age !== undefined && { age }),
       ...(secretName && { secret: { namespace, name: secretName } }),
       hosts: names.map((name): SecureHost => {
-        return { name, rules: ofRules.filter((host) => host === name || parentOf(host) === name) };
+        const hasWiderRoute =
+          !ofRules.includes(name) && (routed.has('*') || routed.has(parentOf(name) ?? name));
+        return {
+          name,
+          rules: ofRules.filter((host) => host === name || parentOf(host) === name),
+          ...(hasWiderRoute && { hasWiderRoute }),
+        };
       }),
     });
   });

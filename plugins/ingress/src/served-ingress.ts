@@ -65,5 +65,5 @@ function claimsOf(
 ): readonly CertificateClaim[] {
   const further = new Set(routes.map(({ host }) => hostName(host))).difference(new Set(['*', ...hosts]));
   const rules = [...(spec.rules ?? []), ...Array.from(further, (host) => ({ host }))];
-  return certificateClaims(object, { ...spec, rules });
+  return certificateClaims(object, { ...spec, rules }, routes);
 }

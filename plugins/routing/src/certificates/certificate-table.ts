@@ -77,7 +77,12 @@ export class CertificateTable {
     this.#budget,
   );
   readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe, this.#namespacesOn);
-  readonly #secureHosts = secureHosts(this.#allowed.candidates, this.#mayServe, this.#below);
+  readonly #secureHosts = secureHosts(
+    this.#allowed.candidates,
+    this.#mayServe,
+    this.#namespacesOn,
+    this.#below,
+  );
   readonly #crtList = new CrtList(
     this.#assignment,
     exceptionsIn(this.#assignment, this.#mayServe, this.#below),

@@ -6,6 +6,8 @@ export interface SecureHost {
   readonly name: string;
   /** The hosts of the object's routing rules that `name` covers, e.g. `a.shop.test` and `*.shop.test` for `*.shop.test`. */
   readonly rules: readonly string[];
+  /** True if the object has no rule for `name` itself, but a route that covers it: one without a host, or for the wildcard above. */
+  readonly hasWiderRoute?: boolean;
 }
 
 /** A certificate that an object names for its hosts. Frozen; sources should return the same object for an unchanged claim. */

@@ -2,17 +2,18 @@ import { joined, NONE, type Input, type List } from '../incremental/index.ts';
 import type { MapEntry } from '../map-entry.ts';
 import type { Candidate } from './candidate.ts';
 import type { MayServe } from './hosts.ts';
-import type { HostsBelow } from './rule-hosts.ts';
+import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** Map entries that say which hosts have a certificate (`yes`). A host without one under a `yes` wildcard gets `no`. */
 export function secureHosts(
   candidates: List<Candidate>,
   mayServe: Input<MayServe | undefined>,
+  namespacesOn: Input<NamespacesOn>,
   ruleHosts: HostsBelow,
 ): List<MapEntry> {
   const byHost = candidates
-    .flatMap((candidate) => entriesOf(candidate, mayServe.value))
+    .flatMap((candidate) => entriesOf(candidate, mayServe.value, namespacesOn.value))
     .groupBy(({ key }) => key);
   const secure = byHost.map((entries) => entries[0]);
   const insecure = secure
@@ -31,9 +32,20 @@ export function secureHosts(
 function entriesOf(
   { claim: { object }, hosts }: Candidate,
   mayServe: MayServe | undefined,
+  namespacesOn: NamespacesOn,
 ): readonly MapEntry[] {
   const objects = [object];
-  return joined(hosts.map(({ rules }) => rules))
+  const routed = hosts.map(({ name, rules, hasWiderRoute }) =>
+    hasWiderRoute && fallsThrough(name, object.namespace, namespacesOn) ? [...rules, name] : rules,
+  );
+  return joined(routed)
     .filter((host) => mayServe?.(host, object.namespace) !== false)
     .map((key) => Object.freeze({ key, value: 'yes', objects }));
+}
+
+/** Whether requests for a host can reach the wider routes of a namespace. They cannot if only other namespaces have rules for the host. */
+function fallsThrough(host: string, namespace: string, namespacesOn: NamespacesOn): boolean {
+  const exact = namespacesOn(host);
+  const owners = exact.length > 0 ? exact : namespacesOn(wildcardOf(host));
+  return owners.length === 0 || owners.includes(namespace);
 }
