@@ -61,7 +61,8 @@ settings:
   # HTML pages for errors, by status: { 404: '<h1>Not here</h1>' }. Line breaks become blanks.
   errorPages: {}
   # Networks of proxies whose headers X-Forwarded-* and Forwarded count. Those of other clients are removed, and the last address that
-  # is no such proxy is the client's. "any" keeps the headers of all clients, and the client is whoever connects.
+  # is no such proxy is the client's. "any" keeps the headers of all clients, and the client is whoever connects; only X-Forwarded-Proto
+  # is then replaced, by the scheme of the connection.
   trustedProxies: any
   # Lua memory of all threads together: megabytes, or a size such as "1GiB". HAProxy may not survive reaching it. router.lua
   # needs at most 8 MiB for each thread, and what one decision takes.

@@ -87,6 +87,16 @@ forEachVersion((haproxy) => {
     ]);
   });
 
+  test('with trustedProxies: any, X-Forwarded-Proto is the only header that is replaced', async () => {
+    expect(await forwarded(await start({ trustedProxies: 'any' }), sent.slice(2))).toEqual([
+      'forwarded: for=198.51.100.1',
+      'x-forwarded-for: 127.0.0.1',
+      'x-forwarded-host: evil.test',
+      'x-forwarded-proto: http',
+      'x-real-ip: 198.51.100.1',
+    ]);
+  });
+
   test('the access log is JSON with the route and the address of the client', async () => {
     const site = await start({ accessLog: 'json', trustedProxies: ['127.0.0.0/8', '10.0.0.0/8'] });
     const logged = (): string | undefined =>
