@@ -20,7 +20,7 @@ const maps = { hosts: mapContent({ layer: 'host' }) };
 /** A render of backends by name, each with a body and its servers. */
 function render(
   backends: Readonly<Record<string, readonly [body: string, ...servers: Server[]]>>,
-  { extra = '', host = 'a.test' } = {},
+  { extra = '', host = 'a.test', authorities = [] as readonly string[] } = {},
 ): Rendered {
   const output = renderOutput({
     pieces: [
@@ -31,6 +31,14 @@ function render(
       ...Object.entries(backends).map(([name, [body, ...servers]]) => backend(name, { body, servers })),
     ],
     entries: [{ map: 'hosts', key: host, value: 'a', provenance: provenanceOf('a') }],
+    files: authorities.map((name) => ({
+      kind: 'ca',
+      name,
+      text: '-----BEGIN CERTIFICATE-----\n',
+      reloadOnChange: true,
+      secret: false,
+      provenance: provenanceOf(name),
+    })),
   });
   return assemble(output, { maps }, new PlanMemo());
 }
@@ -73,4 +81,31 @@ test.each([
 ])('nothing is made of %s', (_, next) => {
   const before = render({ a: ['retries 3\n', at('10.0.0.1')] });
   expect(withEndpoints(before, next, memo)).toBeUndefined();
+});
+
+/** Expects that a pod that runs `before` gets the servers of `expected` from `next`, without a reload. */
+function expectAtRunTime(before: Rendered, next: Rendered, expected: Rendered): void {
+  const made = withEndpoints(before, next, memo);
+  expect(made && text(made)).toBe(text(expected));
+  expect(made!.plan).toEqual(expected.plan);
+  const ops = ['server.add', 'server.set', 'server.del'];
+  const pod = { name: 'a', ops, haproxyVersion: '3.4.7', baseline: before.plan };
+  expect(diff({ next: made!.plan, pod }).mode).toBe('runtime');
+}
+
+const checked = (name: string): Server => server(name, { keywords: ['agent-check', 'agent-port', '81'] });
+const [c1, c2, c3] = [checked('p1'), checked('p2'), checked('p3')];
+const [plain, backup] = [server('p1'), server('p2', { keywords: ['backup'] })];
+
+test.each([
+  ['a server that cannot be added', [c1], [c1, c2], [c1]],
+  ['such a server in place of another', [c1, c2], [c1, c3], [c1]],
+  ['such a server in place of all others', [c1], [c2], [c1]],
+  ['such a server as the first', [], [c1], []],
+  ['other keywords on a server', [plain, backup], [plain, server('p2')], [plain, backup]],
+  ['another guid', [plain], [{ ...plain, guid: 'other' }], [plain]],
+])('%s needs a reload, and does not hold up other endpoints', (_, before, next, expected) => {
+  const of = (servers: readonly Server[], address: string): Rendered =>
+    render({ a: ['', ...servers], b: ['', at(address)] });
+  expectAtRunTime(of(before, '10.0.0.1'), of(next, '10.0.0.2'), of(expected, '10.0.0.2'));
 });

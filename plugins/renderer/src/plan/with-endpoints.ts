@@ -1,16 +1,19 @@
-import { MAIN_CONFIG, mainSections, type Backend, type Rendered } from '@haptic/core/contract';
+import { backendOf, MAIN_CONFIG, mainSections, type Backend, type Rendered } from '@haptic/core/contract';
 import { canonicalJson } from '@haptic/core/tools';
 import { ChunkedList } from '../lists/chunked-list.ts';
 import { listOf } from '../lists/lazy-arrays.ts';
 import { changesIn, splices, type Equality } from '../lists/splices.ts';
 import { keyOfRow } from '../lists/table.ts';
 import type { BuiltSection } from './backend-section.ts';
+import { serversNeedReload } from './diff/servers.ts';
 import { filesDigest, idsOf } from './digests.ts';
 import { byPath, contentsOf, fileSet, type Contents } from './file-set.ts';
 import { mainText } from './main-text.ts';
 import type { PlanMemo } from './memo.ts';
 import { planOf, rowListOf } from './plan-of.ts';
 import { noteProfileUse, profileUse } from './retained-profiles.ts';
+import { keywordsOf, serverLine } from './server-line.ts';
+import { factsOf } from './text-facts.ts';
 
 /**
  * Whether a pod that runs `before` has all files, such as CAs, that the servers of `next` refer to. Assumed if each of these servers has
@@ -24,14 +27,41 @@ function areUsual(next: Backend, before: Backend): boolean {
   );
 }
 
-/** Whether only the servers of the backend changed, and they can change at run time. */
+/** Whether only the servers of the backend changed. */
 function differsInServers(next: Backend, before: Backend): boolean {
   if (next.servers === before.servers) return false;
   const rest = ({ profile, mode, guid, shape, directives, spareFor }: Backend): string =>
     canonicalJson({ profile, mode, guid, shape, directives, spareFor });
-  const isFixed = next.serversReason !== undefined || before.serversReason !== undefined;
   const isMoved = canonicalJson(next.servers) !== canonicalJson(before.servers);
-  return !isFixed && isMoved && rest(next) === rest(before) && areUsual(next, before);
+  return isMoved && rest(next) === rest(before);
+}
+
+/** A backend and its section of the main configuration. */
+interface BackendWithText {
+  readonly backend: Backend;
+  readonly built: BuiltSection;
+}
+
+/**
+ * Omits new servers that only a reload can add, such as those with `agent-check`, so that the other servers can still be drained and
+ * removed. Undefined if no server would remain.
+ */
+function withoutUnaddable(next: BackendWithText, before: Backend): BackendWithText | undefined {
+  const { backend, built } = next;
+  const names = new Set(before.servers.map(({ name }) => name));
+  const servers = backend.servers.filter(
+    (one) => names.has(one.name) || keywordsOf(one).reason === undefined,
+  );
+  if (servers.length === backend.servers.length) return next;
+  const lines = backend.servers.map(serverLine).join('');
+  // The section ends with its `server` lines, unless another plugin changed the text.
+  if (servers.length === 0 || !built.text.endsWith(lines)) return undefined;
+  const text = built.text.slice(0, -lines.length) + servers.map(serverLine).join('');
+  const facts = factsOf(text);
+  return {
+    backend: Object.freeze({ ...backend, servers: Object.freeze(servers), digest: facts.digest }),
+    built: { section: Object.freeze({ ...built.section, ...facts }), text },
+  };
 }
 
 /** The file contents of a render. They are rebuilt from its text if another plugin created or changed the render. */
@@ -46,22 +76,23 @@ function contentsIn({ plan, files }: Rendered): Contents {
   return { main: mainText(ChunkedList.of(built.slice(1))), piecesOf: (path) => [files.read(path)] };
 }
 
-/** Copies `before`, replacing each item by its counterpart in `next` where `isWanted` accepts the change. */
+/** Copies `before`, replacing each item that differs in `next` by the result of `take`, unless that is undefined. */
 function takenFrom<T>(
   before: ChunkedList<T>,
   next: ChunkedList<T>,
   equality: Equality<T>,
-  isWanted: (now: T, old: T) => boolean,
-): { readonly items: ChunkedList<T>; readonly keys: ReadonlySet<unknown> } {
+  take: (now: T) => T | undefined,
+): ChunkedList<T> {
   const changed = splices(before, next, equality);
   const offered = new Map(changesIn(changed).added.map((item) => [equality.keyOf(item), item]));
   const edits = changed.flatMap(({ at, removed }) =>
     removed.flatMap((old, index) => {
       const now = offered.get(equality.keyOf(old));
-      return now !== undefined && isWanted(now, old) ? { at: at + index, removed: [old], added: [now] } : [];
+      const taken = now === undefined ? undefined : take(now);
+      return taken === undefined ? [] : { at: at + index, removed: [old], added: [taken] };
     }),
   );
-  return { items: before.spliced(edits), keys: new Set(changesIn(edits).added.map(equality.keyOf)) };
+  return before.spliced(edits);
 }
 
 const ROWS: Equality<readonly [string, Backend]> = {
@@ -79,22 +110,29 @@ const locate = (): undefined => undefined;
 
 /**
  * Returns the render `before` with the servers of `next`, in backends that are otherwise equal. This keeps the endpoints current on a pod
- * that must not reload to `next` yet. Undefined if no endpoints changed.
+ * that must not reload to `next` yet. Server changes that need a reload are left out, since they would hold up all others. Undefined if
+ * no endpoints changed.
  */
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;
-  const moved = takenFrom(
-    rowListOf(plan, 'backends'),
-    rowListOf(next.plan, 'backends'),
-    ROWS,
-    ([, now], [, old]) => differsInServers(now, old),
-  );
-  if (moved.keys.size === 0) return undefined;
   const contents = contentsIn(before);
-  const isMoved = ({ section }: BuiltSection): boolean =>
-    section.kind === 'backend' && moved.keys.has(section.name);
-  const built = takenFrom(contents.main.built, contentsIn(next).main.built, SECTIONS, isMoved);
-  const main = mainText(built.items, contents.main);
+  const moved = new Map<string, readonly [string, Backend]>();
+  const sections = takenFrom(contents.main.built, contentsIn(next).main.built, SECTIONS, (built) => {
+    const { kind, name } = built.section;
+    if (kind !== 'backend') return undefined;
+    const [backend, old] = [backendOf(next.plan, name), backendOf(plan, name)];
+    if (!backend || !old || !differsInServers(backend, old) || !areUsual(backend, old)) return undefined;
+    const taken = withoutUnaddable({ backend, built }, old);
+    if (!taken || taken.backend.digest === old.digest || serversNeedReload(taken.backend, old))
+      return undefined;
+    moved.set(name, [name, taken.backend]);
+    return taken.built;
+  });
+  if (moved.size === 0) return undefined;
+  const backends = takenFrom(rowListOf(plan, 'backends'), rowListOf(next.plan, 'backends'), ROWS, ([name]) =>
+    moved.get(name),
+  );
+  const main = mainText(sections, contents.main);
   const others = plan.files.toSpliced(byPath(plan.files).placeOf(MAIN_CONFIG), 1);
   memo.filesDigest = filesDigest(others, memo.filesDigest);
   const files = fileSet(others, { ...contents, main });
@@ -104,7 +142,7 @@ export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo):
     { ...kept, ...idsOf(main.textId, memo.filesDigest, plan), files: files.entries },
     {
       sections: main.sections,
-      backends: moved.items,
+      backends,
       certificates: rowListOf(plan, 'certificates'),
       caFiles: rowListOf(plan, 'caFiles'),
     },

@@ -47,8 +47,10 @@ function settings(backend: string, next: Server, before: Server): ServerSettings
   return { op: 'server.set', backend, name: next.name, ...changes };
 }
 
+type ServerSteps = Pick<Steps, 'run' | 'stopgap' | 'reload'>;
+
 type Compared = {
-  readonly steps: Steps;
+  readonly steps: ServerSteps;
   readonly backend: string;
   /** True if the worker cannot change the servers at run time. */
   readonly fixed: boolean;
@@ -94,7 +96,7 @@ function changed(next: Server, before: Server, { steps, backend, fixed, kept }: 
 export function compareServers(
   next: Backend,
   before: Backend,
-  about: { readonly steps: Steps; readonly backend: string; readonly kept: boolean },
+  about: { readonly steps: ServerSteps; readonly backend: string; readonly kept: boolean },
 ): void {
   if (next.servers === before.servers) return;
   const fixed = before.serversReason !== undefined || next.serversReason !== undefined;
@@ -109,4 +111,12 @@ export function compareServers(
       else changed(a, b, compared);
     },
   );
+}
+
+/** Whether the change of servers needs a reload, in a backend that is otherwise unchanged. */
+export function serversNeedReload(next: Backend, before: Backend): boolean {
+  let needed = false;
+  const steps = { run: () => undefined, stopgap: () => undefined, reload: () => void (needed = true) };
+  compareServers(next, before, { steps, backend: '', kept: true });
+  return needed;
 }
