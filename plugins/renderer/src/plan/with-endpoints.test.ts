@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MAIN_CONFIG, type Rendered, type Server } from '@haptic/core/contract';
+import { filePath, MAIN_CONFIG, type Rendered, type Server } from '@haptic/core/contract';
 import {
   backend,
   base,
@@ -108,4 +108,22 @@ test.each([
   const of = (servers: readonly Server[], address: string): Rendered =>
     render({ a: ['', ...servers], b: ['', at(address)] });
   expectAtRunTime(of(before, '10.0.0.1'), of(next, '10.0.0.2'), of(expected, '10.0.0.2'));
+});
+
+test('a server with its own name as cookie is replaced', () => {
+  const of = (name: string): Rendered =>
+    render({ a: ['', server(name, { keywords: ['check', 'cookie', name] })] });
+  expectAtRunTime(of('p1'), of('p2'), of('p2'));
+});
+
+test('the first server of a backend may name a preloaded file, if the pod has it', () => {
+  const of = (authorities: readonly string[], name?: string): Rendered => {
+    if (name === undefined) return render({ a: [''] }, { authorities });
+    const keywords = ['ssl', 'verify', 'required', 'ca-file', filePath('ca', name)];
+    return render({ a: ['', server('p1', { keywords })] }, { authorities });
+  };
+  const had = ['preloaded-a', 'other'];
+  expectAtRunTime(of(had), of(had, 'preloaded-a'), of(had, 'preloaded-a'));
+  expect(withEndpoints(of(had), of([...had, 'preloaded-b'], 'preloaded-b'), memo)).toBeUndefined();
+  expect(withEndpoints(of(had), of(had, 'other'), memo)).toBeUndefined();
 });

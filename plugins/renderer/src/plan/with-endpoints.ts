@@ -1,9 +1,17 @@
-import { backendOf, MAIN_CONFIG, mainSections, type Backend, type Rendered } from '@haptic/core/contract';
+import {
+  backendOf,
+  MAIN_CONFIG,
+  mainSections,
+  type Backend,
+  type FileEntry,
+  type Rendered,
+  type Server,
+} from '@haptic/core/contract';
 import { canonicalJson } from '@haptic/core/tools';
 import { ChunkedList } from '../lists/chunked-list.ts';
 import { listOf } from '../lists/lazy-arrays.ts';
 import { changesIn, splices, type Equality } from '../lists/splices.ts';
-import { keyOfRow } from '../lists/table.ts';
+import { keyOfRow, type Table } from '../lists/table.ts';
 import type { BuiltSection } from './backend-section.ts';
 import { serversNeedReload } from './diff/servers.ts';
 import { filesDigest, idsOf } from './digests.ts';
@@ -15,15 +23,20 @@ import { noteProfileUse, profileUse } from './retained-profiles.ts';
 import { keywordsOf, serverLine } from './server-line.ts';
 import { factsOf } from './text-facts.ts';
 
+/** The keywords of a server for comparison with other servers: `cookie <own name>` is the same on all of them. */
+function sharedKeywords({ name, keywords }: Server): string {
+  return keywords.map((word, at) => (word === name && keywords[at - 1] === 'cookie' ? '' : word)).join(' ');
+}
+
 /**
- * Whether a pod that runs `before` has all files, such as CAs, that the servers of `next` refer to. Assumed if each of these servers has
- * the same keywords as some server of `before`. If `before` has no servers, no keyword may contain a `/`.
+ * Whether the servers of `next` are safe without `haproxy -c`, on a pod that runs `before` and has these files. Assumed if each server has
+ * the same keywords as some server of `before`. If `before` has no servers, each word with a `/` must be one of the files, such as a CA.
  */
-function areUsual(next: Backend, before: Backend): boolean {
-  const usual = new Set(before.servers.map(({ keywords }) => keywords.join(' ')));
-  return next.servers.every(
-    ({ keywords }) =>
-      usual.has(keywords.join(' ')) || (usual.size === 0 && !keywords.some((word) => word.includes('/'))),
+function areUsual(next: Backend, before: Backend, files: Table<FileEntry>): boolean {
+  const usual = new Set(before.servers.map(sharedKeywords));
+  const isMissing = (word: string): boolean => word.includes('/') && !files.has(word);
+  return next.servers.every((server) =>
+    usual.size === 0 ? !server.keywords.some(isMissing) : usual.has(sharedKeywords(server)),
   );
 }
 
@@ -116,12 +129,14 @@ const locate = (): undefined => undefined;
 export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo): Rendered | undefined {
   const { plan } = before;
   const contents = contentsIn(before);
+  const deployed = byPath(plan.files);
   const moved = new Map<string, readonly [string, Backend]>();
   const sections = takenFrom(contents.main.built, contentsIn(next).main.built, SECTIONS, (built) => {
     const { kind, name } = built.section;
     if (kind !== 'backend') return undefined;
     const [backend, old] = [backendOf(next.plan, name), backendOf(plan, name)];
-    if (!backend || !old || !differsInServers(backend, old) || !areUsual(backend, old)) return undefined;
+    if (!backend || !old || !differsInServers(backend, old) || !areUsual(backend, old, deployed))
+      return undefined;
     const taken = withoutUnaddable({ backend, built }, old);
     if (!taken || taken.backend.digest === old.digest || serversNeedReload(taken.backend, old))
       return undefined;
@@ -133,7 +148,7 @@ export function withEndpoints(before: Rendered, next: Rendered, memo: PlanMemo):
     moved.get(name),
   );
   const main = mainText(sections, contents.main);
-  const others = plan.files.toSpliced(byPath(plan.files).placeOf(MAIN_CONFIG), 1);
+  const others = plan.files.toSpliced(deployed.placeOf(MAIN_CONFIG), 1);
   memo.filesDigest = filesDigest(others, memo.filesDigest);
   const files = fileSet(others, { ...contents, main });
   const { schema, profiles, maps, crtLists, binds, k8sResources, statuses, events } = plan;
