@@ -254,6 +254,24 @@ forEachCluster(
         ]);
       });
 
+      test('are not applied again while another one is retried', async () => {
+        await using namespace = await cluster().namespace();
+        const { proxy, through } = await proxyTo(cluster());
+        const writes: string[] = [];
+        SentRequests.to(proxy.port).onWrite = { begun: (what) => void writes.push(what) };
+        const writesOf = (name: string): number => writes.filter((what) => what.endsWith(`/${name}`)).length;
+        const rules = declaredRules('', 'configmaps');
+        const publishing = await startPublishing({ cluster: through, namespace: namespace.name, rules });
+        publishing.accept(await createConfig(cluster().api, namespace.name));
+        publishing.begin();
+        const refused = configMap('refused', { 'not a key': '1' });
+        publishing.release({ k8sResources: declared(configMap('fine'), refused) });
+        await publishing.clock.fastDuring(
+          until(() => writesOf('refused') >= 3, { ...patience, what: 'two retries' }),
+        );
+        expect(writesOf('fine')).toBe(1);
+      });
+
       test('are written only by the leader', async () => {
         await using namespace = await cluster().namespace();
         const { api } = cluster();

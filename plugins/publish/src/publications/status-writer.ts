@@ -47,7 +47,7 @@ export class StatusWriter {
 
   /** @throws Later if objects could not be written */
   async write(statuses: readonly PluginStatus[], { signal, thorough, requeueAt }: Pass): Promise<void> {
-    // A full resync compares all statuses with the cluster, but not when it is retried: one failing object would cause repeated LISTs.
+    // A full resync compares all statuses with the cluster, but not when it resumes after a 429: more LISTs would burden a busy server.
     if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
     const due: PluginStatus[] = [];
     await inSlices(statuses, (status) => {
@@ -64,8 +64,8 @@ export class StatusWriter {
     this.#isCheckUnfinished = thorough && !signal.aborted;
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
     if (due.length > BATCH) requeueAt(this.#options.clock.now());
-    this.#attempts.end();
     this.#isCheckUnfinished = false;
+    this.#attempts.end();
   }
 
   /** Restarts an unfinished resync, since another leader may have written statuses. */

@@ -1,6 +1,6 @@
 import { Cancelled, type Log, Retry } from '@haptic/core/contract';
 import { apiErrorOf, refusalOf, type ApiError, isApiError } from '@haptic/kube';
-import { isUnanswered, Later } from './later.ts';
+import { isUnanswered, ObjectsFailed } from './later.ts';
 
 export interface AttemptsOptions {
   readonly log: Log;
@@ -40,7 +40,7 @@ export class Attempts {
     }
   }
 
-  /** Ends a pass. @throws Later if something failed in it */
+  /** Ends a pass. @throws ObjectsFailed if something failed in it */
   end(): void {
     const [failed, unanswered, cause] = [this.#failed, this.#unanswered, this.#refusal];
     this.#failed = [];
@@ -49,7 +49,7 @@ export class Attempts {
     if (failed.length > 0) {
       const words =
         failed.length === 1 ? 'is not written yet' : `and ${failed.length - 1} more are not written yet`;
-      throw new Later(`${failed[0]} ${words}`, { unanswered, cause });
+      throw new ObjectsFailed(`${failed[0]} ${words}`, { unanswered, cause });
     }
   }
 }

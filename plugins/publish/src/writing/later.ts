@@ -15,6 +15,9 @@ export class Later extends Retry {
   }
 }
 
+/** Thrown at the end of a write pass that tried all objects, if some of them failed. Only those need another attempt. */
+export class ObjectsFailed extends Later {}
+
 /** Whether a request may have been carried out, or may still be. */
 export function isUnanswered(error: unknown): boolean {
   if (error instanceof Later) return error.unanswered;

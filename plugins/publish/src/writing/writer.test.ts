@@ -3,6 +3,7 @@ import { Retry, type Term } from '@haptic/core/contract';
 import { fakeClock, memoryLog } from '@haptic/core/testing';
 import { ApiError } from '@haptic/kube';
 import { expect, onTestFinished, test } from 'vitest';
+import { Attempts } from './attempts.ts';
 import { Later } from './later.ts';
 import { Writer, type Pass } from './writer.ts';
 
@@ -250,4 +251,26 @@ test('unfinished objects are checked again, and all objects still at intervals',
   for (let second = 30; second < 725; second += 1) await clock.advance(1_000);
   await settle();
   expect(passes.filter(({ thorough }) => thorough)).toHaveLength(3);
+});
+
+test.each([
+  ['is not repeated for a refused object', new ApiError(422, 'Invalid', 'no'), false],
+  ['is not repeated for an object without an answer', new Retry('no answer'), false],
+  ['is repeated if it ended early', new ApiError(429, 'TooManyRequests', 'busy'), true],
+])('a full resync %s', async (_, failure, isRepeated) => {
+  const { writer, passes, clock, log, work, begin } = start();
+  const attempts = new Attempts({ log, sentence: 'failed' });
+  work(async () => {
+    await attempts.make('a', () => Promise.reject(failure));
+    attempts.end();
+  });
+  await begin();
+  writer.want('a');
+  await settle();
+  await clock.advance(10_000);
+  await settle();
+  expect(passes.slice(0, 2).map(({ thorough }) => thorough)).toEqual([true, isRepeated]);
+  const before = passes.length;
+  for (let minutes = 0; minutes < 4; minutes++) await clock.advance(60_000);
+  expect(passes.slice(before).some(({ thorough }) => thorough)).toBe(true);
 });

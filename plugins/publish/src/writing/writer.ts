@@ -3,7 +3,7 @@ import type { Clock, Log, Term } from '@haptic/core/contract';
 import { NOT_NEEDED } from '@haptic/core/tools';
 import { Backoff, refusalOf } from '@haptic/kube';
 import { FailureLog } from './attempts.ts';
-import { isUnanswered } from './later.ts';
+import { isUnanswered, ObjectsFailed } from './later.ts';
 
 /** The context of one write pass, which syncs the desired state to the cluster. */
 export interface Pass {
@@ -128,7 +128,8 @@ export class Writer<T> {
       this.#failureLog.clear(what);
     } catch (error) {
       this.#dirty = true;
-      this.#thorough ||= thorough;
+      // Repeat a full resync only if it ended early. Objects that failed are not cached as correct, so any pass retries them.
+      if (!(error instanceof ObjectsFailed)) this.#thorough ||= thorough;
       if (signal.aborted) return;
       if (isUnanswered(error)) this.#expectLate();
       this.#refusal = refusalOf(error)?.message;
