@@ -88,7 +88,6 @@ export class Configurations {
 
   stop(): void {
     for (const watching of this.#watchings) watching.stop();
-    this.#watchings.clear();
   }
 
   /** Loads the newest configuration and fills its store. */

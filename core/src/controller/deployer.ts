@@ -1,12 +1,9 @@
 import {
   Bug,
   Cancelled,
-  type Clock,
   type DeployPlan,
   type Deployment,
-  type Fleet,
   type Hooks,
-  type Log,
   type Outcome,
   type Pod,
   type Rendered,
@@ -18,13 +15,11 @@ import { EndpointPlans } from './endpoint-plans.ts';
 import { asError } from '../tools/as-error.ts';
 import { PodAttempts } from './pod-attempts.ts';
 import type { Release } from './releases.ts';
+import type { LoopOptions } from './state.ts';
 
-export interface DeployerOptions {
+export interface DeployerOptions extends Pick<LoopOptions, 'fleet' | 'clock' | 'log'> {
   readonly hooks: Pick<Hooks, 'plan' | 'deploy' | 'applied'>;
   readonly renderer: Pick<Renderer, 'withEndpoints'>;
-  readonly fleet: Fleet;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Schedules a call of `refresh` after this many milliseconds. */
   readonly retryIn: (ms: number) => void;
   /** Requests a new render. Called when the pods already have newer endpoints than the render being deployed. */

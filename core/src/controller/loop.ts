@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Cancelled, type ControllerStatus, type RenderInput } from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
 import { Configurations } from './configurations.ts';
 import { Jobs } from './jobs.ts';
 import { Reconciler } from './reconcile.ts';
 import { Rollout } from './rollout.ts';
-import { isSameFleet, RECHECK_MS, State, type Context, type LoopOptions } from './state.ts';
+import { RECHECK_MS, State, type Context, type LoopOptions } from './state.ts';
 import { KEYS, WorkQueue, type Handler, type Key, type RequeueAfter } from './work-queue.ts';
 
 /** How long a new leader waits for the state of the previous one, milliseconds. */
@@ -151,7 +152,7 @@ export class Loop {
     if (key === 'load' || key === 'check' || key === 'endpoints') return false;
     if (key === 'pods') {
       const { deployed } = releases;
-      const isOutdated = deployed !== undefined && !isSameFleet(deployed.input.fleet, fleet);
+      const isOutdated = deployed !== undefined && !isDeepStrictEqual(deployed.input.fleet, fleet);
       const isRenderDue = this.#due.has('reconcile') || this.#context.queue.isDue('reconcile');
       return (isOutdated || this.#rollout.isInDoubt) && (isRenderDue || this.#reconciler.isRendering);
     }

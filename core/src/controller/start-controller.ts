@@ -45,9 +45,6 @@ function withForeign(owned: readonly OwnedKey[], foreign: readonly OwnedKey[]): 
   return [...owned, ...others.map((other) => ({ ...other, schema: other.schema.optional() }))];
 }
 
-/** The name under which the core taps hooks. */
-const CORE = 'core';
-
 /** A controller with exactly these plugins, set up; one of them renders and plans. @throws PluginError when a plugin cannot start. */
 export async function startController(options: ControllerOptions): Promise<Controller> {
   const { log, plugins, meter, clock = systemClock } = options;
@@ -56,7 +53,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
   let configChanged = (): void => {};
   const security = new SecurityFieldsOfKinds();
   let controller: Controller | undefined;
-  hooks.leadership.tap(CORE, () => controller?.leadershipChanged());
+  hooks.leadership.tap('core', () => controller?.leadershipChanged());
   const host = await Host.start({
     ...controllerRules,
     check(set) {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   ALWAYS_LEADER,
   type Clock,
@@ -181,17 +182,9 @@ export class State {
     const { paths, haproxyVersion } = this.#options.fleet.facts();
     const known = this.fleet;
     const fleet = { paths, haproxyVersion: haproxyVersion ?? (known.haproxyVersion || this.judgeVersion) };
-    if (isSameFleet(fleet, known)) return false;
+    if (isDeepStrictEqual(fleet, known)) return false;
     this.fleet = Object.freeze(fleet);
     this.invalidate();
     return true;
   }
-}
-
-export function isSameFleet(one: FleetFacts, other: FleetFacts): boolean {
-  return (
-    one.haproxyVersion === other.haproxyVersion &&
-    one.paths.base === other.paths.base &&
-    one.paths.workerSocket === other.paths.workerSocket
-  );
 }
