@@ -183,10 +183,11 @@ templateSnippets:
           http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } tls-challenge
           http-request unset-var(txn.tls) if tls-passed !{ ssl_fc } { var(txn.tls),field(3,|) -m str plain }
           http-request set-var(txn.tls) str(optional|||) if tls-checked !{ ssl_fc } tls-challenge
+          {# The server name keeps a trailing dot: for "pay.test." HAProxy takes the default line of the crt-list, without the CA of pay.test. #}
           {% if routing.tls.checksClients %}
-          http-request lua.host-page 421 if tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
+          http-request lua.host-page 421 if tls-checked { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
           {% endif %}
-          http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,rtrim(.),strcmp(txn.host) eq 0 }
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls-passed { ssl_fc } or tls-checked { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
           {% if settings.ssl.redirect.enabled %}
           {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
           {% include "ssl-paired-listeners" %}

@@ -11,7 +11,8 @@ import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/ver
 import { releases } from '../releases/index.ts';
 import { replaceOnce } from './libraries.ts';
 import { secureGet, type SecureRequest } from './tls-client.ts';
-import { authority, ingress, issue, start } from './tls-site.ts';
+import { rsaPair } from './tls-secrets.ts';
+import { authority, ingress, issue, SELF_SIGNED, start } from './tls-site.ts';
 
 // Operators replace a snippet by an edited copy, which keeps the text of its release through upgrades.
 
@@ -105,6 +106,36 @@ forEachVersion((haproxy) => {
     expect(await https('shop.test')).toBe('refused');
     for (const servername of ['pay.test', 'a.pay.test'])
       expect(await https('shop.test', { servername })).toBe(421);
+  });
+
+  test("a certificate of the operator's authority does not pass a host's own client check", async () => {
+    const company = await CertificateAuthority.create('company');
+    const file = join(await tempDir(), 'company.pem');
+    writeFileSync(file, company.pair.cert);
+    const employee = await company.issue({ commonName: 'a', names: ['a.test'] });
+    const customer = await issue('b', ['b.test']);
+    const ingresses = [
+      ingress('wide', ['*.test'], [{ secretName: 'wide' }]),
+      ingress('pay', ['pay.test', '*.pay.test'], [{ hosts: ['pay.test'], secretName: 'pay' }]),
+    ];
+    const pairs = { wide: await rsaPair('wide', ['*.test']), pay: await issue('pay', ['pay.test']) };
+    const config = bindOptions(`verify required ca-file ${file}`);
+    const { port } = await start(haproxy, ingresses, pairs, { config, hostTls: hostTls.slice(0, 1) });
+    const onlyRsa = { maxVersion: 'TLSv1.2', ciphers: 'ECDHE-RSA-AES128-GCM-SHA256' } as const;
+    const cases: readonly (readonly [host: string, request: SecureRequest, wanted: string])[] = [
+      ['pay.test', customer, 'pay 200'],
+      ['pay.test', employee, 'refused'],
+      ['pay.test', { ...employee, servername: 'pay.test.' }, `${SELF_SIGNED} 421`],
+      ['a.pay.test', { ...employee, servername: 'a.pay.test.' }, `${SELF_SIGNED} 421`],
+      ['pay.test', { ...employee, ...onlyRsa }, 'refused'],
+      ['pay.test', { ...customer, ...onlyRsa }, 'wide 200'],
+      ['other.test', employee, 'wide 200'],
+    ];
+    for (const [index, [host, request, wanted]] of cases.entries()) {
+      const answer = await secureGet(port, host, request).catch(() => undefined);
+      const outcome = answer ? `${answer.certificate} ${answer.status}` : 'refused';
+      expect.soft(outcome, `${index}: ${host}`).toBe(wanted);
+    }
   });
 
   test("the operator's rules for paths hold for requests that pass HAProxy twice", async () => {

@@ -11,7 +11,7 @@ import {
 import { compareText } from '../precedence.ts';
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
-import type { Assignment } from './hosts.ts';
+import type { Assignment, Offer } from './hosts.ts';
 import type { HostsBelow } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
 
@@ -32,6 +32,8 @@ const NO_OPTIONS: HandshakeOptions = Object.freeze({ words: '' });
 
 interface Use {
   readonly certificate: string;
+  /** Absent for the default certificate. */
+  readonly keyType?: string;
   readonly host: string;
   readonly exceptions: readonly string[];
 }
@@ -62,6 +64,7 @@ export class CrtList {
     const own = assigned.map<readonly Use[]>(({ candidate, hosts }, before) => {
       const uses = hosts.map(({ name: host }) => ({
         certificate: candidate.name,
+        keyType: candidate.keyType,
         host,
         exceptions: exceptionsOf(host, candidate),
       }));
@@ -72,9 +75,14 @@ export class CrtList {
       .groupBy(({ host }) => host);
     const borrowing = this.#options
       .map((options) => options[0]![0])
-      .filter((host) => !winners.has(host))
       .toSorted(compareText)
-      .flatMap((host) => borrowed(host, wildcards.get(wildcardOf(host))).map((use): readonly Use[] => [use]));
+      .flatMap((host) => {
+        const ofWildcard = wildcards.get(wildcardOf(host));
+        const uses = winners.has(host)
+          ? this.#otherKeyTypes(host, winners.get(host), ofWildcard)
+          : borrowed(host, ofWildcard);
+        return uses.map((use): readonly Use[] => [use]);
+      });
     const all = own.concat(borrowing);
     this.#below = all.flatMap((uses) => uses).groupBy(({ host }) => wildcardOf(host));
     this.certificates = all
@@ -93,6 +101,18 @@ export class CrtList {
 
   #optionsOf(host: string): HandshakeOptions | undefined {
     return this.#hasOptions.value ? this.#options.get(host)[0]?.[1] : undefined;
+  }
+
+  /**
+   * The wildcard certificates that a host with a client check needs beside its own: those of other key types. Otherwise a client that
+   * offers only such a key type would get the wildcard's line, which lacks the host's CA. A wildcard with options excludes the host instead.
+   */
+  #otherKeyTypes(host: string, own: readonly Offer[], ofWildcard: readonly Use[]): readonly Use[] {
+    if (this.#optionsOf(host)?.ca === undefined || this.#optionsOf(wildcardOf(host))) return NONE;
+    return ofWildcard
+      .filter(({ keyType }) => !own.some(({ candidate }) => candidate.keyType === keyType))
+      .filter(({ exceptions }) => !exceptions.includes(host))
+      .map((use) => ({ ...use, host, exceptions: NONE }));
   }
 
   #linesOf(uses: readonly Use[]): NamedLines {
