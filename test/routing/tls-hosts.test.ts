@@ -103,6 +103,8 @@ forEachVersion((haproxy) => {
       ['optional.test', alice, '200 SUCCESS'],
       ['optional.test', foreign, '400'],
       ['optional.test', { path: '/strict' }, '503'],
+      ['optional.test', { path: '/strict;x' }, '400'],
+      ['optional.test', { path: '/x%2F..%2Fstrict' }, '400'],
       ['any.test', foreign, '200 FAILED'],
       ['page.test', {}, '302 https://help.test/?a|%[src]'],
       ['named.test', alice, '200 SUCCESS'],
