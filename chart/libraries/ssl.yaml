@@ -294,6 +294,8 @@ templateSnippets:
           use_backend %[var(txn.t)]
       {% for name, listener in settings.ssl.listeners %}
       backend _tls_{{ name | word }} from passthrough
+          {# The frontend "http" ends idle connections. A route there may have longer timeouts than those of the settings. #}
+          timeout tunnel 12d
           server http unix@{{ (haproxy.paths.workerSocket + "." + loop.index) | raw }} send-proxy-v2
       {% endfor %}
       {% endsection %}
