@@ -73,17 +73,19 @@ export class Deployer {
 
   /** Deploys only the endpoints of this render. They stay on the pods until a newer render is deployed. */
   updateEndpoints(newer: Release): void {
-    this.#want(this.#wanted, newer);
+    this.#want(this.#wanted, newer, this.#ahead?.merged?.rendered);
     this.refresh();
   }
 
-  #want(wanted: Wanted | undefined, newer: Release | undefined): void {
+  /** @param sent `wanted` with the endpoints that were sent ahead before. A backend keeps them if its newest ones need a reload. */
+  #want(wanted: Wanted | undefined, newer: Release | undefined, sent?: Rendered): void {
     this.#wanted = wanted;
     this.#ahead = undefined;
     if (!wanted || !newer || newer.job < (wanted.job ?? 0) || newer.input.config !== wanted.input?.config)
       return;
-    const rendered = this.#parts.renderer.withEndpoints(wanted.rendered, newer.rendered);
-    this.#ahead = { newer, merged: rendered && { ...newer, rendered, validated: false } };
+    const rendered = this.#parts.renderer.withEndpoints(sent ?? wanted.rendered, newer.rendered) ?? sent;
+    const differs = rendered !== undefined && rendered.plan.id !== wanted.rendered.plan.id;
+    this.#ahead = { newer, merged: differs ? { ...newer, rendered, validated: false } : undefined };
   }
 
   /** HAProxy passed the plan after its deployment: pods may mark it as their last known good. */

@@ -37,10 +37,10 @@ async function move(rig: Rig, host: number): Promise<void> {
 }
 
 /** A controller in validate-first mode, whose slow HAProxy checks a new Ingress. It refuses the one named `bad`. */
-async function checking(name: string): Promise<Rig> {
+async function checking(name: string, first = slice(1)): Promise<Rig> {
   const rig = await controllerRig(({ source, fleet }) => {
     source.spec = rigSpec(template);
-    source.objects['slices'] = [slice(1)];
+    source.objects['slices'] = [first];
     fleet.pods = [{ name: 'a', haproxyVersion: '3.4.7', ops: [...IN_PLACE_OPS] }];
   }, createController);
   rig.judge = async ({ rendered }, findings, signal) => {
@@ -79,6 +79,28 @@ describe('endpoints, while a render waits for HAProxy,', () => {
     expect([onPod(rig), summary(rig.released.at(-1)!.plan)]).toEqual([last, last]);
     await move(rig, 5);
     expect(onPod(rig)).toMatch(/^s5/);
+  });
+
+  it('do not bring back a removed server when its successors need a reload', async () => {
+    const rolled = (...hosts: number[]): KubeObject => {
+      const keywords = ['agent-check', 'agent-port', '9'];
+      const servers = hosts.map((host) => ({
+        name: `s${host}`,
+        address: `10.0.0.${host}`,
+        port: 80,
+        keywords,
+      }));
+      return { ...slice(1), spec: { servers } };
+    };
+    await using rig = await checking('new', rolled(1, 2));
+    for (const hosts of [
+      [1, 3],
+      [3, 4],
+    ]) {
+      rig.source.put('slices', rolled(...hosts));
+      await rig.settle();
+      expect(rig.fleet.pods[0]!.baseline!.backends['app']!.servers.map(({ name }) => name)).toEqual(['s1']);
+    }
   });
 
   it.each(['external', 'custom'] as const)('stay out if a judge of kind %s refuses them', async (kind) => {
