@@ -201,6 +201,11 @@ templateSnippets:
       {% if routing.tls.checksClients %}
           {% include "ssl-checked-name" %}
           http-request deny status 403 if { var(txn.tls) -m beg closed| }
+          {# "ssl-bind-options" makes the handshake ignore invalid certificates. That must not undo a "verify" in an operator's copy of it. #}
+          acl client-invalid ssl_c_verify gt 0
+          acl client-invalid ssl_c_err gt 0
+          acl client-invalid ssl_c_ca_err gt 0
+          http-request deny status 403 if { ssl_c_used } !tls-checked client-invalid {% include "ssl-own-port" %}
           http-request set-var(txn.client) str(NONE) if tls-checked
           http-request set-var(txn.client) str(FAILED) if tls-checked { ssl_c_used }
           http-request set-var(txn.client) str(SUCCESS) if tls-checked { ssl_c_used } { ssl_c_verify 0 } { ssl_c_err 0 } { ssl_c_ca_err 0 } !{ ssl_fc_is_resumed }

@@ -4,7 +4,7 @@ import { objectRef, type HostTls } from '@haptic/routing';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { CertificateAuthority } from '../cluster/certificates.ts';
-import { haptic } from '../e2e/haptic-process.ts';
+import { haptic, root } from '../e2e/haptic-process.ts';
 import { backend, route, to } from '../features/site.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
@@ -106,6 +106,18 @@ forEachVersion((haproxy) => {
     expect(await https('shop.test')).toBe('refused');
     for (const servername of ['pay.test', 'a.pay.test'])
       expect(await https('shop.test', { servername })).toBe(421);
+  });
+
+  test("a host's client check does not turn off that in a copy of the present bind options", async () => {
+    const company = await CertificateAuthority.create('company');
+    const file = join(await tempDir(), 'company.pem');
+    writeFileSync(file, company.pair.cert);
+    const ssl = parse(readFileSync(join(root, 'chart/libraries/ssl.yaml'), 'utf8')) as Library;
+    const template = `${ssl.templateSnippets['ssl-bind-options']!.template} verify required ca-file ${file}`;
+    const { https } = await startWith(haproxy, snippet('ssl-bind-options', template));
+    const customer = await issue('b', ['b.test']);
+    expect(await https('shop.test', await company.issue({ commonName: 'a', names: ['a.test'] }))).toBe(200);
+    expect([await https('shop.test', customer), await https('pay.test', customer)]).toEqual([403, 200]);
   });
 
   test("a certificate of the operator's authority does not pass a host's own client check", async () => {
