@@ -28,7 +28,7 @@ export async function* observe(options: ObserveOptions): AsyncGenerator<Row> {
   const { routes, minutes, rate, certificates, healthChecks } = options;
   const subject = haptic('3.4', {
     nodeArgs: [`--import=${import.meta.resolve('./probe.mjs')}`],
-    settings: healthChecks ? {} : { serverKeywords: [] },
+    settings: healthChecks ? {} : { serverKeywords: '' },
     plugins: [{ use: '@haptic/publish', options: { addresses: [{ hostname: 'ingress.test' }] } }],
   });
   const sites = await Sites.open(routes, subject.classController, { certificates });
@@ -36,6 +36,14 @@ export async function* observe(options: ObserveOptions): AsyncGenerator<Row> {
   const start = await subject.prepare(sites.world);
   const { controller } = await start();
   const since = performance.now();
+  const verdict = () =>
+    /accepted a configuration|a configuration was rejected/.exec(controller.stdout())?.[0];
+  await until(() => verdict() !== undefined, {
+    what: 'the configuration is judged',
+    deadlineMs: 20_000 + 20 * routes,
+  });
+  if (verdict() !== 'accepted a configuration')
+    throw new Error(`the controller does not serve:\n${controller.stdout()}`);
   let changes = 0;
   for (let row = 0; row <= ROWS; row++) {
     const end = performance.now() + (row === 0 ? 0 : (minutes * 60_000) / ROWS);
