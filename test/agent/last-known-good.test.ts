@@ -62,12 +62,13 @@ forEachVersion(({ binary }) => {
   });
 
   test('a late verdict changes nothing after a reload, a kill, or damage to the files', async () => {
-    const { pod, agent, reload, beginCheck, pass } = await busyPod(binary);
+    const { pod, agent, controller, reload, beginCheck, pass } = await busyPod(binary);
     const beforeReload = await beginCheck();
     const loaded = await reload();
     expect(await pass(beforeReload)).toBe(loaded.id);
 
     const beforeKill = await beginCheck();
+    await controller.deployer.idle();
     await agent.kill('SIGKILL');
     await pod.startAgent();
     expect(await pass(beforeKill)).toBe(loaded.id);

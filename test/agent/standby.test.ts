@@ -17,7 +17,13 @@ forEachVersion(({ binary }) => {
     const { pod } = await fleetPod(binary);
     const term = { leader: false, epoch: 2 ** 39, signal: new AbortController().signal };
     const terms = { current: () => term, onChange: () => () => {}, raise: () => Promise.resolve(term.epoch) };
-    const [leader, standby] = [await startFleet([pod]), await startFleet([pod], {}, terms)];
+    const leader = await startFleet([pod]);
+    // The standby starts after the first reload: a new worker would end its poll before the apply is counted.
+    const first = await deploy(leader, 3);
+    const standby = await startFleet([pod], {}, terms);
+    await until(() => standby.fleet.pods()[0]?.baseline?.id === first.id, {
+      what: 'the standby reads the plan',
+    });
     const { id } = await deploy(leader, 1);
     await until(() => standby.fleet.pods()[0]?.applied === id, { what: 'the standby sees the change' });
     leader.term.abort();

@@ -152,10 +152,13 @@ export class Rollout {
       }
       // Stay synchronous for reachable pods, so that they enter the rollout in order: each decision affects the next
       // pod.
-      if (session.state === undefined) await session.reach(signal);
+      const wasSilent = session.state === undefined;
+      if (wasSilent) await session.reach(signal);
+      // The deployment to a silent pod was planned as a reload. If the pod still runs a known plan, less may do.
+      const isKnownAgain = wasSilent && session.pod().baseline !== undefined;
       const { isPlanUnread } = session;
       if (isPlanUnread) await session.readPlan(signal);
-      if (isPlanUnread || kinds.get(session.id) !== session.kind)
+      if (isKnownAgain || isPlanUnread || kinds.get(session.id) !== session.kind)
         return queued(pod, [...reasons, 'answered_meanwhile']);
       if (session.stops) return await this.#deployLast(session, order, signal);
       const entry = this.#waves.enter(waveOrder(order, session));
