@@ -1,4 +1,4 @@
-import type { WatchContent } from '@haptic/core/contract';
+import type { KubeObject, WatchContent } from '@haptic/core/contract';
 import type { KubeApi } from '@haptic/kube';
 import { describe, expect, test } from 'vitest';
 import { forEachCluster } from '../../cluster/index.ts';
@@ -146,8 +146,15 @@ forEachCluster((cluster) => {
         const whileDoing = await asking(watches, namespace.name, probe);
         const path = pathOf(watches.labelled, namespace.name);
         const create = (object: object, at = path) => whileDoing(() => write(api, 'POST', at, object));
-        const patch = (name: string, body: object) =>
-          whileDoing(() => write(api, 'PATCH', `${path}/${name}`, body));
+        // Without a resourceVersion the API server may first patch an outdated copy from its cache, and call the webhook twice.
+        const patch = async (name: string, body: { metadata?: object; data?: object }) => {
+          const { metadata } = (await api.json({ path: `${path}/${name}` })) as KubeObject;
+          const versioned = {
+            ...body,
+            metadata: { ...body.metadata, resourceVersion: metadata.resourceVersion },
+          };
+          return await whileDoing(() => write(api, 'PATCH', `${path}/${name}`, versioned));
+        };
 
         expect(await create(configMap({ name: 'none' }))).toBe(0);
         expect(await create(configMap({ name: 'old', labels: { app: 'a', old: '' } }))).toBe(0);
