@@ -4,13 +4,14 @@ import { haproxyBinary, HaproxyUnavailable, supportedVersions } from './haproxy/
 import { recordUnavailable } from './haproxy/unavailable-record.ts';
 import { ImageUnavailable, testImage } from './image/index.ts';
 import { helmBinary, kubeMinors, kubePrograms, ToolUnavailable } from './kube/index.ts';
+import { nginxBinary } from './nginx/index.ts';
 import { nodePrograms, NodesUnavailable } from './nodes/index.ts';
 import { installLeftOut } from './platform-packages.ts';
 
 const log = (line: string): void => console.error(line);
 
 /**
- * Gets the programs that tests need: HAProxy, Kubernetes, Helm, containerd and Chromium. If one cannot be had, the reason is recorded and its tests are
+ * Gets the programs that tests need: HAProxy, Kubernetes, Helm, containerd, Chromium and nginx. If one cannot be had, the reason is recorded and its tests are
  * skipped; in CI the run fails at once.
  */
 async function prepare(): Promise<number> {
@@ -18,7 +19,8 @@ async function prepare(): Promise<number> {
   const missing = [
     ...(await prepareHaproxy()),
     ...(await prepareKubernetes()),
-    ...(await prepareChromium()),
+    ...(await prepareProgram('Chromium', chromiumBinary)),
+    ...(await prepareProgram('nginx', nginxBinary)),
     ...(await prepareImage()),
   ];
   for (const reason of missing) console.error(reason);
@@ -49,12 +51,12 @@ async function getHaproxy(minor: string): Promise<{ readonly binary?: string; re
   }
 }
 
-async function prepareChromium(): Promise<readonly string[]> {
+async function prepareProgram(name: string, get: typeof chromiumBinary): Promise<readonly string[]> {
   try {
-    console.log(`Chromium: ${await chromiumBinary(log)}`);
+    console.log(`${name}: ${await get(log)}`);
     return [];
   } catch (error) {
-    return [`no Chromium: ${(error as Error).message}`];
+    return [`no ${name}: ${(error as Error).message}`];
   }
 }
 
