@@ -58,6 +58,13 @@ spec:
                         maxItems: 256
                         items:
                           type: string
+                      internal:
+                        type: boolean
+                        description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      replaces:
+                        type: string
+                        description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."
+                        minLength: 1
                     required:
                       - template
                 maps:
@@ -103,6 +110,13 @@ spec:
                         maxItems: 256
                         items:
                           type: string
+                      internal:
+                        type: boolean
+                        description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      replaces:
+                        type: string
+                        description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."
+                        minLength: 1
                     required:
                       - match
                 files:
@@ -121,6 +135,13 @@ spec:
                         maxItems: 256
                         items:
                           type: string
+                      internal:
+                        type: boolean
+                        description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      replaces:
+                        type: string
+                        description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."
+                        minLength: 1
                       reloadOnChange:
                         type: boolean
                         description: False if HAProxy needs no reload when only this file changes.

@@ -12,11 +12,26 @@ export const requires = z
 
 const template = z.string().describe('The text of the template.');
 
+const internal = z
+  .boolean()
+  .exactOptional()
+  .describe(
+    'In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`.',
+  );
+
+const replaces = z
+  .string()
+  .min(1)
+  .exactOptional()
+  .describe(
+    "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes.",
+  );
+
 export const haproxyConfig = z.strictObject({ template });
 export const templateContent = z.strictObject({ template, requires });
+export const snippetContent = z.strictObject({ template, requires, internal, replaces });
 export const fileContent = z.strictObject({
-  template,
-  requires,
+  ...snippetContent.shape,
   reloadOnChange: z
     .boolean()
     .default(true)
@@ -36,4 +51,6 @@ export const mapContent = z.strictObject({
     ),
   secret: z.boolean().default(false).describe('True if the entries are never shown, logged or published.'),
   requires,
+  internal,
+  replaces,
 });

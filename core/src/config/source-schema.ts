@@ -2,7 +2,14 @@ import { z } from 'zod';
 import { GLOBAL_TEST } from '../contract/config.ts';
 import { PluginError } from '../contract/errors.ts';
 import { annotationContent } from './annotation-schema.ts';
-import { fileContent, haproxyConfig, jsonObject, mapContent, templateContent } from './content-schema.ts';
+import {
+  fileContent,
+  haproxyConfig,
+  jsonObject,
+  mapContent,
+  snippetContent,
+  templateContent,
+} from './content-schema.ts';
 import { controller } from './controller-schema.ts';
 import { annotationName, fileName, snippetName, testName, watchName } from './names.ts';
 import { globalTest, validationTest } from './validation-test-schema.ts';
@@ -30,7 +37,7 @@ const validationTests = z
 const content = {
   haproxyConfig: haproxyConfig.exactOptional().describe('The template of the main configuration of HAProxy.'),
   templateSnippets: z
-    .record(snippetName, templateContent)
+    .record(snippetName, snippetContent)
     .default({})
     .describe(
       'Templates that others include, by name. A snippet of the config replaces that of a library with the same name.',

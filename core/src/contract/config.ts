@@ -45,8 +45,16 @@ export interface Origin {
   readonly position?: Position;
 }
 
+/** How a snippet, file or map may be overridden. */
+export interface Replaceable {
+  /** True if later releases of its library may change or remove the entry. */
+  readonly internal?: boolean;
+  /** The digest of the library's entry that this one replaces. */
+  readonly replaces?: string;
+}
+
 /** A configuration entry whose text is a template, such as a snippet or a file. */
-export interface TemplateContent {
+export interface TemplateContent extends Replaceable {
   readonly template: string;
   /** Optional watches, or `watch.field.path`. The entry is dropped if the cluster does not serve one of them. */
   readonly requires: readonly string[];
@@ -65,7 +73,7 @@ export type MapMatch = 'str' | 'beg' | 'end' | 'sub' | 'dom' | 'dir' | 'reg' | '
 export type MapLayer = 'leaf' | 'list' | 'path' | 'host';
 
 /** A declared map. Templates add the entries. */
-export interface MapContent {
+export interface MapContent extends Replaceable {
   readonly match: MapMatch;
   readonly value: 'str' | 'int' | 'ip';
   /** Orders runtime updates: entries of `leaf` maps are added first and of `host` maps last, so that none refers to a missing entry. */
