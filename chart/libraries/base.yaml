@@ -1,4 +1,5 @@
 # The structure of haproxy.cfg: one fixed frontend that routes all requests by map files. docs/routing.md explains it.
+# Generated from plugins/routing/libraries/base by `npm run libraries`.
 
 watchedResources:
   services:
@@ -255,6 +256,26 @@ templateSnippets:
           use_backend %[var(txn.near)] if zoned { var(txn.near),nbsrv gt 0 }
       {% endif %}
 
+  route-maps:
+    template: |
+      {% entries "hosts", routing.hosts %}
+      {% entries "paths", routing.paths %}
+      {% entries "lists", routing.lists %}
+      {% entries "weights", routing.weights %}
+      {% entries "redirects", routing.redirects %}
+      {% if routing.defaultBackend %}
+      {% entry "default-backend", "_404", routing.defaultBackend %}
+      {% endif %}
+      {# Only the log format names this map, and HAProxy loads only maps that its configuration names. #}
+      {% if settings.accessLog %}
+      {% entries "ids", routing.ids %}
+      {% endif %}
+      {% for warning in routing.warnings %}
+      {% memo warning %}
+      {% do warn(warning.object, warning.reason, warning.message) %}
+      {% endmemo %}
+      {% endfor %}
+
   base-header-limits:
     template: |
       {% set size = $byteCount(settings.limits.headerBytes) %}
@@ -305,60 +326,6 @@ templateSnippets:
       {% if $byteCount(settings.limits.body) > 0 %}
           http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
-
-  # A map holds the pages. Errors always read it, so that their first page needs no reload either.
-  base-error-pages:
-    template: |
-      {% set stock = {
-        "500": ["Internal Server Error", "An internal server error occurred."],
-        "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
-        "503": ["Service Unavailable", "No server is available to handle this request."],
-        "504": ["Gateway Time-out", "The server didn't respond in time."],
-        "404": ["Not Found", "The resource could not be found."],
-        "400": ["Bad request", "Your browser sent an invalid request."],
-        "401": ["Unauthorized", "You need a valid user and password to access this content."],
-        "403": ["Forbidden", "Request forbidden by administrative rules."],
-        "405": ["Method Not Allowed", "The resource does not support the method."],
-        "407": ["Unauthorized", "You need a valid user and password to access this content."],
-        "408": ["Request Time-out", "Your browser didn't send a complete request in time."],
-        "410": ["Gone", "The resource is no longer available and will not be available again."],
-        "413": ["Payload Too Large", "The request entity exceeds the maximum allowed."],
-        "421": ["Misdirected Request", "Request sent to a non-authoritative server."],
-        "422": ["Unprocessable Content", "The server cannot process the contained instructions."],
-        "425": ["Too Early", "Your browser sent early data."],
-        "429": ["Too Many Requests", "You have sent too many requests in a given amount of time."],
-        "501": ["Not Implemented", "The server does not support the functionality required to fulfill the request."]
-      } %}
-      {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
-      {% for status in always %}
-      {% set title = stock[status][0] %}
-      {% set cause = stock[status][1] %}
-      {% memo status, title, cause %}
-      {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
-          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
-      {% endmemo %}
-      {% endfor %}
-      {% for status, page in settings.errorPages %}
-          {% if length(page) > 12000 %}
-          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
-          {% endif %}
-          {% memo status, page %}
-          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
-          {% endmemo %}
-          {% if !always.includes(status) %}
-          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
-          {% endif %}
-      {% endfor %}
-
-  own-answer:
-    template: |
-      {# The error page of the status, or a line of text. #}
-          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
-          http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
-
-  error-page:
-    template: |-
-      "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
 
   # Addresses in X-Forwarded-For are read from the last one on. HAProxy adds the client's address again when it forwards the request.
   client-address:
@@ -413,6 +380,60 @@ templateSnippets:
       {# HAProxy writes a value that is missing as null. 3.0 does not escape control characters, so "json" does. #}
           http-request set-var(txn.trace) req.hdr(traceparent)
           log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host),json] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni,json] %(id)[var(txn.request_id)] %(trace)[var(txn.trace),json] %(capture)[var(txn.capture),json] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
+
+  # A map holds the pages. Errors always read it, so that their first page needs no reload either.
+  base-error-pages:
+    template: |
+      {% set stock = {
+        "500": ["Internal Server Error", "An internal server error occurred."],
+        "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
+        "503": ["Service Unavailable", "No server is available to handle this request."],
+        "504": ["Gateway Time-out", "The server didn't respond in time."],
+        "404": ["Not Found", "The resource could not be found."],
+        "400": ["Bad request", "Your browser sent an invalid request."],
+        "401": ["Unauthorized", "You need a valid user and password to access this content."],
+        "403": ["Forbidden", "Request forbidden by administrative rules."],
+        "405": ["Method Not Allowed", "The resource does not support the method."],
+        "407": ["Unauthorized", "You need a valid user and password to access this content."],
+        "408": ["Request Time-out", "Your browser didn't send a complete request in time."],
+        "410": ["Gone", "The resource is no longer available and will not be available again."],
+        "413": ["Payload Too Large", "The request entity exceeds the maximum allowed."],
+        "421": ["Misdirected Request", "Request sent to a non-authoritative server."],
+        "422": ["Unprocessable Content", "The server cannot process the contained instructions."],
+        "425": ["Too Early", "Your browser sent early data."],
+        "429": ["Too Many Requests", "You have sent too many requests in a given amount of time."],
+        "501": ["Not Implemented", "The server does not support the functionality required to fulfill the request."]
+      } %}
+      {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
+      {% for status in always %}
+      {% set title = stock[status][0] %}
+      {% set cause = stock[status][1] %}
+      {% memo status, title, cause %}
+      {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
+          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
+      {% endmemo %}
+      {% endfor %}
+      {% for status, page in settings.errorPages %}
+          {% if length(page) > 12000 %}
+          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
+          {% endif %}
+          {% memo status, page %}
+          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
+          {% endmemo %}
+          {% if !always.includes(status) %}
+          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
+          {% endif %}
+      {% endfor %}
+
+  own-answer:
+    template: |
+      {# The error page of the status, or a line of text. #}
+          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
+
+  error-page:
+    template: |-
+      "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
 
   builtin-backends:
     template: |
@@ -496,30 +517,11 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
-  route-maps:
-    template: |
-      {% entries "hosts", routing.hosts %}
-      {% entries "paths", routing.paths %}
-      {% entries "lists", routing.lists %}
-      {% entries "weights", routing.weights %}
-      {% entries "redirects", routing.redirects %}
-      {% if routing.defaultBackend %}
-      {% entry "default-backend", "_404", routing.defaultBackend %}
-      {% endif %}
-      {# Only the log format names this map, and HAProxy loads only maps that its configuration names. #}
-      {% if settings.accessLog %}
-      {% entries "ids", routing.ids %}
-      {% endif %}
-      {% for warning in routing.warnings %}
-      {% memo warning %}
-      {% do warn(warning.object, warning.reason, warning.message) %}
-      {% endmemo %}
-      {% endfor %}
-
 files:
   router.lua:
     template: |
       {% verbatim %}
+      do -- router.lua
       -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
       -- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
       collectgarbage("generational")
@@ -702,11 +704,13 @@ files:
         end
         return ctx .. " - _404"
       end)
+      end
       {% endverbatim %}
 
   body-limit.lua:
     template: |
       {% verbatim %}
+      do -- body-limit.lua
       -- Applies txn.max_body to request bodies without Content-Length, which no rule can measure.
       local BodyLimit = { id = "body limit", flags = filter.FLT_CFG_FL_HTX }
       BodyLimit.__index = BodyLimit
@@ -724,6 +728,7 @@ files:
         if self.left < 0 then txn:done({ status = 413, headers = { connection = { "close" } } }) end
       end
       core.register_filter("body-limit", BodyLimit, function(limit) return limit end)
+      end
       {% endverbatim %}
 
 validationTests:

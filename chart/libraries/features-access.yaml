@@ -1,4 +1,5 @@
 # Features that protect a route: source lists, limits, the firewall, external and basic auth. Part of the library features.
+# Generated from plugins/routing/libraries/features-access by `npm run libraries`.
 
 maps:
   # <route id>|<list>|<user> -> hash of the password
@@ -58,33 +59,12 @@ templateSnippets:
       {% endif %}
 
 files:
-  features-waf.conf:
-    template: |
-      [waf]
-      spoe-agent waf
-          groups request
-          option var-prefix waf
-          option set-on-error error
-          timeout processing {{ settings.features.waf.timeout | haproxyTime }}
-          use-backend _waf
-          {% if !isVersion(haproxy.version || "3.0", "3.1") %}
-          timeout hello 2s
-          timeout idle 2m
-          {% endif %}
-      spoe-message coraza-req
-          args app=var(txn.waf_application) src-ip=src src-port=src_port dst-ip=dst dst-port=dst_port
-          args method=method path=path query=query version=req.ver headers=req.hdrs body=var(txn.waf_body)
-      spoe-group request
-          messages coraza-req
-
   features-access.lua:
     template: |
       {% verbatim %}
+      do -- addresses.lua
+      -- The client's address, and lists of networks.
       local F = features
-      local each, set = F.each, F.set
-      local users = Map.new("maps/features-users.map", Map._str)
-
-      -- Sources
 
       local function hex_groups(text) return (text:gsub("(%x+):?", function(group) return ("%04X"):format(tonumber(group, 16)) end)) end
 
@@ -109,6 +89,9 @@ files:
         end
         return false
       end
+      end
+      do -- source-header/step.lua
+      local F = features
 
       function F.read_source(r, header)
         local address = r.txn:get_var("txn.proxy") and r.txn.f:req_hdr_ip(header, -1)
@@ -116,8 +99,10 @@ files:
         r.source = address
         r.txn:set_var("txn.source", address)
       end
-
-      -- Limits
+      end
+      do -- limits/step.lua
+      local F = features
+      local each = F.each
 
       -- A bucket is the time when it will be empty, in 32 bits that wrap around. A request takes STEP units of that time.
       local STEP, WRAP = 16, 0xFFFFFFFF
@@ -144,8 +129,10 @@ files:
           txn:set_var("txn.bucket" .. index - 1, bucket)
         end
       end
-
-      -- External auth
+      end
+      do -- external-auth/step.lua
+      local F = features
+      local each, set = F.each, F.set
 
       local function question(r, auth, body)
         local edits = F.only(F.edits_of(r.headers), auth.sendHeaders or { "*" })
@@ -175,7 +162,7 @@ files:
       end
 
       -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
-      local function remove_forged(r, auth)
+      function F.remove_forged(r, auth)
         local names = {}
         for _, name in each(auth.copyHeaders) do names[#names + 1] = name ~= "*" and name or nil end
         for _, renamed in each(auth.renameHeaders) do names[#names + 1] = renamed.to end
@@ -195,7 +182,7 @@ files:
         end
       end
 
-      local function check_external(r, auth)
+      function F.check_external(r, auth)
         for _, prefix in each(auth.exceptPaths) do
           if F.starts(r.path .. "/", prefix:gsub("/$", "") .. "/") then return end
         end
@@ -216,10 +203,13 @@ files:
         if status ~= 401 and status ~= 403 then return F.refusal(auth.errorStatus or 500) end
         return F.refusal(status, F.only(answer.headers, { "www-authenticate" }))
       end
+      end
+      do -- basic-auth/step.lua
+      local F = features
+      local set = F.set
+      local users = Map.new("maps/features-users.map", Map._str)
 
-      -- Basic auth
-
-      local function check_basic(r, auth)
+      function F.check_basic(r, auth)
         local txn = r.txn
         local encoded = (F.header(r, "authorization") or ""):match("^[Bb][Aa][Ss][Ii][Cc] +([%w+/=]+)$")
         local name, password = (encoded and txn.c:b64dec(encoded) or ""):match("^([^:]+):([^\0]*)$")
@@ -229,13 +219,21 @@ files:
         if verdict == "busy" then return F.refusal(429, { set("retry-after", "1") }) end
         return F.refusal(401, { set("www-authenticate", 'Basic realm="' .. auth.realm:gsub('["\\]', "\\%0") .. '"') })
       end
+      end
+      do -- allow/step.lua
+      local F = features
 
-      local function check_allowed(r, ranges) return not F.is_from(r, ranges) and F.refusal(403) end
-      local checks = { { "allow", check_allowed }, { "externalAuth", check_external }, { "basicAuth", check_basic } }
+      function F.check_allowed(r, ranges) return not F.is_from(r, ranges) and F.refusal(403) end
+      end
+      do -- satisfy/step.lua
+      local F = features
+      local set = F.set
+
+      local checks = { { "allow", F.check_allowed }, { "externalAuth", F.check_external }, { "basicAuth", F.check_basic } }
 
       function F.check_access(r, program)
         if program.deny and F.is_from(r, program.deny) then return F.refusal(403) end
-        if program.externalAuth then remove_forged(r, program.externalAuth) end
+        if program.externalAuth then F.remove_forged(r, program.externalAuth) end
         if program.basicAuth and not program.basicAuth.forward then table.insert(r.request_edits, 1, set("authorization", nil)) end
         local any, refusal = program.satisfy == "any", nil
         for _, check in ipairs(checks) do
@@ -248,11 +246,13 @@ files:
         end
         return refusal
       end
+      end
       {% endverbatim %}
 
   features-grpc.lua:
     template: |
       {% verbatim %}
+      do -- external-auth/grpc.lua
       -- External auth by the call envoy.service.auth.v3.Authorization/Check. Numbers are those of the fields in its protocol buffers.
       local F = features
       -- Changes of these could smuggle requests.
@@ -329,11 +329,13 @@ files:
           if may_edit(name:lower()) then table.insert(r.request_edits, F.set(name, nil)) end
         end
       end
+      end
       {% endverbatim %}
 
   features-passwords.lua:
     template: |
       {% verbatim %}
+      do -- basic-auth/passwords.lua
       -- Checks passwords against hashes from a map. HAProxy's userlists change only by a reload, and do not know $apr1$ and {SHA}.
       local F = features
       local ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -421,4 +423,24 @@ files:
         busy_until.put(r.object, now + math.min(debt() + (os.clock() - started) * SHARE, 2 * BURST * SHARE), 100)
         return "wrong"
       end
+      end
       {% endverbatim %}
+
+  features-waf.conf:
+    template: |
+      [waf]
+      spoe-agent waf
+          groups request
+          option var-prefix waf
+          option set-on-error error
+          timeout processing {{ settings.features.waf.timeout | haproxyTime }}
+          use-backend _waf
+          {% if !isVersion(haproxy.version || "3.0", "3.1") %}
+          timeout hello 2s
+          timeout idle 2m
+          {% endif %}
+      spoe-message coraza-req
+          args app=var(txn.waf_application) src-ip=src src-port=src_port dst-ip=dst dst-port=dst_port
+          args method=method path=path query=query version=req.ver headers=req.hdrs body=var(txn.waf_body)
+      spoe-group request
+          messages coraza-req

@@ -1,14 +1,14 @@
-# Features that answer or change requests and responses, and the order of all features. Part of the library features.
+# Features that answer or change requests and responses. Part of the library features.
+# Generated from plugins/routing/libraries/features-http by `npm run libraries`.
 
 files:
   features-http.lua:
     template: |
-      local F = features
       local HTTPS_PORT = {{ routing.features.httpsPort }}
       {% verbatim %}
-      local expand, set = F.expand, F.set
-
-      -- CORS
+      do -- cors/step.lua
+      local F = features
+      local set = F.set
 
       local function allowed_origin(cors, origin)
         if cors.origins["*"] then
@@ -22,7 +22,7 @@ files:
         end
       end
 
-      local function plan_cors(r, cors)
+      function F.plan_cors(r, cors)
         local fetch, edits = r.txn.f, r.response_edits
         local origin = fetch:req_fhdr("origin")
         local allowed, mode = allowed_origin(cors, origin), cors.preflight or "standard"
@@ -43,7 +43,11 @@ files:
         end
       end
 
-      -- Rewrites
+      function F.answer_preflight(r) return r.is_preflight and { status = 204 } end
+      end
+      do -- rewrites/step.lua
+      local F = features
+      local expand = F.expand
 
       -- The new path may bring a query. r.new_path and r.new_query are what the server gets.
       local function rewrite_to(r, target)
@@ -58,7 +62,7 @@ files:
         return path
       end
 
-      local function plan_rewrites(r, rewrites)
+      function F.plan_rewrites(r, rewrites)
         if r.new_path then return end
         for _, rewrite in ipairs(rewrites) do
           if rewrite.kind == "prefix" then
@@ -77,8 +81,13 @@ files:
         end
       end
 
+      F.rewrite_to = rewrite_to
+      end
+      do -- request-headers/step.lua
+      local F = features
+
       -- HAProxy's Lua does not report a header or path that no longer fits into the buffer.
-      local function edit_request(r, program)
+      function F.edit_request(r, program)
         local http, fetch = r.txn.http, r.txn.f
         local edits = F.plan_edits(r, program.requestHeaders, r.request_edits)
         local fits = true
@@ -95,8 +104,10 @@ files:
         end)
         if not fits then return F.refusal(431) end
       end
-
-      -- Rules and redirects
+      end
+      do -- rules/step.lua
+      local F = features
+      local expand = F.expand
 
       local function holds(r, test)
         if test.source then return F.is_from(r, test.source) end
@@ -116,19 +127,17 @@ files:
         return true
       end
 
-      local function redirect(r, to) return F.redirect(to.status, expand(r, to.location)) end
-
-      local function run_rules(r, rules)
+      function F.run_rules(r, rules)
         for _, rule in ipairs(rules) do
           local action = rule.action
           local kind = all_hold(r, rule.when) and action.kind
           if kind == "redirect" then
-            return redirect(r, action)
+            return F.send_redirect(r, action)
           elseif kind == "respond" then
             local body = action.body and expand(r, action.body)
             return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
           elseif kind == "rewrite" then
-            rewrite_to(r, expand(r, action.path))
+            F.rewrite_to(r, expand(r, action.path))
             if action.last then return end
           elseif kind == "headers" then
             F.plan_edits(r, action.request, r.request_edits)
@@ -136,8 +145,16 @@ files:
           end
         end
       end
+      end
+      do -- redirect/step.lua
+      local F = features
 
-      local function redirect_to_https(r, https)
+      function F.send_redirect(r, to) return F.redirect(to.status, F.expand(r, to.location)) end
+      end
+      do -- https-redirect/step.lua
+      local F = features
+
+      function F.redirect_to_https(r, https)
         local wanted = https.when == "always" or https.when == "certificate" and r.txn:get_var("txn.secure") == "yes"
         r.txn:unset_var("txn.secure")
         if not wanted or r.scheme == "https" or F.starts(r.path, "/.well-known/acme-challenge/") then return end
@@ -146,18 +163,116 @@ files:
         local uri = https.dropSlash and r.uri:gsub("/$", "") or r.uri
         return F.redirect(https.status or 308, "https://" .. r.host .. (port and ":" .. port or "") .. uri)
       end
-
-      -- Responses. The request is gone by then, so its parts are read before.
-
-      local function plan_response(r, program)
-        F.plan_edits(r, program.responseHeaders, r.response_edits)
-        r.location = program.locationRewrite and expand(r, program.locationRewrite.to)
-        r.cookie_domain = program.cookieDomain and expand(r, program.cookieDomain.to)
-        r.cookie_path = program.cookiePath and expand(r, program.cookiePath.to)
-        if program.errorService or program.errorPages then
-          for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do r[part] = r[part] end
-        end
       end
+      do -- response-headers/step.lua
+      local F = features
+
+      -- The request is gone when the response arrives, so its parts are read before.
+      function F.plan_response(r, edits) F.plan_edits(r, edits, r.response_edits) end
+      end
+      do -- location-rewrite/step.lua
+      local F = features
+
+      function F.plan_location(r, rewrite) r.location = F.expand(r, rewrite.to) end
+      end
+      do -- cookie-domain/step.lua
+      local F = features
+
+      function F.plan_cookie_domain(r, rewrite) r.cookie_domain = F.expand(r, rewrite.to) end
+      end
+      do -- cookie-path/step.lua
+      local F = features
+
+      function F.plan_cookie_path(r, rewrite) r.cookie_path = F.expand(r, rewrite.to) end
+      end
+      do -- error-service/step.lua
+      local F = features
+      local set = F.set
+
+      -- The request is gone when an error arrives, so its parts are read before.
+      function F.keep_request(r)
+        for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do r[part] = r[part] end
+      end
+
+      function F.error_headers(r, status)
+        return { set("x-code", tostring(status)), set("x-format", F.header(r, "accept")), set("x-original-uri", r.uri) }
+      end
+
+      -- The answer that replaces an error, or nil. Pages replace only errors of HAProxy itself.
+      function F.error_answer(r, status, is_own)
+        local service, pages = r.program.errorService, r.program.errorPages
+        if service and service.statuses[tostring(status)] and (is_own or not service.ownOnly) then
+          local edits = F.plan_edits(r, service.headers, F.error_headers(r, status))
+          edits[#edits + 1] = set("x-request-id", r.requestId)
+          local answer = F.call(F.message(r, service.to, "GET", edits))
+          if answer and answer.body then return answer end
+        end
+        local page = is_own and pages and pages[tostring(status)]
+        if not page then return nil end
+        return { status = page.status or status, body = page.body, headers = F.plan_edits(r, page.headers, { set("content-type", "text/html") }) }
+      end
+
+      core.register_action("feature-errors", { "http-res" }, function(txn)
+        local r = txn:get_priv()
+        if not r or r.uses_fallback then return end
+        r.txn = txn
+        local answer = F.error_answer(r, txn.f:status(), txn:get_var("txn.own_error"))
+        if answer then F.send(r, answer) end
+      end)
+      end
+      do -- fallback/step.lua
+      local F = features
+
+      function F.check_servers(r, program)
+        local target = r.txn:get_var("txn.target")
+        local is_builtin = F.starts(target, "_") and target ~= "_503"
+        if is_builtin or F.has_servers(r, target) then return end
+        if not program.fallback or r.uses_fallback then return F.refusal(503) end
+        r.uses_fallback = true
+        r.txn:set_var("txn.target", program.fallback)
+        F.plan_edits(r, F.error_headers(r, 503), r.request_edits)
+      end
+      end
+      do -- capture/step.lua
+      local F = features
+      local expand = F.expand
+
+      function F.capture(r, wanted)
+        local texts = {}
+        for index, text in ipairs(wanted.texts) do texts[index] = expand(r, text):sub(1, wanted.length or 128) end
+        r.txn:set_var("txn.capture", table.concat(texts, "|"):sub(1, 2048))
+      end
+      end
+      do -- app-root/step.lua
+      local F = features
+
+      function F.redirect_root(r, location) return r.path == "/" and F.redirect(302, F.expand(r, location)) end
+      end
+      do -- max-body/step.lua
+      local F = features
+
+      function F.check_size(r) return r.txn:get_var("txn.too_large") and F.refusal(413) end
+      end
+      do -- plain-backend/step.lua
+      local F = features
+
+      function F.use_plain_backend(r, backend)
+        if not r.txn.f:ssl_fc_protocol() then r.txn:set_var("txn.target", backend) end
+      end
+      end
+      do -- waf-application/step.lua
+      local F = features
+
+      function F.choose_waf_application(r, name) r.txn:set_var("txn.waf_application", name) end
+      end
+      do -- bandwidth/step.lua
+      local F = features
+
+      function F.limit_bandwidth(r, bytes) r.txn:set_var("txn.bandwidth", bytes) end
+      end
+      do -- responses.lua
+      -- Applies to a response what the steps have planned for it.
+      local F = features
 
       function F.response_edits(r, status)
         if r.auth_cookies and (status < 400 or r.program.externalAuth.cookies == "always") then
@@ -192,77 +307,21 @@ files:
         end
         F.apply_edits(F.response_edits(r, txn.f:status()), http, http.res_del_header, http.res_add_header)
       end)
-
-      -- Errors
-
-      local function error_headers(r, status)
-        return { set("x-code", tostring(status)), set("x-format", F.header(r, "accept")), set("x-original-uri", r.uri) }
       end
-
-      -- The answer that replaces an error, or nil. Pages replace only errors of HAProxy itself.
-      function F.error_answer(r, status, is_own)
-        local service, pages = r.program.errorService, r.program.errorPages
-        if service and service.statuses[tostring(status)] and (is_own or not service.ownOnly) then
-          local edits = F.plan_edits(r, service.headers, error_headers(r, status))
-          edits[#edits + 1] = set("x-request-id", r.requestId)
-          local answer = F.call(F.message(r, service.to, "GET", edits))
-          if answer and answer.body then return answer end
-        end
-        local page = is_own and pages and pages[tostring(status)]
-        if not page then return nil end
-        return { status = page.status or status, body = page.body, headers = F.plan_edits(r, page.headers, { set("content-type", "text/html") }) }
-      end
-
-      core.register_action("feature-errors", { "http-res" }, function(txn)
-        local r = txn:get_priv()
-        if not r or r.uses_fallback then return end
-        r.txn = txn
-        local answer = F.error_answer(r, txn.f:status(), txn:get_var("txn.own_error"))
-        if answer then F.send(r, answer) end
-      end)
-
-      local function check_servers(r, program)
-        local target = r.txn:get_var("txn.target")
-        local is_builtin = F.starts(target, "_") and target ~= "_503"
-        if is_builtin or F.has_servers(r, target) then return end
-        if not program.fallback or r.uses_fallback then return F.refusal(503) end
-        r.uses_fallback = true
-        r.txn:set_var("txn.target", program.fallback)
-        F.plan_edits(r, error_headers(r, 503), r.request_edits)
-      end
-
-      local function capture(r, wanted)
-        local texts = {}
-        for index, text in ipairs(wanted.texts) do texts[index] = expand(r, text):sub(1, wanted.length or 128) end
-        r.txn:set_var("txn.capture", table.concat(texts, "|"):sub(1, 2048))
-      end
-
-      -- The order of features
+      do -- order.lua
+      local F = features
 
       F.stages.early = {
-        { "sourceHeader", F.read_source },
-        { "capture", capture },
-        { "cors", plan_cors },
-        { true, plan_response },
-        { "appRoot", function(r, location) return r.path == "/" and F.redirect(302, expand(r, location)) end },
-        { true, function(r) return r.txn:get_var("txn.too_large") and F.refusal(413) end },
-        { "cors", function(r) return r.is_preflight and { status = 204 } end },
-        { "rules", run_rules },
-        { "redirect", redirect },
-        { "httpsRedirect", redirect_to_https },
-        { "plainBackend", function(r, backend) if not r.txn.f:ssl_fc_protocol() then r.txn:set_var("txn.target", backend) end end },
-        { "wafApplication", function(r, name) r.txn:set_var("txn.waf_application", name) end },
+        { "sourceHeader", F.read_source }, { "capture", F.capture }, { "cors", F.plan_cors }, { "responseHeaders", F.plan_response },
+        { "locationRewrite", F.plan_location }, { "cookieDomain", F.plan_cookie_domain }, { "cookiePath", F.plan_cookie_path },
+        { "errorService", F.keep_request }, { "errorPages", F.keep_request }, { "appRoot", F.redirect_root }, { true, F.check_size },
+        { "cors", F.answer_preflight }, { "rules", F.run_rules }, { "redirect", F.send_redirect }, { "httpsRedirect", F.redirect_to_https },
+        { "plainBackend", F.use_plain_backend }, { "wafApplication", F.choose_waf_application },
       }
-      F.stages.limits = {
-        { true, check_servers },
-        { "limits", F.check_limits },
-      }
+      F.stages.limits = { { true, F.check_servers }, { "limits", F.check_limits } }
       F.stages.request = {
-        { true, check_servers },
-        { true, F.check_access },
-        { "rewrites", plan_rewrites },
-        { true, edit_request },
-        { "mirrors", F.mirror },
-        { "bandwidth", function(r, bytes) r.txn:set_var("txn.bandwidth", bytes) end },
+        { true, F.check_servers }, { true, F.check_access }, { "rewrites", F.plan_rewrites }, { true, F.edit_request }, { "mirrors", F.mirror },
+        { "bandwidth", F.limit_bandwidth },
       }
+      end
       {% endverbatim %}

@@ -1,5 +1,6 @@
 # Features of routes: the rules, and the Lua code that reads a route's program. docs/features.md explains them.
 # Needs the libraries features-http, features-access and features-backends.
+# Generated from plugins/routing/libraries/features by `npm run libraries`.
 
 settings:
   features:
@@ -141,10 +142,11 @@ templateSnippets:
 files:
   features.lua:
     template: |
+      {% verbatim %}
+      do -- runtime.lua
       -- What all features share: programs, the parts of a request, and answers. Each thread has its own state.
       features = { stages = {} }
       local F = features
-      {% verbatim %}
       local programs = Map.new("maps/features.map", Map._str)
       local pages = Map.new("maps/error-pages.map", Map._str)
       local NONE = {}
@@ -363,4 +365,5 @@ files:
         end
         txn:unset_var("txn.stage")
       end)
+      end
       {% endverbatim %}

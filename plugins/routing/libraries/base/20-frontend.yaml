@@ -1,0 +1,112 @@
+templateSnippets:
+  # "frontend-before-*" runs for every request, between the normalisation of the path and the routing decision. Most requests
+  # leave the frontend with the decision, so rules that need it go into "profile-*".
+  frontend:
+    template: |
+      {% section "frontend http" %}
+      frontend http from base
+      {% for key, listener in settings.listeners %}
+      {% bind listener.bind %}
+          bind {{ listener.bind }} name {{ key | word }}
+      {% endfor %}
+          {% include "frontend-bind-*" %}
+      {% for address in settings.proxyProtocol %}
+          tcp-request connection expect-proxy layer4 if { src {{ address | word }} }
+      {% endfor %}
+          {% include "base-connection-limit" %}
+          {% include "base-error-pages" %}
+          {% include "base-access-log" %}
+          {% include "base-request-id" %}
+          http-request deny status 405 if METH_CONNECT
+          {% include "client-address" %}
+          # --- normalise the path
+          http-request normalize-uri percent-decode-unreserved
+          http-request normalize-uri percent-to-uppercase
+          http-request normalize-uri path-strip-dot
+          http-request normalize-uri path-strip-dotdot full
+          http-request set-var(txn.p) so_name,field(1,-)
+          http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
+          # txn.path is the path with repeated slashes merged. They are forwarded.
+          http-request set-var(txn.path) path
+          http-request set-var(txn.path) path,regsub(//+,/,g) if { path -m sub // }
+          # txn.lookup is txn.path as the keys of the maps spell it. Not with regsub: it fails when the replacements
+          # make a long path longer than HAProxy's buffer, and such a path would keep its escapes and miss its rule.
+          http-request set-var(txn.lookup) var(txn.path)
+          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
+          http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
+          {% include "frontend-before-*" %}
+          # --- fast path: exact host, most specific table
+          http-request set-var(txn.hv) var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }})
+          http-request set-var(txn.k) var(txn.hv),word(2,|)
+          http-request set-var(txn.r) var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }})
+          http-request set-var(txn.t) var(txn.r)
+          acl tls ssl_fc
+          acl plain var(txn.r) -m found
+          acl special var(txn.r) -m sub |
+          acl samesni var(txn.sni),strcmp(txn.host) eq 0
+          # Paths that an application may interpret differently: with escaped separators, path parameters, or escapes that the
+          # normalisation left or created. Hosts with access rules, which have the mark "!", refuse them.
+          acl ambiguous path -m reg [;\\\\]|%(00|2[DEF]|3[0-9]|4[1-9A-F]|5[0-9ACF]|6[1-9A-F]|7[0-9AE])|%([^0-9A-F]|$)|%[0-9A-F]([^0-9A-F]|$)
+          http-request deny status 400 if { var(txn.hv) -m sub ! } ambiguous
+          http-request allow if plain !special !tls
+          http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
+          http-request allow if plain !special samesni
+          # --- slow path: wildcard and default hosts, less specific tables, conditions
+          http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
+          http-request set-var(txn.rt) var(txn.sg),lua.route if { var(txn.sg) -m found }
+          http-request set-var(txn.k) var(txn.rt),word(2,' ') if { var(txn.rt) -m found }
+          http-request set-var(txn.r) var(txn.rt),word(3,' ') if { var(txn.rt) -m found }
+          {# lint-ignore late-rule: the fast path has the same rule #}
+          http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
+          http-request set-var(txn.hc) var(txn.rt),word(1,' '),rtrim(!) if tls !samesni
+          http-request set-var(txn.sc) var(txn.p),concat(/,txn.sni),lua.ctx if tls !samesni
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ var(txn.sc),strcmp(txn.hc) eq 0 }
+          http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - }
+          # --- weights: "%id" -> "<total>|<one letter per share>", "%id|<letter>" -> route value
+          acl weighted var(txn.r) -m beg %
+          http-request set-var(txn.wk) var(txn.r),field(1,|) if weighted
+          http-request set-var(txn.w) var(txn.wk),map_str({{ path("map", "weights") }}) if weighted
+          http-request set-var(txn.wn) var(txn.w),field(1,|) if weighted
+          http-request set-var(txn.wi) rand,mod(txn.wn) if weighted
+          http-request set-var(txn.wl) var(txn.w),field(2,|),bytes(txn.wi,1) if weighted
+          http-request set-var(txn.r) var(txn.wk),concat(|,txn.wl),map_str({{ path("map", "weights") }},_500) if weighted
+          # --- target|route id|
+          http-request set-var(txn.t) var(txn.r),field(1,|)
+          http-request set-var(txn.rid) var(txn.r),field(2,|)
+          {# For requests that have left the fast path. #}
+          {% include "frontend-routed-*" %}
+          {% include "base-use-zone" %}
+          {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
+          {% endif %}
+          use_backend %[var(txn.t)]
+          default_backend _503
+      {% endsection %}
+      {% if settings.readiness.bind %}
+      {% section "frontend _ready" %}
+      frontend _ready from base
+          {% bind settings.readiness.bind %}
+          bind {{ settings.readiness.bind }}
+          http-request return status 200 content-type text/plain string "ready\n"
+      {% endsection %}
+      {% endif %}
+      {% if settings.metrics.bind %}
+      {% section "frontend _metrics" %}
+      frontend _metrics from base
+          {% bind settings.metrics.bind %}
+          bind {{ settings.metrics.bind }}
+          http-request use-service prometheus-exporter if { path /metrics }
+          http-request return status 404
+      {% endsection %}
+      {% endif %}
+
+  # The backend of this pod's zone, while one of its servers is up.
+  base-use-zone:
+    template: |
+      {% if settings.topologyHints %}
+          acl zoned var(txn.t),concat(:,proc.zone),map_str({{ path("map", "zones") }}),set-var(txn.near) -m found
+          {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.near)] if zoned { var(txn.near),map_str({{ path("map", "spares") }}),set-var(txn.near),nbsrv gt 0 }
+          {% endif %}
+          use_backend %[var(txn.near)] if zoned { var(txn.near),nbsrv gt 0 }
+      {% endif %}

@@ -1,0 +1,36 @@
+-- Applies to a response what the steps have planned for it.
+local F = features
+
+function F.response_edits(r, status)
+  if r.auth_cookies and (status < 400 or r.program.externalAuth.cookies == "always") then
+    return F.plan_edits(r, r.response_edits, r.auth_cookies)
+  end
+  return r.response_edits
+end
+
+local function with_start(text, from, to) return F.starts(text, from) and to .. text:sub(#from + 1) or text end
+local function domain(text) return (text:lower():gsub("^%.", "")) end
+
+local function rewritten_cookie(r, cookie)
+  return (cookie:gsub("(; *)(%a+)=([^;]*)", function(separator, name, value)
+    if r.cookie_path and name:lower() == "path" then
+      value = with_start(value, r.program.cookiePath.from, r.cookie_path)
+    elseif r.cookie_domain and name:lower() == "domain" and domain(value) == domain(r.program.cookieDomain.from) then
+      value = r.cookie_domain
+    end
+    return separator .. name .. "=" .. value
+  end))
+end
+
+core.register_action("feature-response", { "http-after-res" }, function(txn)
+  local r, http = txn:get_priv(), txn.http
+  if not r then return end
+  local location = r.location and txn.f:res_fhdr("location")
+  if location then http:res_set_header("location", with_start(location, r.program.locationRewrite.from, r.location)) end
+  local cookies = (r.cookie_path or r.cookie_domain) and http:res_get_headers()["set-cookie"]
+  if cookies then
+    http:res_del_header("set-cookie")
+    for index = 0, #cookies do http:res_add_header("set-cookie", rewritten_cookie(r, cookies[index])) end
+  end
+  F.apply_edits(F.response_edits(r, txn.f:status()), http, http.res_del_header, http.res_add_header)
+end)

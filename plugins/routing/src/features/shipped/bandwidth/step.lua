@@ -1,0 +1,3 @@
+local F = features
+
+function F.limit_bandwidth(r, bytes) r.txn:set_var("txn.bandwidth", bytes) end

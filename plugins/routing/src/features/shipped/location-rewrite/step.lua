@@ -1,0 +1,3 @@
+local F = features
+
+function F.plan_location(r, rewrite) r.location = F.expand(r, rewrite.to) end

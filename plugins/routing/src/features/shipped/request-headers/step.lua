@@ -1,0 +1,20 @@
+local F = features
+
+-- HAProxy's Lua does not report a header or path that no longer fits into the buffer.
+function F.edit_request(r, program)
+  local http, fetch = r.txn.http, r.txn.f
+  local edits = F.plan_edits(r, program.requestHeaders, r.request_edits)
+  local fits = true
+  if r.new_path then
+    -- A group that begins inside a segment can form ".." and leave the new prefix.
+    if (r.new_path .. "/"):find("/../", 1, true) then return F.refusal(400) end
+    if r.new_query ~= r.query then http:req_set_query(r.new_query) end
+    if r.new_query == "" and r.query ~= "" then r.txn:set_var("txn.drops_query", 1) end
+    fits = http:req_set_path(r.new_path)
+  end
+  F.apply_edits(edits, http, http.req_del_header, function(_, name, value)
+    http:req_add_header(name, value)
+    fits = fits and fetch:req_fhdr(name)
+  end)
+  if not fits then return F.refusal(431) end
+end

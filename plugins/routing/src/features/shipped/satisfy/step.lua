@@ -1,0 +1,20 @@
+local F = features
+local set = F.set
+
+local checks = { { "allow", F.check_allowed }, { "externalAuth", F.check_external }, { "basicAuth", F.check_basic } }
+
+function F.check_access(r, program)
+  if program.deny and F.is_from(r, program.deny) then return F.refusal(403) end
+  if program.externalAuth then F.remove_forged(r, program.externalAuth) end
+  if program.basicAuth and not program.basicAuth.forward then table.insert(r.request_edits, 1, set("authorization", nil)) end
+  local any, refusal = program.satisfy == "any", nil
+  for _, check in ipairs(checks) do
+    if program[check[1]] then
+      local answer = check[2](r, program[check[1]])
+      -- A redirect to sign in wins over the password prompt.
+      refusal = answer and refusal and refusal.status == 302 and refusal or answer
+      if any and not refusal or refusal and not any then break end
+    end
+  end
+  return refusal
+end
