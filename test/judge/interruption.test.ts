@@ -52,7 +52,7 @@ forEachVersion(({ binary }) => {
     test('one that nobody waits for never takes the place of one that somebody does', async () => {
       const { judge, temp } = await startJudge(binary, { largeBytes, concurrency: 1 });
       const running = new AbortController();
-      const inBackground = [judge.judge(loop, running.signal, true), judge.judge(loop, running.signal, true)];
+      const inBackground = [1, 2].map(() => judge.judge(loop, running.signal, 'background'));
       await until(async () => (await processesIn(temp)).length === 1);
       for (let times = 0; times < 5; times++) expect(await judge.judge(valid, never)).toEqual([]);
       expect((await processesIn(temp)).length).toBe(1);

@@ -24,6 +24,8 @@ export interface HookContext {
   readonly caller: Caller;
   /** True if no caller waits for the answer. Other work goes first. */
   readonly background?: boolean;
+  /** True if these files have passed before, and are validated again in case a verdict has changed. Admission goes first. */
+  readonly recheck?: boolean;
 }
 
 /** Receives the libraries and the config from the config source plugin. */

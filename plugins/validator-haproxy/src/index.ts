@@ -3,6 +3,7 @@ import { findBinary } from './binary.ts';
 import { Judge } from './judge.ts';
 import { options } from './options.ts';
 import { HaproxyProbe } from './probe/haproxy-probe.ts';
+import { purposeOf } from './slots.ts';
 import { removeAbandoned } from './work-folder.ts';
 
 /** Used when the HAProxy binary is missing: every validation is inconclusive. */
@@ -35,8 +36,9 @@ export default definePlugin({
     const deadlineMs = 2 * limits.timeout + 5000;
     context.hooks.validate.tapPromise(
       { name: context.name, deadlineMs },
-      async ({ rendered }, findings, { signal, background }) => {
-        for (const finding of await judge.judge(rendered, signal, background)) findings.add(finding);
+      async ({ rendered }, findings, asked) => {
+        for (const finding of await judge.judge(rendered, asked.signal, purposeOf(asked)))
+          findings.add(finding);
       },
     );
   },

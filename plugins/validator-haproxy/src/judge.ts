@@ -7,11 +7,11 @@ import {
   type ReportedFinding,
   type RenderPlan,
 } from '@haptic/core/contract';
-import pLimit from 'p-limit';
 import { readVersion } from './binary.ts';
 import { Launcher } from './process/launcher.ts';
 import { describeEnd, type ProcessResult } from './process/run-process.ts';
 import type { Options } from './options.ts';
+import { Slots, type Purpose } from './slots.ts';
 import { Staging } from './staging.ts';
 import { parseMessages, type Message, placeOf } from './messages.ts';
 
@@ -26,9 +26,7 @@ export class Judge {
   readonly #options: JudgeOptions;
   readonly #staging: Staging;
   readonly #launcher: Launcher;
-  readonly #slots: ReturnType<typeof pLimit>;
-  /** A separate slot, so that background checks never delay a waiting caller. */
-  readonly #backgroundSlot = pLimit(1);
+  readonly #slots: Slots;
   readonly #disposed = new AbortController();
   readonly #checks = new Set<Promise<unknown>>();
   #version: Promise<string> | undefined;
@@ -37,7 +35,7 @@ export class Judge {
     this.#options = options;
     this.#staging = staging;
     this.#launcher = launcher;
-    this.#slots = pLimit(options.concurrency);
+    this.#slots = new Slots(options);
   }
 
   /** @throws Error if the program is not HAProxy */
@@ -52,20 +50,18 @@ export class Judge {
 
   /**
    * Checks a file set and returns the findings. An error among them refuses it.
-   * @param background True if no caller waits for the answer.
    * @throws Cancelled when the signal aborts, also in the queue
    * @throws Retry without an answer
    */
   async judge(
     rendered: Rendered,
     signal: AbortSignal,
-    background = false,
+    purpose: Purpose = 'request',
   ): Promise<readonly ReportedFinding[]> {
     const either = AbortSignal.any([signal, this.#disposed.signal]);
-    const slots = background ? this.#backgroundSlot : this.#slots;
-    const check = slots(async () => {
-      refuseAborted(either);
-      return await this.#check(rendered, either);
+    const check = this.#slots.run(purpose, either, async (stop) => {
+      refuseAborted(stop);
+      return await this.#check(rendered, stop);
     });
     this.#checks.add(check);
     const settled = (): void => void this.#checks.delete(check);

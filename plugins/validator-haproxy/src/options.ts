@@ -6,7 +6,7 @@ export const options = z.strictObject({
   binary: z.string().min(1).default('haproxy'),
   /** Starts without HAProxy and logs a warning. This validator then gives no verdict. */
   optional: z.boolean().default(false),
-  /** Parallel checks for waiting callers. One background check may run beside them. */
+  /** Parallel checks for admission, tests and new configurations. The render gate has slots of its own. */
   concurrency: z.int().min(1).max(64).default(2),
   /** Time limit of a check: milliseconds, or a text such as "8s". Some configurations make HAProxy loop forever. */
   timeout: milliseconds
