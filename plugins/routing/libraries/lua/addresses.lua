@@ -1,7 +1,9 @@
 -- The client's address, and lists of networks.
 local F = features
 
-local function hex_groups(text) return (text:gsub("(%x+):?", function(group) return ("%04X"):format(tonumber(group, 16)) end)) end
+local function hex_groups(text)
+  return (text:gsub("(%x+):?", function(group) return ("%04X"):format(tonumber(group, 16)) end))
+end
 
 -- The client's address in 32 hexadecimal digits; IPv4 is mapped into IPv6.
 function F.parts.address(r)
@@ -18,9 +20,13 @@ function F.is_from(r, ranges)
   local address, low, high = r.address, 1, #ranges // 64
   while low <= high do
     local middle = (low + high) // 2
-    if address < ranges:sub(middle * 64 - 63, middle * 64 - 32) then high = middle - 1
-    elseif address > ranges:sub(middle * 64 - 31, middle * 64) then low = middle + 1
-    else return true end
+    if address < ranges:sub(middle * 64 - 63, middle * 64 - 32) then
+      high = middle - 1
+    elseif address > ranges:sub(middle * 64 - 31, middle * 64) then
+      low = middle + 1
+    else
+      return true
+    end
   end
   return false
 end

@@ -12,14 +12,16 @@ local function with_start(text, from, to) return F.starts(text, from) and to .. 
 local function domain(text) return (text:lower():gsub("^%.", "")) end
 
 local function rewritten_cookie(r, cookie)
-  return (cookie:gsub("(; *)(%a+)=([^;]*)", function(separator, name, value)
-    if r.cookie_path and name:lower() == "path" then
-      value = with_start(value, r.program.cookiePath.from, r.cookie_path)
-    elseif r.cookie_domain and name:lower() == "domain" and domain(value) == domain(r.program.cookieDomain.from) then
-      value = r.cookie_domain
-    end
-    return separator .. name .. "=" .. value
-  end))
+  return (
+    cookie:gsub("(; *)(%a+)=([^;]*)", function(separator, name, value)
+      if r.cookie_path and name:lower() == "path" then
+        value = with_start(value, r.program.cookiePath.from, r.cookie_path)
+      elseif r.cookie_domain and name:lower() == "domain" and domain(value) == domain(r.program.cookieDomain.from) then
+        value = r.cookie_domain
+      end
+      return separator .. name .. "=" .. value
+    end)
+  )
 end
 
 core.register_action("feature-response", { "http-after-res" }, function(txn)
@@ -30,7 +32,9 @@ core.register_action("feature-response", { "http-after-res" }, function(txn)
   local cookies = (r.cookie_path or r.cookie_domain) and http:res_get_headers()["set-cookie"]
   if cookies then
     http:res_del_header("set-cookie")
-    for index = 0, #cookies do http:res_add_header("set-cookie", rewritten_cookie(r, cookies[index])) end
+    for index = 0, #cookies do
+      http:res_add_header("set-cookie", rewritten_cookie(r, cookies[index]))
+    end
   end
   F.apply_edits(F.response_edits(r, txn.f:status()), http, http.res_del_header, http.res_add_header)
 end)

@@ -6,7 +6,9 @@ local function elements(der)
   local found, at = {}, 1
   while at < #der do
     local tag, length, start = ("BB"):unpack(der, at)
-    if length > 127 then length, start = (">I" .. length - 128):unpack(der, start) end
+    if length > 127 then
+      length, start = (">I" .. length - 128):unpack(der, start)
+    end
     found[#found + 1], at = { tag = tag, content = der:sub(start, start + length - 1) }, start + length
   end
   return found

@@ -7,16 +7,84 @@ local LONGEST_PASSWORD = 120
 local ORDERS = {
   md5 = { 0, 6, 12, 1, 7, 13, 2, 8, 14, 3, 9, 15, 4, 10, 5, 11 },
   sha256 = { 0, 10, 20, 21, 1, 11, 12, 22, 2, 3, 13, 23, 24, 4, 14, 15, 25, 5, 6, 16, 26, 27, 7, 17, 18, 28, 8, 9, 19, 29, 31, 30 },
-  sha512 = { 0, 21, 42, 22, 43, 1, 44, 2, 23, 3, 24, 45, 25, 46, 4, 47, 5, 26, 6, 27, 48, 28, 49, 7, 50, 8, 29, 9, 30, 51, 31, 52, 10,
-    53, 11, 32, 12, 33, 54, 34, 55, 13, 56, 14, 35, 15, 36, 57, 37, 58, 16, 59, 17, 38, 18, 39, 60, 40, 61, 19, 62, 20, 41, 63 },
+  sha512 = {
+    0,
+    21,
+    42,
+    22,
+    43,
+    1,
+    44,
+    2,
+    23,
+    3,
+    24,
+    45,
+    25,
+    46,
+    4,
+    47,
+    5,
+    26,
+    6,
+    27,
+    48,
+    28,
+    49,
+    7,
+    50,
+    8,
+    29,
+    9,
+    30,
+    51,
+    31,
+    52,
+    10,
+    53,
+    11,
+    32,
+    12,
+    33,
+    54,
+    34,
+    55,
+    13,
+    56,
+    14,
+    35,
+    15,
+    36,
+    57,
+    37,
+    58,
+    16,
+    59,
+    17,
+    38,
+    18,
+    39,
+    60,
+    40,
+    61,
+    19,
+    62,
+    20,
+    41,
+    63,
+  },
 }
 
 local function encode(sum, order)
   local text = ""
   for first = 1, #order, 3 do
     local bits, last = 0, math.min(first + 2, #order)
-    for index = first, last do bits = bits << 8 | sum:byte(order[index] + 1) end
-    for _ = first, last + 1 do text, bits = text .. ALPHABET:sub(bits % 64 + 1, bits % 64 + 1), bits >> 6 end
+    for index = first, last do
+      bits = bits << 8 | sum:byte(order[index] + 1)
+    end
+    for _ = first, last + 1 do
+      text, bits = text .. ALPHABET:sub(bits % 64 + 1, bits % 64 + 1), bits >> 6
+    end
   end
   return text
 end

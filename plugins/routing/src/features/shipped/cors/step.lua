@@ -17,8 +17,12 @@ function F.plan_cors(r, cors)
   local fetch, edits = r.txn.f, r.response_edits
   local origin = fetch:req_fhdr("origin")
   local allowed, mode = allowed_origin(cors, origin), cors.preflight or "standard"
-  r.is_preflight = r.method == "OPTIONS" and (mode == "all" or mode == "allowed" and allowed
-    or mode == "standard" and origin and fetch:req_fhdr("access-control-request-method"))
+  r.is_preflight = r.method == "OPTIONS"
+    and (
+      mode == "all"
+      or mode == "allowed" and allowed
+      or mode == "standard" and origin and fetch:req_fhdr("access-control-request-method")
+    )
   local function header(name, value) edits[#edits + 1] = value and set("access-control-" .. name, tostring(value)) or nil end
   local function listed(list, asked) return list == "*" and cors.echoes and (fetch:req_fhdr(asked) or "") or list end
   if allowed ~= "*" or cors.echoes or not cors.withoutOrigin then edits[#edits + 1] = F.add("vary", "Origin") end

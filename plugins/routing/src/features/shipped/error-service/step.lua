@@ -3,7 +3,9 @@ local set = F.set
 
 -- The request is gone when an error arrives, so its parts are read before.
 function F.keep_request(r)
-  for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do r[part] = r[part] end
+  for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do
+    r[part] = r[part]
+  end
 end
 
 function F.error_headers(r, status)

@@ -22,7 +22,11 @@ local function all(data, field)
   while at <= #(data or "") do
     key, at = read_varint(data, at)
     local kind = key & 7
-    if kind == 0 or kind == 2 then value, at = read_varint(data, at) else value = kind == 1 and 8 or kind == 5 and 4 end
+    if kind == 0 or kind == 2 then
+      value, at = read_varint(data, at)
+    else
+      value = kind == 1 and 8 or kind == 5 and 4
+    end
     if kind ~= 0 then
       assert(value >= 0 and value <= #data + 1 - at, "a malformed answer")
       value, at = data:sub(at, at + value - 1), at + value
@@ -37,8 +41,12 @@ local function check_request(r, auth, body)
   local host = F.header(r, "host") or ""
   local http = { text(1, r.requestId), text(2, r.method), text(4, r.uri), text(5, host), text(6, r.scheme) }
   local headers = { [":authority"] = host, [":method"] = r.method, [":path"] = r.uri }
-  for name in pairs(r.headers) do headers[name] = F.is_named(name, auth.sendHeaders or { "*" }) and F.header(r, name) or nil end
-  for name, value in pairs(headers) do http[#http + 1] = bytes(3, text(1, name) .. text(2, value)) end
+  for name in pairs(r.headers) do
+    headers[name] = F.is_named(name, auth.sendHeaders or { "*" }) and F.header(r, name) or nil
+  end
+  for name, value in pairs(headers) do
+    http[#http + 1] = bytes(3, text(1, name) .. text(2, value))
+  end
   http[#http + 1] = body and bytes(utf8.len(body) and 11 or 12, body) or nil
   local source = bytes(1, bytes(1, text(2, r.source)))
   return bytes(1, bytes(1, source) .. bytes(4, bytes(2, table.concat(http))))

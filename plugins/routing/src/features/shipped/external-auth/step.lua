@@ -5,9 +5,16 @@ local function question(r, auth, body)
   local edits = F.only(F.edits_of(r.headers), auth.sendHeaders or { "*" })
   local host = F.header(r, "host") or ""
   F.plan_edits(r, {
-    set("x-original-url", r.scheme .. "://" .. host .. r.uri), set("x-original-uri", r.uri), set("x-original-method", r.method),
-    set("x-forwarded-proto", r.scheme), set("x-forwarded-host", host), set("x-forwarded-uri", r.uri), set("x-forwarded-method", r.method),
-    set("x-auth-request-redirect", r.uri), set("x-real-ip", r.source), set("x-forwarded-for", nil),
+    set("x-original-url", r.scheme .. "://" .. host .. r.uri),
+    set("x-original-uri", r.uri),
+    set("x-original-method", r.method),
+    set("x-forwarded-proto", r.scheme),
+    set("x-forwarded-host", host),
+    set("x-forwarded-uri", r.uri),
+    set("x-forwarded-method", r.method),
+    set("x-auth-request-redirect", r.uri),
+    set("x-real-ip", r.source),
+    set("x-forwarded-for", nil),
   }, edits)
   local method = auth.method == "*" and r.method or auth.method or "GET"
   return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body)
@@ -31,8 +38,12 @@ end
 -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
 function F.remove_forged(r, auth)
   local names = {}
-  for _, name in each(auth.copyHeaders) do names[#names + 1] = name ~= "*" and name or nil end
-  for _, renamed in each(auth.renameHeaders) do names[#names + 1] = renamed.to end
+  for _, name in each(auth.copyHeaders) do
+    names[#names + 1] = name ~= "*" and name or nil
+  end
+  for _, renamed in each(auth.renameHeaders) do
+    names[#names + 1] = renamed.to
+  end
   for _, edit in ipairs(F.edits_of(r.headers)) do
     -- Many frameworks read "_" as "-".
     if F.is_named(edit.name, names) or F.is_named(edit.name:gsub("_", "-"), names) then r.txn.http:req_del_header(edit.name) end
@@ -45,7 +56,9 @@ local function copy_headers(r, auth, answer)
     if not F.starts(edit.name, "content-") then table.insert(r.request_edits, edit) end
   end
   for _, renamed in each(auth.renameHeaders) do
-    for _, edit in ipairs(F.only(answer.headers, { renamed.from })) do table.insert(r.request_edits, F.add(renamed.to, edit.value)) end
+    for _, edit in ipairs(F.only(answer.headers, { renamed.from })) do
+      table.insert(r.request_edits, F.add(renamed.to, edit.value))
+    end
   end
 end
 
@@ -60,7 +73,9 @@ function F.check_external(r, auth)
   if not answer then return F.refusal(auth.errorStatus or 503) end
   if auth.cookies then
     r.auth_cookies = {}
-    for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do r.auth_cookies[index] = F.add(edit.name, edit.value) end
+    for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do
+      r.auth_cookies[index] = F.add(edit.name, edit.value)
+    end
   end
   local status = answer.status
   if status < 300 then return copy_headers(r, auth, answer) end

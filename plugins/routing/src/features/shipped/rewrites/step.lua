@@ -5,12 +5,16 @@ local expand = F.expand
 local function rewrite_to(r, target)
   local path, query = F.uri(target):match("^([^?]*)%??(.*)$")
   local former = r.new_query or r.query
-  if target:sub(-1) == "?" then query, former = query:sub(1, -2), "" end
+  if target:sub(-1) == "?" then
+    query, former = query:sub(1, -2), ""
+  end
   r.new_path, r.new_query = path, query .. (query ~= "" and former ~= "" and "&" or "") .. former
 end
 
 local function below_prefix(r, path)
-  for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do path = path:match("^/+[^/]*(.*)$") or "" end
+  for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do
+    path = path:match("^/+[^/]*(.*)$") or ""
+  end
   return path
 end
 

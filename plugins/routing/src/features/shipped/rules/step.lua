@@ -27,7 +27,12 @@ function F.run_rules(r, rules)
       return F.send_redirect(r, action)
     elseif kind == "respond" then
       local body = action.body and expand(r, action.body)
-      return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
+      return {
+        status = action.status,
+        headers = F.plan_edits(r, action.headers, {}),
+        body = body,
+        stock = not body and action.status >= 400,
+      }
     elseif kind == "rewrite" then
       F.rewrite_to(r, expand(r, action.path))
       if action.last then return end
