@@ -721,7 +721,7 @@ files:
         if self.left > 0 and not txn.f:req_hdr("content-length") then filter.register_data_filter(self, msg.channel) end
       end
       function BodyLimit:http_payload(txn, msg)
-        if self.ended then return end  -- what follows belongs to a WebSocket
+        if self.ended then return end -- what follows belongs to a WebSocket
         self.ended = msg:eom()
         -- input() also counts trailers, which come with the end.
         self.left = self.left - (self.ended and #(msg:body() or "") or msg:input())

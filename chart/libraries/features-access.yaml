@@ -66,7 +66,9 @@ files:
       -- The client's address, and lists of networks.
       local F = features
 
-      local function hex_groups(text) return (text:gsub("(%x+):?", function(group) return ("%04X"):format(tonumber(group, 16)) end)) end
+      local function hex_groups(text)
+        return (text:gsub("(%x+):?", function(group) return ("%04X"):format(tonumber(group, 16)) end))
+      end
 
       -- The client's address in 32 hexadecimal digits; IPv4 is mapped into IPv6.
       function F.parts.address(r)
@@ -83,9 +85,13 @@ files:
         local address, low, high = r.address, 1, #ranges // 64
         while low <= high do
           local middle = (low + high) // 2
-          if address < ranges:sub(middle * 64 - 63, middle * 64 - 32) then high = middle - 1
-          elseif address > ranges:sub(middle * 64 - 31, middle * 64) then low = middle + 1
-          else return true end
+          if address < ranges:sub(middle * 64 - 63, middle * 64 - 32) then
+            high = middle - 1
+          elseif address > ranges:sub(middle * 64 - 31, middle * 64) then
+            low = middle + 1
+          else
+            return true
+          end
         end
         return false
       end
@@ -138,9 +144,16 @@ files:
         local edits = F.only(F.edits_of(r.headers), auth.sendHeaders or { "*" })
         local host = F.header(r, "host") or ""
         F.plan_edits(r, {
-          set("x-original-url", r.scheme .. "://" .. host .. r.uri), set("x-original-uri", r.uri), set("x-original-method", r.method),
-          set("x-forwarded-proto", r.scheme), set("x-forwarded-host", host), set("x-forwarded-uri", r.uri), set("x-forwarded-method", r.method),
-          set("x-auth-request-redirect", r.uri), set("x-real-ip", r.source), set("x-forwarded-for", nil),
+          set("x-original-url", r.scheme .. "://" .. host .. r.uri),
+          set("x-original-uri", r.uri),
+          set("x-original-method", r.method),
+          set("x-forwarded-proto", r.scheme),
+          set("x-forwarded-host", host),
+          set("x-forwarded-uri", r.uri),
+          set("x-forwarded-method", r.method),
+          set("x-auth-request-redirect", r.uri),
+          set("x-real-ip", r.source),
+          set("x-forwarded-for", nil),
         }, edits)
         local method = auth.method == "*" and r.method or auth.method or "GET"
         return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body)
@@ -164,8 +177,12 @@ files:
       -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
       function F.remove_forged(r, auth)
         local names = {}
-        for _, name in each(auth.copyHeaders) do names[#names + 1] = name ~= "*" and name or nil end
-        for _, renamed in each(auth.renameHeaders) do names[#names + 1] = renamed.to end
+        for _, name in each(auth.copyHeaders) do
+          names[#names + 1] = name ~= "*" and name or nil
+        end
+        for _, renamed in each(auth.renameHeaders) do
+          names[#names + 1] = renamed.to
+        end
         for _, edit in ipairs(F.edits_of(r.headers)) do
           -- Many frameworks read "_" as "-".
           if F.is_named(edit.name, names) or F.is_named(edit.name:gsub("_", "-"), names) then r.txn.http:req_del_header(edit.name) end
@@ -178,7 +195,9 @@ files:
           if not F.starts(edit.name, "content-") then table.insert(r.request_edits, edit) end
         end
         for _, renamed in each(auth.renameHeaders) do
-          for _, edit in ipairs(F.only(answer.headers, { renamed.from })) do table.insert(r.request_edits, F.add(renamed.to, edit.value)) end
+          for _, edit in ipairs(F.only(answer.headers, { renamed.from })) do
+            table.insert(r.request_edits, F.add(renamed.to, edit.value))
+          end
         end
       end
 
@@ -193,7 +212,9 @@ files:
         if not answer then return F.refusal(auth.errorStatus or 503) end
         if auth.cookies then
           r.auth_cookies = {}
-          for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do r.auth_cookies[index] = F.add(edit.name, edit.value) end
+          for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do
+            r.auth_cookies[index] = F.add(edit.name, edit.value)
+          end
         end
         local status = answer.status
         if status < 300 then return copy_headers(r, auth, answer) end
@@ -277,7 +298,11 @@ files:
         while at <= #(data or "") do
           key, at = read_varint(data, at)
           local kind = key & 7
-          if kind == 0 or kind == 2 then value, at = read_varint(data, at) else value = kind == 1 and 8 or kind == 5 and 4 end
+          if kind == 0 or kind == 2 then
+            value, at = read_varint(data, at)
+          else
+            value = kind == 1 and 8 or kind == 5 and 4
+          end
           if kind ~= 0 then
             assert(value >= 0 and value <= #data + 1 - at, "a malformed answer")
             value, at = data:sub(at, at + value - 1), at + value
@@ -292,8 +317,12 @@ files:
         local host = F.header(r, "host") or ""
         local http = { text(1, r.requestId), text(2, r.method), text(4, r.uri), text(5, host), text(6, r.scheme) }
         local headers = { [":authority"] = host, [":method"] = r.method, [":path"] = r.uri }
-        for name in pairs(r.headers) do headers[name] = F.is_named(name, auth.sendHeaders or { "*" }) and F.header(r, name) or nil end
-        for name, value in pairs(headers) do http[#http + 1] = bytes(3, text(1, name) .. text(2, value)) end
+        for name in pairs(r.headers) do
+          headers[name] = F.is_named(name, auth.sendHeaders or { "*" }) and F.header(r, name) or nil
+        end
+        for name, value in pairs(headers) do
+          http[#http + 1] = bytes(3, text(1, name) .. text(2, value))
+        end
         http[#http + 1] = body and bytes(utf8.len(body) and 11 or 12, body) or nil
         local source = bytes(1, bytes(1, text(2, r.source)))
         return bytes(1, bytes(1, source) .. bytes(4, bytes(2, table.concat(http))))
@@ -345,16 +374,84 @@ files:
       local ORDERS = {
         md5 = { 0, 6, 12, 1, 7, 13, 2, 8, 14, 3, 9, 15, 4, 10, 5, 11 },
         sha256 = { 0, 10, 20, 21, 1, 11, 12, 22, 2, 3, 13, 23, 24, 4, 14, 15, 25, 5, 6, 16, 26, 27, 7, 17, 18, 28, 8, 9, 19, 29, 31, 30 },
-        sha512 = { 0, 21, 42, 22, 43, 1, 44, 2, 23, 3, 24, 45, 25, 46, 4, 47, 5, 26, 6, 27, 48, 28, 49, 7, 50, 8, 29, 9, 30, 51, 31, 52, 10,
-          53, 11, 32, 12, 33, 54, 34, 55, 13, 56, 14, 35, 15, 36, 57, 37, 58, 16, 59, 17, 38, 18, 39, 60, 40, 61, 19, 62, 20, 41, 63 },
+        sha512 = {
+          0,
+          21,
+          42,
+          22,
+          43,
+          1,
+          44,
+          2,
+          23,
+          3,
+          24,
+          45,
+          25,
+          46,
+          4,
+          47,
+          5,
+          26,
+          6,
+          27,
+          48,
+          28,
+          49,
+          7,
+          50,
+          8,
+          29,
+          9,
+          30,
+          51,
+          31,
+          52,
+          10,
+          53,
+          11,
+          32,
+          12,
+          33,
+          54,
+          34,
+          55,
+          13,
+          56,
+          14,
+          35,
+          15,
+          36,
+          57,
+          37,
+          58,
+          16,
+          59,
+          17,
+          38,
+          18,
+          39,
+          60,
+          40,
+          61,
+          19,
+          62,
+          20,
+          41,
+          63,
+        },
       }
 
       local function encode(sum, order)
         local text = ""
         for first = 1, #order, 3 do
           local bits, last = 0, math.min(first + 2, #order)
-          for index = first, last do bits = bits << 8 | sum:byte(order[index] + 1) end
-          for _ = first, last + 1 do text, bits = text .. ALPHABET:sub(bits % 64 + 1, bits % 64 + 1), bits >> 6 end
+          for index = first, last do
+            bits = bits << 8 | sum:byte(order[index] + 1)
+          end
+          for _ = first, last + 1 do
+            text, bits = text .. ALPHABET:sub(bits % 64 + 1, bits % 64 + 1), bits >> 6
+          end
         end
         return text
       end

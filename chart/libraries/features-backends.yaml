@@ -238,7 +238,9 @@ files:
         local found, at = {}, 1
         while at < #der do
           local tag, length, start = ("BB"):unpack(der, at)
-          if length > 127 then length, start = (">I" .. length - 128):unpack(der, start) end
+          if length > 127 then
+            length, start = (">I" .. length - 128):unpack(der, start)
+          end
           found[#found + 1], at = { tag = tag, content = der:sub(start, start + length - 1) }, start + length
         end
         return found
@@ -331,8 +333,14 @@ files:
       -- A URL may lead back to its own route. The header Haptic-Calls counts the calls that have led to a request.
       local DEEPEST_CALL = 3
       local OF_CONNECTION = {
-        connection = true, ["content-length"] = true, expect = true, host = true, ["keep-alive"] = true, te = true,
-        ["transfer-encoding"] = true, upgrade = true,
+        connection = true,
+        ["content-length"] = true,
+        expect = true,
+        host = true,
+        ["keep-alive"] = true,
+        te = true,
+        ["transfer-encoding"] = true,
+        upgrade = true,
       }
 
       function F.has_servers(r, backend) return (r.txn.c:nbsrv(spares and spares:lookup(backend) or backend) or 0) > 0 end
@@ -342,7 +350,9 @@ files:
         local edits = {}
         for name, values in pairs(headers) do
           if not OF_CONNECTION[name] then
-            for index = 0, #values do edits[#edits + 1] = (index == 0 and F.set or F.add)(name, values[index]) end
+            for index = 0, #values do
+              edits[#edits + 1] = (index == 0 and F.set or F.add)(name, values[index])
+            end
           end
         end
         return edits
@@ -357,7 +367,9 @@ files:
 
       function F.only(edits, patterns)
         local kept = {}
-        for _, edit in ipairs(edits) do kept[#kept + 1] = F.is_named(edit.name, patterns) and edit or nil end
+        for _, edit in ipairs(edits) do
+          kept[#kept + 1] = F.is_named(edit.name, patterns) and edit or nil
+        end
         return kept
       end
 
@@ -373,7 +385,11 @@ files:
       local function remove(headers, name) headers[name] = nil end
       local function add(headers, name, value)
         local values = headers[name]
-        if values then values[#values + 1] = value else headers[name] = { [0] = value } end
+        if values then
+          values[#values + 1] = value
+        else
+          headers[name] = { [0] = value }
+        end
       end
 
       -- The bytes of a request for the frontend _internal, or nil if the route may not send it.
@@ -440,7 +456,13 @@ files:
         if status < 200 then return read_answer(socket) end
         local body, is_chunked = read_body(socket, headers)
         local trailers = is_chunked and read_headers(socket) or {}
-        return { status = status, headers = F.edits_of(headers), grpc_status = trailers["grpc-status"], body = body, bytes = bytes + #(body or "") }
+        return {
+          status = status,
+          headers = F.edits_of(headers),
+          grpc_status = trailers["grpc-status"],
+          body = body,
+          bytes = bytes + #(body or ""),
+        }
       end
 
       -- The answer of the server, or nil.

@@ -26,8 +26,12 @@ files:
         local fetch, edits = r.txn.f, r.response_edits
         local origin = fetch:req_fhdr("origin")
         local allowed, mode = allowed_origin(cors, origin), cors.preflight or "standard"
-        r.is_preflight = r.method == "OPTIONS" and (mode == "all" or mode == "allowed" and allowed
-          or mode == "standard" and origin and fetch:req_fhdr("access-control-request-method"))
+        r.is_preflight = r.method == "OPTIONS"
+          and (
+            mode == "all"
+            or mode == "allowed" and allowed
+            or mode == "standard" and origin and fetch:req_fhdr("access-control-request-method")
+          )
         local function header(name, value) edits[#edits + 1] = value and set("access-control-" .. name, tostring(value)) or nil end
         local function listed(list, asked) return list == "*" and cors.echoes and (fetch:req_fhdr(asked) or "") or list end
         if allowed ~= "*" or cors.echoes or not cors.withoutOrigin then edits[#edits + 1] = F.add("vary", "Origin") end
@@ -53,12 +57,16 @@ files:
       local function rewrite_to(r, target)
         local path, query = F.uri(target):match("^([^?]*)%??(.*)$")
         local former = r.new_query or r.query
-        if target:sub(-1) == "?" then query, former = query:sub(1, -2), "" end
+        if target:sub(-1) == "?" then
+          query, former = query:sub(1, -2), ""
+        end
         r.new_path, r.new_query = path, query .. (query ~= "" and former ~= "" and "&" or "") .. former
       end
 
       local function below_prefix(r, path)
-        for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do path = path:match("^/+[^/]*(.*)$") or "" end
+        for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do
+          path = path:match("^/+[^/]*(.*)$") or ""
+        end
         return path
       end
 
@@ -135,7 +143,12 @@ files:
             return F.send_redirect(r, action)
           elseif kind == "respond" then
             local body = action.body and expand(r, action.body)
-            return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
+            return {
+              status = action.status,
+              headers = F.plan_edits(r, action.headers, {}),
+              body = body,
+              stock = not body and action.status >= 400,
+            }
           elseif kind == "rewrite" then
             F.rewrite_to(r, expand(r, action.path))
             if action.last then return end
@@ -191,7 +204,9 @@ files:
 
       -- The request is gone when an error arrives, so its parts are read before.
       function F.keep_request(r)
-        for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do r[part] = r[part] end
+        for _, part in ipairs({ "scheme", "method", "uri", "requestId", "headers" }) do
+          r[part] = r[part]
+        end
       end
 
       function F.error_headers(r, status)
@@ -239,7 +254,9 @@ files:
 
       function F.capture(r, wanted)
         local texts = {}
-        for index, text in ipairs(wanted.texts) do texts[index] = expand(r, text):sub(1, wanted.length or 128) end
+        for index, text in ipairs(wanted.texts) do
+          texts[index] = expand(r, text):sub(1, wanted.length or 128)
+        end
         r.txn:set_var("txn.capture", table.concat(texts, "|"):sub(1, 2048))
       end
       end
@@ -285,14 +302,16 @@ files:
       local function domain(text) return (text:lower():gsub("^%.", "")) end
 
       local function rewritten_cookie(r, cookie)
-        return (cookie:gsub("(; *)(%a+)=([^;]*)", function(separator, name, value)
-          if r.cookie_path and name:lower() == "path" then
-            value = with_start(value, r.program.cookiePath.from, r.cookie_path)
-          elseif r.cookie_domain and name:lower() == "domain" and domain(value) == domain(r.program.cookieDomain.from) then
-            value = r.cookie_domain
-          end
-          return separator .. name .. "=" .. value
-        end))
+        return (
+          cookie:gsub("(; *)(%a+)=([^;]*)", function(separator, name, value)
+            if r.cookie_path and name:lower() == "path" then
+              value = with_start(value, r.program.cookiePath.from, r.cookie_path)
+            elseif r.cookie_domain and name:lower() == "domain" and domain(value) == domain(r.program.cookieDomain.from) then
+              value = r.cookie_domain
+            end
+            return separator .. name .. "=" .. value
+          end)
+        )
       end
 
       core.register_action("feature-response", { "http-after-res" }, function(txn)
@@ -303,7 +322,9 @@ files:
         local cookies = (r.cookie_path or r.cookie_domain) and http:res_get_headers()["set-cookie"]
         if cookies then
           http:res_del_header("set-cookie")
-          for index = 0, #cookies do http:res_add_header("set-cookie", rewritten_cookie(r, cookies[index])) end
+          for index = 0, #cookies do
+            http:res_add_header("set-cookie", rewritten_cookie(r, cookies[index]))
+          end
         end
         F.apply_edits(F.response_edits(r, txn.f:status()), http, http.res_del_header, http.res_add_header)
       end)

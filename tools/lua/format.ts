@@ -1,4 +1,11 @@
-import { CollapseSimpleStatement, Config, formatCode, IndentType, LuaVersion, OutputVerification } from '@johnnymorganz/stylua';
+import {
+  CollapseSimpleStatement,
+  Config,
+  formatCode,
+  IndentType,
+  LuaVersion,
+  OutputVerification,
+} from '@johnnymorganz/stylua';
 
 /** Lua code as StyLua formats it. */
 export function formatted(code: string): string {

@@ -1,4 +1,4 @@
-/** Checks the format of the Lua files and lints them, as a part of `npm run lint`. With `--write`, it formats them instead. */
+/** Checks the format of the Lua files and lints them, as a part of `npm run lint`. With `--write`, it formats them instead. Arguments select files. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,8 @@ import { formatted } from './format.ts';
 import { luacheckBinary } from './luacheck.ts';
 
 const writes = process.argv.includes('--write');
-const files = luaFiles();
+const named = process.argv.slice(2).filter((argument) => argument !== '--write');
+const files = named.length > 0 ? named : luaFiles();
 
 if (!writes) {
   const { status } = spawnSync(await luacheckBinary(console.error), files, { cwd: root, stdio: 'inherit' });
