@@ -32,8 +32,8 @@ settings:
     httpKeepAlive: 60s
   limits:
     # The first line and all headers of a request or response. Each request in flight takes twice as much memory.
-    headerBytes: 15k
-    headers: 101
+    headerBytes: 33k
+    headers: 1000
     # Larger request bodies are answered 413. 0: no limit.
     body: 0
     # Open connections of one address, or IPv6 /64, to one HAProxy pod. 0: no limit.
@@ -68,6 +68,9 @@ settings:
   # Lua memory of all threads together: megabytes, or a size such as "1GiB". HAProxy may not survive reaching it. router.lua
   # needs at most 8 MiB for each thread, and what one decision takes.
   luaMemory: 1024
+
+  # What servers get: "sent", the path and query as the client sent them but for dot segments, or "normalised", as rules see them.
+  forwardedTarget: sent
 
 maps:
   hosts: { match: str, value: str, layer: host }
@@ -163,21 +166,11 @@ templateSnippets:
           {% include "base-access-log" %}
           {% include "base-request-id" %}
           http-request deny status 405 if METH_CONNECT
+          {% include "base-client-headers" %}
           {% include "client-address" %}
-          # --- normalise the path
-          http-request normalize-uri percent-decode-unreserved
-          http-request normalize-uri percent-to-uppercase
-          http-request normalize-uri path-strip-dot
-          http-request normalize-uri path-strip-dotdot full
+          {% include "base-normalise" %}
           http-request set-var(txn.p) so_name,field(1,-)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
-          # txn.path is the path with repeated slashes merged. They are forwarded.
-          http-request set-var(txn.path) path
-          http-request set-var(txn.path) path,regsub(//+,/,g) if { path -m sub // }
-          # txn.lookup is txn.path as the keys of the maps spell it. Not with regsub: it fails when the replacements
-          # make a long path longer than HAProxy's buffer, and such a path would keep its escapes and miss its rule.
-          http-request set-var(txn.lookup) var(txn.path)
-          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
           # --- fast path: exact host, most specific table
@@ -256,6 +249,42 @@ templateSnippets:
           use_backend %[var(txn.near)] if zoned { var(txn.near),nbsrv gt 0 }
       {% endif %}
 
+  # Rules see the normalised target. txn.sent is the target for the server, and is set only if there may be anything to normalise.
+  # txn.path is the path with repeated slashes merged, and txn.lookup is txn.path as the keys of the maps spell it.
+  base-normalise:
+    internal: true
+    template: |
+      {% if !["sent", "normalised"].includes(settings.forwardedTarget) %}
+      {% do fail('settings.forwardedTarget must be "sent" or "normalised"') %}
+      {% endif %}
+          # --- normalise the target
+          acl unusual var(txn.sent) -m found
+          http-request set-var(txn.sent) pathq if { pathq -m sub % /. // ; \\ }
+          http-request set-path '%[path,regsub("/%2e(?=/|$)",/.,gi),regsub("/(%2e|\.){2}(?=/|$)",/..,gi)]' if unusual { path -m sub -i %2e }
+          http-request normalize-uri path-strip-dot if unusual
+          http-request normalize-uri path-strip-dotdot full if unusual
+          {% if settings.forwardedTarget === "sent" %}
+          http-request set-var(txn.sent) pathq if unusual
+          {% endif %}
+          http-request normalize-uri percent-decode-unreserved if unusual
+          http-request normalize-uri percent-to-uppercase if unusual
+          {% if settings.forwardedTarget !== "sent" %}
+          http-request set-var(txn.sent) pathq if unusual
+          {% endif %}
+          http-request set-var(txn.normal) pathq if unusual
+          http-request set-var(txn.lookup) path,set-var(txn.path)
+          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { path -m sub // }
+          {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
+          http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
+
+  # Puts back the client's path and query, each unless a rule has changed it. `when` is a further condition.
+  base-sent-target:
+    internal: true
+    template: |
+      {# strcmp takes only a variable. #}
+          http-request set-path %[var(txn.sent),field(1,?)] if { var(txn.sent) -m found }{{ when | raw }} { path,set-var(txn.part) -m found } { var(txn.normal),field(1,?),strcmp(txn.part) eq 0 }
+          http-request set-query %[var(txn.sent),field(2,?,0)] if { var(txn.sent) -m found }{{ when | raw }} { query,set-var(txn.part) -m found } { var(txn.normal),field(2,?,0),strcmp(txn.part) eq 0 }
+
   route-maps:
     template: |
       {% entries "hosts", routing.hosts %}
@@ -327,6 +356,17 @@ templateSnippets:
           http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 
+  # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.
+  base-client-headers:
+    internal: true
+    template: |
+      {# Headers with this prefix steer HAPTIC's own frontends. #}
+          http-request del-header x-haptic- -m beg
+          {# A further proxy would remove the headers that Connection names, also those that HAProxy sets. #}
+          http-request set-header Connection upgrade if { req.hdr(connection) -m str -i upgrade }
+          http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
+          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
+
   # Addresses in X-Forwarded-For are read from the last one on. HAProxy adds the client's address again when it forwards the request.
   client-address:
     template: |
@@ -341,10 +381,27 @@ templateSnippets:
           http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
           {% endfor %}
           {% endif %}
+          acl forwarded req.hdr_names -m sub forwarded real
+          {% include "base-original-headers" with {when: "{ var(txn.arrived) -m found }"} %}
           http-request del-header X-Forwarded-For
           {# CGI and its heirs read "_" in a name as "-". #}
-          http-request del-header ^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found }
+          http-request del-header ^(x[-_.]forwarded[-_.].*|x[-_.]real[-_.]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found } forwarded
       {% endif %}
+
+  base-original-headers:
+    internal: true
+    template: |
+      {# X-Original-Forwarded-For and -Host are the headers as they arrived, never the client's own ones of these names. #}
+          http-request del-header ^x[-_.]original[-_.]forwarded[-_.](for|host)$ -m reg if {{ when | raw }}
+          http-request set-header X-Original-Forwarded-For %[req.fhdr(X-Forwarded-For)] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) eq 1 }
+          http-request set-header X-Original-Forwarded-For %[req.hdrs,lua.forwarded-for] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) gt 1 }
+          http-request set-header X-Original-Forwarded-Host %[req.fhdr(X-Forwarded-Host,1)] if {{ when | raw }} { req.fhdr(X-Forwarded-Host) -m found }
+
+  global-base-client-headers:
+    internal: true
+    template: |
+      {# Joins the lines of X-Forwarded-For. #}
+          lua-load-per-thread {{ path("file", "forwarded-for.lua") }}
 
   base-request-id:
     template: |
@@ -354,7 +411,8 @@ templateSnippets:
           http-request set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
           http-after-response set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
       {% elif settings.accessLog === "json" %}
-          http-request set-var(txn.request_id) uuid
+          http-request set-var(txn.request_id) req.fhdr(X-Request-ID)
+          http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
       {% endif %}
 
   base-access-log:
@@ -485,6 +543,7 @@ templateSnippets:
       {% section "backend " + backend.name, backend.objects %}
       backend {{ backend.name | word }} from base
           {% include "profile-*" with {backend} %}
+          {% include "base-sent-target" with {when: ""} %}
           server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
       {% endsection %}
       {% else %}
@@ -501,6 +560,7 @@ templateSnippets:
           balance roundrobin
           {% endif %}
           {% include "profile-*" with {backend} %}
+          {% include "base-sent-target" with {when: ""} %}
       {% endbackend %}
       {% endfor %}
       {% endif %}
@@ -716,18 +776,39 @@ files:
       BodyLimit.__index = BodyLimit
       function BodyLimit:new() return setmetatable({}, BodyLimit) end
       function BodyLimit:http_headers(txn, msg)
-        if msg:is_resp() then return end
+        if msg:is_resp() then
+          -- While a filter reads the request, HAProxy forwards no part of the response that no filter reads.
+          if self.counts and not self.ended then filter.register_data_filter(self, msg.channel) end
+          return
+        end
         self.left = tonumber(txn:get_var("txn.max_body")) or 0
-        if self.left > 0 and not txn.f:req_hdr("content-length") then filter.register_data_filter(self, msg.channel) end
+        self.counts = self.left > 0 and not txn.f:req_hdr("content-length")
+        if self.counts then filter.register_data_filter(self, msg.channel) end
       end
       function BodyLimit:http_payload(txn, msg)
-        if self.ended then return end -- what follows belongs to a WebSocket
+        if msg:is_resp() or self.ended then return end -- what follows the end belongs to a WebSocket
         self.ended = msg:eom()
         -- input() also counts trailers, which come with the end.
         self.left = self.left - (self.ended and #(msg:body() or "") or msg:input())
         if self.left < 0 then txn:done({ status = 413, headers = { connection = { "close" } } }) end
       end
       core.register_filter("body-limit", BodyLimit, function(limit) return limit end)
+      end
+      {% endverbatim %}
+
+  forwarded-for.lua:
+    internal: true
+    template: |
+      {% verbatim %}
+      do -- forwarded-for.lua
+      -- The headers of a request -> all values of X-Forwarded-For as one list
+      core.register_converters("forwarded-for", function(headers)
+        local values = {}
+        for value in ("\n" .. headers):gmatch("\nx%-forwarded%-for: ([^\r]*)") do
+          values[#values + 1] = value
+        end
+        return table.concat(values, ", ")
+      end)
       end
       {% endverbatim %}
 

@@ -116,16 +116,22 @@ templateSnippets:
     template: |
       {# The headers that applications behind nginx expect. #}
           acl via-proxy var(txn.proxy) -m found
-          http-request del-header _ -m sub if proxy-headers
+          acl over-https req.hdr(X-Forwarded-Proto) -m str https
+          acl has-id req.fhdr(X-Request-ID) -m len gt 0
+          {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
+          http-request del-header [^a-z0-9-] -m reg if proxy-headers { req.hdr_names -m reg [^a-z0-9,-] }
           http-request del-header Proxy if proxy-headers
-          http-request set-header X-Original-Forwarded-For %[req.fhdr(X-Forwarded-For)] if proxy-headers { req.fhdr(X-Forwarded-For) -m found }
+          {% if settings.trustedProxies === "any" %}
+          {% include "base-original-headers" with {when: "{ var(txn.arrived) -m found } proxy-headers"} %}
+          {% endif %}
           http-request del-header X-Forwarded-For if proxy-headers
           http-request set-header X-Real-IP %[src] if proxy-headers
-          http-request set-header X-Request-ID %[uuid] if proxy-headers !{ req.fhdr(X-Request-ID) -m found }
+          http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } proxy-headers !has-id
+          http-request set-header X-Request-ID %[uuid] if proxy-headers !has-id
           http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
           http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
           http-request set-header X-Forwarded-Host %[req.fhdr(host)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Host) -m found }
-          http-request set-header X-Forwarded-Port %[acl(came-by-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
+          http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
 
   features-timeouts:
     template: |
@@ -365,5 +371,57 @@ files:
         end
         txn:unset_var("txn.stage")
       end)
+      end
+      do -- arrived.lua
+      -- Parts of a request as they arrived, before the frontend normalised the target and replaced the forwarding headers.
+      local F = features
+      local parts = F.parts
+
+      local function split(target) return (target or ""):match("^([^?]*)(.*)$") end
+
+      -- The target that a server would get at this point: the client's path and query, each unless a rule has changed it.
+      function F.forwarded_target(txn)
+        local target, sent = txn.f:pathq() or "", txn:get_var("txn.sent")
+        if not sent then return target end
+        local path, search = split(target)
+        local normal_path, normal_search = split(txn:get_var("txn.normal"))
+        local sent_path, sent_search = split(sent)
+        return (path == normal_path and sent_path or path) .. (search == normal_search and sent_search or search)
+      end
+
+      function parts.sent_uri(_, txn) return F.forwarded_target(txn) end
+
+      -- Auth services decide by this path, so it is the normalised one. Signatures need the query as it was sent.
+      function parts.uri(r, txn)
+        if not txn:get_var("txn.sent") then return r.sent_uri end
+        return (txn.f:path() or "") .. select(2, split(r.sent_uri))
+      end
+
+      -- The request with its normalised target, or false if that is the same.
+      function parts.normalised(r, txn)
+        local target = txn:get_var("txn.sent") and txn.f:pathq()
+        if not target or target == r.sent_uri then return false end
+        local search = target:match("%?.+") or ""
+        return setmetatable({ uri = target, sent_uri = target, search = search, query = search:sub(2) }, { __index = r })
+      end
+
+      -- The values of a forwarding header that arrived, or nil.
+      function F.arrived_header(r, name)
+        local lines = (name:find("^x%-forwarded%-") or name == "x-real-ip" or name == "forwarded") and r.txn:get_var("txn.arrived")
+        local values = {}
+        for own, value in (lines or ""):gmatch("([^:\r\n]+): ([^\r]*)") do
+          values[#values + 1] = own == name and value or nil
+        end
+        return values[1] and table.concat(values, ", ")
+      end
+
+      -- The proxy headers and the log take the id from the variable.
+      function parts.requestId(_, txn)
+        local id = txn.f:req_fhdr("x-request-id")
+        if id and id ~= "" then return id end
+        id = txn:get_var("txn.request_id") or txn.f:uuid(4)
+        txn:set_var("txn.request_id", id)
+        return id
+      end
       end
       {% endverbatim %}

@@ -147,8 +147,16 @@ templateSnippets:
     template: |
       {% if length(settings.ssl.listeners) > 0 && settings.ssl.redirect.enabled %}
       {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.secure) -m str yes } !{ path_beg /.well-known/acme-challenge/ }{% if !isRouted %} !redirect-waits{% endif %}
+      {% set when = " { var(txn.secure) -m str yes } !{ path_beg /.well-known/acme-challenge/ }" + (isRouted ? "" : " !redirect-waits") %}
+          {% include "ssl-redirect-rules" with {port, when} %}
       {% endif %}
+
+  ssl-redirect-rules:
+    internal: true
+    template: |
+      {# The location has the target as the client sent it, unless a rule has changed it. #}
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[var(txn.sent)] code {{ settings.ssl.redirect.code }} if { var(txn.sent) -m found }{{ when | raw }} { pathq,strcmp(txn.normal) eq 0 }
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if{{ when | raw }}
 
   # The plain listeners that redirect: those with a TLS listener of their name, or all if none has one.
   ssl-paired-listeners:
@@ -191,7 +199,7 @@ templateSnippets:
           {% if settings.ssl.redirect.enabled %}
           {% set port = settings.ssl.redirect.port === 443 ? "" : ":" + settings.ssl.redirect.port %}
           {% include "ssl-paired-listeners" %}
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if { var(txn.tls) -m beg passthrough| required| } tls-paired !{ ssl_fc } !{ req.hdr(X-Forwarded-Proto) -m str https }
+          {% include "ssl-redirect-rules" with {port, when: " { var(txn.tls) -m beg passthrough| required| } tls-paired !{ ssl_fc } !{ req.hdr(X-Forwarded-Proto) -m str https }"} %}
           {% endif %}
           {% include "ssl-client-check" %}
       {% endif %}

@@ -31,8 +31,8 @@ settings:
     httpKeepAlive: 60s
   limits:
     # The first line and all headers of a request or response. Each request in flight takes twice as much memory.
-    headerBytes: 15k
-    headers: 101
+    headerBytes: 33k
+    headers: 1000
     # Larger request bodies are answered 413. 0: no limit.
     body: 0
     # Open connections of one address, or IPv6 /64, to one HAProxy pod. 0: no limit.

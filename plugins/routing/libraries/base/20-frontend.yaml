@@ -18,21 +18,11 @@ templateSnippets:
           {% include "base-access-log" %}
           {% include "base-request-id" %}
           http-request deny status 405 if METH_CONNECT
+          {% include "base-client-headers" %}
           {% include "client-address" %}
-          # --- normalise the path
-          http-request normalize-uri percent-decode-unreserved
-          http-request normalize-uri percent-to-uppercase
-          http-request normalize-uri path-strip-dot
-          http-request normalize-uri path-strip-dotdot full
+          {% include "base-normalise" %}
           http-request set-var(txn.p) so_name,field(1,-)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
-          # txn.path is the path with repeated slashes merged. They are forwarded.
-          http-request set-var(txn.path) path
-          http-request set-var(txn.path) path,regsub(//+,/,g) if { path -m sub // }
-          # txn.lookup is txn.path as the keys of the maps spell it. Not with regsub: it fails when the replacements
-          # make a long path longer than HAProxy's buffer, and such a path would keep its escapes and miss its rule.
-          http-request set-var(txn.lookup) var(txn.path)
-          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
           # --- fast path: exact host, most specific table

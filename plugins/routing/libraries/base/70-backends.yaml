@@ -9,6 +9,7 @@ templateSnippets:
       {% section "backend " + backend.name, backend.objects %}
       backend {{ backend.name | word }} from base
           {% include "profile-*" with {backend} %}
+          {% include "base-sent-target" with {when: ""} %}
           server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
       {% endsection %}
       {% else %}
@@ -25,6 +26,7 @@ templateSnippets:
           balance roundrobin
           {% endif %}
           {% include "profile-*" with {backend} %}
+          {% include "base-sent-target" with {when: ""} %}
       {% endbackend %}
       {% endfor %}
       {% endif %}

@@ -21,9 +21,7 @@ templateSnippets:
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),field(2,|)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
-          http-request set-var(txn.path) path,regsub(//+,/,g)
-          http-request set-var(txn.lookup) var(txn.path)
-          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
+          {% include "base-normalise" %}
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
           {% include "features-timeouts" %}
           http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
@@ -58,6 +56,7 @@ templateSnippets:
           http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
           http-request set-header x-haptic-route %[var(txn.r)]
           http-request set-timeout server var(txn.r),field(10,|) if { var(txn.r),field(10,|) -m len gt 0 }
+          {% include "base-sent-target" with {when: ""} %}
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
           http-response set-var(txn.own_error) res.hdr(x-haptic-error)
           http-response del-header x-haptic-error

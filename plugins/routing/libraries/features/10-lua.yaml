@@ -16,3 +16,4 @@ files:
   features.lua:
     template: |
       {# lua runtime.lua #}
+      {# lua arrived.lua #}
