@@ -1,5 +1,7 @@
+import { readAnnotations } from '@haptic/ingress';
 import { describe, expect, test } from 'vitest';
-import { nginx, own, read, tablesWith, type Annotations } from './world.ts';
+import { examples } from './examples.ts';
+import { ingress, nginx, own, read, service, tables, tablesWith, type Annotations } from './world.ts';
 
 const withSettings = (annotations: object) => tablesWith({ settings: { annotations } });
 
@@ -48,6 +50,21 @@ test('checks go to other addresses than the pods only with externalNames', () =>
   const { model, outcomes } = read(annotations, {}, tablesWith({ settings: { externalNames: false } }));
   expect(model.backend).toEqual({ agentCheck: { port: 81 } });
   expect(outcomes.filter(({ message }) => message.includes('externalNames'))).toHaveLength(2);
+});
+
+test('no annotation looks at an object of another namespace, whose presence its answer could show', () => {
+  const asked = new Set<string>();
+  const references = tables.rows.values().filter(({ content }) => content.type.endsWith('-ref'));
+  for (const { name } of references) {
+    const { given, inert } = examples.find((one) => name in one.given || name in one.inert!) ?? {};
+    const annotations = { ...inert, ...given, [name]: 'other/object' };
+    readAnnotations(tables, {
+      ingress: ingress('web', annotations),
+      service: service('app', annotations),
+      find: (_, namespace) => void asked.add(namespace),
+    });
+  }
+  expect([...asked]).toEqual(['shop']);
 });
 
 describe('precedence', () => {

@@ -31,7 +31,8 @@ export class Context {
     this.settings = settings;
   }
 
-  get subject(): Subject {
+  /** Without `find`: `named` and `permitted` are the only ways to other objects, so that no namespace can probe another. */
+  get subject(): Omit<Subject, 'find'> {
     this.reads += 1;
     this.scope = 'none';
     return this.#subject;
@@ -41,6 +42,13 @@ export class Context {
     this.reads += 1;
     if (this.scope === 'all') this.scope = 'namespace';
     return this.#subject.ingress.metadata.namespace ?? '';
+  }
+
+  /** Like `named`, but undefined for an object that is missing or that the annotation may not name. */
+  permitted(kind: NamedKind, reference: string): KubeObject | undefined {
+    const { namespace, name } = splitReference(reference, this.namespace);
+    const isAllowed = namespace === this.namespace || this.settings.crossNamespace;
+    return isAllowed ? this.#subject.find(kind, namespace, name) : undefined;
   }
 
   /** The object that an annotation names as `name` or `namespace/name`. @throws BadValue */
@@ -58,7 +66,7 @@ export class Context {
 }
 
 /** The port number or name in the Ingress's backends for this Service. Undefined if they use several ports. */
-export function servicePortOf({ ingress, service }: Subject): string | undefined {
+export function servicePortOf({ ingress, service }: Context['subject']): string | undefined {
   const { rules, defaultBackend } = readIngress(ingress).spec ?? {};
   const backends = [
     defaultBackend,

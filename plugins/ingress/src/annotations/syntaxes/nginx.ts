@@ -1,4 +1,4 @@
-import { dataOf, splitReference } from '../context.ts';
+import { dataOf } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 import { itemsOf } from '../value.ts';
 import type { Syntax } from './syntax.ts';
@@ -89,8 +89,7 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   },
   /** A Secret without `tls.key` has only CA certificates, so no client certificate is set. */
   'nginx-proxy-secret'({ text }, _, context) {
-    const { namespace, name } = splitReference(text, context.namespace);
-    const secret = context.subject.find('Secret', namespace, name);
+    const secret = context.permitted('Secret', text);
     return secret && !dataOf(secret).has('tls.key') ? {} : text;
   },
   'config-map-lines'({ text }, _, context) {
