@@ -313,6 +313,15 @@ forEachVersion((haproxy) => {
     await expect.poll(async () => (await site.ask(name)).status, { timeout: 10_000 }).toBe(503);
   });
 
+  test('without pods, every kind of backend loads and answers 503', async () => {
+    const routes = routesOf(rows).filter(({ features = {} }) => Object.keys(features).length === 0);
+    const empty = Object.fromEntries(Object.keys(services).map((name) => [name, []]));
+    const own = routes.filter(({ origin }) => origin.object.name !== 'fastcgi-section');
+    const bare = await featureSite(haproxy, siteOptions(own, empty));
+    for (const { origin } of own) expect((await bare.ask(origin.object.name)).status).toBe(503);
+    await bare.stop();
+  });
+
   test('requests wait for a free connection', async () => {
     const answers = await Promise.all([1, 2, 3].map(() => site.ask('queue', { path: '/?sleep=600' })));
     expect(answers.filter(({ status }) => status === 503)).toHaveLength(1);

@@ -115,7 +115,7 @@ export class FeatureResolver {
     // Check ExternalName here too: a Service named by a feature, such as an auth URL, bypasses the route source's check.
     backend.external && !this.#permissions.value?.externalNames
       ? undefined
-      : withSelectedPods(backend, this.#pods),
+      : withFastcgiServer(withSelectedPods(backend, this.#pods)),
   );
   readonly #warnings = this.#routes
     .when(() => !this.#permissions.value)
@@ -188,4 +188,12 @@ function withSelectedPods(backend: RoutedBackend, pods: WatchInput): RoutedBacke
     };
   });
   return Object.freeze({ ...backend, servers });
+}
+
+/** HAProxy refuses a FastCGI backend without servers, so it gets a disabled one. */
+function withFastcgiServer(backend: RoutedBackend): RoutedBackend {
+  if (!backend.features?.application || backend.external || backend.servers.length > 0) return backend;
+  const keywords = ['proto', 'fcgi'];
+  const none = { name: '_none', address: '127.0.0.1', port: 1, state: 'maint', keywords, guid: '' } as const;
+  return Object.freeze({ ...backend, servers: [none] });
 }
