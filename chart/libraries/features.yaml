@@ -331,7 +331,7 @@ files:
       function F.set(name, value) return { kind = "set", name = name, value = value } end
       function F.add(name, value) return { kind = "add", name = name, value = value } end
 
-      -- An answer is { status, headers = edits, body }. One with `stock` may be replaced by an error page.
+      -- An answer is { status, headers = edits, body }. One with `stock` may be replaced by an error page; else `text` is its body.
       function F.refusal(status, headers) return { status = status, headers = headers, stock = true } end
       function F.redirect(status, location) return { status = status, headers = { F.set("location", F.header_value(location)) } } end
 
@@ -341,7 +341,7 @@ files:
         local replaced = answer.stock and F.error_answer(r, answer.status, true) or NONE
         local status, body = replaced.status or answer.status, replaced.body or answer.body
         local page = answer.stock and not body and pages:lookup(tostring(status))
-        if answer.stock and not body then body = page and txn.c:b64dec(page) or "error " .. status .. "\n" end
+        if answer.stock and not body then body = page and txn.c:b64dec(page) or answer.text or "error " .. status .. "\n" end
         reply:set_status(status)
         if body and r.method ~= "HEAD" then reply:set_body(body) end
         if body then reply:add_header("content-type", page and "text/html" or "text/plain") end

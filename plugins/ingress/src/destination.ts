@@ -64,5 +64,5 @@ function unavailable(reason: string, message: string): Resolved {
 
 /** For quarantined Ingresses, whose rules all answer 503. */
 export const unavailableDestinations: Pick<Destinations, 'resolve'> = Object.freeze({
-  resolve: () => ({ to: { kind: 'status', status: 503 } as const }),
+  resolve: () => ({ to: { kind: 'status', status: 503, cause: 'quarantined' } as const }),
 });

@@ -33,6 +33,7 @@ export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
 export type { MapEntry } from './map-entry.ts';
 export type {
   BackendRef,
+  Cause,
   Condition,
   Destination,
   Listener,

@@ -10,7 +10,7 @@ import type { MapEntry } from './map-entry.ts';
 import { canonicalPath, exactKey, pathProblem, prefixKey } from './path.ts';
 import { quoted } from './quoted.ts';
 import { redirectProblem, redirectText } from './redirect.ts';
-import type { BackendRef, Destination, Route, Target } from './route.ts';
+import type { BackendRef, Cause, Destination, Route, Target } from './route.ts';
 import { routeName } from './shadow.ts';
 import type { UsedBackend } from './used-backend.ts';
 import { letterShares, mostTargets } from './weights.ts';
@@ -182,10 +182,10 @@ function targetValue(
       : flatText(backend, '|', own, '|');
   };
   const [only, second] = targets.filter(({ weight }) => weight > 0);
-  if (only === undefined || features?.isClosed) {
-    const name = features?.isClosed ? '_503' : '_500';
-    return { value: name, tagged: `${name}|${id}|`, weights: [] };
-  }
+  const cause = features?.isClosed ? 'closed' : !second && only && causeOf(only.to);
+  // The backend _503 reads the cause. The field before it is empty, since only routes with features have flags.
+  if (cause) return { value: `_503|${id}||${cause}`, tagged: `_503|${id}||${cause}`, weights: [] };
+  if (only === undefined) return { value: '_500', tagged: `_500|${id}|`, weights: [] };
   if (second === undefined) {
     const index = targets.indexOf(only);
     const tagged = taggedValue(only, index);
@@ -204,6 +204,10 @@ function targetValue(
     ...values.map(([letter, value]) => ({ key: `${key}|${letter}`, value, objects })),
   ];
   return { value: `${key}|`, tagged: `${key}|`, weights };
+}
+
+function causeOf(to: Destination): Cause | undefined {
+  return to.kind === 'status' && to.status === 503 ? to.cause : undefined;
 }
 
 function destinationName(to: Destination): string {

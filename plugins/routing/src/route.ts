@@ -60,7 +60,10 @@ export type Destination =
   | { readonly kind: 'backend'; readonly backend: BackendRef }
   | { readonly kind: 'redirect'; readonly redirect: Redirect }
   /** An answer of HAProxy itself: no route (404), a reference that is not allowed (500), a missing Service (503). */
-  | { readonly kind: 'status'; readonly status: 404 | 500 | 503 };
+  | { readonly kind: 'status'; readonly status: 404 | 500 | 503; readonly cause?: Cause };
+
+/** What a 503 tells the client: a guard of the route is invalid, or its object is in quarantine. Without a cause: no endpoints. */
+export type Cause = 'closed' | 'quarantined';
 
 export interface Target {
   readonly to: Destination;

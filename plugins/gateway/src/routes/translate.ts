@@ -76,7 +76,7 @@ export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): 
 export function translateUnavailable(object: KubeObject, lookups: Lookups<Topology>): TranslatedRoute {
   const { routes, streams, attachments } = translateRoute(object, lookups);
   const refusal = new Fault('UnsupportedValue', 'the route is in quarantine; its Events have the reason');
-  const targets = [{ to: { kind: 'status', status: 503 }, weight: 1 }] as const;
+  const targets = [{ to: { kind: 'status', status: 503, cause: 'quarantined' }, weight: 1 }] as const;
   return {
     object,
     ...refused(attachments, refusal),

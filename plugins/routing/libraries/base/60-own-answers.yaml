@@ -5,7 +5,7 @@ templateSnippets:
       {% set stock = {
         "500": ["Internal Server Error", "An internal server error occurred."],
         "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
-        "503": ["Service Unavailable", "No server is available to handle this request."],
+        "503": ["Service Unavailable", "No server is available to handle this request: the Service has no endpoints that take it."],
         "504": ["Gateway Time-out", "The server didn't respond in time."],
         "404": ["Not Found", "The resource could not be found."],
         "400": ["Bad request", "Your browser sent an invalid request."],
@@ -28,7 +28,7 @@ templateSnippets:
       {% set cause = stock[status][1] %}
       {% memo status, title, cause %}
       {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
-          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
+          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache{% if status === "503" %} hdr haptic-reason %[be_name,nbsrv,bool,iif(,no-endpoints)]{% endif %} lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endmemo %}
       {% endfor %}
       {% for status, page in settings.errorPages %}
@@ -49,6 +49,24 @@ templateSnippets:
           http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
           http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
 
+  # Tells the kind of a 503, but names no object. A route with features gets here unfinished if one of its steps has failed.
+  base-unavailable:
+    internal: true
+    template: |
+      {% set texts = {
+        closed: "closed: a guard of this route is invalid or cannot run",
+        quarantined: "quarantined: the definition of this route was refused",
+        "no-endpoints": "no backend: the route has no endpoints"
+      } %}
+          http-request set-var(txn.cause) str(closed) if { var(txn.r) -m end ||closed } or { var(txn.stage) -m found }
+          http-request set-var(txn.cause) str(quarantined) if { var(txn.r) -m end ||quarantined }
+          http-request set-var(txn.cause,ifnotset) str(no-endpoints)
+          http-after-response set-header haptic-reason %[var(txn.cause)] if { var(txn.cause) -m found }
+          {% for cause, text in texts %}
+          http-request return status 503 content-type text/plain string "{{ text }}\n" if { var(txn.cause) -m str {{ cause | word }} } !{ str(503),map_str({{ path("map", "error-pages") }}) -m found }
+          {% endfor %}
+          {% include "own-answer" with {status: "503", text: "no backend"} %}
+
   error-page:
     template: |-
       "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
@@ -64,7 +82,7 @@ templateSnippets:
           {% include "own-answer" with {status: "500", text: "invalid backend reference"} %}
       backend _503 from base
           {% include "profile-*" with {backend: {name: "_503", profile: ""}} %}
-          {% include "own-answer" with {status: "503", text: "no backend"} %}
+          {% include "base-unavailable" %}
       # code|scheme|host|port|mode|segments of the matched prefix|path; an empty part is taken from the request.
       backend _redirect from base
           {% include "profile-*" with {backend: {name: "_redirect", profile: ""}} %}

@@ -158,7 +158,7 @@ local function decide(id, req)
       if result ~= true then hit = result end
       if not hit then break end
     end
-    if hit then return hit == UNDECIDED and "_503" or r.value end
+    if hit then return hit == UNDECIDED and "_503|||closed" or r.value end
   end
   return nil
 end

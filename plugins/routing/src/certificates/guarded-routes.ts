@@ -18,7 +18,10 @@ function changing(change: Partial<Route>): (route: Route) => Route {
 }
 
 // `security` makes the host refuse ambiguous paths such as `/admin;x`, which would reach the application through a broader rule.
-const closed = changing({ targets: [{ to: { kind: 'status', status: 503 }, weight: 1 }], security: true });
+const closed = changing({
+  targets: [{ to: { kind: 'status', status: 503, cause: 'closed' }, weight: 1 }],
+  security: true,
+});
 const confined = changing({ ownHostOnly: true });
 
 /**

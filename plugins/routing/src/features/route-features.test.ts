@@ -46,7 +46,7 @@ test.each<[Features, string]>([
   [{ rewrites: [{ kind: 'prefix', path: '/' }] }, 'no prefix'],
 ])('invalid features close their route: %#', (features, problem) => {
   expect(prepared(features)).toMatchObject({
-    value: '_503',
+    value: expect.stringMatching(/^_503\|=\w+\|\|closed$/),
     backends: [],
     features: { problem: expect.stringContaining(problem) as string },
   });

@@ -9,7 +9,7 @@ import { backendFeaturesOf, featuresOf, withBackendFeatures } from './rule-featu
 import { withCanary, withPodGroups } from './split.ts';
 import type { Work } from './work.ts';
 
-const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503 }, weight: 1 }];
+const UNAVAILABLE: readonly Target[] = [{ to: { kind: 'status', status: 503, cause: 'closed' }, weight: 1 }];
 
 /** The routes of one rule with its annotations. A canary rule gets none: it is merged into the rule with the same host and path. */
 export function ruleRoutes(rule: ReadRule, work: Work): readonly Route[] {
