@@ -1,7 +1,6 @@
-import { execFile, spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { cleanUp } from '../test/haproxy/cleanup.ts';
 import { freePort } from '../test/haproxy/free-port.ts';
 import { startHaproxy } from '../test/haproxy/start-haproxy.ts';
@@ -11,13 +10,11 @@ import { sliceObject } from '../test/routing/rules.ts';
 import { writeFiles } from '../test/routing/site.ts';
 import { haproxyBinary } from '../tools/haproxy/index.ts';
 import { middleOf, type BenchResult } from './bench.ts';
+import { wrk } from './requests/wrk.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 5);
-/** Unit of the times in /proc, microseconds. */
-const TICK = 10_000;
 
 interface Proxy {
-  readonly pid: number;
   readonly port: number;
 }
 
@@ -26,7 +23,8 @@ type Configure = (dir: string, port: number) => void | Promise<void>;
 async function start(configure: Configure): Promise<Proxy> {
   const [dir, port, binary] = [await tempDir(), await freePort(), await haproxyBinary('3.4')];
   await configure(dir, port);
-  return { port, pid: (await startHaproxy({ binary, dir, mode: 'plain', ports: [port] })).pid };
+  await startHaproxy({ binary, dir, mode: 'plain', ports: [port] });
+  return { port };
 }
 
 function bare(...lines: readonly string[]): Configure {
@@ -52,40 +50,28 @@ function rendered(count: number, origin: number): Configure {
 }
 
 /** Sends requests for a second. All results are microseconds. */
-async function load({ pid, port }: Proxy, connections: number) {
-  const ticks = (): number[] =>
-    readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15).map(Number);
-  const before = ticks();
-  const flags = ['-t1', `-c${connections}`, '-d1s', '--latency', '-HHost: app-0.example.test'];
-  const { stdout } = await promisify(execFile)('wrk', [...flags, `http://127.0.0.1:${port}/a/b`]).catch(
-    (cause: unknown) => {
-      throw new Error('this bench needs the program `wrk`, which did not run', { cause });
-    },
-  );
-  if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`requests failed:\n${stdout}`);
-  const requests = Number(/(\d+) requests/.exec(stdout)![1]);
-  const [user, system] = ticks().map((count, at) => ((count - before[at]!) * TICK) / requests);
+async function load({ port }: Proxy) {
+  const flags = ['-c2', '--latency', '-HHost: app-0.example.test'];
+  const { report } = await wrk(`http://127.0.0.1:${port}/a/b`, flags);
   const percentile = (share: number): number => {
-    const [, value, unit] = new RegExp(` ${share}% +([\\d.]+)(us|ms|s)`).exec(stdout)!;
+    const [, value, unit] = new RegExp(` ${share}% +([\\d.]+)(us|ms|s)`).exec(report)!;
     return Number(value) * { us: 1, ms: 1e3, s: 1e6 }[unit as 's'];
   };
-  return { user: user!, system: system!, p50: percentile(50), p99: percentile(99) };
+  return { p50: percentile(50), p99: percentile(99) };
 }
 
 async function sample(proxy: Proxy): Promise<Record<string, number>> {
-  const [many, two] = [await load(proxy, 32), await load(proxy, 2)];
+  const two = await load(proxy);
   const neighbour = spawn('timeout', ['5', 'sh', '-c', 'while :; do :; done'], { detached: true });
-  const disturbed = await load(proxy, 2).finally(() => neighbour.kill());
+  const disturbed = await load(proxy).finally(() => neighbour.kill());
   return {
-    'user time of a request, 32 connections': many.user,
-    'system time of a request, 32 connections': many.system,
     'p50, 2 connections': two.p50,
     'p99, 2 connections': two.p99,
     'p99, 2 connections, beside a busy process': disturbed.p99,
   };
 }
 
-/** `npm run bench -- proxy [SITES]`: requests through the default libraries, and through HAProxy without them, in turns. */
+/** `npm run bench -- proxy [SITES]`: the latency of requests through the default libraries, and through HAProxy without them, in turns. */
 export async function run([count = 3_000]: readonly number[] = []): Promise<readonly BenchResult[]> {
   try {
     const origin = await start(bare('http-request return status 200'));

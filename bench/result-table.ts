@@ -10,7 +10,9 @@ const round = (value: number): string => value.toFixed(value < 100 ? 1 : 0);
 
 function cell(result: BenchResult | undefined): string {
   if (result === undefined) return '';
-  return `${round(result.value)} ${result.unit}${result.baseline === undefined ? '' : ` (${round(result.baseline)})`}`;
+  const { value, unit, baseline, ratio } = result;
+  const remark = baseline === undefined ? ratio && `${ratio.toFixed(2)} ×` : round(baseline);
+  return `${round(value)} ${unit}${remark ? ` (${remark})` : ''}`;
 }
 
 /** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->` in docs/performance.md. */
