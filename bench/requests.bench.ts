@@ -19,7 +19,12 @@ const ROUNDS = Number(process.env['ROUNDS'] ?? 5);
 const VERSION = (process.env['HAPROXY'] ?? '3.4') as '3.4';
 
 const BY_HAND = 'HAProxy by hand';
-const proxies = { HAPTIC: startHaptic, [BY_HAND]: startHandWritten, nginx: startNginx, Traefik: startTraefik };
+const proxies = {
+  HAPTIC: startHaptic,
+  [BY_HAND]: startHandWritten,
+  nginx: startNginx,
+  Traefik: startTraefik,
+};
 
 async function startOrigin(binary: string): Promise<number> {
   const [dir, port] = [await tempDir(), await freePort()];
@@ -90,7 +95,13 @@ export async function run(
       .map(({ name, column, costs }) => {
         const base = cells.find((cell) => cell.name === name && cell.column === BY_HAND)?.costs;
         const ratios = column === BY_HAND ? undefined : base?.map((time, round) => costs[round]! / time);
-        return { name, column, value: middleOf(costs), unit: 'µs', ...(ratios && { ratio: middleOf(ratios) }) };
+        return {
+          name,
+          column,
+          value: middleOf(costs),
+          unit: 'µs',
+          ...(ratios && { ratio: middleOf(ratios) }),
+        };
       });
   } finally {
     await cleanUp();

@@ -17,7 +17,10 @@ interface IngressOptions {
 }
 
 function ingress(host: string, { path = '/', annotations = {}, spec }: IngressOptions = {}): object {
-  const named = Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
+  const named = Object.entries(annotations).map(([key, value]) => [
+    `nginx.ingress.kubernetes.io/${key}`,
+    value,
+  ]);
   const backend = { service: { name: 'web', port: { number: 80 } } };
   const pathType = path === '/' ? 'Prefix' : 'ImplementationSpecific';
   return {
@@ -59,7 +62,10 @@ function ofNginx(sites: readonly string[]): readonly object[] {
   return [
     ...sites.map((host) => ingress(host, { spec })),
     ingress('api.test', { spec, path: '/api(/|$)(.*)', annotations }),
-    ingress('auth.test', { spec, annotations: { 'auth-url': 'http://auth.default.svc.cluster.local/check' } }),
+    ingress('auth.test', {
+      spec,
+      annotations: { 'auth-url': 'http://auth.default.svc.cluster.local/check' },
+    }),
   ];
 }
 

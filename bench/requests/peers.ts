@@ -105,12 +105,19 @@ http {
 }
 
 function traefikRoutes({ sites, origin }: Setup): object {
-  const router = (rule: string, more = {}): object => ({ rule, service: 'web', entryPoints: ['web'], ...more });
+  const router = (rule: string, more = {}): object => ({
+    rule,
+    service: 'web',
+    entryPoints: ['web'],
+    ...more,
+  });
   return {
     routers: {
       ...Object.fromEntries(sites.map((host, index) => [`s${index}`, router(`Host(\`${host}\`)`)])),
       wild: router('HostRegexp(`^[^.]+\\.wild\\.test$`)'),
-      api: router('Host(`api.test`) && PathPrefix(`/api`)', { middlewares: ['allow', 'limit', 'cors', 'rewrite'] }),
+      api: router('Host(`api.test`) && PathPrefix(`/api`)', {
+        middlewares: ['allow', 'limit', 'cors', 'rewrite'],
+      }),
       auth: router('Host(`auth.test`)', { middlewares: ['auth'] }),
       gw: router('Host(`gw.test`) && Header(`X-Env`, `beta`)', { middlewares: ['track'] }),
       tls: router('Host(`localhost`)', { entryPoints: ['tls'], tls: {} }),

@@ -72,6 +72,9 @@ settings:
   # What servers get: "sent", the path and query as the client sent them but for dot segments, or "normalised", as rules see them.
   forwardedTarget: sent
 
+  # Whether common routes and features run as rules of HAProxy. False runs them in Lua, with the same answers at a higher cost.
+  fastTier: true
+
 maps:
   hosts: { match: str, value: str, layer: host }
   paths: { match: beg, value: str, layer: path }
@@ -87,6 +90,11 @@ maps:
   zones: { match: str, value: str, layer: path }
   # Pages in base64, by status.
   error-pages: { match: str, value: str, layer: leaf }
+
+  # "<parent>/~<port>", "<parent>/*<port>" and "*<port>" -> the value in hosts.map
+  wildcards: { match: str, value: str, layer: host, internal: true }
+  # "?<list>|" -> rules; the digest in a rule -> its route value
+  fast-lists: { match: str, value: str, layer: list, internal: true }
 
 haproxyConfig:
   template: |
@@ -173,11 +181,11 @@ templateSnippets:
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
-          # --- fast path: exact host, most specific table
-          http-request set-var(txn.hv) var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }})
-          http-request set-var(txn.k) var(txn.hv),word(2,|)
-          http-request set-var(txn.r) var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }})
-          http-request set-var(txn.t) var(txn.r)
+          # --- fast path: a lookup of the host, and one of the path
+          acl host-known var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}),set-var(txn.hv) -m found
+          acl path-known var(txn.hv),word(2,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
+          {% include "base-fast-lookups" %}
+          http-request set-var(txn.t) var(txn.r) if host-known path-known
           acl tls ssl_fc
           acl plain var(txn.r) -m found
           acl special var(txn.r) -m sub |
@@ -189,25 +197,23 @@ templateSnippets:
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if plain !special samesni
-          # --- slow path: wildcard and default hosts, less specific tables, conditions
+          {% include "base-fast-lists" %}
+          # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
-          http-request set-var(txn.rt) var(txn.sg),lua.route if { var(txn.sg) -m found }
-          http-request set-var(txn.k) var(txn.rt),word(2,' ') if { var(txn.rt) -m found }
-          http-request set-var(txn.r) var(txn.rt),word(3,' ') if { var(txn.rt) -m found }
+          acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
+          http-request set-var(txn.r) var(txn.rt),word(3,' ') if routed
           {# lint-ignore late-rule: the fast path has the same rule #}
           http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
-          http-request set-var(txn.hc) var(txn.rt),word(1,' '),rtrim(!) if tls !samesni
-          http-request set-var(txn.sc) var(txn.p),concat(/,txn.sni),lua.ctx if tls !samesni
-          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ var(txn.sc),strcmp(txn.hc) eq 0 }
+          acl host-context var(txn.rt),word(1,' '),rtrim(!),set-var(txn.hc) -m found
+          acl same-context var(txn.p),concat(/,txn.sni),lua.ctx,set-var(txn.sc),strcmp(txn.hc) eq 0
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) }
           http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - }
           # --- weights: "%id" -> "<total>|<one letter per share>", "%id|<letter>" -> route value
           acl weighted var(txn.r) -m beg %
-          http-request set-var(txn.wk) var(txn.r),field(1,|) if weighted
-          http-request set-var(txn.w) var(txn.wk),map_str({{ path("map", "weights") }}) if weighted
-          http-request set-var(txn.wn) var(txn.w),field(1,|) if weighted
-          http-request set-var(txn.wi) rand,mod(txn.wn) if weighted
-          http-request set-var(txn.wl) var(txn.w),field(2,|),bytes(txn.wi,1) if weighted
-          http-request set-var(txn.r) var(txn.wk),concat(|,txn.wl),map_str({{ path("map", "weights") }},_500) if weighted
+          acl has-shares var(txn.r),field(1,|),set-var(txn.wk),map_str({{ path("map", "weights") }}),set-var(txn.w),field(1,|),set-var(txn.wn) -m found
+          acl draws rand,mod(txn.wn),set-var(txn.wi) -m found
+          acl has-letter var(txn.w),field(2,|),bytes(txn.wi,1),set-var(txn.wl) -m found
+          http-request set-var(txn.r) var(txn.wk),concat(|,txn.wl),map_str({{ path("map", "weights") }},_500) if weighted has-shares draws has-letter
           # --- target|route id|
           http-request set-var(txn.t) var(txn.r),field(1,|)
           http-request set-var(txn.rid) var(txn.r),field(2,|)
@@ -304,6 +310,48 @@ templateSnippets:
       {% do warn(warning.object, warning.reason, warning.message) %}
       {% endmemo %}
       {% endfor %}
+
+  # The first line of an ACL that holds ends it, so these are tried in order, and only by requests that need them.
+  base-fast-lookups:
+    internal: true
+    template: |
+      {% if routing.fastTier.routes %}
+      {% entries "wildcards", routing.wildcards %}
+          {# A host that is too long for the lines below gets no value. #}
+          acl host-known var(txn.host) -m len gt 253
+          acl host-known var(txn.host),field(2,.,0),concat(/~,txn.p),map_str({{ path("map", "wildcards") }}),set-var(txn.hv) -m found
+          {% for label in range(2, 7) %}
+          acl host-known var(txn.host),field({{ label | word }},.,0),concat(/*,txn.p),map_str({{ path("map", "wildcards") }}),set-var(txn.hv) -m found
+          {% endfor %}
+          acl host-known var(txn.host),field(7,.) -m found
+          acl host-known str(*),concat(,txn.p),map_str({{ path("map", "wildcards") }}),set-var(txn.hv) -m found
+          acl path-known var(txn.hv),word(3,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
+      {% endif %}
+
+  # No fetch takes the name of a header from a variable. So one fixed expression searches the text "<rules>\n<path>\n<method>\n<headers>"
+  # for the first rule whose conditions recur in the request. If it finds none, or fails, the text is no key of the map.
+  base-fast-lists:
+    internal: true
+    template: |
+      {% if routing.fastTier.routes %}
+      {% entries "fast-lists", routing.fastLists %}
+      {% set line = "[^\\n]*+\\n" %}
+      {% set otherHeaders = "(?:(?!\\1)" + line + ")*+" %}
+      {% set conditions = [
+        "p([^&]++)&(?=" + line + "\\1)",
+        "i([^&]++)&(?=" + line + "(?i:\\1))",
+        "P([^&]++)&(?=" + line + "\\1[/\\n])",
+        "I([^&]++)&(?=" + line + "(?i:\\1)[/\\n])",
+        "m:([^&]++)&(?=" + line + line + "\\1\\n)",
+        "h([^:]++:)([^&]++)&(?=" + line + line + line + otherHeaders + "\\1.\\2\\r\\n" + otherHeaders + "\\z)"
+      ] %}
+      {# HAProxy cuts a text that exceeds its buffer, and a rule must not miss its header by that. #}
+      {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
+      {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_head)" %}
+      {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
+          http-request set-var-fmt(txn.fast_head) "%[method]\n%[req.hdrs]" if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : }
+          http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
+      {% endif %}
 
   base-header-limits:
     template: |

@@ -24,8 +24,10 @@ export interface RoutesToCompile {
 /** Map entries and backends. Unchanged parts are the same objects as in the last compilation. */
 export interface CompiledRoutes {
   readonly hosts: readonly MapEntry[];
+  readonly wildcards: readonly MapEntry[];
   readonly paths: readonly MapEntry[];
   readonly lists: readonly MapEntry[];
+  readonly fastLists: readonly MapEntry[];
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
   readonly ids: readonly MapEntry[];
@@ -60,6 +62,7 @@ export class RouteCompiler {
 
   readonly #paths = this.#tables.flatMap(({ paths }) => paths);
   readonly #lists = this.#entries('lists');
+  readonly #fastLists = this.#entries('fastLists');
   readonly #weights = this.#entries('weights');
   readonly #redirects = this.#entries('redirects');
   readonly #ids = this.#tables.flatMap(({ keyIds }) => keyIds).concat(this.#entries('routeIds'));
@@ -92,8 +95,10 @@ export class RouteCompiler {
     this.#listeners.set(this.#listenersOf([...new Set([...listeners, ...ofRoutes])]));
     return {
       hosts: this.#hosts.update(),
+      wildcards: this.#hosts.wildcards.toArray(),
       paths: this.#paths.snapshot(),
       lists: this.#lists.toArray(),
+      fastLists: this.#fastLists.toArray(),
       weights: this.#weights.toArray(),
       redirects: this.#redirects.toArray(),
       ids: this.#ids.snapshot(),
@@ -105,7 +110,7 @@ export class RouteCompiler {
   }
 
   /** The entries of one map for all hosts. Keys are digests of the content, so duplicate keys can be dropped. */
-  #entries(map: 'lists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
+  #entries(map: 'lists' | 'fastLists' | 'weights' | 'redirects' | 'routeIds'): List<MapEntry> {
     return (map === 'routeIds' ? this.#tables : this.#elaborate)
       .flatMap((table) => table[map])
       .unique(({ key }) => key);

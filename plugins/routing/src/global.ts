@@ -22,8 +22,10 @@ export function routingGlobal(
     doc: 'The routes of all sources, compiled to map entries and backends.',
     members: [
       { name: 'hosts', doc: 'Entries of hosts.map: `{key, value, objects}`.' },
+      { name: 'wildcards', doc: 'Entries of wildcards.map.' },
       { name: 'paths', doc: 'Entries of paths.map.' },
       { name: 'lists', doc: 'Entries of lists.map.' },
+      { name: 'fastLists', doc: 'Entries of fast-lists.map.' },
       { name: 'weights', doc: 'Entries of weights.map.' },
       { name: 'redirects', doc: 'Entries of redirects.map.' },
       { name: 'ids', doc: 'Entries of ids.map: the route behind a decision, for logs.' },
@@ -47,6 +49,7 @@ export function routingGlobal(
         name: 'features',
         doc: 'What features of routes add to maps and files; the library features reads it.',
       },
+      { name: 'fastTier', doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.' },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],

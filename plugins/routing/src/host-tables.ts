@@ -30,6 +30,8 @@ export class HostTables {
    * Copies of wildcard hosts' routing tables, reduced to the routes that a more specific host may fall through to. Valid after `update`.
    */
   readonly partial: List<Table>;
+  /** The entries of `wildcards.map`. Valid after `update`. */
+  readonly wildcards: List<MapEntry>;
   readonly #entries: List<MapEntry>;
   readonly #listeners: Input<Listeners>;
   readonly #listenerHosts = new ListInput<Listeners['all'][number]>();
@@ -51,6 +53,7 @@ export class HostTables {
     );
     const lines = ofRoutes.concat(ofListeners);
     this.#entries = lines.map(({ entry }) => entry);
+    this.wildcards = this.#entries.map(wildcardEntry);
     this.partial = lines.flatMap(({ partial }) => partial).unique(({ name }) => name);
   }
 
@@ -87,6 +90,16 @@ export class HostTables {
     }
     return tables;
   }
+}
+
+const WILDCARD = /^([^/]+)\/([~*])(?:\.(.+))?$/;
+
+/** A wildcard's entry with the parent domain first, because HAProxy can only append to a part of the request's host. */
+function wildcardEntry(entry: MapEntry): MapEntry | undefined {
+  const [, port, sign, parent] = WILDCARD.exec(entry.key) ?? [];
+  return port === undefined
+    ? undefined
+    : Object.freeze({ ...entry, key: `${parent === undefined ? '' : `${parent}/`}${sign}${port}` });
 }
 
 function entryOf(key: string, context: string, tables: readonly Table[]): MapEntry {

@@ -6,6 +6,7 @@ import type { Compilations } from './compilations.ts';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
 import { defaultBackend, type DefaultBackend } from './default-backend.ts';
+import { fastTier, type FastTier } from './fast-tier.ts';
 import { FeatureResolver, type RoutingFeatures } from './features/resolver.ts';
 import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from './incremental/index.ts';
 import type { RouteSet, RouteWarning } from './service.ts';
@@ -14,11 +15,17 @@ import { tenancySchema } from './tenancy.ts';
 
 /** The template global `routing`. */
 export interface Routing
-  extends Pick<CompiledRoutes, 'hosts' | 'paths' | 'lists' | 'weights' | 'redirects' | 'ids'>, Tls {
+  extends
+    Pick<
+      CompiledRoutes,
+      'hosts' | 'wildcards' | 'paths' | 'lists' | 'fastLists' | 'weights' | 'redirects' | 'ids'
+    >,
+    Tls {
   readonly passthrough: readonly RoutedBackend[];
   readonly backends: readonly RoutedBackend[];
   readonly defaultBackend: string | undefined;
   readonly features: RoutingFeatures;
+  readonly fastTier: FastTier;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -33,6 +40,7 @@ export class RoutingBuilder {
   readonly #passthrough = new BackendResolver();
   readonly #features = new FeatureResolver();
   readonly #tenancy = lastResult((setting: unknown) => tenancySchema.parse(setting).hosts);
+  readonly #fastTier = lastResult(fastTier);
   readonly #conflicts = lastResult(conflictWarnings);
   readonly #warnings = new ListInput<RouteWarning>();
   // Frozen, so that the renderer can cache them by identity.
@@ -87,6 +95,7 @@ export class RoutingBuilder {
       ...compiled,
       backends: featured.backends,
       features: featured.features,
+      fastTier: this.#fastTier(config, settings['fastTier']),
       defaultBackend: fallback.backend?.name,
       ...secure.members,
       passthrough:

@@ -1,6 +1,7 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 import { decisionList, type DecisionList } from './decision-list.ts';
+import { fastList } from './fast-lists.ts';
 import { joined, orBefore } from './incremental/index.ts';
 import { uniqueEntries, type MapEntry } from './map-entry.ts';
 import { parentPrefix } from './path.ts';
@@ -23,6 +24,7 @@ export interface Table {
   readonly security: boolean;
   readonly paths: readonly MapEntry[];
   readonly lists: readonly MapEntry[];
+  readonly fastLists: readonly MapEntry[];
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
   /** Entries of `ids.map` from a `paths.map` key to the route's name in logs, for routes whose map value carries no route id. */
@@ -43,7 +45,7 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
   const { kept, shadowed } = withoutDuplicates(routes);
   const keyed = keyedRoutes(kept, shadowed);
   const inForce = orBefore(joined([keyed.regexes, ...keyed.paths.values()]), routes);
-  const { paths, lists, keyIds, routeIds } = pathEntries(name, keyed);
+  const { paths, lists, fastLists, keyIds, routeIds } = pathEntries(name, keyed);
   return {
     name,
     covering: inForce[0]?.covering ?? [],
@@ -52,6 +54,7 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
     security: refusesAmbiguousPaths(inForce),
     paths,
     lists,
+    fastLists,
     keyIds,
     routeIds,
     weights: uniqueEntries(inForce.map(({ weights }) => weights)),
@@ -107,10 +110,14 @@ function oneTooMany({ route }: PreparedRoute, limit: number): Shadowed {
   return { origin: route.origin, reason: 'TooManyRules', message };
 }
 
-function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists' | 'keyIds' | 'routeIds'> {
+function pathEntries(
+  table: string,
+  keyed: Keyed,
+): Pick<Table, 'paths' | 'lists' | 'fastLists' | 'keyIds' | 'routeIds'> {
   const regexes = sharedRegexes(keyed.regexes);
   const paths: MapEntry[] = [];
   const lists: (readonly MapEntry[])[] = [];
+  const fastLists: (readonly MapEntry[])[] = [];
   const keyIds: MapEntry[] = [];
   const routeIds: (readonly MapEntry[])[] = [];
   const keys = new Set(keyed.paths.keys());
@@ -129,14 +136,17 @@ function pathEntries(table: string, keyed: Keyed): Pick<Table, 'paths' | 'lists'
       continue;
     }
     const { list, routes } = listOf(candidates, keyed, regexes);
-    paths.push({ key, value: `?${list.id}|`, objects: objectsOf(keyed.paths.get(pathKey) ?? keyed.regexes) });
+    const value = `?${list.id}|`;
+    paths.push({ key, value, objects: objectsOf(keyed.paths.get(pathKey) ?? keyed.regexes) });
     lists.push(list.entries);
+    fastLists.push(fastList(value, routes));
     routeIds.push(routes.map(taggedId));
   }
   if (regexes !== undefined) lists.push(regexes.entries);
   return {
     paths: frozen(paths),
     lists: uniqueEntries(lists),
+    fastLists: uniqueEntries(fastLists),
     keyIds: frozen(keyIds),
     routeIds: uniqueEntries(routeIds),
   };

@@ -25,11 +25,11 @@ templateSnippets:
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
-          # --- fast path: exact host, most specific table
-          http-request set-var(txn.hv) var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }})
-          http-request set-var(txn.k) var(txn.hv),word(2,|)
-          http-request set-var(txn.r) var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }})
-          http-request set-var(txn.t) var(txn.r)
+          # --- fast path: a lookup of the host, and one of the path
+          acl host-known var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}),set-var(txn.hv) -m found
+          acl path-known var(txn.hv),word(2,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
+          {% include "base-fast-lookups" %}
+          http-request set-var(txn.t) var(txn.r) if host-known path-known
           acl tls ssl_fc
           acl plain var(txn.r) -m found
           acl special var(txn.r) -m sub |
@@ -41,25 +41,23 @@ templateSnippets:
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if plain !special samesni
-          # --- slow path: wildcard and default hosts, less specific tables, conditions
+          {% include "base-fast-lists" %}
+          # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
-          http-request set-var(txn.rt) var(txn.sg),lua.route if { var(txn.sg) -m found }
-          http-request set-var(txn.k) var(txn.rt),word(2,' ') if { var(txn.rt) -m found }
-          http-request set-var(txn.r) var(txn.rt),word(3,' ') if { var(txn.rt) -m found }
+          acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
+          http-request set-var(txn.r) var(txn.rt),word(3,' ') if routed
           {# lint-ignore late-rule: the fast path has the same rule #}
           http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
-          http-request set-var(txn.hc) var(txn.rt),word(1,' '),rtrim(!) if tls !samesni
-          http-request set-var(txn.sc) var(txn.p),concat(/,txn.sni),lua.ctx if tls !samesni
-          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ var(txn.sc),strcmp(txn.hc) eq 0 }
+          acl host-context var(txn.rt),word(1,' '),rtrim(!),set-var(txn.hc) -m found
+          acl same-context var(txn.p),concat(/,txn.sni),lua.ctx,set-var(txn.sc),strcmp(txn.hc) eq 0
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) }
           http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - }
           # --- weights: "%id" -> "<total>|<one letter per share>", "%id|<letter>" -> route value
           acl weighted var(txn.r) -m beg %
-          http-request set-var(txn.wk) var(txn.r),field(1,|) if weighted
-          http-request set-var(txn.w) var(txn.wk),map_str({{ path("map", "weights") }}) if weighted
-          http-request set-var(txn.wn) var(txn.w),field(1,|) if weighted
-          http-request set-var(txn.wi) rand,mod(txn.wn) if weighted
-          http-request set-var(txn.wl) var(txn.w),field(2,|),bytes(txn.wi,1) if weighted
-          http-request set-var(txn.r) var(txn.wk),concat(|,txn.wl),map_str({{ path("map", "weights") }},_500) if weighted
+          acl has-shares var(txn.r),field(1,|),set-var(txn.wk),map_str({{ path("map", "weights") }}),set-var(txn.w),field(1,|),set-var(txn.wn) -m found
+          acl draws rand,mod(txn.wn),set-var(txn.wi) -m found
+          acl has-letter var(txn.w),field(2,|),bytes(txn.wi,1),set-var(txn.wl) -m found
+          http-request set-var(txn.r) var(txn.wk),concat(|,txn.wl),map_str({{ path("map", "weights") }},_500) if weighted has-shares draws has-letter
           # --- target|route id|
           http-request set-var(txn.t) var(txn.r),field(1,|)
           http-request set-var(txn.rid) var(txn.r),field(2,|)

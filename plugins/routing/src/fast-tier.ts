@@ -1,0 +1,34 @@
+import { Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
+import { isReplaced } from './replaced-snippets.ts';
+
+/** `routing.fastTier` in templates: what runs as rules of HAProxy in place of Lua. */
+export interface FastTier {
+  /** Wildcard hosts, routes without a host, and common conditions. */
+  readonly routes: boolean;
+  readonly features: boolean;
+}
+
+const ROUTED = /^frontend-routed-(?!(?:100-features|200-ssl|300-features)$)/;
+
+/** The snippets and files whose work the fast rules of features repeat or skip. */
+const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$)/;
+
+/**
+ * Decides which requests may skip Lua. They also skip the operator's own text, so the tier is off wherever that text would have seen them.
+ * @throws Refused
+ */
+export function fastTier(config: MergedConfig, setting: JsonObject[string] | undefined = false): FastTier {
+  if (typeof setting !== 'boolean')
+    throw new Refused([{ where: 'settings.fastTier', message: 'expected true or false' }]);
+  const hasOwnRoutedRules = Object.entries(config.templateSnippets).some(
+    ([name, { internal }]) => ROUTED.test(name) && internal !== true,
+  );
+  const isOn = setting && !hasOwnRoutedRules;
+  const names = config.overrides.map(({ name }) => name);
+  const replaces = (pattern: RegExp): boolean =>
+    isReplaced(config, ...names.filter((name) => pattern.test(name)));
+  return {
+    routes: isOn && !replaces(/^(?:router\.lua$|route-maps$|frontend-routed-)/),
+    features: isOn && !replaces(OF_FEATURES),
+  };
+}
