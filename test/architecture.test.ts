@@ -205,6 +205,16 @@ describe('sources', () => {
     ).toEqual([]);
   });
 
+  it('give the agent three calls, and one module that reads the text of haproxy.cfg', () => {
+    const ofAgent = all.filter(({ folder }) => folder === 'agent');
+    const calls = ofAgent.flatMap(({ code }) => code.match(/(?<=server\.\w+\(')\/v\d[^']*/g) ?? []);
+    expect(calls.toSorted()).toEqual(['/v1/apply', '/v1/read', '/v1/state']);
+    const readers = ofAgent.filter(({ code }) =>
+      /(text|read\w*)\([^)]*(haproxy\.cfg|MAIN_CONFIG)/.test(code),
+    );
+    expect(readers.map(({ path }) => path)).toEqual(['agent/src/apply/worker-drift.ts']);
+  });
+
   it('have no circle of imports, those of types included', () => {
     const circular = new Set(all);
     const importers = new Map(all.map((module) => [module, new Set<Module>()]));

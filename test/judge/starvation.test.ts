@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { MOST_CREDIT } from '../../core/src/controller/pacing.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { timedHaproxy, type CheckTime } from './check-times.ts';
@@ -22,6 +23,8 @@ const CALLERS = 2;
 const ADMISSION_MS = 10_000;
 const CHANGE_EVERY_MS = 10;
 const PHASE_MS = 1_500;
+/** A storm goes on until this many checks were paced, after those on credit. */
+const PACED_CHECKS = 3;
 /** Of each caller in a phase, however slow everything is. */
 const LEAST_PROPOSALS = 3;
 const ROUNDS = process.env['HAPTIC_SOAK'] === '1' ? 3 : 1;
@@ -66,10 +69,12 @@ async function phase(run: StartedController): Promise<number[]> {
 class Storm {
   readonly spans: Span[] = [];
   readonly #run: StartedController;
+  readonly #countChecks: () => Promise<number>;
   #changes = 0;
 
-  constructor(run: StartedController) {
+  constructor(run: StartedController, countChecks: () => Promise<number>) {
     this.#run = run;
+    this.#countChecks = countChecks;
   }
 
   get newestPort(): number {
@@ -85,8 +90,11 @@ class Storm {
     const ended = new AbortController();
     const start = Date.now();
     const blowing = this.#blow(ended.signal);
+    const before = await this.#countChecks();
     try {
-      return await work();
+      const result = await work();
+      await until(async () => (await this.#countChecks()) >= before + MOST_CREDIT + PACED_CHECKS, LONG);
+      return result;
     } finally {
       ended.abort();
       await blowing;
@@ -130,10 +138,10 @@ async function settled({ controller }: StartedController): Promise<void> {
 /** The share of the time that checks took, each with the rest behind it; and the shortest rest, less the check before. */
 function dutyOf(checks: readonly CheckTime[], spans: readonly Span[]): { duty: number; least: number } {
   const ordered = checks.toSorted((a, b) => a.start - b.start);
-  const pairs = ordered
-    .slice(1)
-    .map((next, index) => ({ run: ordered[index]!, next }))
-    .filter(({ run, next }) => spans.some(({ start, end }) => start < run.start && next.start < end))
+  // The first checks of each storm spend the credit of the quiet time before it.
+  const pairs = spans
+    .map((span) => ordered.filter(({ start }) => span.start < start && start < span.end).slice(MOST_CREDIT))
+    .flatMap((paced) => paced.slice(1).map((next, index) => ({ run: paced[index]!, next })))
     .map(({ run, next }) => ({ runMs: run.end - run.start, restMs: next.start - run.end }));
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const runMs = sum(pairs.map((pair) => pair.runMs));
@@ -158,7 +166,7 @@ forEachVersion(
           objects: Array.from({ length: BACKENDS }, (_, index) => ingress(`app-${index}`)),
         });
         await until(() => run.controller.status().gate?.state === 'open', LONG);
-        const storm = new Storm(run);
+        const storm = new Storm(run, async () => (await timed.times()).others.length);
         let slowdown = Infinity;
         for (let attempt = 0; attempt < ATTEMPTS && slowdown > MOST_SLOWDOWN; attempt++) {
           const { quiet, stormy } = await measure(run, storm);

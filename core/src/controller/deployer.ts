@@ -11,7 +11,7 @@ import {
   type RenderPlan,
 } from '../contract/index.ts';
 import type { Trigger } from './changed-objects.ts';
-import { EndpointPlans } from './endpoint-plans.ts';
+import { EndpointPlans, type Variant } from './endpoint-plans.ts';
 import { asError } from '../tools/as-error.ts';
 import { PodAttempts } from './pod-attempts.ts';
 import type { Release } from './releases.ts';
@@ -65,6 +65,7 @@ export class Deployer {
 
   update(wanted: Wanted, signal: AbortSignal): void {
     this.#refused.clear();
+    if (wanted.validated) this.#endpoints.isStopped = false;
     this.#want(wanted, this.#ahead?.newer);
     this.#signal = signal;
     if (this.#ahead?.merged !== undefined) this.#parts.onBehind();
@@ -73,6 +74,7 @@ export class Deployer {
 
   /** Deploys only the endpoints of this render. They stay on the pods until a newer render is deployed. */
   updateEndpoints(newer: Release): void {
+    if (this.#endpoints.isStopped) return;
     this.#want(this.#wanted, newer, this.#ahead?.merged?.rendered);
     this.refresh();
   }
@@ -86,11 +88,34 @@ export class Deployer {
     const rendered = this.#parts.renderer.withEndpoints(sent ?? wanted.rendered, newer.rendered) ?? sent;
     const differs = rendered !== undefined && rendered.plan.id !== wanted.rendered.plan.id;
     this.#ahead = { newer, merged: differs ? { ...newer, rendered, validated: false } : undefined };
+    if (differs) this.#endpoints.addVariant({ rendered, of: wanted.rendered.plan.id });
+  }
+
+  get isAhead(): boolean {
+    return this.#ahead?.merged !== undefined;
+  }
+
+  /** The variants that pods have begun to hold. HAProxy has not checked them. */
+  takeHeldVariants(): readonly Variant[] {
+    return this.#endpoints.takeHeld(this.#parts.fleet.pods());
+  }
+
+  /**
+   * HAProxy refused a variant: endpoints go out with their render only, until one passes. Returns false and changes nothing
+   * if the variant and the plan below it are replaced everywhere.
+   */
+  stopVariants({ rendered: { plan }, of }: Variant): boolean {
+    const isHeld = this.#parts.fleet.pods().some((pod) => pod.applied === plan.id && pod.loaded !== plan.id);
+    if (!isHeld && !(this.isAhead && this.#wanted?.rendered.plan.id === of)) return false;
+    this.#endpoints.isStopped = true;
+    this.#ahead = undefined;
+    return true;
   }
 
   /** HAProxy passed the plan after its deployment: pods may mark it as their last known good. */
   confirm(plan: RenderPlan): void {
     this.checks.passed = plan.id;
+    this.#endpoints.isStopped = false;
     if (this.#wanted?.rendered.plan.id !== plan.id || this.#wanted.validated) return;
     this.#wanted = { ...this.#wanted, validated: true };
     this.refresh();

@@ -148,6 +148,50 @@ describe('endpoints, while a render waits for HAProxy,', () => {
     expect(onPod(rig)).toBe('s2 new');
   });
 
+  it('are checked by HAProxy while a pod holds them', async () => {
+    await using rig = await checking('new');
+    const asked: string[] = [];
+    rig.judge = async ({ rendered }, findings) => {
+      asked.push(summary(rendered.plan));
+      if ('new' in rendered.plan.backends) findings.unanswered('haproxy', 'hangs');
+    };
+    await move(rig, 2);
+    await rig.clock.advance(CHECK_MS / 2);
+    expect(asked.filter((plan) => plan === 's2')).toHaveLength(1);
+    expect(rig.controller.status().gate?.pending).toEqual([]);
+    expect([onPod(rig), rig.released.length]).toEqual(['s2', 1]);
+  });
+
+  it.each([1, 30])(
+    'are taken back when HAProxy refuses them, and wait for a pass (%i changes)',
+    async (count) => {
+      await using rig = await checking('new');
+      await rig.clock.advance(20 * CHECK_MS);
+      const { judge } = rig;
+      rig.judge = async (_candidate, findings, signal) => {
+        await rig.clock.sleep(CHECK_MS, signal);
+        findings.add({ severity: 'error', message: 'no' });
+      };
+      rig.term.current = { ...rig.term.current, epoch: 3 };
+      rig.source.put('ingresses', ingress('other'));
+      await rig.clock.advance(20 * CHECK_MS);
+      expect(rig.controller.status().gate).toMatchObject({ state: 'latched' });
+      const served: string[] = [];
+      for (let step = 0; step < 30; step++) {
+        if (step < count) await move(rig, 2 + step);
+        await rig.clock.advance(CHECK_MS / 5);
+        served.push(onPod(rig));
+      }
+      expect(served[0]).toBe('s2 new');
+      expect(new Set(served.slice(10))).toEqual(new Set(['s1 new']));
+      rig.judge = judge;
+      await move(rig, 99);
+      expect(onPod(rig)).toBe('s1 new');
+      await rig.clock.advance(20 * CHECK_MS);
+      expect(onPod(rig)).toBe('s99 new other');
+    },
+  );
+
   it('are not sent by a former leader', async () => {
     await using rig = await checking('new');
     rig.term.current = { ...rig.term.current, leader: false };

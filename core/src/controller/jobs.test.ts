@@ -7,7 +7,7 @@ const { signal } = new AbortController();
 
 function start(clock: FakeClock = fakeClock()) {
   const queue = new WorkQueue(clock);
-  const jobs = new Jobs(queue, clock);
+  const jobs = new Jobs(queue);
   const results: string[] = [];
   /** A job that reports how it ended. */
   const reporting = (name: string, run: JobOptions<void>['run']): JobOptions<void> => ({
@@ -74,24 +74,4 @@ describe('a job', () => {
     resolve();
     await idle;
   });
-
-  it.each([false, true])(
-    'in the background is followed by a rest four times as long (fails: %s)',
-    async (fails) => {
-      const { clock, jobs, reporting } = start();
-      expect(jobs.backgroundWait).toBe(0);
-      jobs.startInBackground(
-        'check',
-        reporting('a', async () => {
-          await clock.sleep(40);
-          if (fails) throw new Error('no');
-        }),
-      );
-      expect(jobs.backgroundWait).toBeGreaterThan(0);
-      await clock.advance(40);
-      expect(jobs.backgroundWait).toBe(160);
-      await clock.advance(160);
-      expect(jobs.backgroundWait).toBe(0);
-    },
-  );
 });

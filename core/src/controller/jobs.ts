@@ -1,11 +1,7 @@
-import type { Clock } from '../contract/index.ts';
 import { asError } from '../tools/as-error.ts';
 import type { Handler, Key, RequeueAfter, WorkQueue } from './work-queue.ts';
 
 export type JobName = Key | 'render' | 'roll back' | 'previous leader';
-
-/** How often a background job checks whether it may start. */
-const POLL_MS = 1_000;
 
 export interface JobOptions<T> {
   readonly signal: AbortSignal;
@@ -26,14 +22,10 @@ interface Job {
 /** Runs work that takes time beside the loop. Each job posts one result to the queue; a cancelled job posts none. */
 export class Jobs {
   readonly #queue: WorkQueue;
-  readonly #clock: Clock;
   readonly #jobs = new Set<Job>();
-  #restsUntil = -Infinity;
-  lastInBackground: JobName | undefined;
 
-  constructor(queue: WorkQueue, clock: Clock) {
+  constructor(queue: WorkQueue) {
     this.#queue = queue;
-    this.#clock = clock;
   }
 
   start<T>(name: JobName, options: JobOptions<T>): void {
@@ -47,30 +39,6 @@ export class Jobs {
     };
     const job = { name, signal, cancel: () => off.abort(), ended: run() };
     this.#jobs.add(job);
-  }
-
-  /**
-   * Runs one background job at a time. A pause after each job limits background work to a fifth of one core, or
-   * to half of it for long jobs. Call it only while `backgroundWait` is 0.
-   */
-  startInBackground<T>(name: JobName, options: JobOptions<T>): void {
-    this.lastInBackground = name;
-    const start = this.#clock.now();
-    const run = async (signal: AbortSignal): Promise<T> => {
-      try {
-        return await options.run(signal);
-      } finally {
-        const end = this.#clock.now();
-        this.#restsUntil = end + Math.min(4 * (end - start), end - start + 1_500);
-      }
-    };
-    this.start(name, { ...options, run });
-  }
-
-  /** Milliseconds until the next background job may start, or must check again. */
-  get backgroundWait(): number {
-    if (this.isRunning('check') || this.isRunning('retry')) return POLL_MS;
-    return Math.max(0, this.#restsUntil - this.#clock.now());
   }
 
   isRunning(name: JobName): boolean {

@@ -3,6 +3,7 @@ import type { Pod } from '../contract/index.ts';
 import type { Evaluation } from '../pipeline/index.ts';
 import { fakeClock } from '../testing/fake-clock.ts';
 import { LateChecks, type Unvalidated } from './late-checks.ts';
+import { nextTurn, NO_HISTORY } from './pacing.ts';
 
 const release = (id: string): Unvalidated => ({ rendered: { plan: { id } } }) as unknown as Unvalidated;
 
@@ -32,7 +33,11 @@ it('asks about the newest plan first, and later each time while there is no verd
   const checks = new LateChecks(clock, { pods: () => [{ name: 'a', ops: [], applied: 'old' }] });
   checks.add(release('old'), []);
   checks.add(release('new'), []);
-  const next = () => [checks.next()?.release.rendered.plan.id, checks.next()?.wait];
+  const next = () => {
+    const now = clock.now();
+    const turn = nextTurn(checks.waiting, { ...NO_HISTORY, now, waitingSince: now, isInDoubt: false });
+    return [turn?.work.release.rendered.plan.id, turn?.wait];
+  };
   expect(next()).toEqual(['new', 0]);
   expect(checks.postpone('new')).toBe(true);
   expect(next()).toEqual(['old', 0]);

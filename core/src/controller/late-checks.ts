@@ -11,11 +11,18 @@ import type {
 } from '../contract/index.ts';
 import type { Evaluation, PendingCheck } from '../pipeline/index.ts';
 import { backoff } from '../tools/backoff.ts';
+import type { Waiting } from './pacing.ts';
 import type { Release } from './releases.ts';
 
 /** A render that was deployed before `haproxy -c` checked it. */
 export interface Unvalidated extends Release {
   readonly pending: PendingCheck;
+  /** Set if no render produced the plan: it is this other plan with newer endpoints, or without a listener. */
+  readonly variantOf?: Digest;
+}
+
+export interface WaitingCheck extends Waiting {
+  readonly release: Unvalidated;
 }
 
 interface Check {
@@ -23,7 +30,7 @@ interface Check {
   readonly release: Unvalidated;
   /** How many times in a row `haproxy -c` was inconclusive for this plan. Determines the back-off. */
   readonly failures: number;
-  readonly notBefore: number;
+  readonly dueAt: number;
 }
 
 /** How many recently deployed plans are kept, since a pod may report late that it runs one. Limited because each holds its files. */
@@ -89,9 +96,9 @@ export class LateChecks {
    */
   add(release: Unvalidated, underWay: readonly (Digest | undefined)[]): void {
     const { id } = release.rendered.plan;
-    const { failures = 0, notBefore = -Infinity } = this.#checks.get(id) ?? {};
+    const { failures = 0, dueAt = this.#clock.now() } = this.#checks.get(id) ?? {};
     this.#checks.delete(id);
-    this.#checks.set(id, { release, failures, notBefore });
+    this.#checks.set(id, { release, failures, dueAt });
     this.#newest = id;
     const wanted = new Set([id, ...this.#plansOfPods(), ...underWay]);
     const recent = (this.#recent = [...this.#recent.slice(-KEPT_SPARE), id]);
@@ -99,6 +106,16 @@ export class LateChecks {
     const reached = this.#fleet.pods().map(({ name }) => recent.indexOf(this.#reported.get(name) ?? ''));
     for (const late of recent.slice(Math.min(...reached) + 1)) wanted.add(late);
     for (const known of this.#checks.keys()) if (!wanted.has(known)) this.#checks.delete(known);
+  }
+
+  /** Queues the check of a variant that a pod holds, and drops the checks of variants that no pod holds any more. */
+  addVariant(release: Unvalidated): void {
+    const { id } = release.rendered.plan;
+    const held = this.#plansOfPods();
+    for (const [known, check] of this.#checks)
+      if (check.release.variantOf !== undefined && !held.has(known)) this.#checks.delete(known);
+    if (this.#checks.has(id) || this.#verdicts.get(id)?.kind === 'passed') return;
+    this.#checks.set(id, { release, failures: 0, dueAt: this.#clock.now() });
   }
 
   /** Records the deployment of a render that every validator had passed. */
@@ -126,17 +143,16 @@ export class LateChecks {
     const isAwaited = this.#newest !== undefined && this.#checks.has(this.#newest);
     if (check === undefined) return false;
     const failures = check.failures + 1;
-    this.#checks.set(id, { ...check, failures, notBefore: this.#clock.now() + backoff(failures) });
+    this.#checks.set(id, { ...check, failures, dueAt: this.#clock.now() + backoff(failures) });
     return isAwaited;
   }
 
-  /** The render to check next: the newest, then others that a pod still runs. `wait`: milliseconds until the check may begin. */
-  next(): { readonly release: Unvalidated; readonly wait: number } | undefined {
-    const now = this.#clock.now();
-    const waits = this.#wanted()
-      .toReversed()
-      .map(([, { release, notBefore }]) => ({ release, wait: Math.max(0, notBefore - now) }));
-    return waits.find(({ wait }) => wait === 0) ?? waits.sort((one, other) => one.wait - other.wait)[0];
+  /** The newest plan, then others that a pod still runs. */
+  get waiting(): readonly WaitingCheck[] {
+    const all = this.#wanted().map(([id, { release, dueAt }]): WaitingCheck => {
+      return { kind: id === this.#newest ? 'newest' : 'held', release, dueAt };
+    });
+    return all.toReversed().sort((one, other) => +(other.kind === 'newest') - +(one.kind === 'newest'));
   }
 
   /** Caches and returns the `haproxy -c` result for a plan. Only reconciles use the cache. */

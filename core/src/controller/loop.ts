@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Cancelled, type ControllerStatus, type RenderInput } from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
+import { Background } from './background.ts';
 import { Configurations } from './configurations.ts';
 import { Jobs } from './jobs.ts';
 import { Reconciler } from './reconcile.ts';
@@ -30,8 +31,14 @@ export class Loop {
 
   constructor(options: LoopOptions, signal: AbortSignal) {
     const queue = new WorkQueue(options.clock);
-    const [jobs, state] = [new Jobs(queue, options.clock), new State(options, signal)];
-    this.#context = { ...options, queue, jobs, state };
+    const [jobs, state] = [new Jobs(queue), new State(options, signal)];
+    this.#context = {
+      ...options,
+      queue,
+      jobs,
+      state,
+      background: new Background(jobs, state, options.clock),
+    };
     this.#rollout = new Rollout(this.#context);
     this.#configurations = new Configurations(this.#context, this.#rollout);
     this.#reconciler = new Reconciler(this.#context, this.#configurations, this.#rollout);
@@ -154,7 +161,7 @@ export class Loop {
       const { deployed } = releases;
       const isOutdated = deployed !== undefined && !isDeepStrictEqual(deployed.input.fleet, fleet);
       const isRenderDue = this.#due.has('reconcile') || this.#context.queue.isDue('reconcile');
-      return (isOutdated || this.#rollout.isInDoubt) && (isRenderDue || this.#reconciler.isRendering);
+      return (isOutdated || this.#context.state.isInDoubt) && (isRenderDue || this.#reconciler.isRendering);
     }
     return isRestoring || (key !== 'config' && this.#configurations.blocksRenders);
   }

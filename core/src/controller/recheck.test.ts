@@ -19,7 +19,7 @@ function countingTests(tests: { runs: number }): JudgeRun {
 }
 
 describe('a judge that changes its mind is heard although nothing changes', () => {
-  it.each(['external', 'custom'] as const)('about what serves (%s)', async (kind) => {
+  it.each(['judge', 'external', 'custom'] as const)('about what serves (%s)', async (kind) => {
     await using rig = await controllerRig(({ source }) => {
       source.objects['ingresses'] = [ingress('one')];
     });
@@ -38,6 +38,21 @@ describe('a judge that changes its mind is heard although nothing changes', () =
     await rig.clock.advance(60_000);
     await rig.settle();
     expect(rig.controller.status().problem).toBeUndefined();
+  });
+
+  it('and a slow recheck by HAProxy delays no change', async () => {
+    await using rig = await controllerRig();
+    let rechecks = 0;
+    rig.judge = async (_candidate, _findings, signal, { recheck }) => {
+      if (recheck) await rig.clock.sleep(8_000 * ++rechecks, signal);
+    };
+    await rig.clock.advance(61_000);
+    for (const name of ['one', 'two', 'three']) {
+      rig.source.put('ingresses', ingress(name));
+      await rig.clock.advance(100);
+      expect(rig.controller.status().plan?.backends).toHaveProperty(name);
+    }
+    expect(rechecks).toBe(1);
   });
 
   it('about a configuration that it refused', async () => {

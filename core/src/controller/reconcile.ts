@@ -45,7 +45,7 @@ export class Reconciler {
   }
 
   /** Starts a render of the newest state. If the templates of an earlier render still run, it starts after them. */
-  reconcile(): RequeueAfter {
+  reconcile(isRecheck = false): RequeueAfter {
     const state = this.#state;
     const { serving } = this.#configurations;
     if (serving === undefined) return {};
@@ -53,7 +53,7 @@ export class Reconciler {
     if (this.#isWaiting) return {};
     const { signal, lateFailure, isLeading } = state;
     const [input, trigger, job] = [state.renderInput(serving), state.changed.take(), state.startJob()];
-    const run = { job, input, trigger, signal, lateFailure, isRendered: false, isRefused: false };
+    const run = { job, input, trigger, signal, lateFailure, isRecheck, isRendered: false, isRefused: false };
     state.lateFailure = undefined;
     state.lastRender = this.#context.clock.now();
     this.#runs = [...this.#running, run];
@@ -86,7 +86,7 @@ export class Reconciler {
 
   /** Validates the unchanged state again, because a validator may give another verdict. */
   recheck(): RequeueAfter {
-    return this.#state.isLeading && !this.isRendering ? this.reconcile() : {};
+    return this.#state.isLeading && !this.isRendering ? this.reconcile(true) : {};
   }
 
   /** Validates newly fetched URL bodies. Meanwhile renders use the previously accepted ones. */
@@ -113,19 +113,16 @@ export class Reconciler {
 
   /** Retries quarantined objects in the background, so that those of one namespace delay no other change. */
   retryQuarantined(): RequeueAfter {
-    const { jobs, quarantine, pipeline, log } = this.#context;
+    const { background, quarantine, pipeline, log } = this.#context;
     const { checks, signal, isLeading } = this.#state;
     const { serving } = this.#configurations;
-    if (serving === undefined || !isLeading) return {};
+    if (serving === undefined || !isLeading) return background.retry(undefined);
     const input = this.#state.renderInput(serving);
     const retry = retrial(quarantine, input);
-    if (retry === undefined) return this.#nextRetry(input, 0);
-    if (jobs.backgroundWait > 0) return { retry: jobs.backgroundWait };
-    // After a quarantine retry, let a due `haproxy -c` go first. Both share one background slot, so retries could starve it.
-    if (jobs.lastInBackground === 'retry' && checks.next()?.wait === 0) return { retry: RETRY_PAUSE_MS };
+    if (retry === undefined) return { ...background.retry(undefined), ...this.#nextRetry(input, 0) };
     const evaluate: typeof pipeline.evaluate = async (...call) =>
       checks.remember(await pipeline.evaluate(...call));
-    jobs.startInBackground('retry', {
+    return background.retry({
       signal,
       run: (signal) => retry.run({ evaluate }, { signal, caller: 'reconcile', background: true }),
       done: (around) => {
@@ -137,7 +134,6 @@ export class Reconciler {
         return { retry: RETRY_PAUSE_MS };
       },
     });
-    return {};
   }
 
   get #running(): readonly Run[] {
@@ -255,7 +251,10 @@ export class Reconciler {
     this.#state.problem = error;
     if (isRepeated) return;
     const what = refusal?.stage === 'render' ? 'a render failed' : 'a render was refused';
-    log.error({ err: error, changes }, `${what}, the serving configuration stays`);
+    const effect = this.#rollout.hasEndpointsAhead
+      ? 'only its endpoints are deployed, and HAProxy checks them apart'
+      : 'the serving configuration stays';
+    log.error({ err: error, changes }, `${what}, ${effect}`);
     if (refusal !== undefined) hooks.refused.call(refusal);
   }
 

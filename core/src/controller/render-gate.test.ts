@@ -154,6 +154,7 @@ describe('while the gate is open', () => {
     const judge = slowJudge();
     rig.judge = judge.run;
     const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
+    using _hung = { [Symbol.dispose]: unhang };
     await put(rig, 'two');
     rig.fleet.deploy = async (deployment, outcomes) => {
       rig.fleet.take(deployment, outcomes, ['a']);
@@ -166,15 +167,14 @@ describe('while the gate is open', () => {
     expect(judge.asked).toEqual(['one,two']);
     await judge.answer();
     await rig.settle();
-    await rig.clock.advance(10_000);
+    await rig.clock.advance(5_000);
     await rig.settle();
     expect(judge.asked).toEqual(['one,two', 'five,four,one,three,two']);
     await judge.answer();
-    await rig.clock.advance(100_000);
+    await rig.clock.advance(40_000);
     await rig.settle();
     // Pod b still reports "two", which is judged; nobody holds "three" and "four".
     expect(judge.asked).toHaveLength(2);
-    unhang();
     expect(rig.controller.status().gate).toMatchObject({ state: 'open' });
   });
 
@@ -224,36 +224,6 @@ describe('while the gate is open', () => {
     expect(judge.asked).toEqual(['one,two']);
     expect(others).toEqual(['one,two', 'one,two', 'one,two']);
     expect(rig.told.filter((line) => line === 'judged reconcile passed')).toHaveLength(3);
-  });
-
-  it('short checks take a fifth of one core at most', async () => {
-    await using rig = await start();
-    const times: number[] = [];
-    rig.judge = async () => {
-      times.push(rig.clock.now());
-      await rig.clock.sleep(100);
-    };
-    for (let site = 0; site < 30; site++) await put(rig, `site-${site}`);
-    await rig.clock.advance(1_000);
-    const gaps = times.slice(1).map((time, index) => time - times[index]!);
-    expect(gaps.length).toBeGreaterThanOrEqual(2);
-    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(500);
-  });
-
-  it('a check waits for the end of a burst, but not for ever', async () => {
-    await using rig = await start();
-    const asked: string[] = [];
-    rig.judge = async (candidate, _findings, signal) => {
-      asked.push(backends(candidate));
-      await rig.clock.sleep(1_000, signal);
-    };
-    await put(rig, 'two');
-    await rig.clock.advance(10_000);
-    for (const name of ['x', 'y', 'z']) await put(rig, name);
-    await rig.clock.advance(10_000);
-    expect(asked).toEqual(['one,two', 'one,two,x,y,z']);
-    for (const end = rig.clock.now() + 1_200; rig.clock.now() < end;) await put(rig, `at-${rig.clock.now()}`);
-    expect(asked).toHaveLength(3);
   });
 
   it('its checks say that nobody waits for them; those of others do not', async () => {

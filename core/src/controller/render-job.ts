@@ -11,6 +11,8 @@ export interface Run {
   readonly signal: AbortSignal;
   /** Why HAProxy refused an already deployed plan. This render must find and quarantine the objects at fault. */
   readonly lateFailure: Failure | undefined;
+  /** True for the periodic validation of the unchanged state. */
+  readonly isRecheck: boolean;
   /** True once the templates have run and the job only waits for validators. */
   isRendered: boolean;
   /** True if HAProxy refused a render of this job. */
@@ -50,7 +52,11 @@ export async function evaluateRun(
       return await checkedFirst(pipeline.completeCheck(first.pending, call));
     const known = state.checks.recall(rendered);
     if (known === undefined) return first;
-    return { kind: 'complete', evaluation: await pipeline.recallCheck(first.pending, known, call) };
+    // The same files may fail today, for example after an upgrade of HAProxy.
+    const evaluation = run.isRecheck
+      ? pipeline.completeCheck(first.pending, { ...call, recheck: true })
+      : pipeline.recallCheck(first.pending, known, call);
+    return { kind: 'complete', evaluation: await evaluation };
   };
 
   const attempt: Attempt<FirstPhase> = async (subject) => {

@@ -1,13 +1,14 @@
-import type { Outcome, Rendered, Verdict } from '../contract/index.ts';
+import type { Digest, Outcome, Rendered, RenderPlan, Verdict } from '../contract/index.ts';
 import { describeFinding, verdictError, type Evaluation, type PendingCheck } from '../pipeline/index.ts';
 import type { Failure } from '../quarantine/index.ts';
 import { Deployer } from './deployer.ts';
+import type { Variant } from './endpoint-plans.ts';
+import type { Unvalidated } from './late-checks.ts';
 import type { Release } from './releases.ts';
 import type { Context, State } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
-/** Longest debounce of `haproxy -c` during a burst of changes. If the previous check took less time, that time is the limit. */
-const BURST_MS = 1_000;
+type Refusing = Extract<Verdict, { readonly kind: 'refused' }>;
 
 export type Origin = Omit<Release, 'rendered'>;
 
@@ -16,9 +17,6 @@ export class Rollout {
   readonly #context: Context;
   readonly #state: State;
   readonly #deployer: Deployer;
-  #burstMs = 0;
-  /** When the pending `haproxy -c` first became due. Limits how long a burst of changes can postpone it. */
-  #dueSince: number | undefined;
 
   constructor(context: Context) {
     const { queue, state } = context;
@@ -57,7 +55,7 @@ export class Rollout {
 
   /** Deploys only the endpoints of a render, on top of the deployed one. */
   deployEndpoints(release: Release): void {
-    if (!this.isInDoubt) this.#deployer.updateEndpoints(release);
+    if (!this.#state.isInDoubt) this.#deployer.updateEndpoints(release);
   }
 
   /** Makes renders wait for `haproxy -c` before deployment, until one passes. Discards results of jobs that began without this rule. */
@@ -65,10 +63,9 @@ export class Rollout {
     if (this.#state.checks.enterValidateFirst(reason)) this.#state.invalidate();
   }
 
-  /** Whether the deployed plan should not reach more pods: it has no verdict, and an earlier plan was refused. */
-  get isInDoubt(): boolean {
-    const { checks, releases } = this.#state;
-    return checks.validateFirstReason === 'refused' && releases.deployed !== releases.accepted;
+  /** Whether pods have the endpoints of a render that is not deployed. */
+  get hasEndpointsAhead(): boolean {
+    return this.#deployer.isAhead;
   }
 
   refreshPods(): RequeueAfter {
@@ -78,47 +75,54 @@ export class Rollout {
 
   /** Asks HAProxy to check the newest deployed plan without a verdict, then others that pods still have. */
   check(): RequeueAfter {
-    const { signal, checks, isLeading } = this.#state;
-    const next = isLeading ? checks.next() : undefined;
-    if (next === undefined) return {};
-    const wait = Math.max(next.wait, this.#context.jobs.backgroundWait) || this.#burstWait();
-    if (wait > 0) return { check: wait };
-    this.#dueSince = undefined;
-    const { pending, rendered } = next.release;
-    const id = (this.#deployer.checks.begun = rendered.plan.id);
-    this.#context.jobs.startInBackground('check', {
-      signal,
-      run: (signal) =>
-        this.#context.pipeline.completeCheck(pending, { signal, caller: 'reconcile', background: true }),
-      done: (evaluation) => ({ ...this.#checked(id, evaluation), check: this.#context.jobs.backgroundWait }),
-      failed: (error) => {
-        this.#context.log.error({ err: error, planId: id }, 'a check of a deployed plan failed');
-        return this.#unanswered(id, error.message);
-      },
+    const { signal, isLeading } = this.#state;
+    const { background, pipeline, log } = this.#context;
+    if (!isLeading) return {};
+    for (const variant of this.#deployer.takeHeldVariants()) this.#queueVariant(variant);
+    return background.check(({ release }) => {
+      const { id } = release.rendered.plan;
+      if (release.variantOf === undefined) this.#deployer.checks.begun = id;
+      return {
+        signal,
+        run: (signal) =>
+          pipeline.completeCheck(release.pending, { signal, caller: 'reconcile', background: true }),
+        done: (evaluation: Evaluation) => this.#checked(release, evaluation),
+        failed: (error) => {
+          log.error({ err: error, planId: id }, 'a check of a deployed plan failed');
+          return this.#unanswered(id, error.message);
+        },
+      };
     });
-    return {};
   }
 
   async idle(): Promise<void> {
     await this.#deployer.idle();
   }
 
-  /** Milliseconds to delay `haproxy -c` during a burst: until renders pause for a fifth of the maximum delay, `#burstMs`. */
-  #burstWait(): number {
-    const now = this.#context.clock.now();
-    this.#dueSince ??= now;
-    return Math.min(this.#state.lastRender + this.#burstMs / 5, this.#dueSince + this.#burstMs) - now;
+  /** The other validators have passed both renders that a variant is made of, so only HAProxy is asked. */
+  #queueVariant({ rendered, of }: Variant): void {
+    const { releases, checks, fleet } = this.#state;
+    if (releases.deployed === undefined) return;
+    const { input, job, trigger } = releases.deployed;
+    const candidate = { rendered, config: input.config, view: input.view, fleet };
+    const pending = { candidate, findings: [], durations: { renderMs: 0, judgeMs: 0 } };
+    checks.addVariant({ rendered, input, job, trigger, pending, variantOf: of });
   }
 
-  #checked(id: string, evaluation: Evaluation): RequeueAfter {
+  #checked(begun: Unvalidated, evaluation: Evaluation): RequeueAfter {
     const { checks } = this.#state;
     const { verdict, haproxy, durations } = evaluation;
+    const { id } = begun.rendered.plan;
     if (haproxy.kind === 'interrupted') return this.#unanswered(id, haproxy.reason);
     checks.remember(evaluation);
-    this.#burstMs = Math.min(durations.judgeMs, BURST_MS);
-    const release = checks.get(id);
+    // A render may have produced the plan of a variant meanwhile. Then the verdict is about that render.
+    const release = checks.get(id) ?? (begun.variantOf === undefined ? undefined : begun);
     if (release === undefined) return {};
     const isNewest = checks.settle(id);
+    if (release.variantOf !== undefined) {
+      if (verdict.kind === 'refused') this.#rollBackVariant(release.rendered, release.variantOf, verdict);
+      return {};
+    }
     if (verdict.kind === 'refused') return this.#rollBack(release, verdict);
     this.#context.log.info({ planId: id, ...durations }, 'HAProxy accepted a plan');
     this.#deployer.confirm(release.rendered.plan);
@@ -142,30 +146,38 @@ export class Rollout {
   }
 
   /** Rolls back a refused plan on the pods. The next render leaves out the objects at fault. */
-  #rollBack(
-    { rendered, input: { view }, trigger: { changes } }: Release,
-    verdict: Extract<Verdict, { readonly kind: 'refused' }>,
-  ): RequeueAfter {
-    const { releases, signal } = this.#state;
-    const { hooks, log, renderer } = this.#context;
+  #rollBack({ rendered, input: { view }, trigger: { changes } }: Release, verdict: Refusing): RequeueAfter {
+    const { releases } = this.#state;
     const { plan } = rendered;
     this.validateFirst('refused');
     const { accepted } = releases;
     if (releases.deployed?.rendered.plan.id === plan.id) releases.deployed = accepted;
-    this.#context.jobs.start('roll back', {
+    this.#state.problem = verdictError(verdict);
+    this.#revert(plan, verdict, changes);
+    this.#context.renderer.profiles.forget();
+    return this.#findCulprit({ kind: 'verdict', rendered, verdict, view });
+  }
+
+  /** The complete render has the same endpoints, so its own check finds the objects at fault. */
+  #rollBackVariant(rendered: Rendered, of: Digest, verdict: Refusing): void {
+    if (this.#deployer.stopVariants({ rendered, of })) this.#revert(rendered.plan, verdict, ['endpoints']);
+  }
+
+  #revert(plan: RenderPlan, verdict: Refusing, changes: readonly string[]): void {
+    const { releases, signal } = this.#state;
+    const { hooks, log, jobs } = this.#context;
+    const { accepted } = releases;
+    jobs.start('roll back', {
       signal,
       run: (signal) => this.#deployer.rollBack(plan, accepted && { ...accepted, validated: true }, signal),
       done: () => ({}),
       failed: () => ({}),
     });
     hooks.refused.call({ stage: 'validate', plan, verdict, takenBack: { changes } });
-    this.#state.problem = verdictError(verdict);
     log.error(
-      { err: this.#state.problem, planId: plan.id, takenBack: true },
+      { err: verdictError(verdict), planId: plan.id, takenBack: true },
       'HAProxy refused a deployed plan, it is rolled back',
     );
-    renderer.profiles.forget();
-    return this.#findCulprit({ kind: 'verdict', rendered, verdict, view });
   }
 
   /** The HAProxy of a pod refused a plan. This counts even if the validator passed it. */

@@ -17,6 +17,7 @@ import {
 } from '../contract/index.ts';
 import type { Pipeline } from '../pipeline/index.ts';
 import type { Failure, Quarantine } from '../quarantine/index.ts';
+import type { Background } from './background.ts';
 import { ChangedObjects, type Trigger } from './changed-objects.ts';
 import { FetchedContents } from './contents.ts';
 import type { Jobs } from './jobs.ts';
@@ -47,6 +48,7 @@ export interface Context extends LoopOptions {
   readonly state: State;
   readonly queue: WorkQueue;
   readonly jobs: Jobs;
+  readonly background: Background;
 }
 
 /** How often the unchanged state is validated again, and pods are checked for drift. Milliseconds. */
@@ -123,6 +125,11 @@ export class State {
   /** Whether this process may deploy. */
   get isLeading(): boolean {
     return this.term.leader && !this.isRestoring;
+  }
+
+  /** Whether the deployed plan should not reach more pods: it has no verdict, and an earlier plan was refused. */
+  get isInDoubt(): boolean {
+    return this.checks.validateFirstReason === 'refused' && this.releases.deployed !== this.releases.accepted;
   }
 
   /** Whether a new leader still waits for the state of the previous one. */
