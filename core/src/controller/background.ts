@@ -1,12 +1,16 @@
 import type { Clock } from '../contract/index.ts';
 import type { JobOptions, Jobs } from './jobs.ts';
-import type { WaitingCheck } from './late-checks.ts';
+import type { LateChecks, WaitingCheck } from './late-checks.ts';
 import { after, nextTurn, NO_HISTORY, type Turn, type Waiting } from './pacing.ts';
-import type { State } from './state.ts';
 import { sooner, type RequeueAfter } from './work-queue.ts';
 
 /** When waiting work asks again, in case the running job is cancelled and wakes nothing. */
 const POLL_MS = 1_000;
+
+interface State {
+  readonly checks: Pick<LateChecks, 'waiting'>;
+  readonly isInDoubt: boolean;
+}
 
 /** Runs checks of deployed plans and retries of quarantined objects one at a time, when `nextTurn` allows. */
 export class Background {
