@@ -1,6 +1,14 @@
 # Features that answer or change requests and responses. Part of the library features.
 # Generated from plugins/routing/libraries/features-http by `npm run libraries`.
 
+templateSnippets:
+  # Sorts after global-features, which loads the code of the shipped steps.
+  global-features-steps:
+    internal: true
+    template: |
+      {# Also the code of features that came after the other files. #}
+          lua-load-per-thread {{ path("file", "features-steps.lua") }}
+
 files:
   features-http.lua:
     template: |
@@ -64,7 +72,7 @@ files:
       end
 
       local function below_prefix(r, path)
-        for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do
+        for _ = 1, tonumber(r.route:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)")) do
           path = path:match("^/+[^/]*(.*)$") or ""
         end
         return path
@@ -331,20 +339,153 @@ files:
         F.apply_edits(F.response_edits(r, txn.f:status()), http, http.res_del_header, http.res_add_header)
       end)
       end
-      do -- order.lua
-      local F = features
+      {% endverbatim %}
 
-      F.stages.early = {
-        { "sourceHeader", F.read_source }, { "capture", F.capture }, { "cors", F.plan_cors }, { "responseHeaders", F.plan_response },
-        { "locationRewrite", F.plan_location }, { "cookieDomain", F.plan_cookie_domain }, { "cookiePath", F.plan_cookie_path },
-        { "errorService", F.keep_request }, { "errorPages", F.keep_request }, { "appRoot", F.redirect_root }, { true, F.check_size },
-        { "cors", F.answer_preflight }, { "rules", F.run_rules }, { "redirect", F.send_redirect }, { "httpsRedirect", F.redirect_to_https },
-        { "plainBackend", F.use_plain_backend }, { "wafApplication", F.choose_waf_application },
+  features-steps.lua:
+    internal: true
+    template: |
+
+      {% set code = routing.featureCode %}
+      {% memo code %}
+      local PLUGINS = {}
+      {% for plugin in code.plugins %}
+      do -- The functions that a plugin adds to `features` stay its own.
+      local features = setmetatable({}, { __index = features })
+      PLUGINS[{{ json(plugin.name) }}] = features
+      {{ plugin.lua }}
+      end
+      {% endfor %}
+      local STEPS = {
+      {% for step in code.steps %}
+        { call = "{{ step.call }}", feature = "{{ step.feature }}", run = "{{ step.run }}", always = {{ step.always }}, enforced = "{{ step.enforced }}" },
+      {% endfor %}
       }
-      F.stages.limits = { { true, F.check_servers }, { "limits", F.check_limits } }
-      F.stages.request = {
-        { true, F.check_servers }, { true, F.check_access }, { "rewrites", F.plan_rewrites }, { true, F.edit_request }, { "mirrors", F.mirror },
-        { "bandwidth", F.limit_bandwidth },
-      }
+      {% endmemo %}
+      {% verbatim %}
+      do -- steps.lua
+      -- Puts the steps of all features into their stages.
+      -- luacheck: read globals PLUGINS
+      -- luacheck: globals STEPS
+      local F = features
+      local secrets = Map.new("maps/features-users.map", Map._str)
+
+      -- The text of a field that the feature's definition lists in `secrets`, or nil.
+      function F.secret(r, feature, field)
+        local value = secrets:lookup(("%s|%s|%s.%s"):format(r.route:match("^[^|]*|([^|]*)"):match("[^.]*"), r.id, feature, field))
+        return value and F.unescape(value:sub(2))
+      end
+
+      -- An operator's copy of features-http.lua from release 0.3 has its own order of the steps of these features.
+      local has_own_order = F.stages.request ~= nil
+      local IN_OWN_ORDER = " appRoot bandwidth capture cookieDomain cookiePath cors errorPages errorService fallback httpsRedirect limits"
+        .. " locationRewrite maxBody mirrors plainBackend redirect requestHeaders responseHeaders rewrites rules satisfy sourceHeader wafApplication "
+
+      local added = {}
+      for _, step in ipairs(STEPS) do
+        local plugin = PLUGINS[step.feature]
+        local run = (plugin or F)[step.run]
+        assert(run or not plugin, ("the Lua code of the feature %s does not define features.%s"):format(step.feature, step.run))
+        -- An error closes the route.
+        step.action = run or function() error("a replaced file lacks the function features." .. step.run) end
+        if not has_own_order or not IN_OWN_ORDER:find(" " .. step.feature .. " ", 1, true) then
+          F.stages[step.call], added[step.call] = F.stages[step.call] or {}, (added[step.call] or 0) + 1
+          table.insert(F.stages[step.call], added[step.call], { step.always or step.feature, step.action })
+        end
+      end
+      end
+      do -- enforced.lua
+      -- Runs the enforced features of a route. Each scope has a program and a view of the request of its own, so the route's features can
+      -- change neither what it checks nor what it plans.
+      -- luacheck: read globals STEPS
+      local F = features
+      local PROGRAM_FIELD = tonumber("5")
+      local BUCKETS_OF_SCOPE = 2
+
+      -- The operator's scope comes first.
+      local function scopes_of(r)
+        if not rawget(r, "scopes") then
+          local scopes = {}
+          for index, id in ipairs(r.program.enforced) do
+            local scope =
+              { route = r.route, id = id, program = F.program_of(("|"):rep(PROGRAM_FIELD - 1) .. id), first_bucket = index * BUCKETS_OF_SCOPE }
+            scope.source = r.txn.f:src() or ""
+            scopes[index] = setmetatable(scope, getmetatable(r))
+          end
+          r.scopes = scopes
+        end
+        for _, scope in ipairs(r.scopes) do
+          scope.txn = r.txn
+        end
+        return r.scopes
+      end
+
+      local function run(step, scope)
+        local value = step.always and scope.program or scope.program[step.feature]
+        return value and step.action(scope, value)
+      end
+
+      local function run_first(call)
+        local steps = {}
+        for _, step in ipairs(STEPS) do
+          steps[#steps + 1] = step.call == call and step.enforced == "first" and step or nil
+        end
+        return function(r)
+          local scopes = scopes_of(r)
+          for _, step in ipairs(steps) do
+            for _, scope in ipairs(scopes) do
+              local answer = run(step, scope)
+              if answer then return answer end
+            end
+          end
+          r.has_passed_enforced = call == "request"
+        end
+      end
+
+      local function run_last(step)
+        return function(r)
+          local scopes = scopes_of(r)
+          for index = #scopes, 1, -1 do
+            local answer = run(step, scopes[index])
+            if answer then return answer end
+          end
+        end
+      end
+
+      for call, stage in pairs(F.stages) do
+        for _, step in ipairs(STEPS) do
+          if step.call == call and step.enforced == "last" then
+            local place = #stage
+            for index, own in ipairs(stage) do
+              place = own[2] == step.action and index or place
+            end
+            table.insert(stage, place + 1, { "enforced", run_last(step) })
+          end
+        end
+        table.insert(stage, 1, { "enforced", run_first(call) })
+      end
+
+      local own_edits, own_error_answer = F.response_edits, F.error_answer
+
+      function F.response_edits(r, status)
+        if not r.program.enforced then return own_edits(r, status) end
+        local edits, scopes = { table.unpack(own_edits(r, status)) }, scopes_of(r)
+        for index = #scopes, 1, -1 do
+          for _, edit in ipairs(own_edits(scopes[index], status)) do
+            edits[#edits + 1] = edit
+          end
+        end
+        return edits
+      end
+
+      function F.error_answer(r, status, is_own)
+        if not r.program.enforced then return own_error_answer(r, status, is_own) end
+        for _, scope in ipairs(scopes_of(r)) do
+          local answer = own_error_answer(scope, status, is_own)
+          if answer then return answer end
+        end
+        -- The route's error service is an application, too, so it stays behind the enforced guards.
+        local own = r.has_passed_enforced and r or setmetatable({ program = { errorPages = r.program.errorPages } }, { __index = r })
+        return own_error_answer(own, status, is_own)
+      end
       end
       {% endverbatim %}

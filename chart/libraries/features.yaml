@@ -34,7 +34,7 @@ templateSnippets:
           lua-load-per-thread {{ path("file", "features-access.lua") }}
           lua-load-per-thread {{ path("file", "features-http.lua") }}
 
-  # txn.r is _503|route id|flags|backend|program|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object
+  # txn.r has the fields of plugins/routing/src/features/route-value.ts.
   frontend-routed-100-features:
     template: |
       {% entries "features", routing.features.programs %}
@@ -42,15 +42,23 @@ templateSnippets:
           http-request set-var(txn.flags,ifnotempty) var(txn.r),field(3,|)
           acl featured var(txn.flags) -m found
           http-request allow if !featured !{ var(txn.secure) -m str yes }
-          {% memo settings %}
-          {% for letter, name in {
-            A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
-            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response",
-            C: "counts-body", H: "plain-only", K: "backs-off"
-          } %}
-          acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
-          {% endfor %}
-          {% endmemo %}
+          acl answers-early var(txn.flags) -m sub A
+          acl needs-body var(txn.flags) -m sub B
+          acl counts-body var(txn.flags) -m sub C
+          acl waf-denies var(txn.flags) -m sub D
+          acl replaces-errors var(txn.flags) -m sub E
+          acl plain-only var(txn.flags) -m sub H
+          acl backs-off var(txn.flags) -m sub K
+          acl limited var(txn.flags) -m sub L
+          acl measures-body var(txn.flags) -m sub M
+          acl proxy-headers var(txn.flags) -m sub P
+          acl quiet var(txn.flags) -m sub Q
+          acl edits-request var(txn.flags) -m sub R
+          acl own-https var(txn.flags) -m sub S
+          acl forces-https var(txn.flags) -m sub T
+          acl relayed var(txn.flags) -m sub V
+          acl inspected var(txn.flags) -m sub W
+          acl edits-response var(txn.flags) -m sub Z
           acl unfinished var(txn.stage) -m found
           {# Any client can claim this, so no feature that protects may depend on it. #}
           acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc
@@ -174,7 +182,9 @@ files:
       function F.cache(capacity)
         local cache, used = { values = {} }, 0
         function cache.put(key, value, bytes)
-          if used + bytes > capacity then cache.values, used = {}, 0 end
+          if used + bytes > capacity then
+            cache.values, used = {}, 0
+          end
           cache.values[key], used = value, used + bytes
           return value
         end
@@ -195,7 +205,9 @@ files:
         if text:find("^[%]}]", at + 1) then return items, at + 2 end
         repeat
           local key = #items + 1
-          if first == "{" then key, at = parse(text, at + 1) end
+          if first == "{" then
+            key, at = parse(text, at + 1)
+          end
           items[key], at = parse(text, at + 1)
         until text:sub(at, at) ~= ","
         return items, at + 1
@@ -214,7 +226,7 @@ files:
       end
 
       function F.program_of(route)
-        local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|(%x+)")
+        local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)")
         return parsed.values[id] or load_program(id), id
       end
 
@@ -234,11 +246,13 @@ files:
       local regexes = F.cache(8 << 20)
       function F.match(pattern, subject)
         -- With an anchor, the limit holds for all start positions together. A pattern that compiles alone cannot leave its group.
-        local regex = regexes.values[pattern] or compile(pattern) and regexes.put(pattern, {
-          pattern = pattern,
-          found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
-          absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
-        }, 7000 + 80 * #pattern)
+        local regex = regexes.values[pattern]
+          or compile(pattern)
+            and regexes.put(pattern, {
+              pattern = pattern,
+              found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
+              absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
+            }, 7000 + 80 * #pattern)
         local found, groups = regex.found:match(subject)
         assert(found or regex.absent:exec(subject), "a regular expression takes too long")
         if not found then return nil end
@@ -255,11 +269,13 @@ files:
 
       -- The parts of a request. Each is read at its first use.
       local parts = {}
-      local Request = { __index = function(r, name)
-        local value = parts[name] and parts[name](r, r.txn)
-        r[name] = value
-        return value
-      end }
+      local Request = {
+        __index = function(r, name)
+          local value = parts[name] and parts[name](r, r.txn)
+          r[name] = value
+          return value
+        end,
+      }
       function parts.scheme(_, txn) return txn.f:req_hdr("x-forwarded-proto") == "https" and "https" or "http" end
       function parts.host(_, txn) return txn:get_var("txn.host") or "" end
       function parts.port(r) return r.scheme == "https" and "443" or "80" end
@@ -271,7 +287,7 @@ files:
       function parts.source(_, txn) return txn.f:src() or "" end
       function parts.requestId(_, txn) return txn.f:req_fhdr("x-request-id") or txn.f:uuid(4) end
       function parts.headers(_, txn) return txn.http:req_get_headers() end
-      function parts.object(r) return r.route:match("^.*|(.*)$") end
+      function parts.object(r) return r.route:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)") end
       function parts.response_edits() return {} end
       function parts.request_edits() return {} end
       F.parts = parts

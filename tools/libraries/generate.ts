@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { withTables } from './tables.ts';
 
 const root = join(import.meta.dirname, '../..');
 const SOURCES = 'plugins/routing/libraries';
@@ -25,11 +26,11 @@ export function generatedLibraries(): ReadonlyMap<string, string> {
   return new Map(
     merged.map(([name, text]) => [
       `chart/libraries/${name}.yaml`,
-      text
-        .replace(LUA_LINE, (_, indent: string, path: string) =>
+      withTables(
+        text.replace(LUA_LINE, (_, indent: string, path: string) =>
           (path === '*' ? others : [path]).map((one) => luaBlock(one, indent)).join('\n'),
-        )
-        .replaceAll(/ *\{% endverbatim %\}\n *\{% verbatim %\}\n/g, ''),
+        ),
+      ).replaceAll(/ *\{% endverbatim %\}\n *\{% verbatim %\}\n/g, ''),
     ]),
   );
 }

@@ -50,6 +50,10 @@ export function routingGlobal(
         doc: 'What features of routes add to maps and files; the library features reads it.',
       },
       { name: 'fastTier', doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.' },
+      {
+        name: 'featureCode',
+        doc: 'The steps of all features in order, and the Lua code of those from plugins.',
+      },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],

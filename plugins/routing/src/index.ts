@@ -1,6 +1,8 @@
 import { CONTROLLER, definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
 import { z } from 'zod';
 import { Compilations, COMPILATIONS } from './compilations.ts';
+import { registerFeature } from './features/registry.ts';
+import { FEATURES } from './features/service.ts';
 import { routingGlobal } from './global.ts';
 import { objectChecks } from './object-checks.ts';
 import { SERVED_ROUTES, servedRoutes } from './served-routes.ts';
@@ -21,10 +23,13 @@ export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
 export type * from './features/backend-model.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
-export { protects } from './features/compile.ts';
+export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
+export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
 export { describeFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
-export { featuresProblem, featuresSchema } from './features/schema.ts';
+export { featuresProblem, registeredFeatures } from './features/registry.ts';
+export { FEATURES, type FeatureRegistry } from './features/service.ts';
+export { STAGES, type Stage } from './features/stages.ts';
 export { tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
 export { fastSchema } from './fast-schema.ts';
@@ -57,7 +62,7 @@ export { sameItems } from './same-items.ts';
 export { isExternalName, servicePort, type PortName } from './service-port.ts';
 export type { Shadowed, ShadowReason } from './shadow.ts';
 
-/** Provides the service `routes`, where plugins add sources of routes, and the template global `routing` with compiled routes. */
+/** Provides the services `routes` and `features`, where plugins add sources of routes and features, and the template global `routing` with compiled routes. */
 export default definePlugin({
   name: 'routing',
   apiVersion: 1,
@@ -75,6 +80,19 @@ export default definePlugin({
           );
         }
         sources.set(source.name, source);
+      },
+    });
+    const features = new Set<string>();
+    context.provide(FEATURES, {
+      add(definition) {
+        if (features.has(definition.name))
+          throw new PluginError(
+            'PLUGIN_SERVICE',
+            context.name,
+            `there is a feature "${definition.name}" already`,
+          );
+        context.onDispose(registerFeature(definition));
+        features.add(definition.name);
       },
     });
     const compilations = new Compilations(sources);

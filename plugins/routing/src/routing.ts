@@ -7,6 +7,8 @@ import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
 import { conflictWarnings } from './conflicts.ts';
 import { defaultBackend, type DefaultBackend } from './default-backend.ts';
 import { fastTier, type FastTier } from './fast-tier.ts';
+import { featureCode, type FeatureCode } from './features/order.ts';
+import { registeredFeatures } from './features/registry.ts';
 import { FeatureResolver, type RoutingFeatures } from './features/resolver.ts';
 import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from './incremental/index.ts';
 import type { RouteSet, RouteWarning } from './service.ts';
@@ -26,6 +28,7 @@ export interface Routing
   readonly defaultBackend: string | undefined;
   readonly features: RoutingFeatures;
   readonly fastTier: FastTier;
+  readonly featureCode: FeatureCode;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
 }
@@ -96,6 +99,7 @@ export class RoutingBuilder {
       backends: featured.backends,
       features: featured.features,
       fastTier: this.#fastTier(config, settings['fastTier']),
+      featureCode: featureCode(registeredFeatures().all),
       defaultBackend: fallback.backend?.name,
       ...secure.members,
       passthrough:

@@ -27,7 +27,7 @@ function duration(ms: number): string {
 }
 
 /** How each route feature is translated into an HTTPRoute rule. `appRoot` and `httpsRedirect` are absent: they need separate rules. */
-const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'httpsRedirect' | 'rules'>> = {
+const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'enforced' | 'httpsRedirect' | 'rules'>> = {
   closed: (rule, why, name) => rule.close(name, why),
   redirect: (rule, { status, location }) => redirect(rule, status, location),
   rewrites: rewrite,

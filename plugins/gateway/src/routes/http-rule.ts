@@ -2,6 +2,7 @@ import {
   anyHost,
   backendFeaturesProblem,
   featuresProblem,
+  mayGuard,
   objectRef,
   prepareRoute,
   type Condition,
@@ -133,9 +134,7 @@ function problemOf({ problem, features, backend }: Effect): string | undefined {
 
 /** Reports an access check that is set on both a rule and its backendRef: the backendRef's would silently replace the rule's. */
 function replacedCheck(rule: Features = {}, share: Features = {}): string | undefined {
-  const twice = ['allow', 'deny', 'basicAuth', 'externalAuth', 'limits'].find(
-    (name) => name in rule && name in share,
-  );
+  const twice = Object.keys(rule).find((name) => mayGuard(name) && name in share);
   return twice && `the rule and a backendRef both set ${twice}`;
 }
 

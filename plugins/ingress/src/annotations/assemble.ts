@@ -1,4 +1,4 @@
-import { backendFeaturesProblem, featuresProblem } from '@haptic/routing';
+import { backendFeaturesProblem, featuresProblem, mayGuard } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { conversion } from './conversion.ts';
 import { Evaluation, isOn, type Evaluated } from './evaluate.ts';
@@ -42,11 +42,11 @@ export function assemble(
   if (model.tls?.passthrough)
     refuseProtections(
       evaluated,
-      CHECKS_OF_REQUESTS,
+      checksRequests,
       'HAProxy cannot check requests that it passes through encrypted',
     );
   if (model.backend?.tcp)
-    refuseProtections(evaluated, NOT_FOR_TCP, 'a TCP port checks only allow and deny lists');
+    refuseProtections(evaluated, isNotForTcp, 'a TCP port checks only allow and deny lists');
   return { model, evaluated };
 }
 
@@ -76,29 +76,30 @@ function dropRefused(evaluated: readonly Evaluated<unknown>[], model: Model): vo
   }
 }
 
-const CHECKS_OF_REQUESTS = new Set([
-  'allow',
-  'deny',
-  'basicAuth',
-  'externalAuth',
-  'rules',
-  'hostRules',
-  'waf',
-  'clientCertificates',
-]);
+/** The fields besides guards of routes that check a request. */
+const OTHER_CHECKS = new Set(['hostRules', 'clientCertificates']);
 
-const NOT_FOR_TCP = new Set([...CHECKS_OF_REQUESTS, 'limits', 'snippet', 'conditions']).difference(
-  new Set(['allow', 'deny']),
-);
+function checksRequests([part, name = '']: readonly string[]): boolean {
+  return part === 'route' ? mayGuard(name) : OTHER_CHECKS.has(name);
+}
+
+function isNotForTcp(field: readonly string[]): boolean {
+  const [, name] = field;
+  return (
+    name === 'snippet' ||
+    name === 'conditions' ||
+    (checksRequests(field) && name !== 'allow' && name !== 'deny')
+  );
+}
 
 function refuseProtections(
   evaluated: readonly Evaluated<unknown>[],
-  fields: ReadonlySet<string>,
+  isRefused: (field: readonly string[]) => boolean,
   message: string,
 ): void {
   for (const entry of evaluated) {
     const { field, content } = entry.row;
-    if (!fields.has(field[1]!) || !content.security || !isOn(entry.value)) continue;
+    if (!isRefused(field) || !content.security || !isOn(entry.value)) continue;
     entry.problem = { kind: 'unsupported', message };
   }
 }

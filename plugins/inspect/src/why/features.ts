@@ -11,27 +11,20 @@ import { answer, type Ending, type Trace } from './trace.ts';
 
 const LONGEST_VALUE = 200;
 
-/** Caveats for features whose outcome cannot be predicted from the request alone. */
-const UNDECIDED: Readonly<Record<string, string>> = {
-  rules: 'one of the rules of the route may answer first',
-  limits: 'a client above the limits is refused',
-  deny: 'clients of the networks in "deny" get 403',
-  allow: 'clients outside the networks in "allow" get 403',
-  waf: 'the web application firewall may refuse the request',
-  'backend.snippet': 'a rule in the snippet of the backend may answer first',
-  externalAuth: 'the auth service may refuse the request',
-};
+const SNIPPET_DOUBT = 'a rule in the snippet of the backend may answer first';
 
 /** Adds each feature of a route, such as auth, to the trace, and returns them. For invalid ones, returns `{ closed: reason }`. */
 export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
   const described = describeFeatures(route, target);
-  for (const { name, value } of described) {
-    const shown = redactText(name === 'closed' ? value : JSON.stringify(JSON.parse(value, withoutValues)));
+  for (const { name, value, doubt } of described) {
+    const shown = redactText(
+      name.startsWith('backend.') ? JSON.stringify(JSON.parse(value, withoutValues)) : value,
+    );
     const text = name.endsWith('snippet')
       ? name
-      : `${name} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
+      : `${name}${name.startsWith('backend.') ? '' : ':'} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
     if (!trace.steps.some((step) => step.text === text)) trace.step('feature', text);
-    const doubt = UNDECIDED[name];
+    if (name === 'backend.snippet') trace.doubts.add(SNIPPET_DOUBT);
     if (doubt !== undefined) trace.doubts.add(doubt);
   }
   return described[0]?.name === 'closed'
@@ -64,7 +57,6 @@ export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features):
   if (basicAuth === undefined) return undefined;
   if (trace.header('authorization') === undefined && satisfy !== 'any')
     return answer(401, 'the route needs a password');
-  trace.doubts.add('a wrong password gets 401');
   return undefined;
 }
 

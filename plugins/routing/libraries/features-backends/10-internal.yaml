@@ -16,10 +16,10 @@ templateSnippets:
           {# Requests with a route come from clients, whose headers must not choose a server. #}
           http-request set-var(txn.probe) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
           http-request set-var(txn.named) var(txn.probe)
-          acl backs-off var(txn.r),field(3,|) -m sub K
+          acl backs-off var(txn.r),{# field flags #} -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request del-header x-haptic- -m beg
-          http-request set-var(txn.rid) var(txn.r),field(2,|)
+          http-request set-var(txn.rid) var(txn.r),{# field routeId #}
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           {% include "base-normalise" %}
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
@@ -55,7 +55,7 @@ templateSnippets:
           http-request set-header x-haptic-backend %[var(txn.target)]
           http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
           http-request set-header x-haptic-route %[var(txn.r)]
-          http-request set-timeout server var(txn.r),field(10,|) if { var(txn.r),field(10,|) -m len gt 0 }
+          http-request set-timeout server var(txn.r),{# field requestTimeout #} if { var(txn.r),{# field requestTimeout #} -m len gt 0 }
           {% include "base-sent-target" with {when: ""} %}
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
           http-response set-var(txn.own_error) res.hdr(x-haptic-error)

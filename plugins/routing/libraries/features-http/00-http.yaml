@@ -23,4 +23,3 @@ files:
       {# lua waf-application/step.lua #}
       {# lua bandwidth/step.lua #}
       {# lua responses.lua #}
-      {# lua order.lua #}

@@ -1,21 +1,13 @@
 templateSnippets:
-  # txn.r is _503|route id|flags|backend|program|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object
+  # txn.r has the fields of plugins/routing/src/features/route-value.ts.
   frontend-routed-100-features:
     template: |
       {% entries "features", routing.features.programs %}
           # --- features that answer before the redirect to https
-          http-request set-var(txn.flags,ifnotempty) var(txn.r),field(3,|)
+          http-request set-var(txn.flags,ifnotempty) var(txn.r),{# field flags #}
           acl featured var(txn.flags) -m found
           http-request allow if !featured !{ var(txn.secure) -m str yes }
-          {% memo settings %}
-          {% for letter, name in {
-            A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
-            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response",
-            C: "counts-body", H: "plain-only", K: "backs-off"
-          } %}
-          acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
-          {% endfor %}
-          {% endmemo %}
+          {# acls of flags #}
           acl unfinished var(txn.stage) -m found
           {# Any client can claim this, so no feature that protects may depend on it. #}
           acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc
@@ -23,9 +15,9 @@ templateSnippets:
           http-request set-var(txn.t) str(_404) if plain-only tls
           http-request allow if plain-only tls
           http-request set-log-level silent if quiet
-          http-request set-var(txn.target) var(txn.r),field(4,|)
-          http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
-          http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
+          http-request set-var(txn.target) var(txn.r),{# field backend #}
+          http-request set-var(txn.max_body,ifnotempty) var(txn.r),{# field maxBody #}
+          http-request set-var(txn.hsts,ifnotempty) var(txn.r),{# field hsts #},url_dec if tls
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
           http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or counts-body { req.body_len,sub(txn.max_body) gt 0 }
           http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
@@ -37,7 +29,7 @@ templateSnippets:
           http-request allow if !featured
           # --- features that guard and change the request
           http-request set-src var(txn.source)
-          http-request set-var-fmt(txn.counted) "%[var(txn.r),field(12,|)] %[src,ipmask(32,64)]" if limited
+          http-request set-var-fmt(txn.counted) "%[var(txn.r),{# field object #}] %[src,ipmask(32,64)]" if limited
           http-request track-sc3 var(txn.counted),sha1 table _limits if limited
           http-request set-var(txn.stage) str(limits) if limited
           {% include "features-stage" %}

@@ -2,8 +2,8 @@ templateSnippets:
   features-timeouts:
     template: |
       {# The timeouts of the route, for its backend. #}
-          http-request set-var(txn.server_timeout,ifnotempty) var(txn.r),field(8,|)
-          http-request set-var(txn.tunnel_timeout,ifnotempty) var(txn.r),field(9,|)
+          http-request set-var(txn.server_timeout,ifnotempty) var(txn.r),{# field serverTimeout #}
+          http-request set-var(txn.tunnel_timeout,ifnotempty) var(txn.r),{# field tunnelTimeout #}
 
   profile-features-timeouts:
     template: |

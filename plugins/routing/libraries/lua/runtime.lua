@@ -22,7 +22,9 @@ end
 function F.cache(capacity)
   local cache, used = { values = {} }, 0
   function cache.put(key, value, bytes)
-    if used + bytes > capacity then cache.values, used = {}, 0 end
+    if used + bytes > capacity then
+      cache.values, used = {}, 0
+    end
     cache.values[key], used = value, used + bytes
     return value
   end
@@ -43,7 +45,9 @@ local function parse(text, at)
   if text:find("^[%]}]", at + 1) then return items, at + 2 end
   repeat
     local key = #items + 1
-    if first == "{" then key, at = parse(text, at + 1) end
+    if first == "{" then
+      key, at = parse(text, at + 1)
+    end
     items[key], at = parse(text, at + 1)
   until text:sub(at, at) ~= ","
   return items, at + 1
@@ -62,7 +66,7 @@ local function load_program(id)
 end
 
 function F.program_of(route)
-  local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|(%x+)")
+  local id = route:match("{# pattern program #}")
   return parsed.values[id] or load_program(id), id
 end
 
@@ -82,11 +86,13 @@ end
 local regexes = F.cache(8 << 20)
 function F.match(pattern, subject)
   -- With an anchor, the limit holds for all start positions together. A pattern that compiles alone cannot leave its group.
-  local regex = regexes.values[pattern] or compile(pattern) and regexes.put(pattern, {
-    pattern = pattern,
-    found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
-    absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
-  }, 7000 + 80 * #pattern)
+  local regex = regexes.values[pattern]
+    or compile(pattern)
+      and regexes.put(pattern, {
+        pattern = pattern,
+        found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
+        absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
+      }, 7000 + 80 * #pattern)
   local found, groups = regex.found:match(subject)
   assert(found or regex.absent:exec(subject), "a regular expression takes too long")
   if not found then return nil end
@@ -103,11 +109,13 @@ end
 
 -- The parts of a request. Each is read at its first use.
 local parts = {}
-local Request = { __index = function(r, name)
-  local value = parts[name] and parts[name](r, r.txn)
-  r[name] = value
-  return value
-end }
+local Request = {
+  __index = function(r, name)
+    local value = parts[name] and parts[name](r, r.txn)
+    r[name] = value
+    return value
+  end,
+}
 function parts.scheme(_, txn) return txn.f:req_hdr("x-forwarded-proto") == "https" and "https" or "http" end
 function parts.host(_, txn) return txn:get_var("txn.host") or "" end
 function parts.port(r) return r.scheme == "https" and "443" or "80" end
@@ -119,7 +127,7 @@ function parts.query(r) return r.search:sub(2) end
 function parts.source(_, txn) return txn.f:src() or "" end
 function parts.requestId(_, txn) return txn.f:req_fhdr("x-request-id") or txn.f:uuid(4) end
 function parts.headers(_, txn) return txn.http:req_get_headers() end
-function parts.object(r) return r.route:match("^.*|(.*)$") end
+function parts.object(r) return r.route:match("{# pattern object #}") end
 function parts.response_edits() return {} end
 function parts.request_edits() return {} end
 F.parts = parts

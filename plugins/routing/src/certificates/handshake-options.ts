@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { digest } from '../digest.ts';
-import { featuresProblem } from '../features/schema.ts';
+import { featuresProblem } from '../features/registry.ts';
 import { quoted } from '../quoted.ts';
 import type { RouteWarning } from '../service.ts';
 import { readAuthorities, readRevocations } from './authorities.ts';

@@ -1,26 +1,54 @@
 import type { Route, Target } from '../route.ts';
+import type { FeatureDefinition } from './definition.ts';
 import type { Features } from './model.ts';
+import { registeredFeatures } from './registry.ts';
 import { featuresOf, routeFeatures } from './route-features.ts';
-import { featuresSchema } from './schema.ts';
 
-/** Describes a target's features for users, in the order in which HAProxy applies them, without passwords and keys. */
+/** One feature of a route, in words and without secrets. */
+export interface DescribedFeature {
+  /** Such as `cors`, `enforced.deny` or `backend.balance`. */
+  readonly name: string;
+  /** What the feature does. For a feature of the backend, its value as JSON. */
+  readonly value: string;
+  /** Why the request alone does not tell the answer. */
+  readonly doubt?: string | undefined;
+}
+
+/** Describes a target's features for users, in the order in which HAProxy applies them. */
 export function describeFeatures(
   route: Route,
   target: Target | undefined = route.targets[0],
-): readonly { readonly name: string; readonly value: string }[] {
+): readonly DescribedFeature[] {
   const features = featuresOf(route, target) ?? {};
   const closed = features.closed ?? routeFeatures(route)?.problem;
   if (closed !== undefined) return [{ name: 'closed', value: closed }];
   const ofBackend = target?.to.kind === 'backend' ? target.to.backend.features : undefined;
   return [
-    ...Object.keys(featuresSchema.shape).map((name) => [name, features[name as keyof Features]] as const),
-    ...Object.entries(ofBackend ?? {}).map(([name, value]) => [`backend.${name}`, value as unknown] as const),
-  ]
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => ({ name, value: JSON.stringify(value, withoutSecrets) }));
+    ...(features.enforced ?? []).flatMap((one) => described(one, 'enforced.')),
+    ...described(features, ''),
+    ...Object.entries(ofBackend ?? {})
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => ({ name: `backend.${name}`, value: JSON.stringify(value, withoutKeys) })),
+  ];
 }
 
-function withoutSecrets(key: string, value: unknown): unknown {
-  if (key === 'users' && Array.isArray(value)) return value.length;
+function described(features: Features, prefix: string): readonly DescribedFeature[] {
+  return registeredFeatures()
+    .entriesOf(features)
+    .map(([definition, value]) => ({
+      name: prefix + definition.name,
+      value: definition.explain(withoutSecrets(definition, value)),
+      doubt:
+        definition.doubt ?? (definition.guards ? `"${definition.name}" may refuse the request` : undefined),
+    }));
+}
+
+function withoutSecrets({ secrets }: FeatureDefinition, value: unknown): unknown {
+  return secrets
+    ? { ...(value as object), ...Object.fromEntries(secrets.map((field) => [field, '…'])) }
+    : value;
+}
+
+function withoutKeys(key: string, value: unknown): unknown {
   return key === 'pem' || (key === 'ca' && value !== 'system') ? '(PEM)' : value;
 }

@@ -4,10 +4,12 @@ import type { Text } from './text.ts';
 export type * from './text.ts';
 
 /**
- * Request processing for a route besides routing, applied in the order of the fields. All values reach HAProxy through
+ * Request processing for a route besides routing. Each field has a definition in `shipped`; plugins add theirs by declaration merging. All values reach HAProxy through
  * maps. Durations are milliseconds and sizes bytes. docs/features.md describes the behaviour.
  */
 export interface Features {
+  /** Features of wider scopes, the operator's first. They run besides the route's own, which cannot replace them. */
+  readonly enforced?: readonly Features[];
   /** If set, the route answers 503 for this reason: an access check is invalid or lacks its Secret. */
   readonly closed?: string;
   /** Requests over TLS get 404. */

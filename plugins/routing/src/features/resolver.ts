@@ -100,6 +100,8 @@ export class FeatureResolver {
   readonly #programs = this.#routes
     .flatMap(({ features }) => features?.compiled ?? NONE)
     .unique((one) => one?.program.id)
+    .flatMap((one) => [one, ...(one?.enforced ?? NONE)])
+    .unique((one) => one?.program.id)
     .flatMap((one) => one?.program.entries ?? NONE);
   readonly #users = this.#entriesOf('users');
   // Sorted, because these entries become lines of haproxy.cfg, where a change of order would cause a reload.

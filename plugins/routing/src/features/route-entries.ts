@@ -17,8 +17,8 @@ export function programEntries({ features }: PreparedRoute): readonly MapEntry[]
 /** Whether a route has basic auth or TLS to its servers, and so may need passwords or certificates. Most routes have neither. */
 export function mayHaveCredentials({ features, backends }: PreparedRoute): boolean {
   return (
-    features?.compiled.some((one) => one?.features.basicAuth) === true ||
-    backends.some(({ ref }) => ref.features?.tls)
+    features?.compiled.some((one) => one && (one.features.basicAuth ?? one.secrets[0] ?? one.enforced[0])) ===
+      true || backends.some(({ ref }) => ref.features?.tls)
   );
 }
 
@@ -29,8 +29,14 @@ export function credentialEntries({
   backends,
 }: PreparedRoute): CredentialEntries | undefined {
   const parts: Partial<Record<keyof CredentialEntries, readonly Omit<MapEntry, 'objects'>[]>>[] = [];
-  for (const one of features?.compiled ?? NONE)
-    if (one?.features.basicAuth) parts.push(userEntries(id, one.features.basicAuth.users));
+  for (const one of (features?.compiled ?? NONE).filter((compiled) => compiled !== undefined)) {
+    for (const {
+      features: { basicAuth },
+    } of [one, ...one.enforced])
+      if (basicAuth) parts.push(userEntries(id, basicAuth.users));
+    if (one.secrets.length > 0)
+      parts.push({ users: one.secrets.map(({ key, value }) => ({ key: `${id}|${key}`, value })) });
+  }
   for (const { ref } of backends) {
     const files = ref.features?.tls && tlsFiles(ref.features.tls);
     if (files && files.authorities.length + files.certificates.length > 0) parts.push(files);

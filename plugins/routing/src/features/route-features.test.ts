@@ -31,7 +31,7 @@ const users = (hash: string, length = 1): Features => ({
 });
 
 test.each<[Features, string]>([
-  [{ alow: [] } as Features, 'Unrecognized key'],
+  [{ alow: [] } as Features, 'did you mean "allow"'],
   [asks('ftp://a.test'), 'expected http(s)'],
   [asks('http://a.test@b.test'), 'expected http(s)'],
   [asks(['http://a.test', { from: 'query' }]), 'expected http(s)'],

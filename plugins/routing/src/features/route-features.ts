@@ -3,7 +3,9 @@ import type { BackendRef, Route, Target } from '../route.ts';
 import { backendFeaturesProblem } from './backend-schema.ts';
 import type { Call } from './callee.ts';
 import { compileFeatures, type CompiledFeatures } from './compile.ts';
+import { FLAGS } from './flags.ts';
 import type { Features } from './model.ts';
+import { routeValue } from './route-value.ts';
 
 /** The features of all targets of a route. */
 export interface RouteFeatures {
@@ -43,7 +45,18 @@ export function routeFeatures(route: Route): RouteFeatures | undefined {
     if (problem !== undefined) return { ...closed, problem };
     compiled[index] = result;
   }
+  if (haveSecretsInConflict(compiled))
+    return { ...closed, problem: 'its targets differ only in the secret of a feature' };
   return { isClosed: false, protects: compiled.some((one) => one?.protects), compiled };
+}
+
+/** The key of a secret names the route and the program, but not the target. */
+function haveSecretsInConflict(compiled: RouteFeatures['compiled']): boolean {
+  if (compiled.length < 2) return false;
+  const secrets = compiled.flatMap((one) => one?.secrets ?? []);
+  return secrets.some(({ key, value }) =>
+    secrets.some((other) => other.key === key && other.value !== value),
+  );
 }
 
 function backendOf({ to }: Target): BackendRef | undefined {
@@ -66,12 +79,7 @@ function goesToRequestHost({ external }: Call): boolean {
   return typeof external?.name === 'object';
 }
 
-/**
- * The map value of a route target with features such as auth or rewrites:
- * `_503|route id|flags|backend|id in features.map|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object`.
- * `segments` counts the path segments that a prefix rewrite replaces; `object` is the key for rate and connection counters. The last
- * rule of the template library `features` replaces `_503` by the backend, so a request that skips the feature rules reaches no server.
- */
+/** The map value of a route target with features such as auth or rewrites. */
 export function featuredValue(
   route: Route,
   target: Target,
@@ -80,10 +88,18 @@ export function featuredValue(
 ): string {
   const { features, flags, fields, counters, replacesPrefix } = compiled;
   const { namespace, kind, name } = route.origin.object;
-  const relay = needsRelay(features, backendOf(target)) ? 'V' : '';
-  const segments = replacesPrefix ? segmentCount(route.path.value) : '';
-  const owner = counters === undefined ? '' : `${namespace}/${kind}/${name}${counters}`;
-  return ['_503', names.id, `F${flags}${relay}`, names.backend, fields, segments, owner].join('|');
+  const isRelayed = [features, ...(features.enforced ?? [])].some((one) =>
+    needsRelay(one, backendOf(target)),
+  );
+  return routeValue({
+    ...fields,
+    target: '_503',
+    routeId: names.id,
+    flags: `F${flags}${isRelayed ? FLAGS.relayed.letter : ''}`,
+    backend: names.backend,
+    segments: replacesPrefix ? segmentCount(route.path.value) : '',
+    object: counters === undefined ? '' : `${namespace}/${kind}/${name}${counters}`,
+  });
 }
 
 /**

@@ -1,4 +1,5 @@
 import {
+  guardsOf,
   lastResult,
   perObject,
   quoted,
@@ -19,12 +20,15 @@ import type { Work } from './work.ts';
 export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Features | undefined {
   const { openRules, authRule } = rule.effect.model.rules ?? {};
   const features = rewriting(rule, path);
-  if (!features?.basicAuth && !features?.externalAuth) return features;
-  if (openRules?.some((start) => rule.route.path.value.startsWith(start))) {
-    const { basicAuth: _, externalAuth: __, ...rest } = features;
-    return rest;
-  }
+  if (features === undefined) return undefined;
+  if (openRules?.some((start) => rule.route.path.value.startsWith(start))) return withoutLogins(features);
   return authRule === undefined ? features : askingRule(features, authRule, rule, work);
+}
+
+function withoutLogins(features: Features): Features {
+  const logins = guardsOf(features).flatMap(({ name, kind }) => (kind === 'identity' ? name : []));
+  if (logins.length === 0) return features;
+  return Object.fromEntries(Object.entries(features).filter(([name]) => !logins.includes(name)));
 }
 
 /** Caches `withRewrite`, so that rules with equal annotations and path share one features object, which is validated only once. */

@@ -1,5 +1,5 @@
 import { ANNOTATION_INVALID } from '@haptic/core/contract';
-import { prepareRoute, quoted, type Route, type Target } from '@haptic/routing';
+import { prepareRoute, protects, quoted, type Route, type Target } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import { withHostRules } from './host-rules.ts';
 import { isCanary } from './hosts.ts';
@@ -70,12 +70,11 @@ function checkCanary(rule: ReadRule, { ask, warn }: Work): void {
   const { route, effect } = rule;
   const ignore = (why: string): void =>
     warn('AnnotationIgnored', `the canary for path ${quoted(route.path.value)} ${why}`);
-  const { allow, deny, basicAuth, externalAuth } = effect.model.route ?? {};
   if (effect.closed) return;
   if (!ask((hosts) => hosts.hasMain(route)))
     ignore('gets no traffic: no Ingress of its namespace has the same host, path and path type');
   else if (ask((hosts) => hosts.canaryOf(route)) !== rule)
     ignore('gets no traffic: there is an older canary');
-  else if (allow ?? deny ?? basicAuth ?? externalAuth)
+  else if (protects(effect.model.route ?? {}))
     ignore('has the access rules of the main Ingress, not its own');
 }

@@ -5,7 +5,7 @@ local NOT_IDEMPOTENT = { POST = true, PATCH = true, LOCK = true }
 
 -- Milliseconds until the request's time-out for all attempts.
 local function time_left(txn)
-  local limit = tonumber(txn:get_var("txn.r"):match("(%d*)|%d*|[^|]*$")) or math.huge
+  local limit = tonumber(txn:get_var("txn.r"):match("{# pattern requestTimeout #}")) or math.huge
   return limit + tonumber(txn:get_var("txn.request"):match("%d+")) - F.microseconds() // 1000
 end
 

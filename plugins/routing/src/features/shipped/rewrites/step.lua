@@ -12,7 +12,7 @@ local function rewrite_to(r, target)
 end
 
 local function below_prefix(r, path)
-  for _ = 1, tonumber(r.route:match("^.*|(%d+)|[^|]*$")) do
+  for _ = 1, tonumber(r.route:match("{# pattern segments #}")) do
     path = path:match("^/+[^/]*(.*)$") or ""
   end
   return path

@@ -1,0 +1,20 @@
+import { backendName } from '../backend.ts';
+import { callOf } from './callee.ts';
+import type { Callee } from './model.ts';
+
+// Forms in which Lua reads values that several features have.
+
+/** For a feature whose value is a field of the route's map value. */
+export const notInProgram = (): undefined => undefined;
+
+export function setOf(statuses: readonly number[]): ReadonlySet<string> {
+  return new Set(statuses.map(String).sort());
+}
+
+export function encodedCallee(callee: Callee): object {
+  const call = callOf(callee);
+  return { ...call, backend: call?.backend && backendName(call.backend) };
+}
+
+/** For a feature of which a route has only one value. */
+export const enforcedWins = <T>(enforced: T): T => enforced;

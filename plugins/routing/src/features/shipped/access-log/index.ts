@@ -1,0 +1,14 @@
+import { defineFeature } from '../../definition.ts';
+import { enforcedWins } from '../../encodings.ts';
+import { flag } from '../../value-schemas.ts';
+
+export default defineFeature({
+  name: 'accessLog',
+  doc: 'False keeps the requests out of the access log.',
+  schema: flag,
+  guards: false,
+  stage: 'prepare',
+  needs: (isOn) => (isOn ? [] : ['quiet']),
+  enforce: enforcedWins,
+  explain: (isOn) => `requests are ${isOn ? '' : 'not '}logged`,
+});

@@ -1,0 +1,43 @@
+import { z } from 'zod';
+import { defineFeature } from '../../definition.ts';
+import { encodedCallee } from '../../encodings.ts';
+import { byStatus, callee, headerEdits, headerPatterns } from '../../shared-schemas.ts';
+import { headerName, line, list, status, text, token } from '../../value-schemas.ts';
+import { shown, shownCallee } from '../../wording.ts';
+
+const schema = z
+  .strictObject({
+    protocol: z.literal('grpc'),
+    method: token,
+    sendHeaders: headerPatterns,
+    setHeaders: headerEdits,
+    maxBody: z.int().min(0),
+    copyHeaders: headerPatterns,
+    renameHeaders: list(z.strictObject({ from: token, to: headerName })),
+    refusalHeaders: headerPatterns,
+    errorStatus: status.min(400),
+    signIn: text,
+    cookies: z.enum(['success', 'always']),
+    exceptPaths: list(line.startsWith('/')),
+    cache: z.strictObject({ key: text, durations: byStatus(z.int().min(0)) }),
+  })
+  .partial()
+  .extend({ to: callee });
+
+export default defineFeature({
+  name: 'externalAuth',
+  doc: 'Asks an auth service.',
+  schema,
+  guards: 'identity',
+  stage: 'access',
+  needs: ({ maxBody, cookies, protocol }) => [
+    'editsRequest',
+    ...(maxBody ? (['body'] as const) : []),
+    ...((cookies ?? protocol) ? (['editsResponse'] as const) : []),
+  ],
+  encode: (auth) => ({ ...auth, to: encodedCallee(auth.to) }),
+  calls: ({ to }) => [{ role: 'auth service', to }],
+  explain: ({ to, signIn }) =>
+    `asks ${shownCallee(to)}${signIn ? `; clients sign in at ${shown(signIn)}` : ''}`,
+  doubt: 'the auth service may refuse the request',
+});

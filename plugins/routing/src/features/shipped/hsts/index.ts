@@ -1,0 +1,14 @@
+import { defineFeature } from '../../definition.ts';
+import { enforcedWins, notInProgram } from '../../encodings.ts';
+import { line } from '../../value-schemas.ts';
+
+export default defineFeature({
+  name: 'hsts',
+  doc: 'The header Strict-Transport-Security over TLS, in place of `settings.ssl.hsts`.',
+  schema: line.max(256),
+  guards: false,
+  stage: 'response',
+  encode: notInProgram,
+  enforce: enforcedWins,
+  explain: (value) => (value === '' ? 'no header' : value),
+});

@@ -1,0 +1,14 @@
+import { defineFeature } from '../../definition.ts';
+import { enforcedWins } from '../../encodings.ts';
+import { flag } from '../../value-schemas.ts';
+
+export default defineFeature({
+  name: 'proxyHeaders',
+  doc: 'Sets the headers that applications behind nginx expect.',
+  schema: flag,
+  guards: false,
+  stage: 'edit',
+  needs: (isOn) => (isOn ? ['proxyHeaders'] : []),
+  enforce: enforcedWins,
+  explain: (isOn) => (isOn ? 'sets X-Real-IP, X-Request-ID and X-Forwarded-*' : 'off'),
+});

@@ -1,0 +1,15 @@
+import { defineFeature } from '../../definition.ts';
+import { headerEdits } from '../../shared-schemas.ts';
+import { shownEdits } from '../../wording.ts';
+
+export default defineFeature({
+  name: 'requestHeaders',
+  doc: 'Changes headers of the request.',
+  schema: headerEdits,
+  guards: false,
+  stage: 'forward',
+  // Also applies what other steps have planned.
+  step: 'edit_request',
+  always: true,
+  explain: shownEdits,
+});

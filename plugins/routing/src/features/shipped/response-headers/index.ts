@@ -1,0 +1,14 @@
+import { defineFeature } from '../../definition.ts';
+import { headerEdits } from '../../shared-schemas.ts';
+import { shownEdits } from '../../wording.ts';
+
+export default defineFeature({
+  name: 'responseHeaders',
+  doc: 'Changes headers of the response.',
+  schema: headerEdits,
+  guards: false,
+  stage: 'response',
+  prepare: 'plan_response',
+  needs: ['editsResponse'],
+  explain: shownEdits,
+});

@@ -1,0 +1,17 @@
+import { z } from 'zod';
+import { defineFeature } from '../../definition.ts';
+
+export default defineFeature({
+  name: 'satisfy',
+  doc: 'With `any`, one of `allow`, `externalAuth` and `basicAuth` is enough.',
+  schema: z.enum(['all', 'any']),
+  guards: false,
+  altersGuards: (mode) => mode === 'any',
+  stage: 'access',
+  // Runs the checks of `deny`, `allow`, `externalAuth` and `basicAuth`.
+  step: 'check_access',
+  always: true,
+  passive: true,
+  explain: (mode) =>
+    `a client has to pass ${mode === 'any' ? 'one' : 'all'} of allow, externalAuth and basicAuth`,
+});
