@@ -4,6 +4,7 @@ import { Cancelled, Retry } from '@haptic/core/contract';
 import { request } from 'undici';
 import { isApiError, parseRetryAfter, statusError } from './api-error.ts';
 import { forwardedConnection } from './port-forward.ts';
+import { patiently } from './patiently.ts';
 import { remedyOf } from './refusal.ts';
 import { CredentialSource } from './kubeconfig/credentials.ts';
 import type { KubeConfig } from './kubeconfig/load.ts';
@@ -36,14 +37,25 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 export class KubeApi {
   readonly server: string;
   readonly #credentials: CredentialSource;
-  readonly #closed = new AbortController();
+  readonly #config: KubeConfig;
+  readonly #closed: AbortController;
+  readonly #isPatient: boolean;
   /** Namespace of the kubeconfig's context. */
   readonly namespace: string | undefined;
 
-  constructor(config: KubeConfig) {
+  /** @param patientTwinOf Only for `patient()`. */
+  constructor(config: KubeConfig, patientTwinOf?: KubeApi) {
     this.server = config.server;
     this.namespace = config.namespace;
-    this.#credentials = new CredentialSource(config);
+    this.#config = config;
+    this.#credentials = patientTwinOf ? patientTwinOf.#credentials : new CredentialSource(config);
+    this.#closed = patientTwinOf ? patientTwinOf.#closed : new AbortController();
+    this.#isPatient = patientTwinOf !== undefined;
+  }
+
+  /** This client for work in the background: a request that gets 429 waits for `Retry-After` and is sent again. */
+  patient(): KubeApi {
+    return new KubeApi(this.#config, this);
   }
 
   /**
@@ -58,6 +70,12 @@ export class KubeApi {
 
   /** Like `json`, with status and headers. */
   async answer(call: ApiRequest): Promise<ApiAnswer> {
+    if (!this.#isPatient) return await this.#answer(call);
+    const ends = AbortSignal.any([this.#closed.signal, ...(call.signal ? [call.signal] : [])]);
+    return await patiently(() => this.#answer(call), ends);
+  }
+
+  async #answer(call: ApiRequest): Promise<ApiAnswer> {
     using deadline = this.#deadline(call);
     return await guard(call, deadline, async () => {
       const { statusCode, headers, body } = await this.#send(call, deadline.signal);

@@ -63,7 +63,9 @@ async function listPages(
   let next: string | undefined;
   for (;;) {
     const query = { labelSelector, fieldSelector, limit, continue: next };
-    const page = parsePage(await api.json({ path, query, timeout, signal }), path);
+    // A 429 for a later page must not cost the pages before it.
+    const client = next === undefined ? api : api.patient();
+    const page = parsePage(await client.json({ path, query, timeout, signal }), path);
     for (const raw of page.items ?? []) {
       const object = take(raw);
       if (object !== undefined) items.push(object);

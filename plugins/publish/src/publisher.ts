@@ -110,8 +110,10 @@ export class Publisher {
       ofTerm: false,
       write: (verdict, pass) => configStatus.write(verdict, pass),
     });
+    // The writers of many objects go on where a busy server stopped them.
+    const patient = { ...kube, api: kube.api.patient() };
     const addressWriter = new AddressWriter({
-      api: kube.api,
+      api: patient.api,
       inventory: this.#inventory('published-addresses', publishedAddresses, NOTHING_PUBLISHED),
       clock,
       log,
@@ -124,7 +126,7 @@ export class Publisher {
         addressWriter.write({ kinds: kinds(), addresses: this.#currentAddresses }, pass),
     });
     const conditionWriter = new ConditionWriter({
-      kube,
+      kube: patient,
       inventory: this.#inventory('published-conditions', publishedConditions, NO_CONDITIONS),
       clock,
       log,
@@ -136,7 +138,7 @@ export class Publisher {
       write: (statuses, pass) => conditionWriter.write(statuses, pass),
     });
     const resourceWriter = new ResourceWriter({
-      kube,
+      kube: patient,
       inventory: this.#inventory('declared-resources', appliedResources, NOTHING_APPLIED),
       problems: (all) => this.#report('templates', all),
       log,
@@ -146,7 +148,7 @@ export class Publisher {
       ofTerm: true,
       write: (desired, pass) => resourceWriter.write(desired, pass),
     });
-    const ofPlugins = { ...parts, problems: (all: readonly Occurrence[]) => this.#report('plugins', all) };
+    const ofPlugins = { ...parts, kube: patient, problems: (all: readonly Occurrence[]) => this.#report('plugins', all) };
     this.#pluginStatuses = pluginStatuses(ofPlugins);
     this.#pluginResources = pluginResources(ofPlugins);
     this.#cfg = this.#writer({

@@ -38,7 +38,6 @@ async function podsCaughtUp({ controller, fleet, clock }: Options, signal: Abort
 
 export function pluginStatuses(options: Options): Writer<RenderInput> {
   const writer = new StatusWriter(options);
-  let term: AbortSignal | undefined;
   return new Writer({
     ...options,
     what: 'the statuses of plugins',
@@ -48,8 +47,6 @@ export function pluginStatuses(options: Options): Writer<RenderInput> {
     async write(input, pass) {
       if (options.publications.length === 0) return;
       await podsCaughtUp(options, pass.signal);
-      if (term !== pass.term) writer.termChanged();
-      term = pass.term;
       return writer.write(
         options.publications.flatMap((one) => one.statuses(input)),
         pass,

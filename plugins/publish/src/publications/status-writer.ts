@@ -35,7 +35,6 @@ export class StatusWriter {
   /** The status that each object is known to have, by uid. */
   readonly #written = new Map<string, PluginStatus>();
   readonly #failed = new Set<string>();
-  #isCheckUnfinished = false;
 
   constructor(options: StatusWriterOptions) {
     this.#options = options;
@@ -47,8 +46,7 @@ export class StatusWriter {
 
   /** @throws Later if objects could not be written */
   async write(statuses: readonly PluginStatus[], { signal, thorough, requeueAt }: Pass): Promise<void> {
-    // A full resync compares all statuses with the cluster, but not when it resumes after a 429: more LISTs would burden a busy server.
-    if (thorough && !this.#isCheckUnfinished) await this.#compareAll(statuses, signal);
+    if (thorough) await this.#compareAll(statuses, signal);
     const due: PluginStatus[] = [];
     await inSlices(statuses, (status) => {
       if (!isSame(this.#written.get(uidOf(status)), status)) due.push(status);
@@ -61,16 +59,9 @@ export class StatusWriter {
     const ends = await Promise.allSettled(
       Array.from({ length: PARALLEL_WRITES }, () => this.#drain(batch, signal)),
     );
-    this.#isCheckUnfinished = thorough && !signal.aborted;
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
     if (due.length > BATCH) requeueAt(this.#options.clock.now());
-    this.#isCheckUnfinished = false;
     this.#attempts.end();
-  }
-
-  /** Restarts an unfinished resync, since another leader may have written statuses. */
-  termChanged(): void {
-    this.#isCheckUnfinished = false;
   }
 
   async #drain(batch: Iterable<PluginStatus>, signal: AbortSignal): Promise<void> {

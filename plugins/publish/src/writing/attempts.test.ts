@@ -38,8 +38,14 @@ test.each([
   new ApiError(429, 'TooManyRequests', 'busy'),
   new ApiError(503, '', 'goes away', { retryAfter: 1_000 }),
   new Retry('the state cannot be reached', { cause: new ApiError(429, 'TooManyRequests', 'busy') }),
-  new Cancelled('over'),
-])('$message: nothing more is tried', async (error) => {
+])('$message: the other objects are tried', async (error) => {
+  const attempts = new Attempts({ log: memoryLog(), sentence: 'failed' });
+  expect(await attempts.make('a', failing(error))).toBe(false);
+  expect(() => attempts.end()).toThrow('a is not written yet');
+});
+
+test('a cancelled pass tries nothing more', async () => {
+  const error = new Cancelled('over');
   const log = memoryLog();
   const attempts = new Attempts({ log, sentence: 'failed' });
   await expect(attempts.make('a', failing(error))).rejects.toBe(error);

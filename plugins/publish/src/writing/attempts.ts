@@ -1,5 +1,5 @@
 import { Cancelled, type Log, Retry } from '@haptic/core/contract';
-import { apiErrorOf, refusalOf, type ApiError, isApiError } from '@haptic/kube';
+import { refusalOf, type ApiError, isApiError } from '@haptic/kube';
 import { isUnanswered, ObjectsFailed } from './later.ts';
 
 export interface AttemptsOptions {
@@ -9,7 +9,7 @@ export interface AttemptsOptions {
   readonly failed?: (about: string, error: unknown) => void;
 }
 
-/** Writes many objects. A failure of one does not stop the others. */
+/** Writes many objects. A failure of one does not stop the others; the client waits where the server asks for it. */
 export class Attempts {
   readonly #options: AttemptsOptions;
   readonly #failureLog: FailureLog;
@@ -22,14 +22,14 @@ export class Attempts {
     this.#failureLog = new FailureLog(parts.log);
   }
 
-  /** Returns whether it succeeded. @throws Cancelled, or the error of a server that asks to wait, which ends the pass */
+  /** Returns whether it succeeded. @throws Cancelled */
   async make(about: string, work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
       this.#failureLog.clear(about);
       return true;
     } catch (error) {
-      if (error instanceof Cancelled || asksToWait(error)) throw error;
+      if (error instanceof Cancelled) throw error;
       const { sentence, failed } = this.#options;
       this.#failureLog.report(about, error, sentence);
       failed?.(about, error);
@@ -52,12 +52,6 @@ export class Attempts {
       throw new ObjectsFailed(`${failed[0]} ${words}`, { unanswered, cause });
     }
   }
-}
-
-/** Whether the API server asks clients to back off, which applies to all remaining objects too. */
-function asksToWait(error: unknown): boolean {
-  const answer = apiErrorOf(error);
-  return answer !== undefined && (answer.code === 429 || answer.retryAfter !== undefined);
 }
 
 /** Whether the same request may soon succeed: after a conflict, or with a busy or unreachable server. */

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { Retry, type Term } from '@haptic/core/contract';
+import { Cancelled, Retry, type Term } from '@haptic/core/contract';
 import { fakeClock, memoryLog } from '@haptic/core/testing';
 import { ApiError } from '@haptic/kube';
 import { expect, onTestFinished, test } from 'vitest';
@@ -256,7 +256,8 @@ test('unfinished objects are checked again, and all objects still at intervals',
 test.each([
   ['is not repeated for a refused object', new ApiError(422, 'Invalid', 'no'), false],
   ['is not repeated for an object without an answer', new Retry('no answer'), false],
-  ['is repeated if it ended early', new ApiError(429, 'TooManyRequests', 'busy'), true],
+  ['is not repeated for a busy server', new ApiError(429, 'TooManyRequests', 'busy'), false],
+  ['is repeated if it ended early', new Cancelled(), true],
 ])('a full resync %s', async (_, failure, isRepeated) => {
   const { writer, passes, clock, log, work, begin } = start();
   const attempts = new Attempts({ log, sentence: 'failed' });
