@@ -86,7 +86,7 @@ webhook:
 
 # The controller issues and renews all certificates, unless cert-manager does.
 certificates:
-  # An Issuer of cert-manager, such as { name: internal, kind: ClusterIssuer }.
+  # An Issuer of cert-manager in this namespace, such as { name: haptic }. Other kinds are not used (docs/certificates.md).
   issuerRef: {}
 
 # Reads Ingresses, renders the configuration, and deploys it to the HAProxy pods.

@@ -5,10 +5,11 @@
   {{- $tls := dict "cert" (print $folder "/tls.crt") "key" (print $folder "/tls.key") }}
   {{- $ca := print $folder "/ca.crt" }}
   {{- $webhook := print $name "-webhook" }}
-  {{- $issuer := .Values.certificates.issuerRef | empty | ternary "self" "secrets" }}
+  {{- $issuer := include "haptic.issuer" . }}
   {{- $host := .Values.ipv6 | ternary "::" "0.0.0.0" }}
 
   {{- $certificates := dict "name" $name "folder" $folder "issuer" $issuer "webhookService" $webhook "https" (not (not .Values.libraries.ssl)) }}
+  {{- if and .Values.certificates.issuerRef (eq $issuer "self") }}{{ $_ := set $certificates "onlyOwnAuthority" true }}{{ end }}
   {{- $ingress := dict "controllerName" .Values.ingressClass.controllerName }}
   {{- with .Values.ingressClass.shadow }}{{ $_ := set $ingress "shadowClasses" . }}{{ end }}
   {{- with .Values.ingressClass.adopt }}{{ $_ := set $ingress "adoptClasses" . }}{{ end }}

@@ -27,7 +27,7 @@ two are for the namespaces of watched objects.
   {{- if not .Values.webhook.enabled }}
     {{- $disabled = append $disabled "admission" }}
   {{- end }}
-  {{- $disabled = append $disabled (.Values.certificates.issuerRef | empty | ternary "certificates-external" "certificates") }}
+  {{- $disabled = append $disabled (eq (include "haptic.issuer" .) "self" | ternary "certificates-external" "certificates") }}
 
   {{- $shipped := .Files.Get "rbac/controller.yaml" | fromYaml }}
   {{- $namespace := list }}

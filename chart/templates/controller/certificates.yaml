@@ -1,4 +1,4 @@
-{{- if .Values.certificates.issuerRef }}
+{{- if eq (include "haptic.issuer" .) "secrets" }}
 {{- $name := include "haptic.name" . }}
 {{- $webhook := printf "%s-webhook.%s.svc" $name .Release.Namespace }}
 {{- range $owner, $names := dict "agent" (list "haptic-agent") "controller" (list "haptic-controller" $webhook) }}

@@ -142,7 +142,7 @@ export class CertificateKeeper {
       this.#noted.add(certificate.fingerprint256);
       this.#options.log.warn(
         { secret: secretName(this.#options.name, use), issuer: certificate.issuer },
-        'a Secret has a certificate that no controller made; it is used until two thirds of its life are over',
+        'a Secret has a certificate that no controller made; it is used at most until two thirds of its life are over',
       );
     }
   }

@@ -33,16 +33,19 @@ export default definePlugin({
     names: z.array(z.string().min(1)).default([]),
     /** `secrets`: another program, such as cert-manager, fills the Secrets. */
     issuer: z.enum(['self', 'secrets']).default('self'),
+    /** With `self`: replace certificates and authorities that others have put into the Secrets, without a failed connection. */
+    onlyOwnAuthority: z.boolean().default(false),
     /** Keep the Secret `<name>-https` with the default certificate and keys of session tickets, for `settings.ssl.sharedSecret`. */
     https: z.boolean().default(false),
   }),
   after: ['kube-connection'],
-  async setup(context, { name, folder, webhookService, names, issuer, https }) {
+  async setup(context, { name, folder, webhookService, names, issuer, onlyOwnAuthority, https }) {
     const { clock, log, meter, signal } = context;
     const { api, namespace } = context.use(KUBE);
     const service = webhookService === undefined ? [] : [`${webhookService}.${namespace}.svc`];
     const rules: RenewalRules = {
       lifetimes: LIFETIMES,
+      onlyOwnAuthority,
       names: { agent: [AGENT], controller: [CONTROLLER, ...service, ...names] },
       // Import the X.509 library lazily, only when a certificate is issued.
       createAuthority: async (...args) => (await import('./issue.ts')).createAuthority(...args),

@@ -17,6 +17,9 @@ const secrets: Resource = { apiVersion: 'v1', resource: 'secrets', kind: 'Secret
 /** When a CA was last added to `ca.crt`. */
 const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';
 
+/** Set by cert-manager on the Secrets that it fills. It stays when the Certificate is deleted. */
+const ISSUER_KIND = 'cert-manager.io/issuer-kind';
+
 const TIMEOUT_MS = 5_000;
 
 /** Identifies one of the installation's Secrets: that of the CA, of the agents, of the controllers, or of the HTTPS defaults. */
@@ -196,5 +199,10 @@ export function textsOf(secret: KubeObject): Texts {
 
 function sideSecret(secret: KubeObject): SideSecret {
   const since = Date.parse(secret.metadata.annotations?.[TRUSTED_SINCE] ?? '');
-  return { texts: textsOf(secret), trustedSince: Number.isNaN(since) ? undefined : since };
+  const kind = secret.metadata.annotations?.[ISSUER_KIND] || 'Issuer';
+  return {
+    texts: textsOf(secret),
+    trustedSince: Number.isNaN(since) ? undefined : since,
+    hasSharedIssuer: kind !== 'Issuer',
+  };
 }

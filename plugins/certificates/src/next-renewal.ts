@@ -27,6 +27,8 @@ export interface SideSecret {
   readonly texts: Texts;
   /** When a CA was last added to `ca.crt`, in milliseconds since the Unix epoch. */
   readonly trustedSince: number | undefined;
+  /** Whether cert-manager has marked the Secret as filled by an issuer that serves other namespaces, too. */
+  readonly hasSharedIssuer?: boolean;
 }
 
 /** The Secrets of an installation, as far as they exist. */
@@ -49,6 +51,8 @@ export interface Renewal {
 
 export interface RenewalRules {
   readonly lifetimes: Lifetimes;
+  /** Whether certificates and CAs of others are replaced by the installation's own. */
+  readonly onlyOwnAuthority?: boolean;
   /** The DNS names for the agents' and the controllers' certificates. By the first name a peer tells an agent from a controller. */
   readonly names: Readonly<Record<Side, readonly [string, ...string[]]>>;
   readonly createAuthority: (validity: { from: number; until: number }) => Promise<KeyPair>;
@@ -60,6 +64,9 @@ export interface RenewalRules {
 }
 
 const AGED = 'two thirds of its life are over';
+
+/** The time between two steps away from another CA: a kubelet updates a mounted Secret within 90 seconds. Milliseconds. */
+const MOVE_STEP = 120_000;
 
 /**
  * The next write that the certificate Secrets need; undefined if they are up to date. After each write, agents and controllers still trust
@@ -95,6 +102,7 @@ class Trust {
   readonly #bundles: Readonly<Record<Side, readonly X509Certificate[]>>;
   /** Milliseconds since the newest CA was added to the bundles of both agents and controllers. */
   readonly #age: number;
+  readonly #isOnlyOwn: boolean;
 
   constructor(situation: Situation, rules: RenewalRules, authorities: Authorities) {
     this.#situation = situation;
@@ -104,6 +112,8 @@ class Trust {
     this.#bundles = bySide((side) => certificatesIn(situation[side]?.texts[FILES.ca]));
     const isKnown = SIDES.every((side) => includes(this.#bundles[side], authorities.newest.certificate));
     this.#age = isKnown ? Math.min(...SIDES.map((side) => situation.now - this.#trustedSince(side))) : 0;
+    this.#isOnlyOwn =
+      rules.onlyOwnAuthority === true || SIDES.some((side) => situation[side]?.hasSharedIssuer === true);
   }
 
   /** Whether every pod has had the time to read the newest CA. */
@@ -147,6 +157,8 @@ class Trust {
     const current = this.#current[side];
     if (typeof current === 'string') return current;
     const { newest, former } = this.#authorities;
+    const isUnwanted = this.#isOnlyOwn && !this.#isOwn(current);
+    if (isUnwanted && this.#situation.leads && this.#age >= MOVE_STEP) return 'another authority signed it';
     // Only the leader renews. If the previous CA's key is lost, wait until all pods trust the new CA.
     if (!this.#situation.leads || (!this.isSettled && former === undefined)) return undefined;
     if (isDue(current.certificate, this.#situation.now)) return AGED;
@@ -155,6 +167,20 @@ class Trust {
     const isReplaced =
       isOurAuthority(current.certificate.issuer) && !includes([newest.certificate], current.issuer);
     return this.isSettled && isReplaced ? 'its authority was replaced' : undefined;
+  }
+
+  /** Decided by the CA in the bundle, since any certificate may claim the name of our CA as its issuer. */
+  #isOwn({ issuer }: SideCertificate): boolean {
+    return isOurAuthority(issuer.subject);
+  }
+
+  /** Whether every pod has had the time to read a certificate of the installation's own CA, and may trust no other. */
+  get #hasMoved(): boolean {
+    const isRead = (current: SideCertificate | string): boolean =>
+      typeof current !== 'string' &&
+      this.#isOwn(current) &&
+      this.#situation.now >= current.certificate.validFromDate.getTime() + BACKDATED + MOVE_STEP;
+    return this.#isOnlyOwn && SIDES.every((side) => isRead(this.#current[side]));
   }
 
   async #create(side: Side): Promise<KeyPair> {
@@ -183,7 +209,7 @@ class Trust {
 
   /**
    * The CAs for `ca.crt`. A replaced CA stays until every certificate that it signed has expired. A CA that a user added stays until it
-   * expires itself.
+   * expires itself, unless only the own CA is wanted.
    */
   #trusted(side: Side): readonly X509Certificate[] {
     const { newest, former } = this.#authorities;
@@ -196,7 +222,7 @@ class Trust {
     const ours = SIDES.flatMap((one) => this.#bundles[one])
       .filter(({ subject }) => isOurAuthority(subject))
       .filter((one) => this.#age < overlap + certificate || includes(inUse, one));
-    const others = this.#bundles[side].filter(({ subject }) => !isOurAuthority(subject));
+    const others = (this.#hasMoved ? [] : this.#bundles[side]).filter(({ subject }) => !isOurAuthority(subject));
     const unique = new Map([...signing, ...ours, ...others].map((one) => [one.fingerprint256, one]));
     return [...unique.values()].filter((one) => timeProblem(one, this.#situation.now) === undefined);
   }

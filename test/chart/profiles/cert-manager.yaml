@@ -1,2 +1,2 @@
 # cert-manager issues the certificates of controllers, agents and webhook.
-certificates: { issuerRef: { name: internal, kind: ClusterIssuer, group: cert-manager.io } }
+certificates: { issuerRef: { name: internal, kind: Issuer, group: cert-manager.io } }
