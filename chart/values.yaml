@@ -151,15 +151,15 @@ haproxy:
   shutdownDelaySeconds: 10
   # How long open connections may last after that.
   drainSeconds: 300
-  # Requests and limits of the container.
+  # Limits also set the threads and connections of HAProxy (docs/agent.md).
   resources:
     requests: { cpu: 250m, memory: 256Mi }
   # The sidecar that changes and reloads HAProxy.
   agent:
-    # Requests and limits of the agent.
+    # The limit covers the largest message and its files (docs/agent.md).
     resources:
       requests: { cpu: 10m, memory: 96Mi }
-      limits: { memory: 256Mi }
+      limits: { memory: 512Mi }
     # More arguments of `haptic agent`, such as [--reload-interval-min=5s].
     args: []
   # More environment variables of the container.
@@ -225,10 +225,10 @@ preRolloutValidation:
 hooks:
   # A Job fails after this time. Helm's `--timeout` must be 30 s longer.
   timeoutSeconds: 270
-  # Requests and limits of the container.
+  # The check renders all sites, so it has the limit of a controller.
   resources:
     requests: { cpu: 100m, memory: 256Mi }
-    limits: { memory: 1Gi }
+    limits: { memory: 2Gi }
   # More labels of the pods.
   labels: {}
   # More annotations.

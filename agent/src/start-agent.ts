@@ -102,7 +102,7 @@ function agentService(agentVersion: string, modules: AgentModules): AgentService
       );
     },
     read: (query, signal) => readWorker(modules.layout.workerSocket, query, signal),
-    unreadyReason: () => modules.watch.unreadyReason(),
+    unreadyReason: () => modules.watch.readiness.unreadyReason(),
   };
 }
 

@@ -1,3 +1,4 @@
+import { keepRunning } from './keep-running.ts';
 import { becomeSmall } from './small-process.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -10,6 +11,7 @@ export async function main(args: readonly string[], terminal?: Terminal): Promis
 
 /** Runs the command line of this process, after restarting Node.js with the memory settings of the command. */
 export async function start(args: readonly string[]): Promise<void> {
+  keepRunning(args);
   becomeSmall(import.meta.filename, args);
   await main(args);
 }

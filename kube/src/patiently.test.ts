@@ -30,7 +30,10 @@ test('closing the client ends the wait', async () => {
   const server = await ScriptedApi.start();
   server.otherwise(refusing(429, 200));
   const api = server.client();
-  const ended = api.patient().json({ path }).catch((error: unknown) => error);
+  const ended = api
+    .patient()
+    .json({ path })
+    .catch((error: unknown) => error);
   await vi.waitFor(() => expect(server.calls).toHaveLength(1));
   await api.close();
   expect(await ended).toBeInstanceOf(Cancelled);

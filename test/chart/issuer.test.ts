@@ -16,6 +16,8 @@ test.each([
   expect(plugins.find(({ use }) => use === '@haptic/certificates')).toMatchObject({
     options: isUsed ? { issuer: 'secrets' } : { issuer: 'self', onlyOwnAuthority: true },
   });
-  const names = objects.ofKind('Role').flatMap(({ rules = [] }) => rules.flatMap((rule) => rule.resourceNames));
+  const names = objects
+    .ofKind('Role')
+    .flatMap(({ rules = [] }) => rules.flatMap((rule) => rule.resourceNames));
   expect(names.includes('haptic-ca')).toBe(!isUsed);
 });

@@ -10,6 +10,7 @@ test('with topology hints, HAProxy learns the zone of its pod', async () => {
   const valueFrom = { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } };
   expect(podSpec(objects.one('Deployment', 'haptic-haproxy'))).toHaveProperty('containers.0.env', [
     { name: 'HAPTIC_ZONE', valueFrom },
+    expect.objectContaining({ name: 'HAPTIC_CPU_REQUEST' }),
     own,
   ]);
 });

@@ -1,11 +1,12 @@
 import type { Clock } from '@haptic/core/contract';
 import type { TreeStore } from '../files/tree-store.ts';
-import { SocketFailure } from '../haproxy/exchange.ts';
+import { unlessSilent } from '../haproxy/exchange.ts';
 import { showProcesses, type Processes } from '../haproxy/master-socket.ts';
+import { Readiness } from '../haproxy/readiness.ts';
 import type { ReadyConnection } from '../haproxy/ready-connection.ts';
 import { hasInteractiveMode, WorkerConnection } from '../haproxy/worker-connection.ts';
 import { workerIdentity, type WorkerIdentity } from '../haproxy/worker-socket.ts';
-import { BOOTSTRAP_TEXT, type Layout } from '../protocol/index.ts';
+import type { Layout } from '../protocol/index.ts';
 import { readStartRecord } from '../supervisor/start-record.ts';
 import type { WorkerRecord, WorkerRecordFile } from './worker-record.ts';
 
@@ -29,19 +30,16 @@ export interface WatchOptions {
   readonly changed: (pid: number) => void;
 }
 
-/** A busy or reloading HAProxy may leave its socket unanswered for this long without losing its readiness, milliseconds. */
-const SILENCE_MS = 3_000;
-
 /** Tracks which HAProxy worker process is running, and which set of configuration files it matches. */
 export class WorkerWatch {
+  readonly readiness: Readiness;
   readonly #options: WatchOptions;
   #last: WorkerIdentity | undefined;
   #master: number | undefined;
-  /** When a readiness check last found HAProxy serving a plan rather than the bootstrap configuration, by the monotonic clock. */
-  #servedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: WatchOptions) {
     this.#options = options;
+    this.readiness = new Readiness(options.layout.workerSocket, () => options.clock.now());
   }
 
   /** Pid of the worker that answered last; 0 when none did. */
@@ -54,17 +52,6 @@ export class WorkerWatch {
     const [worker, master, record] = [this.#last, this.#master, this.#options.record.value];
     const isKnown = worker !== undefined && master !== undefined && isWorker(record, worker);
     return isKnown ? { worker, master, record } : undefined;
-  }
-
-  /** Why the pod serves no plan; undefined when it serves one, whether or not a later one was refused or is still to be loaded. */
-  async unreadyReason(): Promise<string | undefined> {
-    const { layout, clock } = this.#options;
-    const worker = await unlessSilent(workerIdentity(layout.workerSocket));
-    if (worker === undefined)
-      return clock.now() - this.#servedAt < SILENCE_MS ? undefined : 'HAProxy does not answer';
-    if (worker.textId === BOOTSTRAP_TEXT) return 'HAProxy has not loaded a plan yet';
-    this.#servedAt = clock.now();
-    return undefined;
   }
 
   /** Identifies the running worker. Queries the master socket only if the worker is not the recorded one. */
@@ -132,13 +119,4 @@ export function isWorker(
   { pid, startedAt }: WorkerIdentity,
 ): record is WorkerRecord {
   return record?.pid === pid && record.startedAt === startedAt;
-}
-
-async function unlessSilent<T>(reply: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reply;
-  } catch (error) {
-    if (error instanceof SocketFailure) return undefined;
-    throw error;
-  }
 }

@@ -61,3 +61,13 @@ export function exchange(path: string, line: string, options: ExchangeOptions): 
     socket.write(`${line}\n`);
   });
 }
+
+/** Undefined if the socket gives no answer. */
+export async function unlessSilent<T>(reply: Promise<T>): Promise<T | undefined> {
+  try {
+    return await reply;
+  } catch (error) {
+    if (error instanceof SocketFailure) return undefined;
+    throw error;
+  }
+}

@@ -62,9 +62,14 @@ export function parseReload(text: string): ReloadReply {
   return { kind: 'refused', message: errorsIn(text.slice(verdict[0].length)) };
 }
 
+/** The file with the default of `maxconn`. HAProxy remarks on it if the configuration has its own value, and goes on. */
+export const CONNECTIONS_FILE = 'default-connections.cfg';
+
 /** The error lines of a start-up log; all lines where none is marked as an error. */
 export function errorsIn(log: string): string {
-  const lines = log.split('\n').filter((line) => line.trim() !== '');
+  const lines = log
+    .split('\n')
+    .filter((line) => line.trim() !== '' && !line.includes(`/${CONNECTIONS_FILE}:2] : 'maxconn' already`));
   const errors = lines.filter((line) => !/^\[(NOTICE|WARNING)\]/.test(line));
   return (errors.length > 0 ? errors : lines).join('\n').slice(0, 16_384);
 }

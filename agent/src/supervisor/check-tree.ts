@@ -16,8 +16,9 @@ export async function checkTree(
   binary: string,
   folder: string,
   timeoutMs: number,
+  files: readonly string[] = ['-f', MAIN_CONFIG],
 ): Promise<string | undefined> {
-  const child = spawn(binary, ['-c', '-dr', '-C', folder, '-f', MAIN_CONFIG], {
+  const child = spawn(binary, ['-c', '-dr', '-C', folder, ...files], {
     stdio: ['ignore', 'ignore', 'pipe'],
     env: haproxyEnvironment(),
     timeout: timeoutMs,

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAIN_CONFIG, Refused } from '@haptic/core/contract';
+import { Refused } from '@haptic/core/contract';
 import type { Layout } from '../protocol/index.ts';
 import { gone, isAlive, send } from './processes.ts';
 
@@ -18,9 +18,10 @@ export function startHaproxy(
   binary: string,
   layout: Layout,
   workingDirectory: string,
+  files: readonly string[],
 ): Promise<HaproxyProcess> {
   const args = ['-W', '-dr', '-C', workingDirectory, '-S', `${layout.masterSocket},mode,600,level,admin`];
-  const child = spawn(binary, [...args, '-f', MAIN_CONFIG], {
+  const child = spawn(binary, [...args, ...files], {
     // A new process group: one signal reaches all workers, and Ctrl-C in a terminal reaches only the supervisor.
     detached: true,
     // Inherit the output, so that HAProxy can still log after the supervisor was killed.
@@ -68,7 +69,9 @@ export function killGroup(pid: number): void {
   send(-pid, 'SIGKILL');
 }
 
-/** Hides the environment variables of this program from HAProxy: they may contain tokens. */
+/** Hides the environment variables of this program from HAProxy: they may contain tokens. Templates read the zone. */
 export function haproxyEnvironment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('HAPTIC_')));
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => name === 'HAPTIC_ZONE' || !name.startsWith('HAPTIC_')),
+  );
 }

@@ -11,8 +11,11 @@ import { workerIdentity } from '../haproxy/worker-socket.ts';
 import { layout, type Layout } from '../protocol/index.ts';
 import { stageBootstrap } from './bootstrap.ts';
 import { checkTree } from './check-tree.ts';
+import { configFiles } from './config-files.ts';
+import type { Size } from './container-size.ts';
 import { killGroup, startHaproxy, stopHaproxy, type HaproxyProcess } from './haproxy-process.ts';
 import { adoptOrEnd } from './leftovers.ts';
+import { serveProbe } from './probe.ts';
 import { isAlive } from './processes.ts';
 import { removeStartRecord, writeStartRecord } from './start-record.ts';
 
@@ -29,6 +32,10 @@ export interface HaproxyOptions {
   readonly parentGone?: AbortSignal;
   /** Addresses where HAProxy answers 503 before the first plan. */
   readonly bootstrapBinds?: readonly string[];
+  /** Threads and connections, for a configuration that does not set them. */
+  readonly size?: Size;
+  /** Where the readiness probe is answered. */
+  readonly health?: { readonly host: string; readonly port: number } | undefined;
 }
 
 /** Time limit of `haproxy -c` before a start. */
@@ -48,6 +55,8 @@ const LONGEST_FAILING_MS = 10_000;
 export async function runHaproxy(options: HaproxyOptions): Promise<void> {
   makeFolder(options.baseDir);
   await using _lock = await lockFolder(options.socketDir, 'haptic haproxy');
+  const { workerSocket } = layout(options.baseDir, options.socketDir);
+  using _probe = options.health && (await serveProbe(options.health, workerSocket));
   await new Supervisor(options).run();
 }
 
@@ -61,6 +70,7 @@ class Supervisor {
   readonly #options: HaproxyOptions;
   readonly #layout: Layout;
   readonly #trees: TreeStore;
+  readonly #files: readonly string[];
   readonly #log: Log;
   readonly #stop: AbortSignal;
   #failingSince: number | undefined;
@@ -74,6 +84,7 @@ class Supervisor {
     this.#log = options.log;
     this.#layout = layout(options.baseDir, options.socketDir);
     this.#trees = new TreeStore({ baseDir: options.baseDir, maker: 'supervisor', log: options.log });
+    this.#files = configFiles(options.size ?? {}, options.socketDir);
     this.#stop = AbortSignal.any([options.signal, ...(options.parentGone ? [options.parentGone] : [])]);
   }
 
@@ -171,7 +182,7 @@ class Supervisor {
   }
 
   async #loads(tree: Tree): Promise<boolean> {
-    const errors = await checkTree(this.#options.binary, tree.folder, CHECK_MS);
+    const errors = await checkTree(this.#options.binary, tree.folder, CHECK_MS, this.#files);
     if (errors !== undefined)
       this.#log.error({ plan: tree.record.planId, words: errors }, 'this file set does not load');
     return errors === undefined;
@@ -180,7 +191,12 @@ class Supervisor {
   /** Starts HAProxy on `current`; undefined when it ends before its worker answers. */
   async #start(): Promise<HaproxyProcess | undefined> {
     const before = this.#trees.pointer('current')?.id;
-    const haproxy = await startHaproxy(this.#options.binary, this.#layout, this.#trees.workingDirectory);
+    const haproxy = await startHaproxy(
+      this.#options.binary,
+      this.#layout,
+      this.#trees.workingDirectory,
+      this.#files,
+    );
     const record = { master: haproxy.pid, parent: process.ppid };
     writeStartRecord(this.#layout.startRecord, { ...record, treeId: null });
     const ended = await Promise.race([haproxy.exited, this.#serving(haproxy)]);
@@ -195,7 +211,7 @@ class Supervisor {
     if (before === after && before !== undefined) {
       writeStartRecord(this.#layout.startRecord, { ...record, treeId: before });
     }
-    this.#log.info({ master: haproxy.pid }, 'HAProxy serves');
+    this.#log.info({ master: haproxy.pid, defaults: this.#options.size }, 'HAProxy serves');
     return haproxy;
   }
 

@@ -52,6 +52,8 @@ spec:
             - --tls-key=/tls/tls.key
             - --tls-ca=/tls/ca.crt
             - --health={{ include "haptic.any" . }}:5557
+            # A container that restarts would take the pod out of the Service.
+            - --keep-running
             {{- range $values.agent.args }}
             - {{ . | quote }}
             {{- end }}
@@ -62,11 +64,6 @@ spec:
             httpGet: { path: /healthz, port: health }
             timeoutSeconds: 5
             failureThreshold: 6
-          # Ready when HAProxy serves a plan of the controller.
-          readinessProbe:
-            httpGet: { path: /readyz, port: health }
-            periodSeconds: 2
-            timeoutSeconds: 5
           securityContext:
             {{- include "haptic.container" . | nindent 12 }}
           resources:
@@ -85,7 +82,9 @@ spec:
             - --base-dir=/var/lib/haptic
             - --socket-dir=/run/haptic
             - --drain={{ int64 $values.drainSeconds }}s
-          {{- $env := $values.env | default list }}
+            - --health={{ include "haptic.any" . }}:5558
+          {{- $request := dict "resourceFieldRef" (dict "resource" "requests.cpu" "divisor" "1") }}
+          {{- $env := prepend ($values.env | default list) (dict "name" "HAPTIC_CPU_REQUEST" "valueFrom" $request) }}
           {{- if (.Values.config.settings).topologyHints }}
             {{- $label := dict "fieldRef" (dict "fieldPath" "metadata.labels['topology.kubernetes.io/zone']") }}
             {{- $env = prepend $env (dict "name" "HAPTIC_ZONE" "valueFrom" $label) }}
@@ -111,6 +110,12 @@ spec:
               {{- end }}
             {{- end }}
             - { name: haproxy-metrics, containerPort: 8405 }
+            - { name: ready, containerPort: 5558 }
+          # Ready when HAProxy serves a plan of the controller.
+          readinessProbe:
+            httpGet: { path: /readyz, port: ready }
+            periodSeconds: 2
+            timeoutSeconds: 5
           lifecycle:
             # HAProxy accepts connections until no client is sent to this pod any longer.
             preStop: { sleep: { seconds: {{ int64 $values.shutdownDelaySeconds }} } }

@@ -22,6 +22,7 @@ import {
 import { describeState } from '../agent-state.ts';
 import { Negative } from '../exit.ts';
 import { examples, milliseconds, shared } from '../flags.ts';
+import { KEEP_RUNNING } from '../keep-running.ts';
 import type { Terminal } from '../terminal.ts';
 import { packageVersion } from '../version.ts';
 
@@ -92,6 +93,7 @@ function ownOptions(): Option[] {
     new Option('--fsync', 'flush files to disk, to survive a power failure')
       .default(false)
       .env('HAPTIC_FSYNC'),
+    new Option(KEEP_RUNNING, 'start the agent again when it crashes, so that its container stays'),
     exitWithParent(),
     shared.logLevel('info'),
   ];

@@ -1,13 +1,17 @@
-import { Command, Option } from 'commander';
-import { parentGone, runHaproxy } from '@haptic/agent/supervisor';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { parentGone, readContainer, runHaproxy, sizeFor } from '@haptic/agent/supervisor';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
-import { agentFolders, exitWithParent, type FolderFlags } from '../agent-flags.ts';
+import { agentFolders, exitWithParent, healthAddress, type FolderFlags } from '../agent-flags.ts';
 import { examples, milliseconds, shared } from '../flags.ts';
 
 interface HaproxyFlags extends FolderFlags {
   readonly haproxy?: string;
   readonly drain: number;
   readonly bootstrapBind?: readonly string[];
+  readonly health?: { readonly host: string; readonly port: number };
+  readonly threads?: number;
+  readonly maxConnections?: number;
+  readonly cpuRequest?: number;
   readonly exitWithParent: boolean;
   readonly logLevel: LogLevel;
 }
@@ -30,6 +34,22 @@ export function haproxyCommand(): Command {
         'addresses that answer 503 until the first plan is loaded',
       ).env('HAPTIC_BOOTSTRAP_BIND'),
     )
+    .addOption(
+      new Option('--health <host:port>', 'plain HTTP: /readyz for the probe')
+        .argParser(healthAddress)
+        .env('HAPTIC_HAPROXY_HEALTH'),
+    )
+    .addOption(
+      count('--threads <number>', "default: by the container's CPUs; 0: HAProxy's choice", 'HAPTIC_THREADS'),
+    )
+    .addOption(
+      count(
+        '--max-connections <number>',
+        "default: by the container's memory; 0: HAProxy's choice",
+        'HAPTIC_MAX_CONNECTIONS',
+      ),
+    )
+    .addOption(count('--cpu-request <cores>', 'what the container requests in a pod', 'HAPTIC_CPU_REQUEST'))
     .addOption(exitWithParent())
     .addOption(shared.logLevel('info'))
     .addHelpText('after', examples(['haptic haproxy --base-dir /var/lib/haptic --socket-dir /run/haptic']));
@@ -37,15 +57,25 @@ export function haproxyCommand(): Command {
   return command.action(run);
 }
 
+function count(flag: string, description: string, variable: string): Option {
+  return new Option(flag, description).env(variable).argParser((text) => {
+    if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('expected a whole number');
+    return Number(text);
+  });
+}
+
 async function run(flags: HaproxyFlags): Promise<void> {
   using stop = stopSignal();
   const log = createLogger({ level: flags.logLevel });
+  const size = sizeFor(readContainer(flags.cpuRequest));
   await runHaproxy({
     binary: flags.haproxy ?? 'haproxy',
     baseDir: flags.baseDir,
     socketDir: flags.socketDir,
     drain: flags.drain,
     bootstrapBinds: flags.bootstrapBind ?? [],
+    size: { threads: flags.threads ?? size.threads, connections: flags.maxConnections ?? size.connections },
+    health: flags.health,
     log,
     signal: stop.signal,
     ...(flags.exitWithParent && { parentGone: parentGone(process.stdin) }),

@@ -244,24 +244,30 @@ function matching(pattern: RegExp): string {
 test.each([
   ['the option', { onlyOwnAuthority: true }, false],
   ['the mark of a ClusterIssuer', {}, true],
-])('%s moves pods from a shared authority to the own one, and no connection fails', async (_, option, mark) => {
-  const shared = await CertificateAuthority.create('shared');
-  here.now = Date.now();
-  for (const side of SIDES) {
-    const { cert, key } = await shared.issue({ commonName: side, names: [...rules.names[side]] });
-    here.sides[side] = { texts: { 'tls.crt': cert, 'tls.key': key, 'ca.crt': shared.pair.cert }, trustedSince: undefined };
-  }
-  const tenant = here.texts('controller');
-  const seen = [{ agent: here.texts('agent'), controller: tenant }];
-  for (let seconds = 0; seconds <= 260; seconds += 10, here.now += 10_000) {
-    for (const side of SIDES) here.sides[side] = { ...here.sides[side]!, hasSharedIssuer: mark };
-    await here.settle(true, option);
-    seen.push({ agent: here.texts('agent'), controller: here.texts('controller') });
-    // Pods may have any version of the last 90 seconds.
-    const [oldest, newest] = [seen.slice(-10)[0]!, seen.at(-1)!];
-    expectTrust(oldest.agent, newest.controller);
-    expectTrust(newest.agent, oldest.controller);
-  }
-  expect(trusts(here.texts('agent'), tenant)).toBe(false);
-  expect(trusts(here.texts('controller'), seen[0]!.agent)).toBe(false);
-});
+])(
+  '%s moves pods from a shared authority to the own one, and no connection fails',
+  async (_, option, mark) => {
+    const shared = await CertificateAuthority.create('shared');
+    here.now = Date.now();
+    for (const side of SIDES) {
+      const { cert, key } = await shared.issue({ commonName: side, names: [...rules.names[side]] });
+      here.sides[side] = {
+        texts: { 'tls.crt': cert, 'tls.key': key, 'ca.crt': shared.pair.cert },
+        trustedSince: undefined,
+      };
+    }
+    const tenant = here.texts('controller');
+    const seen = [{ agent: here.texts('agent'), controller: tenant }];
+    for (let seconds = 0; seconds <= 260; seconds += 10, here.now += 10_000) {
+      for (const side of SIDES) here.sides[side] = { ...here.sides[side]!, hasSharedIssuer: mark };
+      await here.settle(true, option);
+      seen.push({ agent: here.texts('agent'), controller: here.texts('controller') });
+      // Pods may have any version of the last 90 seconds.
+      const [oldest, newest] = [seen.slice(-10)[0]!, seen.at(-1)!];
+      expectTrust(oldest.agent, newest.controller);
+      expectTrust(newest.agent, oldest.controller);
+    }
+    expect(trusts(here.texts('agent'), tenant)).toBe(false);
+    expect(trusts(here.texts('controller'), seen[0]!.agent)).toBe(false);
+  },
+);

@@ -222,7 +222,9 @@ class Trust {
     const ours = SIDES.flatMap((one) => this.#bundles[one])
       .filter(({ subject }) => isOurAuthority(subject))
       .filter((one) => this.#age < overlap + certificate || includes(inUse, one));
-    const others = (this.#hasMoved ? [] : this.#bundles[side]).filter(({ subject }) => !isOurAuthority(subject));
+    const others = (this.#hasMoved ? [] : this.#bundles[side]).filter(
+      ({ subject }) => !isOurAuthority(subject),
+    );
     const unique = new Map([...signing, ...ours, ...others].map((one) => [one.fingerprint256, one]));
     return [...unique.values()].filter((one) => timeProblem(one, this.#situation.now) === undefined);
   }

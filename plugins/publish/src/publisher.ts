@@ -148,7 +148,11 @@ export class Publisher {
       ofTerm: true,
       write: (desired, pass) => resourceWriter.write(desired, pass),
     });
-    const ofPlugins = { ...parts, kube: patient, problems: (all: readonly Occurrence[]) => this.#report('plugins', all) };
+    const ofPlugins = {
+      ...parts,
+      kube: patient,
+      problems: (all: readonly Occurrence[]) => this.#report('plugins', all),
+    };
     this.#pluginStatuses = pluginStatuses(ofPlugins);
     this.#pluginResources = pluginResources(ofPlugins);
     this.#cfg = this.#writer({
