@@ -149,7 +149,7 @@ export async function startController({
   };
 }
 
-function takingFleet() {
+export function takingFleet() {
   const deployments: Deployment[] = [];
   const reverts: string[] = [];
   const listeners = new Set<() => void>();

@@ -1,5 +1,6 @@
 import { Retry } from '@haptic/core/contract';
 import { readFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { tempDir } from '../haproxy/temp-dir.ts';
@@ -26,14 +27,21 @@ forEachVersion(({ binary, minor }) => {
     expect(await judge.judge(valid, never)).toEqual([]);
     delete process.env['HAPTIC_TEST_TOKEN'];
     const lines = (await readFile(record, 'utf8')).trim().split('\n');
-    const [check, unresolved, chdir, tree = '', file, main, ...environment] = lines;
-    expect([check, unresolved, chdir, file, main]).toEqual(['-c', '-dr', '-C', '-f', 'haproxy.cfg']);
+    const [check, unresolved, chdir, tree = '', ...rest] = lines;
+    const environment = rest.splice(4);
+    expect([check, unresolved, chdir, ...rest].join(' ')).toBe('-c -dr -C -f .one-thread.cfg -f haproxy.cfg');
     expect(tree.startsWith(`${temp}/`)).toBe(true);
     // PWD, _ and the like are the shell's own.
     const names = environment
       .map((line) => line.replace(/=.*/, ''))
       .filter((name) => !/^(PWD|OLDPWD|SHLVL|_)$/.test(name));
     expect(names.toSorted()).toEqual(['LC_ALL', 'TZ']);
+  });
+
+  test.runIf(availableParallelism() > 1)('a configuration may rely on several threads', async () => {
+    const { judge } = await startJudge(binary);
+    const config = validConfig({ frontend: '  bind 127.0.0.1:2 thread 2' });
+    expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
   test("a name that cannot be resolved is not the judge's business", async () => {

@@ -20,7 +20,7 @@ import { library, merged, sha256 } from '../routing/libraries.ts';
 import { serviceObject, sliceObject } from '../routing/rules.ts';
 
 const FEATURES = ['features', 'features-access', 'features-backends', 'features-http'];
-const DEFAULT_LIBRARIES = ['base', ...FEATURES, 'ingress', 'ssl', 'annotations'];
+export const DEFAULT_LIBRARIES = ['base', ...FEATURES, 'ingress', 'ssl', 'annotations'];
 const settings = {
   listeners: { i80: { bind: '127.0.0.1:8080' } },
   ssl: { listeners: { 'i80-tls': { bind: '127.0.0.1:8443' } } },

@@ -54,6 +54,11 @@ export type Proposal =
   | { readonly watch: string; readonly object: KubeObject }
   | { readonly watch: string; readonly delete: { readonly namespace: string; readonly name: string } };
 
+export interface ProposalOptions {
+  /** Lets `haproxy -c` load only the certificates that the proposal changes. The render gate still checks all. */
+  readonly skipUnchangedCertificates?: boolean;
+}
+
 export type ProposalAnswer =
   /** Findings are warnings for the author of the change. */
   | { readonly allowed: true; readonly findings: readonly Finding[] }
@@ -89,10 +94,11 @@ export interface ControllerAccess {
   served(): RenderInput | undefined;
   /**
    * Validates a proposed change of one watched object, such as an admission request, against the state that `served()` returns.
+   * Proposals that wait at the same time may share one `haproxy -c`.
    *
-   * @throws Retry while `served()` is undefined; Cancelled
+   * @throws Retry while `served()` is undefined, or too many proposals wait; Cancelled
    */
-  judgeProposal(proposal: Proposal, signal: AbortSignal): Promise<ProposalAnswer>;
+  judgeProposal(proposal: Proposal, signal: AbortSignal, options?: ProposalOptions): Promise<ProposalAnswer>;
 }
 /** Provided by the core. */
 export const CONTROLLER: ServiceKey<ControllerAccess> = serviceKey('controller');

@@ -50,6 +50,8 @@ export interface RenderInput {
    * a reload. The render keeps this plan's assignments, so that pods need few changes.
    */
   readonly dispatched?: RenderPlan;
+  /** False: every backend has its own name and all spare ones are empty, as at a reload. */
+  readonly assignsSpares?: boolean;
   /** A stub that replaces all backend servers, so that a test HAProxy connects to no other machine. */
   readonly standIn?: StandIn;
   /** Unused `defaults` profiles to keep in the file. They are selected between renders, because a render must not depend on time. */

@@ -8,7 +8,6 @@ import {
   METER,
   RENDERER,
   RESOURCE_SOURCE,
-  Retry,
   STATE_STORE,
   TERM,
   type Clock,
@@ -18,13 +17,14 @@ import {
   type Meter,
   type Proposal,
   type ProposalAnswer,
+  type ProposalOptions,
   type RenderInput,
 } from '../contract/index.ts';
 import { noMeter, type EnabledPlugin, type Host } from '../host/index.ts';
 import { RelayMeter } from '../host/meter.ts';
 import { renderOnce, type OnceOptions, type Pipeline, type RenderedOnce } from '../pipeline/index.ts';
 import { Quarantine, type SecurityFieldsOfKinds } from '../quarantine/index.ts';
-import { FormerConfig, judgeProposal } from '../proposals/index.ts';
+import { FormerConfig, Proposals } from '../proposals/index.ts';
 import { validateOnce, type Validated, type ValidateOptions } from '../validation-tests/index.ts';
 import { Loop } from './loop.ts';
 
@@ -52,6 +52,7 @@ export class Controller implements AsyncDisposable {
   readonly pipeline: Pipeline;
   readonly #parts: ControllerParts;
   readonly #options: ControllerOptions & { readonly clock: Clock };
+  readonly #proposals: Proposals;
   #loop: Loop | undefined;
   #ending: 'stopping' | 'stopped' | undefined;
 
@@ -60,6 +61,7 @@ export class Controller implements AsyncDisposable {
     this.pipeline = parts.pipeline;
     this.#parts = parts;
     this.#options = options;
+    this.#proposals = new Proposals({ pipeline: parts.pipeline, served: () => this.served(), clock: options.clock });
   }
 
   status(): ControllerStatus {
@@ -144,10 +146,8 @@ export class Controller implements AsyncDisposable {
   }
 
   /** Validates a proposed change of one watched object against the live state. @throws Retry while no configuration serves. */
-  async judgeProposal(proposal: Proposal, signal: AbortSignal): Promise<ProposalAnswer> {
-    const served = this.served();
-    if (served === undefined) throw new Retry('no configuration serves yet');
-    return await judgeProposal(this.pipeline, served, proposal, { signal, caller: 'admission' });
+  judgeProposal(proposal: Proposal, signal: AbortSignal, options?: ProposalOptions): Promise<ProposalAnswer> {
+    return this.#proposals.judge(proposal, signal, options);
   }
 
   /** Registers a listener for possible configuration changes. `run` registers its own. */

@@ -35,7 +35,7 @@ function access(controller: () => Controller | undefined): ControllerAccess {
         ...(version !== undefined && { version }),
       })),
     served: () => controller()?.served(),
-    judgeProposal: (proposal, signal) => there().judgeProposal(proposal, signal),
+    judgeProposal: (...asked) => there().judgeProposal(...asked),
   };
 }
 

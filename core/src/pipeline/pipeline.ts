@@ -44,7 +44,8 @@ export interface Prepared {
   readonly dropped: readonly Dropped[];
 }
 
-interface Judged {
+/** The verdict of some validators, and the time that they took. */
+export interface Judged {
   readonly verdict: Verdict;
   readonly judgeMs: number;
 }
@@ -136,9 +137,14 @@ export class Pipeline {
     return { candidate: Object.freeze({ rendered, config, view, fleet }), renderMs };
   }
 
-  /** The validation step of `evaluate`. */
-  async judge(rendering: Rendering, context: HookContext): Promise<Evaluation> {
-    const haproxy = await this.#judge(['haproxy'], rendering.candidate, context);
+  /** Asks HAProxy alone, and reports to no observer. `judge` completes the validation. */
+  askHaproxy(candidate: Candidate, context: HookContext): Promise<Judged> {
+    return this.#judge(['haproxy'], candidate, context);
+  }
+
+  /** The validation step of `evaluate`. @param asked HAProxy's verdict, if the caller has it. */
+  async judge(rendering: Rendering, context: HookContext, asked?: Judged): Promise<Evaluation> {
+    const haproxy = asked ?? (await this.askHaproxy(rendering.candidate, context));
     const others = await this.#judge(OTHER_JUDGES, rendering.candidate, context);
     return await this.#answer({ ...rendering, haproxy, others }, context);
   }

@@ -1,3 +1,3 @@
 export { FormerConfig } from './former-config.ts';
-export { judgeProposal } from './judge-proposal.ts';
 export { previews } from './previews.ts';
+export { Proposals } from './proposals.ts';

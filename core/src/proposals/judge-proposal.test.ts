@@ -3,14 +3,13 @@ import {
   Cancelled,
   Refused,
   Retry,
-  type HookContext,
   type KubeObject,
   type ProposalAnswer,
   type RenderInput,
 } from '../contract/index.ts';
 import { controllerRig, ingress, type JudgeRun, type Rig } from '../../../test/core/controller-rig.ts';
 import { Store } from '../store/index.ts';
-import { judgeProposal } from './judge-proposal.ts';
+import { Proposals } from './proposals.ts';
 
 const { signal } = new AbortController();
 const refusing: JudgeRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
@@ -76,13 +75,14 @@ describe('a proposal', () => {
     await using rig = await start();
     const answer = await propose(rig, ingress('three', { fail: true }));
     expect(!answer.allowed && answer.error).toBeInstanceOf(Refused);
-    const away = { evaluate: () => Promise.reject(new Retry('no validator')) };
+    const fail = () => Promise.reject(new Retry('no validator'));
+    const pipeline = { renderCandidate: fail, askHaproxy: fail, judge: fail };
     const input = {
       view: new Store({ ingresses: { indexBy: [], ignoreFields: [] } }).view(),
     } as unknown as RenderInput;
     const proposal = { watch: 'ingresses', object: ingress('two') };
-    const context = { signal, caller: 'admission' } as unknown as HookContext;
-    expect(await judgeProposal(away, input, proposal, context)).toEqual({
+    const away = new Proposals({ pipeline, served: () => input, clock: rig.clock });
+    expect(await away.judge(proposal, signal)).toEqual({
       allowed: false,
       error: new Retry('no validator'),
     });

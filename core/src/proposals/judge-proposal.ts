@@ -5,53 +5,61 @@ import {
   refOf,
   Refused,
   type Finding,
-  type KubeObject,
   type PlannedEvent,
   type HookContext,
   type Proposal,
   type ProposalAnswer,
+  type Rendered,
   type RenderInput,
 } from '../contract/index.ts';
-import { verdictError, type Evaluation, type Pipeline } from '../pipeline/index.ts';
-import { overlay } from '../store/index.ts';
+import { verdictError, type Judged, type Pipeline, type Rendering } from '../pipeline/index.ts';
+
+/** The render of one proposal on top of `served`, with HAProxy's verdict. */
+export interface Checked {
+  readonly served: RenderInput;
+  readonly rendering: Rendering;
+  readonly haproxy: Judged;
+}
+
+type Judging = Pick<Pipeline, 'renderCandidate' | 'judge'>;
 
 /**
- * Validates a proposed change of one watched object, as for admission. An invalid change is denied rather than quarantined.
+ * Asks the other validators, and answers. An invalid change is denied rather than quarantined.
  * Exceptions: a deletion is always allowed, and so is a change that does not alter a render which validators already refuse.
- * @param served The live state, with quarantined objects replaced by their fallbacks.
  * @throws Cancelled
  */
-export async function judgeProposal(
-  pipeline: Pick<Pipeline, 'evaluate'>,
-  served: RenderInput,
+export async function answerOf(
+  pipeline: Judging,
   proposal: Proposal,
+  { served, rendering, haproxy }: Checked,
   context: HookContext,
 ): Promise<ProposalAnswer> {
-  const isDeletion = 'delete' in proposal;
-  const view = overlay(served.view, [proposal]);
-  const proposed = await evaluate(pipeline, { ...served, view }, context);
-  if (proposed instanceof Error)
-    return isDeletion ? { allowed: true, findings: [] } : { allowed: false, error: proposed };
-  const { rendered, verdict } = proposed;
-  const events = isDeletion ? [] : annotationEvents(rendered.plan.events, proposal.object);
-  const invalid = events.filter(({ reason }) => reason === ANNOTATION_INVALID);
-  if (invalid.length > 0) {
-    const problems = invalid.map(({ message }) => ({ where: 'metadata.annotations', message }));
-    return { allowed: false, error: new Refused(problems) };
-  }
-  const allowed = { allowed: true, findings: [...verdict.findings, ...events.map(warningOf)] } as const;
-  if (verdict.kind === 'passed' || isDeletion) return allowed;
-  const denied = { allowed: false, error: verdictError(verdict) } as const;
-  if (verdict.kind === 'interrupted') return denied;
-  const live = await evaluate(pipeline, served, context);
-  if (live instanceof Error || live.verdict.kind !== 'refused') return denied;
-  return live.rendered.plan.id === rendered.plan.id ? allowed : denied;
+  const { rendered, verdict } = await pipeline.judge(rendering, context, haproxy);
+  const warnings = annotationEvents(rendered, proposal).map(warningOf);
+  const allowed = { allowed: true, findings: [...verdict.findings, ...warnings] } as const;
+  if (verdict.kind === 'passed' || 'delete' in proposal) return allowed;
+  const isKnown = verdict.kind === 'refused' && (await isRefusedAlready(pipeline, served, rendered, context));
+  return isKnown ? allowed : { allowed: false, error: verdictError(verdict) };
+}
+
+/** The answer to a proposal that did not reach the validators. @throws Cancelled */
+export function failureOf(proposal: Proposal, error: Error): ProposalAnswer {
+  if (error instanceof Cancelled) throw error;
+  return 'delete' in proposal ? { allowed: true, findings: [] } : { allowed: false, error };
+}
+
+/** The invalid annotations of the proposed object, if it has any. */
+export function annotationError(rendered: Rendered, proposal: Proposal): Refused | undefined {
+  const invalid = annotationEvents(rendered, proposal).filter(({ reason }) => reason === ANNOTATION_INVALID);
+  if (invalid.length === 0) return undefined;
+  return new Refused(invalid.map(({ message }) => ({ where: 'metadata.annotations', message })));
 }
 
 /** A render's events about annotations of the proposed object. Bad annotations do not fail a render, so admission reads these events. */
-function annotationEvents(events: readonly PlannedEvent[], proposed: KubeObject): readonly PlannedEvent[] {
-  const name = describeRef(refOf(proposed));
-  return events.filter(
+function annotationEvents({ plan }: Rendered, proposal: Proposal): readonly PlannedEvent[] {
+  if ('delete' in proposal) return [];
+  const name = describeRef(refOf(proposal.object));
+  return plan.events.filter(
     ({ object, reason }) => reason.startsWith('Annotation') && describeRef(object) === name,
   );
 }
@@ -60,16 +68,19 @@ function warningOf({ message }: PlannedEvent): Finding {
   return { judge: 'annotations', phase: 'custom', severity: 'warning', message };
 }
 
-/** Renders and validates. Errors other than `Cancelled` are returned instead of thrown. */
-async function evaluate(
-  pipeline: Pick<Pipeline, 'evaluate'>,
-  input: RenderInput,
+/** Whether the live state has the same files, and validators refuse it too. */
+async function isRefusedAlready(
+  pipeline: Judging,
+  served: RenderInput,
+  proposed: Rendered,
   context: HookContext,
-): Promise<Evaluation | Error> {
+): Promise<boolean> {
   try {
-    return await pipeline.evaluate(input, context);
+    const live = await pipeline.renderCandidate(served, context);
+    if (live.candidate.rendered.plan.id !== proposed.plan.id) return false;
+    return (await pipeline.judge(live, context)).verdict.kind === 'refused';
   } catch (error) {
-    if (error instanceof Cancelled || !(error instanceof Error)) throw error;
-    return error;
+    if (error instanceof Cancelled) throw error;
+    return false;
   }
 }

@@ -13,7 +13,6 @@ import { FollowedCredentials } from '@haptic/tls';
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
 import { judgeReview } from './judge-review.ts';
 import { createServer } from './server.ts';
-import { Semaphore } from './semaphore.ts';
 import { WebhookRegistration, type WebhookPlace } from './webhook-registration.ts';
 
 export { webhookConfiguration, type WebhookTarget } from './webhook-configuration.ts';
@@ -28,8 +27,6 @@ const registerSchema = z.strictObject({
   service: z.string().min(1).exactOptional(),
   url: z.url({ protocol: /^https$/ }).exactOptional(),
 });
-
-const LIMITS = { concurrent: 4, waiting: 200 } as const;
 
 /** Validating webhook: API servers ask it before an object changes, and all validators validate the result. */
 export default definePlugin({
@@ -52,14 +49,15 @@ export default definePlugin({
       .exactOptional(),
     /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits ten seconds. */
     deadline: positiveMilliseconds.refine((ms) => ms <= 29_000, 'must be at most 29000').default(9_000),
+    /** Lets `haproxy -c` load only the certificates that a change touches. The render gate still checks all. */
+    skipUnchangedCertificates: z.boolean().default(false),
     onListening: z.custom<(port: number) => void>((value) => typeof value === 'function').optional(),
   }),
-  async setup(context, { host, port, tls, register, deadline, onListening }) {
+  async setup(context, { host, port, tls, register, deadline, skipUnchangedCertificates, onListening }) {
     const { log, meter, clock } = context;
     const controller = context.use(CONTROLLER);
     const files = { cert: tls.cert, key: tls.key, ca: tls.clientCa };
     const credentials = new FollowedCredentials({ files, log, clock });
-    const semaphore = new Semaphore(LIMITS);
     context.onDispose(() => credentials[Symbol.dispose]());
     const server = createServer({
       credentials,
@@ -67,7 +65,7 @@ export default definePlugin({
       log,
       meter,
       judge: (request, signal) =>
-        judgeReview({ controller, interests: context.tryUse(OBJECT_INTERESTS), semaphore }, request, signal),
+        judgeReview({ controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } }, request, signal),
     });
     context.onDispose(() => server.close());
     await server.listen({ host, port });

@@ -10,7 +10,6 @@ import {
 import { describe, expect, test } from 'vitest';
 import { judgeReview } from './judge-review.ts';
 import { redacted, reviewBody, reviewSchema, type ReviewRequest } from './review.ts';
-import { Semaphore } from './semaphore.ts';
 
 const watch = {
   admission: true,
@@ -62,8 +61,7 @@ async function ask(
     },
   };
   const interests = { isWanted: () => wanted };
-  const semaphore = new Semaphore({ concurrent: 2, waiting: 1 });
-  const parts = { controller, interests, semaphore };
+  const parts = { controller, interests };
   const said = await judgeReview(parts, review, signal ?? new AbortController().signal);
   return { said, proposals };
 }

@@ -8,25 +8,24 @@ import {
   type ObjectInterests,
   type Proposal,
   type ProposalAnswer,
+  type ProposalOptions,
   type StoreView,
 } from '@haptic/core/contract';
 import { apiVersionOf, proposedObject, type ReviewAnswer, type ReviewRequest } from './review.ts';
 import { isSelected, namesItsSecret } from './selection.ts';
-import type { Semaphore } from './semaphore.ts';
 
 export interface ReviewJudge {
   readonly controller: Pick<ControllerAccess, 'served' | 'judgeProposal'>;
   /** Tells which objects belong to this installation. If undefined, all do. */
   readonly interests: Pick<ObjectInterests, 'isWanted'> | undefined;
-  /** Bounds the concurrent renders. */
-  readonly semaphore: Semaphore;
+  readonly options?: ProposalOptions;
 }
 
 const ALLOWED: ReviewAnswer = Object.freeze({ allowed: true });
 
 /** Validates a change that an API server asks about. Objects that are not watched or not ours are admitted without validation. */
 export async function judgeReview(
-  { controller, interests, semaphore }: ReviewJudge,
+  { controller, interests, options }: ReviewJudge,
   request: ReviewRequest,
   signal: AbortSignal,
 ): Promise<ReviewAnswer> {
@@ -45,7 +44,7 @@ export async function judgeReview(
   let warnings: readonly string[] = [];
   for (const one of proposals) {
     const answer = await judge(
-      () => semaphore.run(signal, () => controller.judgeProposal(one, signal)),
+      () => controller.judgeProposal(one, signal, options),
       signal,
     );
     if (!answer.allowed) return answer;

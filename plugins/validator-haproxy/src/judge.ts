@@ -10,6 +10,7 @@ import {
 import { readVersion } from './binary.ts';
 import { Launcher } from './process/launcher.ts';
 import { describeEnd, type ProcessResult } from './process/run-process.ts';
+import { needsThreads, ONE_THREAD, withOneThread } from './one-thread.ts';
 import type { Options } from './options.ts';
 import { Slots, type Purpose } from './slots.ts';
 import { Staging } from './staging.ts';
@@ -78,9 +79,12 @@ export class Judge {
   }
 
   async #check(rendered: Rendered, signal: AbortSignal): Promise<readonly ReportedFinding[]> {
-    const result = await this.#staging.withTree(rendered.files, signal, (tree) =>
-      this.#run(['-c', '-dr', '-C', tree, '-f', MAIN_CONFIG], signal),
-    );
+    const result = await this.#staging.withTree(withOneThread(rendered.files), signal, async (tree) => {
+      const check = (...files: readonly string[]): Promise<ProcessResult> =>
+        this.#run(['-c', '-dr', '-C', tree, ...files.flatMap((file) => ['-f', file])], signal);
+      const first = await check(ONE_THREAD, MAIN_CONFIG);
+      return needsThreads(first.stderr) ? await check(MAIN_CONFIG) : first;
+    });
     return verdictOf(result, rendered);
   }
 

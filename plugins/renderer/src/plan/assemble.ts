@@ -53,7 +53,7 @@ function locator(main: MainText, parts: readonly FilePart[], declared: DeclaredF
 }
 
 /** State carried over from earlier renders that influences the plan. */
-export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current' | 'dispatched'> {
+export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current' | 'dispatched' | 'assignsSpares'> {
   /** Number of spare backends for each `defaults` profile, for HAProxy versions that cannot add backends at run time. */
   readonly spareBackends?: number;
 }
@@ -63,7 +63,7 @@ function buildParts(
   output: RenderOutput,
   config: Pick<MergedConfig, 'maps'>,
   memo: PlanMemo,
-  { retainedProfiles = [], current, dispatched = current, spareBackends = 0 }: Carried,
+  { retainedProfiles = [], current, dispatched = current, spareBackends = 0, assignsSpares = true }: Carried,
 ) {
   const problems = new Problems();
   const declared = buildFiles(output, memo, problems);
@@ -75,7 +75,7 @@ function buildParts(
   const laidOut = layOut(listOf(output, 'pieces'), { retained: retainedProfiles, isFile }, memo, problems);
   const hasSpares = spareBackends > 0 && Object.hasOwn(config.maps, SPARES_MAP) && problems.count === 0;
   const spares = hasSpares
-    ? assignSpareBackends(laidOut, { count: spareBackends, current: dispatched })
+    ? assignSpareBackends(laidOut, { count: spareBackends, current: assignsSpares ? dispatched : undefined })
     : undefined;
   const entries = entriesByMap(output);
   if (spares) entries.set(SPARES_MAP, concatenated([entries.get(SPARES_MAP) ?? [], spares.entries]));
