@@ -1,24 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchResult, RunBench } from './bench.ts';
-import { writeResults } from './result-table.ts';
+import { printResults, writeResults } from './result-table.ts';
 
 /** `npm run bench [-- NAME [SIZE…] [CASE…]]` runs all benches, or those with NAME in their file name, with these sizes and cases only. */
 const [wanted = '', ...words] = process.argv.slice(2).filter((word) => word !== '--write');
 const { sizes, cases } = Object.groupBy(words, (word) => (/^\d/.test(word) ? 'sizes' : 'cases'));
-
-function round(value: number): string {
-  return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
-}
-
-function row({ name, column, value, unit, baseline, ratio }: BenchResult): Record<string, string> {
-  return {
-    name: column === undefined ? name : `${name}, ${column}`,
-    value: `${round(value)} ${unit}`,
-    baseline: baseline === undefined ? '' : `${round(baseline)} ${unit}`,
-    ratio: ratio === undefined ? '' : round(ratio),
-  };
-}
 
 const files = (await readdir(import.meta.dirname)).filter((name) => name.endsWith('.bench.ts')).sort();
 const results: BenchResult[] = [];
@@ -26,6 +13,6 @@ for (const file of files.filter((name) => name.includes(wanted))) {
   const { run } = (await import(join(import.meta.dirname, file))) as { readonly run: RunBench };
   results.push(...(await run(sizes?.map(Number), cases)));
 }
-console.table(Object.fromEntries(results.map((result, index) => [index + 1, row(result)])));
+printResults(results);
 if (process.argv.includes('--write'))
   await writeResults(wanted, results, `npm run bench -- ${process.argv.slice(2).join(' ')}`);

@@ -8,8 +8,26 @@ const PAGE = join(import.meta.dirname, '../docs/performance.md');
 
 const round = (value: number): string => value.toFixed(value < 100 ? 1 : 0);
 
+function precise(value: number): string {
+  return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
+}
+
+function row({ name, column, value, unit, baseline, ratio }: BenchResult): Record<string, string> {
+  return {
+    name: column === undefined ? name : `${name}, ${column}`,
+    value: `${precise(value)} ${unit}`,
+    baseline: baseline === undefined ? '' : `${precise(baseline)} ${unit}`,
+    ratio: ratio === undefined ? '' : precise(ratio),
+  };
+}
+
+export function printResults(results: readonly BenchResult[]): void {
+  console.table(Object.fromEntries(results.map((result, index) => [index + 1, row(result)])));
+}
+
 function cell(result: BenchResult | undefined): string {
   if (result === undefined) return '';
+  if (result.unit === '') return String(result.value);
   const { value, unit, baseline, ratio } = result;
   const remark = baseline === undefined ? ratio && `${ratio.toFixed(2)} ×` : round(baseline);
   return `${round(value)} ${unit}${remark ? ` (${remark})` : ''}`;

@@ -1,6 +1,7 @@
-import { Argument, Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { cleanUp } from '../../test/haproxy/cleanup.ts';
 import { supportedVersions } from '../../tools/haproxy/index.ts';
+import { count } from '../count.ts';
 import { measure, SCENARIOS, type Result } from './measure.ts';
 import { writeTable } from './page.ts';
 import { haptic, traefik } from './subjects.ts';
@@ -13,11 +14,6 @@ interface Flags {
   readonly compare?: true;
   readonly write?: true;
   readonly output: 'text' | 'json';
-}
-
-function count(text: string): number {
-  if (!/^[1-9]\d{0,4}$/.test(text)) throw new InvalidArgumentError('Expected a number from 1 to 99999.');
-  return Number(text);
 }
 
 const command = new Command('npm run bench --')

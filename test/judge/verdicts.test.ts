@@ -44,6 +44,15 @@ forEachVersion(({ binary, minor }) => {
     expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
+  test("the duration of a check is that of the render gate's passes", async () => {
+    const { judge } = await startJudge(await script(`sleep 0.1; exec ${binary} "$@"`));
+    await judge.judge(valid, never, 'request');
+    await judge.judge(renderedFiles({ 'haproxy.cfg': 'wrong\n' }), never, 'gate');
+    expect(judge.checkMs()).toBeUndefined();
+    await judge.judge(valid, never, 'background');
+    expect(judge.checkMs()).toBeGreaterThan(100);
+  });
+
   test("a name that cannot be resolved is not the judge's business", async () => {
     const config = `${validConfig()}backend out from base\n  server a name.invalid:80\n`;
     const { judge } = await startJudge(binary);

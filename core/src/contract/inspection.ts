@@ -61,6 +61,14 @@ export interface Workers {
 }
 export const WORKERS: ServiceKey<Workers> = serviceKey('workers');
 
+/** The limits of the admission webhook. Provided by its plugin. */
+export interface AdmissionLimits {
+  /** A request without a verdict is denied after this time. */
+  readonly deadlineMs: number;
+  readonly skipsUnchangedCertificates: boolean;
+}
+export const ADMISSION_LIMITS: ServiceKey<AdmissionLimits> = serviceKey('admission-limits');
+
 /** Provided by a source that reads objects from files. */
 export interface ObjectFiles {
   /** The position of a field, or of its nearest existing parent. */

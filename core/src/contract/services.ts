@@ -41,6 +41,8 @@ export const CONFIG_CHANGES: ServiceKey<ConfigChanges> = serviceKey('config-chan
 /** The HAProxy binary used for validation. Provided by the plugin that runs `haproxy -c`. */
 export interface JudgeBinary {
   version(): Promise<string>;
+  /** Milliseconds that HAProxy takes to check the served files: the median of the last checks. Undefined before the first. */
+  checkMs?(): number | undefined;
   /** Starts HAProxy on rendered files for tests that send requests. Absent if the validator cannot. */
   readonly probe?: TrafficProbe;
 }

@@ -1,5 +1,6 @@
 import type { AddressInfo } from 'node:net';
 import {
+  ADMISSION_LIMITS,
   ALWAYS_LEADER,
   CONTROLLER,
   definePlugin,
@@ -56,6 +57,7 @@ export default definePlugin({
   async setup(context, { host, port, tls, register, deadline, skipUnchangedCertificates, onListening }) {
     const { log, meter, clock } = context;
     const controller = context.use(CONTROLLER);
+    context.provide(ADMISSION_LIMITS, { deadlineMs: deadline, skipsUnchangedCertificates: skipUnchangedCertificates });
     const files = { cert: tls.cert, key: tls.key, ca: tls.clientCa };
     const credentials = new FollowedCredentials({ files, log, clock });
     context.onDispose(() => credentials[Symbol.dispose]());

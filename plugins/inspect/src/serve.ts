@@ -1,6 +1,8 @@
 import {
+  ADMISSION_LIMITS,
   CONTROLLER,
   FLEET,
+  JUDGE_BINARY,
   OBJECT_FILES,
   PREVIEWS,
   redactText,
@@ -62,6 +64,8 @@ function subjectOf(context: PluginContext, { changes }: History, signal: AbortSi
       pods: tryUse(FLEET)?.pods() ?? [],
       changes,
       read: async (query, limit) => (await tryUse(WORKERS)?.read(query, limit)) ?? [],
+      admission: tryUse(ADMISSION_LIMITS),
+      checkMs: tryUse(JUDGE_BINARY)?.checkMs?.(),
       health: () => controller.health(),
     },
   };

@@ -1,4 +1,4 @@
-import type { ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } from '@haptic/core/contract';
+import type { AdmissionLimits, ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } from '@haptic/core/contract';
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
 
@@ -21,6 +21,10 @@ export interface Live {
   readonly pods: readonly Pod[];
   readonly changes: readonly Change[];
   readonly read: Workers['read'];
+  /** Undefined without the webhook. */
+  readonly admission?: AdmissionLimits | undefined;
+  /** The duration of `haproxy -c` on the served files. */
+  readonly checkMs?: number | undefined;
   readonly health: () => Promise<readonly HealthReport[]>;
 }
 

@@ -22,6 +22,8 @@ export type JudgeOptions = Omit<Options, 'optional'>;
 /** Signals that indicate a crash of HAProxy. A crash is reproducible, so it counts as an invalid configuration. */
 const CRASHES: ReadonlySet<NodeJS.Signals> = new Set(['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']);
 
+const KEPT_DURATIONS = 5;
+
 /** Checks file sets with `haproxy -c`. */
 export class Judge {
   readonly #options: JudgeOptions;
@@ -30,6 +32,8 @@ export class Judge {
   readonly #slots: Slots;
   readonly #disposed = new AbortController();
   readonly #checks = new Set<Promise<unknown>>();
+  /** Of the last checks of the render gate, which always cover all files. */
+  #durations: readonly number[] = [];
   #version: Promise<string> | undefined;
 
   constructor(options: JudgeOptions, staging = new Staging(), launcher = new Launcher()) {
@@ -62,12 +66,22 @@ export class Judge {
     const either = AbortSignal.any([signal, this.#disposed.signal]);
     const check = this.#slots.run(purpose, either, async (stop) => {
       refuseAborted(stop);
-      return await this.#check(rendered, stop);
+      const start = performance.now();
+      const findings = await this.#check(rendered, stop);
+      // A refusal may come early.
+      if (purpose !== 'request' && findings.every(({ severity }) => severity !== 'error'))
+        this.#durations = [performance.now() - start, ...this.#durations].slice(0, KEPT_DURATIONS);
+      return findings;
     });
     this.#checks.add(check);
     const settled = (): void => void this.#checks.delete(check);
     check.then(settled, settled);
     return await unlessAborted(check, either, 'the check was cancelled');
+  }
+
+  /** The median duration of the render gate's last checks. */
+  checkMs(): number | undefined {
+    return this.#durations.toSorted((a, b) => a - b)[(this.#durations.length - 1) >> 1];
   }
 
   /** Kills running checks and removes all files. */

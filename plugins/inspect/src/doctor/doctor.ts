@@ -4,6 +4,7 @@ import { podRows } from '../pods.ts';
 import type { Served } from '../served.ts';
 import type { Subject } from '../subject.ts';
 import { counted, listed } from '../wording.ts';
+import { ofAdmission } from './admission.ts';
 import { CHECK_SERVERS, SEVERITIES, type Diagnosis } from './diagnosis.ts';
 import { ofEvent, ofQuarantined } from './objects.ts';
 
@@ -15,6 +16,7 @@ export async function doctor(subject: Subject): Promise<{ readonly problems: rea
   const { served, live, now, signal, quarantine = [], findings = [] } = subject;
   const [readings = [], checks] = await Promise.all([live?.read({ down: true }, signal), ofChecks(subject)]);
   const ofObjects = served && [
+    ...ofAdmission(live, served.plan),
     ...findings.map((finding) => ofFinding(served, finding)),
     ...quarantine.map((held) => ofQuarantined(served, held)),
     ...ofServers(served, readings),
