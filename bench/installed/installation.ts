@@ -86,7 +86,10 @@ export class Installation {
 
   /** Creates the Ingress for a Service. @throws Error if it is denied */
   async write(name: string, annotations: object = {}): Promise<void> {
-    await this.#create('ingresses', { ...ingress(name, `${name}.test`, name), metadata: { name, annotations } });
+    await this.#create('ingresses', {
+      ...ingress(name, `${name}.test`, name),
+      metadata: { name, annotations },
+    });
   }
 
   async served(name: string): Promise<void> {
@@ -100,7 +103,13 @@ export class Installation {
   /** Milliseconds of `haproxy -c` on the files of an HAProxy pod. */
   async bareChecks(count: number): Promise<readonly number[]> {
     const node = ['node', '--input-type=module', '--eval', BARE_CHECKS, String(count)];
-    const lines = await this.#release.kubectl('exec', 'deployment/haptic-haproxy', '--container=haproxy', '--', ...node);
+    const lines = await this.#release.kubectl(
+      'exec',
+      'deployment/haptic-haproxy',
+      '--container=haproxy',
+      '--',
+      ...node,
+    );
     return lines.split('\n').map(Number);
   }
 
@@ -110,13 +119,29 @@ export class Installation {
     await kubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     await kubectl(['create', 'namespace', NAMESPACE]);
     await kubectl(['rollout', 'status', 'deployment/web', '--timeout=300s']);
-    this.#origin = await kubectl(['get', 'pods', '--selector=app=web', '-o', 'jsonpath={.items[0].status.podIP}']);
+    this.#origin = await kubectl([
+      'get',
+      'pods',
+      '--selector=app=web',
+      '-o',
+      'jsonpath={.items[0].status.podIP}',
+    ]);
     const { sites: count, certificates } = this.#size;
-    await createSites(access.api, { namespace: NAMESPACE, count, address: this.#origin, port: PORT, certificates, headless: true });
+    await createSites(access.api, {
+      namespace: NAMESPACE,
+      count,
+      address: this.#origin,
+      port: PORT,
+      certificates,
+      headless: true,
+    });
   }
 
   async #create(kind: keyof typeof resources, object: object): Promise<void> {
     const { metadata, ...rest } = object as { readonly metadata: object };
-    await createObject(this.#cluster.access.api, resources[kind], { ...rest, metadata: { ...metadata, namespace: NAMESPACE } });
+    await createObject(this.#cluster.access.api, resources[kind], {
+      ...rest,
+      metadata: { ...metadata, namespace: NAMESPACE },
+    });
   }
 }

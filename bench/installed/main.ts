@@ -20,7 +20,9 @@ const flags = new Command('npm run bench -- installed')
   .option('--burst <number>', 'writes at once', count, 100)
   .addOption(new Option('--only <sites>', 'one kind of sites').choices(['plain', 'certificates']))
   .option('--write', 'write the table of docs/performance.md')
-  .addOption(new Option('--output <format>', 'json: one object a line').choices(['text', 'json']).default('text'))
+  .addOption(
+    new Option('--output <format>', 'json: one object a line').choices(['text', 'json']).default('text'),
+  )
   .parse(process.argv.slice(3), { from: 'user' })
   .opts<Flags>();
 
@@ -52,4 +54,5 @@ if (flags.only !== 'plain') {
 
 if (flags.output === 'json') for (const result of results) console.log(JSON.stringify(result));
 else printResults(results);
-if (flags.write) await writeResults('installed', results, `npm run bench -- ${process.argv.slice(2).join(' ')}`);
+if (flags.write)
+  await writeResults('installed', results, `npm run bench -- ${process.argv.slice(2).join(' ')}`);

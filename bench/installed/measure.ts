@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { compared, middleOf, type BenchResult } from '../bench.ts';
+import { middleOf, type BenchResult } from '../bench.ts';
 import type { Installation } from './installation.ts';
 
 export interface Counts {
@@ -19,8 +19,16 @@ const restAfter = (checkMs: number): Promise<void> => pause(1_000 + 3 * checkMs)
 
 const ms = (name: string, value: number): BenchResult => ({ name, value, unit: 'ms' });
 
+const inChecks = (name: string, value: number, checkMs: number): BenchResult => ({
+  ...ms(name, value),
+  ratio: value / checkMs,
+});
+
 /** New Ingresses one by one, then many at once. The baseline is a bare `haproxy -c`, which is measured between the writes. */
-export async function measureWrites(installation: Installation, { samples, burst }: Counts): Promise<readonly BenchResult[]> {
+export async function measureWrites(
+  installation: Installation,
+  { samples, burst }: Counts,
+): Promise<readonly BenchResult[]> {
   const checks = [...(await installation.bareChecks(3))];
   const [written, served]: [number[], number[]] = [[], []];
   for (const [index, name] of (await installation.newServices(samples)).entries()) {
@@ -38,38 +46,51 @@ export async function measureWrites(installation: Installation, { samples, burst
   const { denied, servedMs } = await writeAtOnce(installation, burst, checkMs, new Map());
   return [
     ms('bare `haproxy -c`', checkMs),
-    compared(ms('a new Ingress is written', middleOf(written)), checkMs),
-    compared(ms('a new Ingress is served', middleOf(served)), checkMs),
-    compared(ms(`${burst} at once are served`, servedMs), checkMs),
+    inChecks('a new Ingress is written', middleOf(written), checkMs),
+    inChecks('a new Ingress is served', middleOf(served), checkMs),
+    inChecks(`${burst} at once are served`, servedMs, checkMs),
     { name: `${burst} at once: denied`, value: denied.length, unit: '' },
   ];
 }
 
 /** Many Ingresses at once, with invalid ones among them. It needs `settings.features.snippets`. */
-export async function measureMistakes(installation: Installation, { burst }: Counts): Promise<readonly BenchResult[]> {
+export async function measureMistakes(
+  installation: Installation,
+  { burst }: Counts,
+): Promise<readonly BenchResult[]> {
   const checkMs = middleOf(await installation.bareChecks(3));
-  const mistakes = new Map(MISTAKES.map((mistake, index) => [Math.floor(((index + 0.5) * burst) / MISTAKES.length), mistake]));
+  const mistakes = new Map(
+    MISTAKES.map((mistake, index) => [Math.floor(((index + 0.5) * burst) / MISTAKES.length), mistake]),
+  );
   const { denied, servedMs } = await writeAtOnce(installation, burst, checkMs, mistakes);
   const invalid = denied.filter((index) => mistakes.has(index)).length;
   const name = `with ${mistakes.size} invalid ones`;
   return [
-    compared(ms(`${name}: the others are served`, servedMs), checkMs),
+    inChecks(`${name}: the others are served`, servedMs, checkMs),
     { name: `${name}: invalid ones admitted`, value: mistakes.size - invalid, unit: '' },
     { name: `${name}: valid ones denied`, value: denied.length - invalid, unit: '' },
   ];
 }
 
 /** @param annotations By the index of the Ingress. */
-async function writeAtOnce(installation: Installation, count: number, checkMs: number, annotations: ReadonlyMap<number, object>) {
+async function writeAtOnce(
+  installation: Installation,
+  count: number,
+  checkMs: number,
+  annotations: ReadonlyMap<number, object>,
+) {
   const names = await installation.newServices(count);
   await restAfter(checkMs);
   const start = performance.now();
-  const writes = await Promise.allSettled(names.map((name, index) => installation.write(name, annotations.get(index))));
+  const writes = await Promise.allSettled(
+    names.map((name, index) => installation.write(name, annotations.get(index))),
+  );
   const writtenMs = performance.now() - start;
   const denied = [...names.keys()].filter((index) => writes[index]!.status === 'rejected');
   for (const [index, name] of names.entries()) if (!denied.includes(index)) await installation.served(name);
   const servedMs = performance.now() - start;
   console.error(`  ${count} writes were answered after ${Math.round(writtenMs)} ms`);
-  for (const write of writes.filter((one) => one.status === 'rejected').slice(0, 5)) console.error(`  ${String(write.reason)}`);
+  for (const write of writes.filter((one) => one.status === 'rejected').slice(0, 5))
+    console.error(`  ${String(write.reason)}`);
   return { denied, servedMs };
 }

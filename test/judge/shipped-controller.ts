@@ -50,13 +50,19 @@ function sourceOf(objects: readonly KubeObject[], config: object) {
     setup({ name, hooks, provide }) {
       hooks.load.tapPromise(name, async (set) => {
         const libraries = await Promise.all(DEFAULT_LIBRARIES.map((one) => library(one)));
-        const untested = libraries.map((one) => ({ ...one, spec: { ...(one.spec as object), validationTests: {} } }));
+        const untested = libraries.map((one) => ({
+          ...one,
+          spec: { ...(one.spec as object), validationTests: {} },
+        }));
         set.provide([...untested, { kind: 'config', name: 'main', spec: { settings, ...config } }]);
       });
       provide(RESOURCE_SOURCE, {
         async watch(watches, into) {
           for (const [watch, { resources, labelSelector }] of Object.entries(watches))
-            into.replace(watch, [ingressClass, ...objects].filter(({ kind }) => !labelSelector && pluralOf(kind) === resources));
+            into.replace(
+              watch,
+              [ingressClass, ...objects].filter(({ kind }) => !labelSelector && pluralOf(kind) === resources),
+            );
         },
       });
     },
@@ -64,9 +70,15 @@ function sourceOf(objects: readonly KubeObject[], config: object) {
 }
 
 /** A controller with the chart's default libraries and a real HAProxy as its judge. It stops at the end of the test. */
-export async function shippedController(binary: string, objects: readonly KubeObject[], config = {}): Promise<ShippedController> {
+export async function shippedController(
+  binary: string,
+  objects: readonly KubeObject[],
+  config = {},
+): Promise<ShippedController> {
   const record = join(await tempDir(), 'checks');
-  const counting = await script(`[ "$1" = -c ] && grep -sc . "$4/crt-lists/https.txt" >> ${record}\nexec ${binary} "$@"`);
+  const counting = await script(
+    `[ "$1" = -c ] && grep -sc . "$4/crt-lists/https.txt" >> ${record}\nexec ${binary} "$@"`,
+  );
   const shown: Candidate[] = [];
   const custom = definePlugin({
     name: 'custom',
@@ -75,7 +87,9 @@ export async function shippedController(binary: string, objects: readonly KubeOb
     options: z.strictObject({}),
     setup: ({ name, hooks }) => hooks.validate.tap(name, (candidate) => void shown.push(candidate)),
   });
-  const plugins = [sourceOf(objects, config), routing, ingress, custom, takingFleet().plugin].map((plugin) => ({ plugin }));
+  const plugins = [sourceOf(objects, config), routing, ingress, custom, takingFleet().plugin].map(
+    (plugin) => ({ plugin }),
+  );
   const controller = await createController({
     plugins: [...plugins, { plugin: validatorHaproxy, options: { binary: counting, timeout: 60_000 } }],
     log: memoryLog(),
@@ -87,15 +101,19 @@ export async function shippedController(binary: string, objects: readonly KubeOb
     await running;
     await controller.close();
   });
-  await until(() => {
-    const { gate, problem } = controller.status();
-    if (problem !== undefined) throw problem;
-    return gate?.state === 'open';
-  }, { deadlineMs: 60_000 });
+  await until(
+    () => {
+      const { gate, problem } = controller.status();
+      if (problem !== undefined) throw problem;
+      return gate?.state === 'open';
+    },
+    { deadlineMs: 60_000 },
+  );
   return {
     async propose(proposed, options) {
       await writeFile(record, '');
-      const judge = (object: KubeObject, signal = stop.signal) => controller.judgeProposal({ watch: 'ingresses', object }, signal, options);
+      const judge = (object: KubeObject, signal = stop.signal) =>
+        controller.judgeProposal({ watch: 'ingresses', object }, signal, options);
       // A cancelled proposal takes the round that begins at once.
       if (proposed.length > 1) judge(proposed[0]!, AbortSignal.abort()).catch(() => undefined);
       shown.length = 0;

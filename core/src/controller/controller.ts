@@ -61,7 +61,11 @@ export class Controller implements AsyncDisposable {
     this.pipeline = parts.pipeline;
     this.#parts = parts;
     this.#options = options;
-    this.#proposals = new Proposals({ pipeline: parts.pipeline, served: () => this.served(), clock: options.clock });
+    this.#proposals = new Proposals({
+      pipeline: parts.pipeline,
+      served: () => this.served(),
+      clock: options.clock,
+    });
   }
 
   status(): ControllerStatus {

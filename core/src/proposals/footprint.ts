@@ -27,7 +27,10 @@ type Part = readonly [key: string, value: string];
 
 const partOfSection = ({ kind, name, digest }: Section): Part => [`${kind}\0${name}`, digest];
 const partOfFile = ({ path, digest }: FileEntry): Part => [`file\0${path}`, digest];
-const partOfEntry = (path: string, [key, value]: MapFile['entries'][number]): Part => [`map\0${path}\0${key}`, value];
+const partOfEntry = (path: string, [key, value]: MapFile['entries'][number]): Part => [
+  `map\0${path}\0${key}`,
+  value,
+];
 
 /** One part for each host, because hosts that share a certificate share its line. */
 function partsOfLine(path: string, { certificate, options, sni }: CrtListLine): readonly Part[] {
@@ -68,7 +71,9 @@ export function footprintOf(base: Rendered, next: Rendered): Footprint {
   // The stamp is a digest of all other sections, so every change alters it.
   const [old, fresh] = [before, after].map(({ sections }) => sections.filter(({ kind }) => kind !== 'stamp'));
   const sections = differences.note(old!, fresh!, (section) => [partOfSection(section)]);
-  const files = differences.note(before.files, after.files, (file) => (COMPOSED.has(file.kind) ? [] : [partOfFile(file)]));
+  const files = differences.note(before.files, after.files, (file) =>
+    COMPOSED.has(file.kind) ? [] : [partOfFile(file)],
+  );
   for (const path of Object.keys({ ...before.maps, ...after.maps })) {
     const [one, other] = [before.maps[path], after.maps[path]];
     if (one?.digest === other?.digest) continue;
@@ -82,7 +87,9 @@ export function footprintOf(base: Rendered, next: Rendered): Footprint {
   }
   const changed = [...sections.removed, ...sections.added];
   const { core = [], other = [] } = Object.groupBy(changed, ({ kind }) => (kind === 'core' ? kind : 'other'));
-  const fileNames = [...files.removed, ...files.added].map(({ path }) => path.slice(path.lastIndexOf('/') + 1));
+  const fileNames = [...files.removed, ...files.added].map(({ path }) =>
+    path.slice(path.lastIndexOf('/') + 1),
+  );
   return {
     parts: differences.parts,
     frame: core.map((section) => partOfSection(section).join()).join(),
@@ -109,7 +116,8 @@ function textAt(pieces: readonly Uint8Array[], start: number, end: number): stri
   const decoder = new TextDecoder();
   let [text, at] = ['', 0];
   for (const piece of pieces) {
-    if (at < end && at + piece.length > start) text += decoder.decode(piece.subarray(Math.max(0, start - at), end - at));
+    if (at < end && at + piece.length > start)
+      text += decoder.decode(piece.subarray(Math.max(0, start - at), end - at));
     at += piece.length;
   }
   return text;
@@ -119,7 +127,10 @@ function textAt(pieces: readonly Uint8Array[], start: number, end: number): stri
  * The keys of the parts at the position of a finding. None for a section that templates write themselves: HAProxy reports errors of
  * the files that such a section names at its line.
  */
-export function partsAt(rendered: Rendered, { path, line }: Pick<Finding, 'path' | 'line'>): readonly string[] {
+export function partsAt(
+  rendered: Rendered,
+  { path, line }: Pick<Finding, 'path' | 'line'>,
+): readonly string[] {
   if (path === undefined) return [];
   if (line === undefined) return [`file\0${path}`];
   const { maps, crtLists } = rendered.plan;

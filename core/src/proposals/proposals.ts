@@ -56,17 +56,29 @@ export class Proposals {
   }
 
   /** @throws Retry while no configuration serves, or too many proposals wait; Cancelled */
-  async judge(proposal: Proposal, signal: AbortSignal, options: ProposalOptions = {}): Promise<ProposalAnswer> {
+  async judge(
+    proposal: Proposal,
+    signal: AbortSignal,
+    options: ProposalOptions = {},
+  ): Promise<ProposalAnswer> {
     this.#served();
     if (this.#open >= MOST_OPEN) throw new Retry(`${MOST_OPEN} other changes wait to be validated`);
     this.#open += 1;
     try {
       const context = { signal, caller: 'admission' } as const;
       const { promise, resolve } = Promise.withResolvers<Checked | Error>();
-      this.#rounds.add({ proposal, context, skipsCertificates: options.skipUnchangedCertificates ?? false, resolve });
+      this.#rounds.add({
+        proposal,
+        context,
+        skipsCertificates: options.skipUnchangedCertificates ?? false,
+        resolve,
+      });
       const checked = await unlessAborted(promise, signal);
       if (checked instanceof Error) return failureOf(proposal, checked);
-      return await unlessAborted(this.#slots(() => answerOf(this.#options.pipeline, proposal, checked, context)), signal);
+      return await unlessAborted(
+        this.#slots(() => answerOf(this.#options.pipeline, proposal, checked, context)),
+        signal,
+      );
     } finally {
       this.#open -= 1;
     }
@@ -106,12 +118,21 @@ export class Proposals {
   /** Undefined if the live state does not render. Each proposal, which may repair it, is then checked by itself. */
   async #renderBase(served: RenderInput, round: readonly Waiting[]): Promise<Rendered | undefined> {
     using waiting = untilAllAbort(round.map(({ context }) => context.signal));
-    const rendering = this.#options.pipeline.renderCandidate(served, { signal: waiting.signal, caller: 'admission' });
-    return await rendering.then(({ candidate }) => candidate.rendered, () => undefined);
+    const rendering = this.#options.pipeline.renderCandidate(served, {
+      signal: waiting.signal,
+      caller: 'admission',
+    });
+    return await rendering.then(
+      ({ candidate }) => candidate.rendered,
+      () => undefined,
+    );
   }
 
   /** Undefined if the render fails or finds an invalid annotation. That error is the proposal's answer. */
-  async #render(served: RenderInput, { proposal, context, resolve }: Waiting): Promise<Rendering | undefined> {
+  async #render(
+    served: RenderInput,
+    { proposal, context, resolve }: Waiting,
+  ): Promise<Rendering | undefined> {
     try {
       const view = overlay(served.view, [proposal]);
       const rendering = await this.#options.pipeline.renderCandidate({ ...served, view }, context);

@@ -55,7 +55,9 @@ describe('proposals that arrive during a check', () => {
     await using scene = await held();
     const { checks, propose, after } = scene;
     const stops = [1, 2, 3].map(() => new AbortController());
-    const answers = stops.map(({ signal }, index) => propose(`p${index}`, signal).catch((error: unknown) => error));
+    const answers = stops.map(({ signal }, index) =>
+      propose(`p${index}`, signal).catch((error: unknown) => error),
+    );
     expect(await after(100)).toEqual(['p0', 'p1,p2']);
     stops[1]!.abort();
     expect(await answers[1]).toBeInstanceOf(Cancelled);
@@ -84,8 +86,12 @@ it('a shared check without a verdict admits none of its proposals', async () => 
   await using rig = await controllerRig();
   rig.judge = () => Promise.reject(new Error('away'));
   const { signal } = new AbortController();
-  const asked = ['a', 'b', 'c'].map((name) => rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal));
-  expect(await Promise.all(asked)).toEqual(asked.map(() => ({ allowed: false, error: expect.any(Retry) as Error })));
+  const asked = ['a', 'b', 'c'].map((name) =>
+    rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal),
+  );
+  expect(await Promise.all(asked)).toEqual(
+    asked.map(() => ({ allowed: false, error: expect.any(Retry) as Error })),
+  );
 });
 
 it('two proposals that are valid alone and invalid together are both admitted: the render gate decides', async () => {
@@ -94,6 +100,8 @@ it('two proposals that are valid alone and invalid together are both admitted: t
     if ('b' in plan.backends && 'c' in plan.backends) findings.add({ severity: 'error', message: 'no' });
   };
   const { signal } = new AbortController();
-  const asked = ['a', 'b', 'c'].map((name) => rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal));
+  const asked = ['a', 'b', 'c'].map((name) =>
+    rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal),
+  );
   expect(await Promise.all(asked)).toMatchObject(asked.map(() => ({ allowed: true })));
 });

@@ -33,7 +33,8 @@ export class Rounds<T> {
   #begin(): void {
     this.#timer?.abort(NOT_NEEDED);
     if (this.#waiting.length === 0 || this.#running >= ROUNDS_AT_ONCE) return;
-    const wait = Math.min(this.#lastArrival + QUIET_MS, this.#firstArrival + LONGEST_WAIT_MS) - this.#clock.now();
+    const wait =
+      Math.min(this.#lastArrival + QUIET_MS, this.#firstArrival + LONGEST_WAIT_MS) - this.#clock.now();
     if (this.#running > 0 && wait > 0) {
       this.#timer = new AbortController();
       this.#clock.sleep(wait, this.#timer.signal).then(

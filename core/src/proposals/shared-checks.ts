@@ -51,7 +51,9 @@ export class SharedChecks {
     const cleared = await this.#sift(group, false);
     if (cleared.length === 0) return;
     // If the search has cleared all, the fault lies in a pair of them, or in a certificate that it left out.
-    await Promise.all((cleared.length < group.length ? [cleared] : halves(group)).map((part) => this.#settle(part)));
+    await Promise.all(
+      (cleared.length < group.length ? [cleared] : halves(group)).map((part) => this.#settle(part)),
+    );
   }
 
   /**
@@ -81,12 +83,19 @@ export class SharedChecks {
     using waiting = untilAllAbort(group.map(({ signal }) => signal));
     const context = { signal: waiting.signal, caller: 'admission' } as const;
     try {
-      const view = overlay(served.view, group.map(({ proposal }) => proposal));
-      const { candidate } = group.length === 1 ? group[0]!.rendering : await pipeline.renderCandidate({ ...served, view }, context);
+      const view = overlay(
+        served.view,
+        group.map(({ proposal }) => proposal),
+      );
+      const { candidate } =
+        group.length === 1
+          ? group[0]!.rendering
+          : await pipeline.renderCandidate({ ...served, view }, context);
       const apart = group.length === 1 ? undefined : keptApart(group, base, candidate.rendered);
       if (apart !== undefined) return apart;
       const skips = group.every(({ skipsCertificates }) => skipsCertificates);
-      const rendered = isSearch || skips ? withChangedCertificates(candidate.rendered, base.plan) : candidate.rendered;
+      const rendered =
+        isSearch || skips ? withChangedCertificates(candidate.rendered, base.plan) : candidate.rendered;
       const haproxy = await pipeline.askHaproxy({ ...candidate, rendered }, context);
       return { rendered, haproxy, isComplete: skips || rendered === candidate.rendered };
     } catch (error) {
@@ -124,14 +133,19 @@ function answerKnown(group: Group, { rendered, haproxy }: Checked): Group {
   const owners = new Map<Finding, Group>();
   for (const finding of verdict.findings) {
     const keys = partsAt(rendered, finding);
-    owners.set(finding, group.filter(({ footprint }) => keys.some((key) => footprint.parts.has(key))));
+    owners.set(
+      finding,
+      group.filter(({ footprint }) => keys.some((key) => footprint.parts.has(key))),
+    );
   }
   const rest: Member[] = [];
   for (const member of group) {
     const isOwn = (finding: Finding): boolean => owners.get(finding)!.includes(member);
-    const isGeneral = (finding: Finding): boolean => finding.severity === 'warning' && owners.get(finding)!.length === 0;
+    const isGeneral = (finding: Finding): boolean =>
+      finding.severity === 'warning' && owners.get(finding)!.length === 0;
     const findings = verdict.findings.filter((finding) => isOwn(finding) || isGeneral(finding));
-    if (verdict.kind === 'refused' && !findings.some(({ severity }) => severity === 'error')) rest.push(member);
+    if (verdict.kind === 'refused' && !findings.some(({ severity }) => severity === 'error'))
+      rest.push(member);
     else member.answer({ ...haproxy, verdict: { kind: verdict.kind, findings } });
   }
   return rest;

@@ -1,5 +1,7 @@
 /** A signal that aborts when the last of these does: shared work ends when no caller waits for it. */
-export function untilAllAbort(signals: readonly AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
+export function untilAllAbort(
+  signals: readonly AbortSignal[],
+): Disposable & { readonly signal: AbortSignal } {
   const all = new AbortController();
   const observe = (): void => {
     if (signals.every(({ aborted }) => aborted)) all.abort(signals.at(-1)?.reason);

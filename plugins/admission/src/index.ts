@@ -57,7 +57,10 @@ export default definePlugin({
   async setup(context, { host, port, tls, register, deadline, skipUnchangedCertificates, onListening }) {
     const { log, meter, clock } = context;
     const controller = context.use(CONTROLLER);
-    context.provide(ADMISSION_LIMITS, { deadlineMs: deadline, skipsUnchangedCertificates: skipUnchangedCertificates });
+    context.provide(ADMISSION_LIMITS, {
+      deadlineMs: deadline,
+      skipsUnchangedCertificates: skipUnchangedCertificates,
+    });
     const files = { cert: tls.cert, key: tls.key, ca: tls.clientCa };
     const credentials = new FollowedCredentials({ files, log, clock });
     context.onDispose(() => credentials[Symbol.dispose]());
@@ -67,7 +70,11 @@ export default definePlugin({
       log,
       meter,
       judge: (request, signal) =>
-        judgeReview({ controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } }, request, signal),
+        judgeReview(
+          { controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } },
+          request,
+          signal,
+        ),
     });
     context.onDispose(() => server.close());
     await server.listen({ host, port });

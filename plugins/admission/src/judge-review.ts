@@ -43,10 +43,7 @@ export async function judgeReview(
   });
   let warnings: readonly string[] = [];
   for (const one of proposals) {
-    const answer = await judge(
-      () => controller.judgeProposal(one, signal, options),
-      signal,
-    );
+    const answer = await judge(() => controller.judgeProposal(one, signal, options), signal);
     if (!answer.allowed) return answer;
     warnings = [...warnings, ...(answer.warnings ?? [])];
   }

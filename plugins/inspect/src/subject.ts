@@ -1,4 +1,12 @@
-import type { AdmissionLimits, ControllerStatus, Finding, HealthReport, Pod, Problem, Workers } from '@haptic/core/contract';
+import type {
+  AdmissionLimits,
+  ControllerStatus,
+  Finding,
+  HealthReport,
+  Pod,
+  Problem,
+  Workers,
+} from '@haptic/core/contract';
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
 

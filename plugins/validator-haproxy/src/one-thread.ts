@@ -8,7 +8,13 @@ import { sha256 } from '@haptic/core/tools';
 export const ONE_THREAD = '.one-thread.cfg';
 
 const TEXT = new TextEncoder().encode('global\n    nbthread 1\n');
-const ENTRY = { path: ONE_THREAD, kind: 'file', digest: sha256(TEXT), size: TEXT.length, reloadOnChange: true } as const;
+const ENTRY = {
+  path: ONE_THREAD,
+  kind: 'file',
+  digest: sha256(TEXT),
+  size: TEXT.length,
+  reloadOnChange: true,
+} as const;
 
 export function withOneThread(files: FileSet): FileSet {
   return {

@@ -12,7 +12,10 @@ const MANY_CERTIFICATES = 100;
 const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
 
 /** Warns before `haproxy -c` becomes so slow that the webhook denies valid writes. */
-export function ofAdmission(live: Pick<Live, 'admission' | 'checkMs'> | undefined, plan: RenderPlan): readonly Diagnosis[] {
+export function ofAdmission(
+  live: Pick<Live, 'admission' | 'checkMs'> | undefined,
+  plan: RenderPlan,
+): readonly Diagnosis[] {
   const { admission, checkMs = 0 } = live ?? {};
   if (admission === undefined || checkMs * CHECKS_IN_A_BURST <= admission.deadlineMs) return [];
   const certificates = rowsOf(plan, 'certificates').length;

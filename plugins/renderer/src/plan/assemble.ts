@@ -53,7 +53,10 @@ function locator(main: MainText, parts: readonly FilePart[], declared: DeclaredF
 }
 
 /** State carried over from earlier renders that influences the plan. */
-export interface Carried extends Pick<RenderInput, 'retainedProfiles' | 'current' | 'dispatched' | 'assignsSpares'> {
+export interface Carried extends Pick<
+  RenderInput,
+  'retainedProfiles' | 'current' | 'dispatched' | 'assignsSpares'
+> {
   /** Number of spare backends for each `defaults` profile, for HAProxy versions that cannot add backends at run time. */
   readonly spareBackends?: number;
 }
