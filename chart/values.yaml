@@ -1,12 +1,16 @@
 # The program of all pods: controller, agents and HAProxy.
 image:
-  # The name of the image, with its registry.
+  # The name of the image, with its registry. Nodes never pull from `ghcr.io/haproxy-haptic`, which belongs to another project.
   repository: ghcr.io/haproxy-haptic/haptic
   # Empty: the version of this chart with the branch of HAProxy below.
   tag: ''
+  # Pins the content of the image, such as sha256:4f3c….
+  digest: ''
+  # The digests of a published chart, by branch of HAProxy. They apply while `tag` and `digest` are empty.
+  digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-  # The user of HAProxy. An image with HAProxy Enterprise has another one (docs/image.md).
+  # The user of HAProxy. An image with HAProxy Enterprise has another one (docs/image.md). null: the cluster chooses, as OpenShift does.
   uid: 99
 
 # Branch of HAProxy: 3.0, 3.2 or 3.4. From 3.4 on, new routes need no reload.
@@ -14,6 +18,9 @@ haproxyVersion: '3.4'
 
 # Secrets with the credentials of a private registry, such as [{ name: registry }].
 imagePullSecrets: []
+
+# Labels of all objects and pods.
+commonLabels: {}
 
 # Template libraries beside "base", which is always there.
 libraries:
@@ -33,7 +40,7 @@ config: {}
 # Namespaces whose Ingresses and Services are read, and in which the controller gets rights. Empty: all.
 watchNamespaces: []
 
-# Listen on IPv6 as well. Pods need IPv6 addresses, and Services `service.spec.ipFamilyPolicy`.
+# Listen on IPv6 as well, which a cluster with only IPv6 needs. For both families, set `service.spec.ipFamilyPolicy`, too.
 ipv6: false
 
 # The class that Ingresses name in ingressClassName.
@@ -79,10 +86,32 @@ service:
   # More fields of the Service, such as loadBalancerSourceRanges or ipFamilyPolicy.
   spec: {}
 
+# A second Service for the same pods and routes, such as a load balancer inside your network.
+internalService:
+  # LoadBalancer, NodePort, ClusterIP, or None for no Service.
+  type: None
+  # More annotations. Clouds need one to keep the address private.
+  annotations: {}
+  # Local keeps the addresses of clients.
+  externalTrafficPolicy: Cluster
+  # Empty: the default of the cluster.
+  loadBalancerClass: ''
+  # Fixed ports of the nodes. 0: Kubernetes chooses.
+  nodePorts: { http: 0, https: 0 }
+  # More fields of the Service.
+  spec: {}
+
 # Validate Ingresses at `kubectl apply`: a change that HAProxy or a judge refuses is denied.
 webhook:
   # Switches the webhook on.
   enabled: true
+  # The port of the controllers that API servers call. The firewall of a private GKE cluster allows 10250.
+  port: 9443
+  # Lets admission load only the certificates that a change touches; the render gate still checks all. `haptic doctor` says when you need it
+  # (docs/admission.md).
+  skipUnchangedCertificates: false
+  # More annotations of the ValidatingWebhookConfiguration.
+  annotations: {}
 
 # The controller issues and renews all certificates, unless cert-manager does.
 certificates:
@@ -106,6 +135,22 @@ controller:
   # /var/run/haptic-validators/<name>.sock:
   # [{ name: policy, files: [haproxy.cfg], container: { image: example.com/policy:1 } }].
   validators: []
+  # Use the network of the nodes, for API servers that do not reach pods. Each pod needs a node of its own.
+  hostNetwork: false
+  # Ports of probes and metrics. With `hostNetwork` they must be free on the nodes.
+  ports: { health: 8080, metrics: 9090 }
+  # How long a new pod must be ready before the next old one stops.
+  minReadySeconds: 0
+  # How pods are replaced, as `strategy` of a Deployment. Empty: a new pod is ready before an old one stops.
+  updateStrategy: {}
+  # Containers that run to their end before the others start.
+  initContainers: []
+  # Containers that start before the controller and stop after it.
+  sidecars: []
+  # Merged into the security context of the pods.
+  podSecurityContext: {}
+  # Merged into the security context of the chart's own containers.
+  securityContext: {}
   # More arguments of `haptic run`, such as [--log-level=debug].
   args: []
   # More environment variables of the container.
@@ -147,6 +192,12 @@ haproxy:
     cpuPercent: 80
   # Ports of the node that lead to HAProxy, such as { http: 80, https: 443 }. Pod Security "restricted" and "baseline" forbid them.
   hostPorts: {}
+  # Use the network of the nodes. HAProxy then listens on `hostPorts`, or on 8080 and 8443 (docs/platforms.md).
+  hostNetwork: false
+  # How long a new pod must be ready before the next old one stops: until every load balancer sends to it (docs/install.md).
+  minReadySeconds: 0
+  # How pods are replaced, as `strategy` of a Deployment. Empty: a new pod is ready before an old one stops, unless they use ports of the node.
+  updateStrategy: {}
   # How long a pod that stops still accepts connections: until every load balancer has noticed (docs/install.md).
   shutdownDelaySeconds: 10
   # How long open connections may last after that.
@@ -162,6 +213,20 @@ haproxy:
       limits: { memory: 512Mi }
     # More arguments of `haptic agent`, such as [--reload-interval-min=5s].
     args: []
+    # Plugins of the agent (docs/plugins.md): [{ use: ./audit.mjs }].
+    plugins: []
+    # Files of these plugins by name. `--set-file` reads them from disk.
+    pluginFiles: {}
+    # Where the agent has volumes of `haproxy.volumes`.
+    volumeMounts: []
+  # Containers that run to their end before the others start.
+  initContainers: []
+  # Containers that start before HAProxy and stop after it.
+  sidecars: []
+  # Merged into the security context of the pods.
+  podSecurityContext: {}
+  # Merged into the security context of the chart's own containers.
+  securityContext: {}
   # More environment variables of the container.
   env: []
   # More volumes of the pods.
@@ -208,6 +273,12 @@ networkPolicies:
   metricsFrom: [{ namespaceSelector: {} }]
   # Addresses of the API servers, such as [10.0.0.1/32], which alone may then use the webhook. Empty: every client.
   apiServers: []
+  # Pods that pass on the calls of these API servers, as in `from` of a NetworkPolicy. By default those of AKS and GKE.
+  apiServerProxies:
+    - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } }
+      podSelector: { matchLabels: { app: konnectivity-agent } }
+    - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } }
+      podSelector: { matchLabels: { k8s-app: konnectivity-agent } }
 
 # The definitions of the configuration kinds.
 crds:
@@ -221,7 +292,7 @@ preRolloutValidation:
   # Then it moves the controllers to the new image, before they get the new templates.
   prepare: true
 
-# Both Jobs. They run on the nodes of the controllers.
+# All Jobs. They run on the nodes of the controllers.
 hooks:
   # A Job fails after this time. Helm's `--timeout` must be 30 s longer.
   timeoutSeconds: 270
@@ -233,6 +304,9 @@ hooks:
   labels: {}
   # More annotations.
   annotations: {}
+
+# For the `condition` of a parent chart. This chart does not read it.
+enabled: true
 
 # Replaces the name of all objects, which is made of the release's name.
 fullnameOverride: ''

@@ -3,6 +3,7 @@ import { conformanceSuite, SuiteUnavailable } from './conformance/index.ts';
 import { haproxyBinary, HaproxyUnavailable, supportedVersions } from './haproxy/index.ts';
 import { recordUnavailable } from './haproxy/unavailable-record.ts';
 import { ImageUnavailable, testImage } from './image/index.ts';
+import { hasHelm3, helm3Binary } from './kube/helm3.ts';
 import { helmBinary, kubeMinors, kubePrograms, ToolUnavailable } from './kube/index.ts';
 import { nginxBinary } from './nginx/index.ts';
 import { nodePrograms, NodesUnavailable } from './nodes/index.ts';
@@ -66,6 +67,7 @@ async function prepareKubernetes(): Promise<readonly string[]> {
   const wanted = [
     ...kubeMinors.map((minor) => async () => (await kubePrograms(minor, { log }))['kube-apiserver']),
     () => helmBinary({ log }),
+    ...(hasHelm3 ? [() => helm3Binary({ log })] : []),
     async () => (await nodePrograms({ log })).bin,
     async () => (await conformanceSuite({ log })).program,
   ];

@@ -104,6 +104,10 @@ plugins:
       # Each Gateway has a Service in its own namespace.
       - { apiGroups: [''], resources: [services], verbs: [get, create, patch, delete] }
       - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, create, patch, delete] }
+  # OpenShift demands it for endpoints with the addresses of pods.
+  gateway-openshift:
+    cluster:
+      - { apiGroups: [discovery.k8s.io], resources: [endpointslices/restricted], verbs: [create] }
   # Only with @haptic/certificates and `issuer: self`.
   certificates:
     namespace:

@@ -4,7 +4,12 @@ settings:
   gateway:
     controllerName: {{ (.Values.gatewayClass).controllerName | default "haproxy-haptic.org/gateway-controller" | quote }}
     addresses: {{ .Values.ipv6 | ternary (list "" "::") (list "") | toJson }}
-    services: { enabled: true }
+    services:
+      enabled: true
+      {{- if include "haptic.isOpenShift" . }}
+      # OpenShift refuses endpoints with the ports 22623 and 22624.
+      lastPort: 22622
+      {{- end }}
 watchedResources:
   gatewayPods:
     apiVersion: discovery.k8s.io/v1

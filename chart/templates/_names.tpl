@@ -11,6 +11,16 @@
 
 {{/* Labels of every object. */}}
 {{- define "haptic.labels" -}}
+{{- include "haptic.labelsWith" (list . dict) -}}
+{{- end -}}
+
+{{/* The same with more labels: (root, labels). */}}
+{{- define "haptic.labelsWith" -}}
+{{- $ := index . 0 -}}
+{{- mustMerge dict (index . 1 | default dict) (include "haptic.ownLabels" $ | fromYaml) ($.Values.commonLabels | default dict) | toYaml -}}
+{{- end -}}
+
+{{- define "haptic.ownLabels" -}}
 app.kubernetes.io/name: haptic
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -28,7 +38,16 @@ app.kubernetes.io/component: {{ index . 1 }}
 
 {{- define "haptic.image" -}}
 {{- $tag := .Values.image.tag | default (printf "%s-haproxy%s" .Chart.AppVersion .Values.haproxyVersion) -}}
-{{- printf "%s:%s" .Values.image.repository $tag -}}
+{{- $digest := .Values.image.digest -}}
+{{- if not (or $digest .Values.image.tag) -}}
+{{- $digest = get (.Values.image.digests | default dict) .Values.haproxyVersion -}}
+{{- end -}}
+{{- printf "%s:%s" .Values.image.repository $tag }}{{ with $digest }}@{{ . }}{{ end -}}
+{{- end -}}
+
+{{/* That registry belongs to another project. Nodes must have an image of this name already. */}}
+{{- define "haptic.pullPolicy" -}}
+{{- hasPrefix "ghcr.io/haproxy-haptic/" .Values.image.repository | ternary "Never" (.Values.image.pullPolicy | default "IfNotPresent") -}}
 {{- end -}}
 
 {{/* It has no namespace, so its name contains that of the installation. */}}

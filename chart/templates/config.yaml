@@ -6,9 +6,13 @@
 {{- /* Listeners by name. The part before the first "-" says which routes they serve. */}}
 {{- $plain := dict }}
 {{- $secure := dict }}
+{{- $ports := include "haptic.ports" . | fromJson }}
 {{- range $suffix, $any := .Values.ipv6 | ternary (dict "" ":" "-ipv6" ":::") (dict "" ":") }}
-  {{- $_ := set $plain (print "i80" $suffix) (dict "bind" (print $any "8080")) }}
-  {{- $_ := set $secure (print "i80-tls" $suffix) (dict "bind" (print $any "8443")) }}
+  {{- $_ := set $plain (print "i80" $suffix) (dict "bind" (print $any $ports.http)) }}
+  {{- $_ := set $secure (print "i80-tls" $suffix) (dict "bind" (print $any $ports.https)) }}
+  {{- with $ports.quic }}
+    {{- $_ := set $secure (print "i80-tls-node" $suffix) (dict "bind" (print $any .)) }}
+  {{- end }}
 {{- end }}
 {{- $settings := dict "listeners" $plain "trustedProxies" (list) "metrics" (dict "bind" (ternary ":::8405" ":8405" .Values.ipv6)) }}
 {{- if .Values.libraries.ssl }}

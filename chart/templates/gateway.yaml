@@ -18,6 +18,8 @@ spec:
   ports: [{ name: http, port: 8080 }]
 {{- $class := .Values.gatewayClass | default dict }}
 {{- if dig "create" true $class }}
+{{- $controller := (include "haptic.gatewayConfig" . | fromYaml).settings.gateway.controllerName }}
+{{- include "haptic.checkClass" (list . "gateway.networking.k8s.io/v1" "GatewayClass" ($class.name | default "haptic") "controllerName" $controller "gatewayClass.controllerName") }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
@@ -26,6 +28,6 @@ metadata:
   labels:
     {{- include "haptic.labels" . | nindent 4 }}
 spec:
-  controllerName: {{ (include "haptic.gatewayConfig" . | fromYaml).settings.gateway.controllerName | quote }}
+  controllerName: {{ $controller | quote }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,6 @@
 {{- with .Values.ingressClass }}
 {{- if .create }}
+{{- include "haptic.checkClass" (list $ "networking.k8s.io/v1" "IngressClass" .name "controller" .controllerName "ingressClass.controllerName") }}
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:

@@ -2,7 +2,7 @@
 {{- $monitoring := .Values.monitoring }}
 {{- /* `job` names the installation and the component, whichever kind of monitor is used. Alerts and dashboard select by it. */}}
 {{- $job := printf "%s/%s" .Release.Namespace $name }}
-{{- $ports := dict "controller" (dict "metrics" 9090) "haproxy" (dict "health" 5557 "haproxy-metrics" 8405) }}
+{{- $ports := dict "controller" (pick (include "haptic.ports" . | fromJson) "metrics") "haproxy" (dict "health" 5557 "haproxy-metrics" 8405) }}
 {{- range $component, $numbers := ternary $ports dict (ne $monitoring.monitor "") }}
 {{- $selector := include "haptic.selector" (list $ $component) }}
 ---
@@ -12,10 +12,7 @@ metadata:
   name: {{ $name }}-{{ $component }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- include "haptic.labels" $ | nindent 4 }}
-    {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "haptic.labelsWith" (list $ $monitoring.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -45,9 +42,7 @@ metadata:
   name: {{ printf "%s-%s-metrics" $name $component | trunc 63 }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- include "haptic.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: {{ $component }}
-    app.kubernetes.io/part-of: metrics
+    {{- include "haptic.labelsWith" (list $ (dict "app.kubernetes.io/component" $component "app.kubernetes.io/part-of" "metrics")) | nindent 4 }}
 spec:
   clusterIP: None
   # Pods that are not ready have metrics, too.
@@ -69,10 +64,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "haptic.labels" . | nindent 4 }}
-    {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "haptic.labelsWith" (list . $monitoring.labels) | nindent 4 }}
 spec:
   {{- .Files.Get "files/alerts.yaml" | replace "CONTROLLERS" (print $job "-controller") | replace "HAPROXIES" (print $job "-haproxy") | nindent 2 }}
 {{- end }}
@@ -84,8 +76,7 @@ metadata:
   name: {{ $name }}-dashboard
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "haptic.labels" . | nindent 4 }}
-    {{- toYaml $monitoring.dashboardLabels | nindent 4 }}
+    {{- include "haptic.labelsWith" (list . $monitoring.dashboardLabels) | nindent 4 }}
 data:
   haptic.json: |
     {{- .Files.Get "files/dashboard.json" | nindent 4 }}

@@ -1,6 +1,7 @@
 {{- if .Values.networkPolicies.enabled }}
 {{- $name := include "haptic.name" . }}
 {{- $values := .Values.networkPolicies }}
+{{- $numbers := include "haptic.ports" . | fromJson }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -16,17 +17,20 @@ spec:
   ingress:
     # Health. Probes of the kubelet are always allowed.
     - from: [{ podSelector: {} }]
-      ports: [{ port: 8080 }]
+      ports: [{ port: {{ $numbers.health }} }]
     - from:
         {{- toYaml $values.metricsFrom | nindent 8 }}
-      ports: [{ port: 9090 }]
+      ports: [{ port: {{ $numbers.metrics }} }]
     {{- if .Values.webhook.enabled }}
-    # API servers are not pods. Without their addresses every client is allowed.
-    - ports: [{ port: 9443 }]
+    # Without the addresses of the API servers every client is allowed.
+    - ports: [{ port: {{ $numbers.webhook }} }]
       {{- with $values.apiServers }}
       from:
         {{- range . }}
         - ipBlock: { cidr: {{ . | quote }} }
+        {{- end }}
+        {{- with $values.apiServerProxies }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- end }}
     {{- end }}
@@ -44,12 +48,14 @@ spec:
       {{- include "haptic.selector" (list . "haproxy") | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # Only controllers reach the agents.
-    - from:
+    # Only controllers reach the agents. No selector matches pods in the network of the nodes; agents still demand their certificate.
+    - ports: [{ port: 5555 }]
+      {{- if not .Values.controller.hostNetwork }}
+      from:
         - podSelector:
             matchLabels:
               {{- include "haptic.selector" (list . "controller") | nindent 14 }}
-      ports: [{ port: 5555 }]
+      {{- end }}
     - from:
         {{- toYaml $values.metricsFrom | nindent 8 }}
       ports: [{ port: 5557 }, { port: 8405 }]
@@ -65,6 +71,13 @@ spec:
         {{- end }}
         {{- end }}
         {{- if .Values.service.http3 }}
-        - { port: 8443, protocol: UDP }
+        - { port: {{ $numbers.https }}, protocol: UDP }
+        {{- end }}
+        {{- with $numbers.quic }}
+        - { port: {{ . }}, protocol: UDP }
+        {{- end }}
+        {{- if .Values.haproxy.hostNetwork }}
+        - { port: {{ $numbers.http }} }
+        - { port: {{ $numbers.https }} }
         {{- end }}
 {{- end }}

@@ -21,6 +21,7 @@ const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>
   page: async (terminal) => (await import('./commands/page.ts')).pageCommand(terminal),
   preflight: async (terminal) => (await import('./commands/preflight.ts')).preflightCommand(terminal),
   'apply-crds': async (terminal) => (await import('./commands/apply-crds.ts')).applyCrdsCommand(terminal),
+  'mend-ports': async (terminal) => (await import('./commands/mend-ports.ts')).mendPortsCommand(terminal),
   plugins: async (terminal) => (await import('./commands/plugins.ts')).pluginsCommand(terminal),
   agent: async (terminal) => (await import('./commands/agent.ts')).agentCommand(terminal),
   haproxy: async () => (await import('./commands/haproxy.ts')).haproxyCommand(),

@@ -10,7 +10,8 @@ test('the manifests depend on nothing but the values', async () => {
   expect(await renderText({ args: largest })).toBe(await renderText({ args: largest }));
   const templates = globSync('templates/**/*.{yaml,tpl,txt}', { cwd: chart });
   const asking = templates.filter((file) => /\blookup\b/.test(readFileSync(join(chart, file), 'utf8')));
-  expect(asking).toEqual([]);
+  // It refuses upgrades that Helm would make by half, and finds nothing without a cluster.
+  expect(asking).toEqual(['templates/_live.tpl']);
 });
 
 test('no object has an annotation by which Argo CD would leave out the hooks of Helm', async () => {

@@ -9,19 +9,25 @@ import { Rendered } from './manifests.ts';
 
 export const chart = join(import.meta.dirname, '../../chart');
 
-/** Values of typical installations, which all tests of the chart share. */
-export const profiles: readonly { readonly name: string; readonly file: string }[] = readdirSync(
+/** Values of typical installations, which all tests of the chart share. They include the files that the chart has for platforms. */
+export const profiles: readonly { readonly name: string; readonly file: string }[] = [
   join(import.meta.dirname, 'profiles'),
-).map((file) => ({
-  name: basename(file, '.yaml'),
-  file: join(import.meta.dirname, 'profiles', file),
-}));
+  join(chart, 'platforms'),
+].flatMap((folder) =>
+  readdirSync(folder).map((file) => ({ name: basename(file, '.yaml'), file: join(folder, file) })),
+);
+
+/** The flag for the values of a profile. */
+export const profile = (name: string): string =>
+  `--values=${profiles.find((one) => one.name === name)!.file}`;
 
 export interface HelmOptions {
   /** Values as on a command line with `--values`. */
   readonly values?: object;
   readonly args?: readonly string[];
   readonly kubeconfig?: string;
+  /** Another program than Helm 4. */
+  readonly binary?: string;
 }
 
 /** Runs Helm with its own folders. @throws Error with what Helm says */
@@ -41,7 +47,7 @@ export async function helm(command: readonly string[], options: HelmOptions = {}
     HELM_DATA_HOME: dir,
     KUBECONFIG: kubeconfig,
   };
-  const { stdout } = await execa(await helmBinary(), [...command, ...flags], {
+  const { stdout } = await execa(options.binary ?? (await helmBinary()), [...command, ...flags], {
     env,
     extendEnv: false,
     timeout: 600_000,

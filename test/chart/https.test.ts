@@ -9,11 +9,14 @@ test('service.http3 opens UDP in the Service, the pods, their policy and the con
   };
   const objects = await render({ values });
   const text = (kind: string, name?: string): string => JSON.stringify(objects.one(kind, name));
-  expect(text('Service', 'haptic')).toContain('"protocol":"UDP","port":443,"targetPort":"http3"');
-  expect(text('Deployment', 'haptic-haproxy')).toContain(
-    '"name":"http3","protocol":"UDP","containerPort":8443,"hostPort":443',
-  );
-  expect(text('NetworkPolicy', 'haptic-haproxy')).toContain('"port":8443,"protocol":"UDP"');
+  const udp = { name: 'http3', protocol: 'UDP' };
+  expect(objects.one('Service', 'haptic').spec.ports).toContainEqual({ ...udp, port: 443, targetPort: 8443 });
+  const [haproxy] = objects.one('Deployment', 'haptic-haproxy').spec.template.spec.containers;
+  expect(haproxy.ports).toContainEqual({ ...udp, containerPort: 8444, hostPort: 443 });
+  const { listeners } = objects.one('HAProxyTemplateConfig').spec.settings.ssl;
+  expect(Object.values(listeners)).toEqual([{ bind: ':8443' }, { bind: ':8444' }]);
+  for (const port of [8443, 8444])
+    expect(text('NetworkPolicy', 'haptic-haproxy')).toContain(`"port":${port},"protocol":"UDP"`);
   expect(text('HAProxyTemplateConfig')).toContain('"http3":{"enabled":true}');
 });
 

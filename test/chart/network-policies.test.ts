@@ -57,8 +57,12 @@ test('pods of the namespace read the health of controllers', () => {
   expect(from('controller', 8080)).toEqual([{ podSelector: {} }]);
 });
 
-test('the webhook answers API servers only, where their addresses are known', async () => {
-  expect(from('controller', 9443)).toEqual([{ ipBlock: { cidr: '10.0.0.1/32' } }]);
+test('the webhook answers only API servers and their proxies, where their addresses are known', async () => {
+  const proxies = ['app', 'k8s-app'].map((label) => ({
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } },
+    podSelector: { matchLabels: { [label]: 'konnectivity-agent' } },
+  }));
+  expect(from('controller', 9443)).toEqual([{ ipBlock: { cidr: '10.0.0.1/32' } }, ...proxies]);
   rendered = await render({ values: { networkPolicies: { enabled: true } } });
   expect(from('controller', 9443)).toBeUndefined();
 });

@@ -39,7 +39,7 @@ function given(values: object, { properties = {} }: Schema, place = ''): string[
 }
 
 test('values.yaml shows every value', () => {
-  const free = /^(?:global|config|certificates\.issuerRef|.*hostPorts|.*resources)(?:\.|$)/;
+  const free = /^(?:global|config|certificates\.issuerRef|.*hostPorts|.*updateStrategy|.*resources)(?:\.|$)/;
   const shown = (all: readonly string[]): string[] => all.filter((path) => !free.test(path)).toSorted();
   expect(shown(given(defaults, schema))).toEqual(shown(paths(schema)));
 });

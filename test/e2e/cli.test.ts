@@ -49,6 +49,7 @@ const commands = [
   'page',
   'preflight',
   'apply-crds',
+  'mend-ports',
   'plugins',
   'agent',
   'agent state',

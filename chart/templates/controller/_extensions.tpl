@@ -22,7 +22,7 @@ haptic.config.yaml: |
 {{- range . }}
 - name: {{ .name }}
   restartPolicy: Always
-  {{- $confined := dict "securityContext" (include "haptic.container" $ | fromYaml) }}
+  {{- $confined := dict "securityContext" (include "haptic.container" dict | fromYaml) }}
   {{- omit (mustMerge (deepCopy .container) $confined) "volumeMounts" | toYaml | nindent 2 }}
   volumeMounts:
     - { name: validators, mountPath: /var/run/haptic-validators }

@@ -7,6 +7,7 @@
   {{- $webhook := print $name "-webhook" }}
   {{- $issuer := include "haptic.issuer" . }}
   {{- $host := .Values.ipv6 | ternary "::" "0.0.0.0" }}
+  {{- $ports := include "haptic.ports" . | fromJson }}
 
   {{- $certificates := dict "name" $name "folder" $folder "issuer" $issuer "webhookService" $webhook "https" (not (not .Values.libraries.ssl)) }}
   {{- if and .Values.certificates.issuerRef (eq $issuer "self") }}{{ $_ := set $certificates "onlyOwnAuthority" true }}{{ end }}
@@ -18,12 +19,13 @@
     (dict "use" "@haptic/certificates" "enabled" true "options" $certificates)
     (dict "use" "@haptic/deploy-agent" "options" (dict "mode" "discover" "tls" (merge (dict "ca" $ca) $tls)))
     (dict "use" "@haptic/ingress" "options" $ingress)
-    (dict "use" "@haptic/health" "options" (dict "host" $host))
-    (dict "use" "@haptic/metrics" "options" (dict "host" $host))
+    (dict "use" "@haptic/health" "options" (dict "host" $host "port" $ports.health))
+    (dict "use" "@haptic/metrics" "options" (dict "host" $host "port" $ports.metrics))
   }}
   {{- if .Values.webhook.enabled }}
     {{- $register := dict "configuration" (include "haptic.webhookConfiguration" .) "service" $webhook "ca" $ca }}
-    {{- $options := dict "host" $host "tls" $tls "register" $register }}
+    {{- $options := dict "host" $host "port" $ports.webhook "tls" $tls "register" $register }}
+    {{- if .Values.webhook.skipUnchangedCertificates }}{{ $_ := set $options "skipUnchangedCertificates" true }}{{ end }}
     {{- $plugins = append $plugins (dict "use" "@haptic/admission" "enabled" true "options" $options) }}
   {{- end }}
   {{- if ne .Values.service.type "None" }}

@@ -24,6 +24,9 @@ two are for the namespaces of watched objects.
   {{- if not .Values.libraries.gateway }}
     {{- $disabled = append $disabled "gateway" }}
   {{- end }}
+  {{- if not (and .Values.libraries.gateway (include "haptic.isOpenShift" .)) }}
+    {{- $disabled = append $disabled "gateway-openshift" }}
+  {{- end }}
   {{- if not .Values.webhook.enabled }}
     {{- $disabled = append $disabled "admission" }}
   {{- end }}

@@ -1,5 +1,6 @@
 {{- $name := include "haptic.name" . }}
 {{- $values := .Values.controller }}
+{{- $ports := include "haptic.ports" . | fromJson }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -9,8 +10,7 @@ metadata:
     {{- include "haptic.labels" . | nindent 4 }}
 spec:
   replicas: {{ $values.replicas }}
-  strategy:
-    rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
+  {{- include "haptic.rollout" $values | nindent 2 }}
   selector:
     matchLabels:
       {{- include "haptic.selector" (list . "controller") | nindent 6 }}
@@ -24,14 +24,14 @@ spec:
       {{- end }}
     spec:
       {{- include "haptic.component" (list . "controller") | nindent 6 }}
-      {{- with $values.validators }}
+      {{- with print (include "haptic.moreContainers" $values) (include "haptic.validators" $values.validators) | trim }}
       initContainers:
-        {{- include "haptic.validators" . | trim | nindent 8 }}
+        {{- . | nindent 8 }}
       {{- end }}
       containers:
         - name: controller
           image: {{ include "haptic.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "haptic.pullPolicy" . }}
           args:
             - run
             - --host-config=/etc/haptic/haptic.config.yaml
@@ -47,9 +47,9 @@ spec:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           ports:
-            - { name: health, containerPort: 8080 }
-            - { name: metrics, containerPort: 9090 }
-            - { name: webhook, containerPort: 9443 }
+            {{- range list "health" "metrics" "webhook" }}
+            - { name: {{ . }}, containerPort: {{ get $ports . }} }
+            {{- end }}
           livenessProbe:
             httpGet: { path: /livez, port: health }
             timeoutSeconds: 5
@@ -59,7 +59,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           securityContext:
-            {{- include "haptic.container" . | nindent 12 }}
+            {{- include "haptic.container" $values | nindent 12 }}
           resources:
             {{- toYaml $values.resources | nindent 12 }}
           volumeMounts:
@@ -75,9 +75,9 @@ spec:
       volumes:
         # Read at the start only. The HAProxyTemplateConfig is followed without a restart.
         - { name: host, configMap: { name: {{ include "haptic.hostConfigMap" . }} } }
-        # Keys are never written to a disk.
+        # Private keys are never written to a disk. `haproxy -c` reads those of all sites in `tmp`.
         - { name: tls, emptyDir: { medium: Memory } }
-        - { name: tmp, emptyDir: {} }
+        - { name: tmp, emptyDir: { medium: Memory } }
         {{- if $values.validators }}
         - { name: validators, emptyDir: {} }
         {{- end }}

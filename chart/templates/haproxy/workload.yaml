@@ -12,15 +12,7 @@ spec:
   {{- if not (or $isDaemonSet $values.autoscaling.enabled (kindIs "invalid" $values.replicas)) }}
   replicas: {{ $values.replicas }}
   {{- end }}
-  {{- if not $isDaemonSet }}
-  strategy:
-    {{- /* Two pods cannot share ports of the node, so a new one may find no place before an old one stops. */}}
-    rollingUpdate: {{ $values.hostPorts | empty | ternary "{ maxUnavailable: 0 }" "{ maxUnavailable: 1, maxSurge: 0 }" }}
-  {{- else if not $values.hostPorts }}
-  # A new pod is ready before the old one of its node stops. Two pods cannot share ports of the node.
-  updateStrategy:
-    rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
-  {{- end }}
+  {{- include "haptic.rollout" $values | nindent 2 }}
   selector:
     matchLabels:
       {{- include "haptic.selector" (list . "haproxy") | nindent 6 }}
@@ -38,11 +30,14 @@ spec:
       # The pause before HAProxy stops, the time for open connections, and a reserve.
       terminationGracePeriodSeconds: {{ add $values.shutdownDelaySeconds $values.drainSeconds 10 }}
       initContainers:
+        {{- with include "haptic.moreContainers" $values }}
+        {{- trim . | nindent 8 }}
+        {{- end }}
         # A sidecar stops after HAProxy, so that endpoints stay up to date while connections end.
         - name: agent
           restartPolicy: Always
           image: {{ include "haptic.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "haptic.pullPolicy" . }}
           args:
             - agent
             - --base-dir=/var/lib/haptic
@@ -54,6 +49,9 @@ spec:
             - --health={{ include "haptic.any" . }}:5557
             # A container that restarts would take the pod out of the Service.
             - --keep-running
+            {{- if $values.agent.plugins }}
+            - --host-config=/etc/haptic/haptic.config.yaml
+            {{- end }}
             {{- range $values.agent.args }}
             - {{ . | quote }}
             {{- end }}
@@ -65,7 +63,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           securityContext:
-            {{- include "haptic.container" . | nindent 12 }}
+            {{- include "haptic.container" $values | nindent 12 }}
           resources:
             {{- toYaml $values.agent.resources | nindent 12 }}
           volumeMounts:
@@ -73,10 +71,16 @@ spec:
             - { name: sockets, mountPath: /run/haptic }
             - { name: tls, mountPath: /tls, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if $values.agent.plugins }}
+            - { name: agent-host, mountPath: /etc/haptic, readOnly: true }
+            {{- end }}
+            {{- with $values.agent.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       containers:
         - name: haproxy
           image: {{ include "haptic.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "haptic.pullPolicy" . }}
           args:
             - haproxy
             - --base-dir=/var/lib/haptic
@@ -94,22 +98,7 @@ spec:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           ports:
-            {{- range $port, $number := dict "http" 8080 "https" 8443 }}
-            - name: {{ $port }}
-              containerPort: {{ $number }}
-              {{- with index $values.hostPorts $port }}
-              hostPort: {{ . }}
-              {{- end }}
-            {{- end }}
-            {{- if .Values.service.http3 }}
-            - name: http3
-              protocol: UDP
-              containerPort: 8443
-              {{- with $values.hostPorts.https }}
-              hostPort: {{ . }}
-              {{- end }}
-            {{- end }}
-            - { name: haproxy-metrics, containerPort: 8405 }
+            {{- include "haptic.haproxyPorts" . | nindent 12 }}
             - { name: ready, containerPort: 5558 }
           # Ready when HAProxy serves a plan of the controller.
           readinessProbe:
@@ -120,7 +109,7 @@ spec:
             # HAProxy accepts connections until no client is sent to this pod any longer.
             preStop: { sleep: { seconds: {{ int64 $values.shutdownDelaySeconds }} } }
           securityContext:
-            {{- include "haptic.container" . | nindent 12 }}
+            {{- include "haptic.container" $values | nindent 12 }}
           resources:
             {{- toYaml $values.resources | nindent 12 }}
           volumeMounts:
@@ -131,10 +120,15 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        - { name: files, emptyDir: {} }
+        # Private keys are never written to a disk.
+        - { name: files, emptyDir: { medium: Memory } }
         - { name: sockets, emptyDir: {} }
-        - { name: tls, secret: { secretName: {{ $name }}-agent-tls, defaultMode: 0440 } }
-        - { name: tmp, emptyDir: {} }
+        {{- /* Without a group of the volumes, the files belong to root. */}}
+        - { name: tls, secret: { secretName: {{ $name }}-agent-tls, defaultMode: {{ include "haptic.uid" . | empty | ternary "0444" "0440" }} } }
+        - { name: tmp, emptyDir: { medium: Memory } }
+        {{- if $values.agent.plugins }}
+        - { name: agent-host, configMap: { name: {{ include "haptic.agentConfigMap" . }} } }
+        {{- end }}
         {{- with $values.volumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -13,12 +13,15 @@
   {{- toJson $defaults }}
 {{- end }}
 
-{{/* Labels and annotations of an object of a hook: (root, weight). A Job that has failed stays until the next attempt, for its log. */}}
+{{/*
+Labels and annotations of an object of a hook: (root, weight). A Job that has failed stays until the next attempt, for its log. Hooks from the
+weight 10 on change live objects, as a rollback needs, too.
+*/}}
 {{- define "haptic.hook" -}}
 labels:
   {{- include "haptic.labels" (index . 0) | nindent 2 }}
 annotations:
-  helm.sh/hook: pre-install,pre-upgrade
+  helm.sh/hook: {{ ge (index . 1) 10 | ternary "pre-upgrade,pre-rollback" "pre-install,pre-upgrade" }}
   helm.sh/hook-weight: {{ index . 1 | quote }}
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
@@ -79,7 +82,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- mustMerge (include "haptic.selector" (list $ $component) | fromYaml) ($values.labels | default dict) | toYaml | nindent 8 }}
+        {{- mustMerge (include "haptic.selector" (list $ $component) | fromYaml) ($values.labels | default dict) ($.Values.commonLabels | default dict) | toYaml | nindent 8 }}
       {{- with $values.annotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -87,7 +90,7 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: {{ include "haptic.name" $ }}-{{ $component }}
-      {{- include "haptic.pod" $ | nindent 6 }}
+      {{- include "haptic.pod" (list $ $.Values.controller) | nindent 6 }}
       {{- $placement := pick $.Values.controller "nodeSelector" "tolerations" "priorityClassName" }}
       {{- $_ := set $placement "affinity" (pick ($.Values.controller.affinity | default dict) "nodeAffinity") }}
       {{- range $field, $value := merge $placement (index . 5) }}
@@ -98,14 +101,14 @@ spec:
       containers:
         - name: {{ $component }}
           image: {{ include "haptic.image" $ }}
-          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "haptic.pullPolicy" $ }}
           args:
             {{- toYaml (index . 3) | nindent 12 }}
             - --expect-chart-version={{ $.Chart.Version }}
             - --timeout={{ int64 $values.timeoutSeconds }}s
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
-            {{- include "haptic.container" $ | nindent 12 }}
+            {{- include "haptic.container" $.Values.controller | nindent 12 }}
           resources:
             {{- toYaml ($values.resources | default $.Values.controller.resources) | nindent 12 }}
           {{- with index . 4 }}

@@ -22,8 +22,8 @@
   {{- $rules = .Files.Get "rbac/prepare.yaml" | replace "$deployment" (print $name "-controller") | fromYamlArray }}
 {{- end }}
 
-{{- /* The Job has the validators, the environment and the volumes of the controllers. */}}
-{{- $own := pick .Values.controller "validators" "env" "volumes" "volumeMounts" | deepCopy }}
+{{- /* The Job has the validators and other containers, the environment and the volumes of the controllers. */}}
+{{- $own := pick .Values.controller "validators" "initContainers" "sidecars" "env" "volumes" "volumeMounts" | deepCopy }}
 {{- $copies := dict }}
 {{- include "haptic.useCopies" (list . $own $copies) }}
 {{- $mounts := list
@@ -32,7 +32,7 @@
 }}
 {{- $volumes := list
   (dict "name" "release-values" "secret" (dict "secretName" (print $name "-preflight")))
-  (dict "name" "tmp" "emptyDir" dict)
+  (dict "name" "tmp" "emptyDir" (dict "medium" "Memory"))
 }}
 {{- if $own.validators }}
   {{- $mounts = append $mounts (dict "name" "validators" "mountPath" "/var/run/haptic-validators") }}
@@ -40,7 +40,7 @@
 {{- end }}
 {{- $container := dict "env" ($own.env | default list) "volumeMounts" (concat $mounts ($own.volumeMounts | default list)) }}
 {{- $pod := dict
-  "initContainers" (include "haptic.validators" $own.validators | fromYamlArray)
+  "initContainers" (print (include "haptic.moreContainers" $own) (include "haptic.validators" $own.validators) | fromYamlArray)
   "volumes" (concat $volumes ($own.volumes | default list))
 }}
 {{ include "haptic.hookAccount" (list . "preflight" 0 "Role" $rules) }}

@@ -6,19 +6,18 @@ metadata:
   name: {{ include "haptic.name" . }}-test
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "haptic.labels" . | nindent 4 }}
-    app.kubernetes.io/component: test
+    {{- include "haptic.labelsWith" (list . (dict "app.kubernetes.io/component" "test")) | nindent 4 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
-  {{- include "haptic.pod" . | nindent 2 }}
+  {{- include "haptic.pod" (list . .Values.controller) | nindent 2 }}
   containers:
     - name: test
       image: {{ include "haptic.image" . }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      imagePullPolicy: {{ include "haptic.pullPolicy" . }}
       command: [node, --input-type=module, --eval]
       args:
         - |
@@ -43,7 +42,7 @@ spec:
             await new Promise((resolve) => setTimeout(resolve, 500));
           }
       securityContext:
-        {{- include "haptic.container" . | nindent 8 }}
+        {{- include "haptic.container" .Values.controller | nindent 8 }}
       resources:
         requests: { cpu: 10m, memory: 64Mi }
 {{- end }}

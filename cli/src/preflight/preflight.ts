@@ -3,6 +3,7 @@ import { configResource, type KubeApi } from '@haptic/kube';
 import { buildFacts } from '../build-facts.ts';
 import { connect, type ClusterFlags } from '../cluster-command.ts';
 import { shippedDefinitions } from '../crds/apply.ts';
+import { checkAddressFamily } from '../prepare/address-family.ts';
 import { imageOf } from '../prepare/controller-pods.ts';
 import { prepare } from '../prepare/prepare.ts';
 import {
@@ -143,10 +144,11 @@ async function configurationStep(
 
 async function prepareStep(
   { report, signal }: Run,
-  { deployment }: Incoming,
+  { deployment, installation }: Incoming,
   { api, haproxyVersion, ...gate }: GateOptions & { readonly api: KubeApi; readonly haproxyVersion: string },
 ): Promise<void> {
   report.begin('prepare');
+  checkAddressFamily(installation, process.env['KUBERNETES_SERVICE_HOST']);
   const build = { ...(await buildFacts()), haproxyVersion };
   const progress = (text: string): void => report.progress(text);
   const { outcome, summary } = await prepare(deployment, { api, build, gate, progress, signal });

@@ -1,16 +1,9 @@
 import { Retry } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
-import {
-  getObject,
-  isApiError,
-  mergeObject,
-  objectPath,
-  type KubeApi,
-  type ObjectKey,
-  type Resource,
-} from '@haptic/kube';
+import { getObject, objectPath, type KubeApi, type ObjectKey, type Resource } from '@haptic/kube';
 import type { Container, Workload } from '../preflight/installation.ts';
 import { controllerPods, type ControllerPod } from './controller-pods.ts';
+import { fieldManager, releaseFields } from './field-owner.ts';
 
 export interface DeploymentOptions {
   readonly api: KubeApi;
@@ -24,7 +17,6 @@ const resource: Resource = {
   kind: 'Deployment',
   namespaced: true,
 };
-const fieldManager = 'haptic-prepare';
 const POLL_MS = 500;
 /**
  * Time limit for patching the image and then giving up ownership of the patched fields. These writes ignore cancellation, so the limit is
@@ -32,7 +24,11 @@ const POLL_MS = 500;
  */
 const CLEAN_UP_MS = 20_000;
 
-const keyOf = ({ metadata: { namespace, name } }: Workload): ObjectKey => ({ resource, namespace, name });
+export const keyOf = ({ metadata: { namespace, name } }: Workload): ObjectKey => ({
+  resource,
+  namespace,
+  name,
+});
 
 export async function getDeployment(
   named: Workload,
@@ -66,26 +62,8 @@ export async function setImage(
     body: { metadata: { uid, resourceVersion }, spec: { template: { spec: { containers } } } },
     signal,
   })) as Workload;
-  await releaseFields(patched, { ...options, signal });
+  await releaseFields(keyOf(patched), patched, { ...options, signal });
   return patched;
-}
-
-/** Gives up the ownership of the patched fields. Otherwise a server-side apply of another image, such as a rollback by Helm 4, conflicts. */
-export async function releaseFields(deployment: Workload, options: DeploymentOptions): Promise<void> {
-  const { api, signal } = options;
-  const { resourceVersion, managedFields = [] } = deployment.metadata as Workload['metadata'] & {
-    readonly managedFields?: readonly { readonly manager: string }[];
-  };
-  const others = managedFields.filter(({ manager }) => manager !== fieldManager);
-  if (others.length === managedFields.length) return;
-  try {
-    const metadata = { resourceVersion, managedFields: others };
-    await mergeObject(api, keyOf(deployment), { metadata }, { fieldManager, signal });
-  } catch (error) {
-    if (!isApiError(error, 409)) throw error;
-    const live = await getDeployment(deployment, options);
-    if (live !== undefined) await releaseFields(live, options);
-  }
 }
 
 /** Waits until all replicas are new and available, and no old pod is left. Returns the pods. */

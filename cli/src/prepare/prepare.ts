@@ -2,7 +2,8 @@ import { Refused, Retry } from '@haptic/core/contract';
 import { controllerOf, type Workload } from '../preflight/installation.ts';
 import { checkBuilds, type Build } from './builds.ts';
 import { controllerPods, imageOf } from './controller-pods.ts';
-import { getDeployment, releaseFields, rolledOut, setImage } from './deployment.ts';
+import { getDeployment, keyOf, rolledOut, setImage } from './deployment.ts';
+import { releaseFields } from './field-owner.ts';
 import { checkSameSources, liveProblem, readLive, type LiveOptions } from './live-configuration.ts';
 
 export interface PrepareOptions extends LiveOptions {
@@ -29,7 +30,7 @@ export async function prepare(incoming: Workload, options: PrepareOptions): Prom
   if (deployment === undefined)
     return { outcome: 'first-install', summary: `nothing to prepare: there is no Deployment ${name}` };
   // Release field ownership first, in case an earlier run was killed right after patching the image.
-  await releaseFields(deployment, options);
+  await releaseFields(keyOf(deployment), deployment, options);
   const hasImage = imageOf(deployment) === container.image;
   if (hasImage && (await isCurrent(deployment, options)))
     return { outcome: 'current', summary: 'nothing to prepare: no controller runs another build' };

@@ -35,6 +35,7 @@ const OPTIONAL = [
   'certificates-https',
   'admission',
   'gateway',
+  'gateway-openshift',
 ] as const;
 
 export interface InstallationNames {
