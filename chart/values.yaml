@@ -40,6 +40,9 @@ config: {}
 # Namespaces whose Ingresses and Services are read, and in which the controller gets rights. Empty: all.
 watchNamespaces: []
 
+# Serve only namespaces with these labels, written as for `kubectl get -l`, such as ingress=public (docs/kubernetes.md).
+watchNamespaceSelector: ''
+
 # Listen on IPv6 as well, which a cluster with only IPv6 needs. For both families, set `service.spec.ipFamilyPolicy`, too.
 ipv6: false
 

@@ -632,6 +632,12 @@ spec:
                         items:
                           type: string
                           pattern: ^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$
+                      namespaceSelector:
+                        type: string
+                        description: Only objects of namespaces with these labels, written as for `kubectl get -l`.
+                      onlyNamed:
+                        type: boolean
+                        description: "For ConfigMaps: true if a cluster is asked only for those that watched objects name."
                       ignoreFields:
                         type: array
                         description: Fields that templates do not see, and whose changes cause no render.

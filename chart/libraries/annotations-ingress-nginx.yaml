@@ -5,6 +5,7 @@ watchedResources:
   annotationConfigMaps:
     apiVersion: v1
     resources: configmaps
+    onlyNamed: true
     ignoreFields: [binaryData]
 
 settings:

@@ -71,6 +71,7 @@ watchedResources:
   gatewayConfigMaps:
     apiVersion: v1
     resources: configmaps
+    onlyNamed: true
     ignoreFields: [binaryData, metadata.annotations]
   # They record which port of the HAProxy pods belongs to which Gateway.
   gatewaySlices:

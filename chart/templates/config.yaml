@@ -29,13 +29,16 @@
   "podSelector" (dict "matchLabels" (include "haptic.selector" (list . "haproxy") | fromYaml))
   "settings" $settings
 }}
-{{- if .Values.watchNamespaces }}
+{{- $limits := dict }}
+{{- with .Values.watchNamespaces }}{{ $_ := set $limits "namespaces" . }}{{ end }}
+{{- with .Values.watchNamespaceSelector }}{{ $_ := set $limits "namespaceSelector" . }}{{ end }}
+{{- if $limits }}
   {{- $watches := dict }}
   {{- $clusterScoped := include "haptic.clusterScoped" . | fromJsonArray }}
   {{- range (include "haptic.libraries" . | fromJson).names }}
     {{- range $watch, $of := ($.Files.Get (printf "libraries/%s.yaml" .) | fromYaml).watchedResources }}
       {{- if not (has $of.resources $clusterScoped) }}
-        {{- $_ := set $watches $watch (merge (dict "namespaces" $.Values.watchNamespaces) $of) }}
+        {{- $_ := set $watches $watch (merge (deepCopy $limits) $of) }}
       {{- end }}
     {{- end }}
   {{- end }}

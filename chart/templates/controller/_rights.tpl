@@ -45,6 +45,9 @@ two are for the namespaces of watched objects.
   {{- range (include "haptic.libraries" . | fromJson).names }}
     {{- $libraries = concat $libraries ((index $shipped.libraries .).cluster | default list) }}
   {{- end }}
+  {{- if .Values.watchNamespaceSelector }}
+    {{- $libraries = append $libraries (dict "apiGroups" (list "") "resources" (list "namespaces") "verbs" (list "list" "watch")) }}
+  {{- end }}
 
   {{- $text := dict "namespace" $namespace "plugins" $plugins "libraries" $libraries | toJson }}
   {{- $objects := dict

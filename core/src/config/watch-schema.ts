@@ -38,6 +38,13 @@ export const watch = z
       .exactOptional()
       .describe('Only objects with these fields, written as for `kubectl get --field-selector`.'),
     namespaces: z.array(namespace).default([]).describe('Only objects of these namespaces. Empty: of all.'),
+    namespaceSelector: labelSelector
+      .exactOptional()
+      .describe('Only objects of namespaces with these labels, written as for `kubectl get -l`.'),
+    onlyNamed: z
+      .boolean()
+      .exactOptional()
+      .describe('For ConfigMaps: true if a cluster is asked only for those that watched objects name.'),
     ignoreFields: z
       .array(fieldPath)
       .default([])

@@ -96,6 +96,10 @@ export interface WatchContent {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   readonly namespaces: readonly string[];
+  /** A label selector for the namespaces of the objects. */
+  readonly namespaceSelector?: string;
+  /** For ConfigMaps: a cluster is asked only for those that a watched object names. */
+  readonly onlyNamed?: boolean;
   readonly ignoreFields: readonly string[];
   readonly admission: boolean;
   readonly debounce: number;

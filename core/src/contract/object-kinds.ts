@@ -61,6 +61,8 @@ export interface ObjectInterest {
   };
   /** The Secrets that an object names. They are watched whatever their type is. Pure. */
   secrets?(object: KubeObject): readonly ObjectName[];
+  /** The ConfigMaps that an object names, for watches with `onlyNamed`. Pure. */
+  configMaps?(object: KubeObject): readonly ObjectName[];
   /** The Services that an object sends traffic to. The source briefly delays an object that arrives before them, to avoid 503s. Pure. */
   services?(object: KubeObject): readonly ObjectName[];
 }
@@ -73,5 +75,12 @@ export interface ObjectInterests {
     resource: { readonly group: string; readonly version: string; readonly resource: string },
     object: KubeObject,
   ): boolean;
+  /** Tells the source that `secrets` or `configMaps` of an interest answer differently, such as after a change of the configuration. */
+  namesChanged?(): void;
+  /** Reads the Secrets and ConfigMaps that a proposed object names into the store, for a short time. Waits at most two seconds. */
+  readNamed?(
+    resource: { readonly group: string; readonly version: string; readonly resource: string },
+    object: KubeObject,
+  ): Promise<void>;
 }
 export const OBJECT_INTERESTS: ServiceKey<ObjectInterests> = serviceKey('object-interests');

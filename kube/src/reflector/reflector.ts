@@ -14,7 +14,7 @@ import type { KubeApi } from '../api.ts';
 import { ApiError, isApiError } from '../api-error.ts';
 import { Backoff } from '../backoff.ts';
 import { collectionPath, type Resource } from '../resource.ts';
-import { arrive, KnownObjects, nameOf, type Changes, type Update } from './known-objects.ts';
+import { arrive, KnownObjects, nameOf, type Changes, type ObjectName, type Update } from './known-objects.ts';
 import { listAll } from './list.ts';
 import { watchOnce, type WatchEvent } from './watch.ts';
 import { STABLE, WatchTrouble } from './watch-trouble.ts';
@@ -51,6 +51,9 @@ const defaultTiming: ReflectorTiming = {
   requestTimeout: 60_000,
   backoff: { first: 500, most: 30_000 },
 };
+
+/** Objects that are read by name at the same time. */
+const PARALLEL_READS = 16;
 
 export interface ReflectorOptions {
   readonly api: KubeApi;
@@ -102,6 +105,9 @@ export class Reflector {
   /** What the handler was last given. `nothing` at the start and after it threw: it then needs the full list of objects. */
   #handlerHas: 'nothing' | 'objects' | 'not served' = 'nothing';
   #wake = new AbortController();
+  /** Calls of `reconsider` that are not answered yet. */
+  readonly #wanted: { readonly names: readonly ObjectName[]; readonly resolve: () => void }[] = [];
+  #interrupt = new AbortController();
 
   constructor(options: ReflectorOptions) {
     this.#options = options;
@@ -128,16 +134,34 @@ export class Reflector {
     this.#wake.abort();
   }
 
+  /**
+   * Reads objects that `accept` has refused so far, without a new list. Resolves when the handler has them, and those of earlier calls.
+   * The watch pauses meanwhile and resumes at its position, so that no answer overtakes a newer event.
+   */
+  reconsider(names: readonly ObjectName[]): Promise<void> {
+    if (names.length === 0 && this.#wanted.length === 0) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#wanted.push({ names, resolve });
+      this.#interrupt.abort();
+    });
+  }
+
   /** Resolves when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#wake = new AbortController();
       try {
         this.#position ??= await this.#list(signal);
-        await this.#watch(this.#position, signal);
+        while (this.#wanted.length > 0) await this.#readWanted(signal);
+        this.#interrupt = new AbortController();
+        await this.#watch(this.#position, AbortSignal.any([signal, this.#interrupt.signal]));
         this.#options.observe?.({ type: 'restarted' });
       } catch (error) {
         if (signal.aborted) return;
+        if (error instanceof Cancelled && this.#interrupt.signal.aborted) {
+          this.#interrupt = new AbortController();
+          continue;
+        }
         await this.#recover(error, signal);
       }
     }
@@ -154,6 +178,32 @@ export class Reflector {
     else this.#replaceAll();
     this.#options.observe?.({ type: 'listed', objects: this.#known.size });
     return resourceVersion;
+  }
+
+  async #readWanted(signal: AbortSignal): Promise<void> {
+    const calls = this.#wanted.length;
+    const names = this.#wanted.flatMap((call) => call.names);
+    const refused = this.#known.list().filter((object) => this.#options.accept?.(object) === false);
+    const updates = refused.map((object): Update => [nameOf(object), undefined]);
+    for (let at = 0; at < names.length; at += PARALLEL_READS) {
+      const some = names.slice(at, at + PARALLEL_READS);
+      updates.push(...(await Promise.all(some.map((name) => this.#readOne(name, signal)))));
+    }
+    this.#apply(this.#known.update(updates));
+    for (const { resolve } of this.#wanted.splice(0, calls)) resolve();
+  }
+
+  /** By a list, which applies the selectors and needs no further right. */
+  async #readOne(name: ObjectName, signal: AbortSignal): Promise<Update> {
+    const { api, resource, labelSelector, fieldSelector } = this.#options;
+    const request = {
+      path: collectionPath(resource, name.namespace),
+      labelSelector,
+      fieldSelector: [`metadata.name=${name.name}`, fieldSelector].filter(Boolean).join(),
+      pageSize: 0,
+      timeout: this.#timing.requestTimeout,
+    };
+    return [name, (await listAll(api.patient(), request, (raw) => this.#accept(raw), signal)).items[0]];
   }
 
   async #watch(position: string, signal: AbortSignal): Promise<void> {

@@ -17,7 +17,7 @@ import { isSelected, namesItsSecret } from './selection.ts';
 export interface ReviewJudge {
   readonly controller: Pick<ControllerAccess, 'served' | 'judgeProposal'>;
   /** Tells which objects belong to this installation. If undefined, all do. */
-  readonly interests: Pick<ObjectInterests, 'isWanted'> | undefined;
+  readonly interests: Pick<ObjectInterests, 'isWanted' | 'readNamed'> | undefined;
   readonly options?: ProposalOptions;
 }
 
@@ -35,6 +35,7 @@ export async function judgeReview(
   const watches = watchesOf(config, request);
   const proposed = proposedObject(request);
   const isWanted = proposed !== undefined && interests?.isWanted(request.resource, proposed) !== false;
+  if (isWanted && watches.length > 0) await interests?.readNamed?.(request.resource, proposed);
   const proposals = watches.flatMap((watch) => {
     const content = config.watchedResources[watch]!;
     const isOurs = isWanted || namesItsSecret(content);

@@ -10,7 +10,7 @@ import {
 
 /** The selectors of a watch. */
 export type Selection = Pick<WatchContent, 'resources' | 'apiVersions'> &
-  Partial<Pick<WatchContent, 'namespaces' | 'labelSelector' | 'fieldSelector'>>;
+  Partial<Pick<WatchContent, 'namespaces' | 'namespaceSelector' | 'labelSelector' | 'fieldSelector'>>;
 
 /** Types of Secrets that are never watched: the history of Helm releases is large, and proxies need no service account tokens. */
 const UNWANTED_SECRETS = 'type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token';
@@ -49,10 +49,16 @@ export function namespaceSelector({
   apiVersions,
   resources,
   namespaces = [],
+  namespaceSelector: labelSelector = '',
 }: Selection): object | undefined {
   const areNamespaces = resources === 'namespaces' && apiVersions.includes('v1');
-  if (namespaces.length === 0 || areNamespaces) return undefined;
-  return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }] };
+  const matchExpressions = [
+    ...(namespaces.length === 0
+      ? []
+      : [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }]),
+    ...(objectSelector({ apiVersions, resources, labelSelector })?.matchExpressions ?? []),
+  ];
+  return matchExpressions.length === 0 || areNamespaces ? undefined : { matchExpressions };
 }
 
 /** The webhook's `objectSelector`. It matches on the old or the new object, so one that enters or leaves the selection is validated. */

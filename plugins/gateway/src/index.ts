@@ -16,6 +16,7 @@ import { resourcesOf } from './gateways/service.ts';
 import { gatewayGlobal } from './haproxy/global.ts';
 import { sourcePorts } from './haproxy/source-ports.ts';
 import { ModelReader } from './model.ts';
+import { authorityInterests } from './policies/authority-interests.ts';
 import { policyInterest } from './policies/route-policy.ts';
 import { Statuses } from './status/statuses.ts';
 
@@ -49,7 +50,7 @@ export default definePlugin({
     context.use(TEMPLATE_NAMES).global(gatewayGlobal(reader));
     for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
     for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
-    for (const interest of [policyInterest, ...routeInterests])
+    for (const interest of [policyInterest, ...routeInterests, ...authorityInterests])
       context.tryUse(OBJECT_INTERESTS)?.add(interest);
     const previews = context.tryUse(PREVIEWS);
     const statuses = new Statuses();

@@ -52,7 +52,7 @@ export default definePlugin({
     context.tryUse(OBJECT_INTERESTS)?.add(ingressInterest(options, context.log));
     const declared = new DeclaredNames();
     context.hooks.merge.tap(context.name, (config) => {
-      declared.learn(config);
+      if (declared.learn(config)) context.tryUse(OBJECT_INTERESTS)?.namesChanged?.();
       return config;
     });
     for (const interest of declared.interests()) context.tryUse(OBJECT_INTERESTS)?.add(interest);

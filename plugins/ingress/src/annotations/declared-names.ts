@@ -3,18 +3,26 @@ import { splitReference } from './context.ts';
 import { AnnotationTables } from './tables.ts';
 import { valueTypes } from './value-types.ts';
 
+/** The annotations that name objects of one kind, and the objects that every Ingress names by default. */
+const references = () => ({ annotations: new Set<string>(), defaults: new Set<string>() });
+type References = ReturnType<typeof references>;
+
 /**
- * Collects the names of annotations that refer to Secrets, which must be watched, and of those that control access. If a refused update
+ * Collects the names of annotations that refer to Secrets and ConfigMaps, which must be watched, and of those that control access. If a refused update
  * changes an access annotation, the quarantine does not serve the object's previous revision, since it may allow more.
  */
 export class DeclaredNames {
   /** Names are never removed, because the previous configuration serves until the next one is accepted. */
-  readonly #ofSecrets = new Set<string>();
+  readonly #secrets = references();
+  readonly #configMaps = references();
   readonly #protecting = new Set<string>();
-  readonly #defaults = new Set<string>();
 
-  /** @throws Refused for mistakes in declarations and settings */
-  learn({ annotations, settings }: MergedConfig): void {
+  /**
+   * Returns whether objects may name further Secrets or ConfigMaps.
+   * @throws Refused for mistakes in declarations and settings
+   */
+  learn({ annotations, settings }: MergedConfig): boolean {
+    const before = this.#size;
     const tables = new AnnotationTables(annotations, settings);
     for (const [name, row] of tables.rows) {
       const prefixes = tables.dialects.find(({ prefixes }) => prefixes[0] === row.prefix)?.prefixes ?? [
@@ -22,10 +30,22 @@ export class DeclaredNames {
       ];
       const spellings = prefixes.map((prefix) => prefix + name.slice(row.prefix.length));
       if (row.content.security) for (const one of spellings) this.#protecting.add(one);
-      if (row.content.type !== 'secret-ref') continue;
-      for (const one of spellings) this.#ofSecrets.add(one);
-      if (row.default !== undefined) this.#defaults.add(row.default.text);
+      const { type, syntax } = row.content;
+      const isConfigMap = type === 'config-map-ref' || syntax === 'config-map-lines';
+      if (type !== 'secret-ref' && !isConfigMap) continue;
+      const kind = isConfigMap ? this.#configMaps : this.#secrets;
+      for (const one of spellings) kind.annotations.add(one);
+      if (row.default !== undefined) kind.defaults.add(row.default.text);
     }
+    if (tables.settings.patternFiles !== '') this.#configMaps.defaults.add(tables.settings.patternFiles);
+    return this.#size > before;
+  }
+
+  get #size(): number {
+    return [this.#secrets, this.#configMaps].reduce(
+      (sum, one) => sum + one.annotations.size + one.defaults.size,
+      0,
+    );
   }
 
   interests(): readonly ObjectInterest[] {
@@ -33,9 +53,15 @@ export class DeclaredNames {
       {
         apiVersion: 'networking.k8s.io/v1',
         resources: 'ingresses',
-        secrets: (object) => this.#of(object, this.#defaults),
+        secrets: (object) => named(object, this.#secrets),
+        configMaps: (object) => named(object, this.#configMaps),
       },
-      { apiVersion: 'v1', resources: 'services', secrets: (object) => this.#of(object, []) },
+      {
+        apiVersion: 'v1',
+        resources: 'services',
+        secrets: (object) => named(object, this.#secrets, []),
+        configMaps: (object) => named(object, this.#configMaps, []),
+      },
     ];
   }
 
@@ -47,13 +73,14 @@ export class DeclaredNames {
       { apiVersion: 'v1', kind: 'Service', fields },
     ];
   }
+}
 
-  #of({ metadata: { annotations = {}, namespace = '' } }: KubeObject, defaults: Iterable<string>) {
-    const named = Object.keys(annotations)
-      .filter((name) => this.#ofSecrets.has(name))
-      .map((name) => annotations[name]!.trim());
-    return [...named, ...defaults]
-      .filter(valueTypes['secret-ref']!.parse)
-      .map((reference) => splitReference(reference, namespace));
-  }
+function named({ metadata }: KubeObject, kind: References, defaults: Iterable<string> = kind.defaults) {
+  const { annotations = {}, namespace = '' } = metadata;
+  const own = Object.keys(annotations)
+    .filter((name) => kind.annotations.has(name))
+    .map((name) => annotations[name]!.trim());
+  return [...own, ...defaults]
+    .filter(valueTypes['secret-ref']!.parse)
+    .map((reference) => splitReference(reference, namespace));
 }

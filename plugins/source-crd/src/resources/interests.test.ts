@@ -13,7 +13,11 @@ test('Secrets are needed by type or by reference, for all watches', async () => 
   const wanted = (one: KubeObject): boolean => here.interests.isWanted(resource, one);
   expect(['named', 'cert', 'other'].map((name) => wanted(secret(name)))).toEqual([true, false, false]);
   expect(wanted(secret('other', 'kubernetes.io/tls'))).toBe(true);
-  const stop = here.interests.followSecrets(({ metadata }) => metadata.name === 'other');
+  const stop = here.interests.followNames({
+    keepsSecret: ({ metadata }) => metadata.name === 'other',
+    namesChanged: () => undefined,
+    readNamed: () => Promise.resolve(),
+  });
   expect(wanted(secret('other'))).toBe(true);
   stop();
   expect(wanted(secret('other'))).toBe(false);

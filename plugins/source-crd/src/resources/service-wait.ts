@@ -1,6 +1,6 @@
 import type { KubeObject, ObjectName, PluginContext } from '@haptic/core/contract';
 import type { Changes } from '@haptic/kube';
-import { objectKey } from './secret-references.ts';
+import { objectKey } from './references.ts';
 
 /** Longest wait for a Service. Enough for its watch to catch up, or for Kubernetes to write its first EndpointSlice. */
 const LONGEST_WAIT_MS = 250;

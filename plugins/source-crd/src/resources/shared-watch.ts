@@ -1,4 +1,4 @@
-import type { KubeObject, PluginContext } from '@haptic/core/contract';
+import type { KubeObject, ObjectName, PluginContext } from '@haptic/core/contract';
 import { Reflector, type Changes, type KubeApi, type ReflectorEvent, type Resource } from '@haptic/kube';
 
 /** The objects to watch. Watches with equal selections are shared. */
@@ -9,6 +9,8 @@ export interface Selection {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   readonly ignoreFields: readonly string[];
+  /** Objects in one answer of a list, if not the default. */
+  readonly pageSize?: number;
 }
 
 /** Receives the objects of a watch after its first complete list. */
@@ -25,6 +27,7 @@ export interface SharedWatchOptions extends Pick<PluginContext, 'clock' | 'log'>
 }
 
 interface Part {
+  readonly namespace: string | undefined;
   readonly reflector: Reflector;
   /** The objects by name; undefined until the first list completes. */
   objects: Map<string, KubeObject> | undefined;
@@ -77,6 +80,15 @@ export class SharedWatch {
     return () => void this.#subscribers.delete(subscriber);
   }
 
+  /** Reads objects that the filter has begun to accept. */
+  async reconsider(names: readonly ObjectName[]): Promise<void> {
+    await Promise.all(
+      this.#running.map(({ namespace, reflector }) =>
+        reflector.reconsider(names.filter((name) => (namespace ?? name.namespace) === name.namespace)),
+      ),
+    );
+  }
+
   get isUsed(): boolean {
     return this.#subscribers.size > 0;
   }
@@ -96,9 +108,10 @@ export class SharedWatch {
   }
 
   #part(namespace: string | undefined): Part {
-    const { resource, labelSelector, fieldSelector, ignoreFields } = this.selection;
+    const { resource, labelSelector, fieldSelector, ignoreFields, pageSize } = this.selection;
     const { api, clock, log, notServed, observe } = this.#options;
     const part: Part = {
+      namespace,
       objects: undefined,
       reflector: new Reflector({
         api,
@@ -111,6 +124,7 @@ export class SharedWatch {
         ...(labelSelector !== undefined && { labelSelector }),
         ...(fieldSelector !== undefined && { fieldSelector }),
         ...(this.#accept !== undefined && { accept: this.#accept }),
+        ...(pageSize !== undefined && { timing: { pageSize } }),
         handler: {
           replace: (objects) => {
             part.objects = new Map(objects.map((object) => [keyOf(object.metadata), object]));

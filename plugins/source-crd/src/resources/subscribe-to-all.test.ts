@@ -1,7 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { beforeEach, expect, test } from 'vitest';
 import type { Subscriber } from './shared-watch.ts';
-import { subscribeToAll } from './secret-choice.ts';
+import { subscribeToAll } from './named-choice.ts';
 
 const secret = (name: string, type: string): KubeObject => ({
   apiVersion: 'v1',

@@ -1,7 +1,8 @@
 import { Cancelled, didYouMean, Refused, type WatchContent } from '@haptic/core/contract';
 import { missingServices } from './missing-services.ts';
-import { isSecrets, isTls } from './secret-choice.ts';
-import { objectKey, SecretReferences } from './secret-references.ts';
+import { isTls, namedKindOf } from './named-choice.ts';
+import { ProposedNames } from './proposed-names.ts';
+import { objectKey, References, type NamedKind } from './references.ts';
 import { WatchFeed, type FeedOptions } from './watch-feed.ts';
 
 export type SubscriptionOptions = Pick<
@@ -18,19 +19,29 @@ const REFERENCES_QUIET_MS = 100;
 export class Subscription {
   readonly #options: SubscriptionOptions;
   readonly #feeds: readonly WatchFeed[];
-  readonly #ignoreSecrets: () => void;
+  readonly #ignoreNames: () => void;
   #refiltering = false;
 
   constructor(parts: SubscriptionOptions) {
     this.#options = parts;
-    const { watches, signal: _signal, ...common } = parts;
-    const references = new SecretReferences();
-    const secrets = {
+    const { watches, signal, ...common } = parts;
+    const { interests, clock, log } = parts;
+    const references = { secrets: new References(), configMaps: new References() };
+    const awaits = (kind: NamedKind, name: string) => this.#feeds.some((feed) => feed.awaits(kind, name));
+    const proposed = new ProposedNames({
       references,
-      secretNamed: () => this.#refilterSoon(),
-      awaitsSecret: (name: string) => this.#feeds.some((feed) => feed.awaitsSecret(name)),
-      secretsCame: () => {
+      awaits,
+      refilter: () => this.#refilter(),
+      clock,
+      signal,
+    });
+    const named = {
+      references,
+      awaits,
+      namesChanged: () => this.#refilterSoon(),
+      namedCame: () => {
         for (const feed of this.#feeds) feed.passWaiting();
+        proposed.came();
       },
     };
     const services = {
@@ -40,11 +51,17 @@ export class Subscription {
       },
     };
     this.#feeds = Object.entries(watches).map(
-      ([name, watch]) => new WatchFeed({ ...common, ...secrets, ...services, name, watch }),
+      ([name, watch]) => new WatchFeed({ ...common, ...named, ...services, name, watch }),
     );
-    this.#ignoreSecrets = parts.interests.followSecrets(
-      (secret) => isTls(secret) || references.has(objectKey(secret.metadata)),
-    );
+    this.#ignoreNames = interests.followNames({
+      keepsSecret: (secret) => isTls(secret) || references.secrets.has(objectKey(secret.metadata)),
+      namesChanged: () => {
+        for (const feed of this.#feeds) feed.noteAll();
+        this.#refilter();
+      },
+      readNamed: (kind, object) =>
+        proposed.read((what) => interests.named(what, kind, object, log).map(objectKey)),
+    });
   }
 
   /** Resolves when the store is complete. @throws Refused with every required kind that the server does not serve */
@@ -54,12 +71,12 @@ export class Subscription {
     if (this.#options.signal.aborted) throw new Cancelled();
     const missing = this.#feeds.filter(({ watch, isServed }) => !watch.optional && !isServed);
     if (missing.length > 0) throw new Refused(missing.map((feed) => this.#notServed(feed)));
-    const [secrets, others] = [true, false].map((wanted) =>
-      this.#feeds.filter(({ watch }) => isSecrets(watch) === wanted),
+    const [named, others] = [true, false].map((wanted) =>
+      this.#feeds.filter(({ watch }) => (namedKindOf(watch) !== undefined) === wanted),
     );
     await this.#start(others!);
-    // Start the watch of Secrets last, because the objects of the other watches determine which ones are needed.
-    await this.#start(secrets!);
+    // Start the watches by name last, because the objects of the other watches determine which ones are needed.
+    await this.#start(named!);
   }
 
   /** Resolves each watch's API version again after the served kinds have changed. */
@@ -68,7 +85,7 @@ export class Subscription {
   }
 
   stop(): void {
-    this.#ignoreSecrets();
+    this.#ignoreNames();
     for (const feed of this.#feeds) feed.stop();
   }
 
@@ -78,21 +95,25 @@ export class Subscription {
     await Promise.all(feeds.map(({ synced }) => synced));
   }
 
-  /** Updates the watch of Secrets once for all references that change at about the same time. */
+  /** Updates the watches by name once for all references that change at about the same time. */
   #refilterSoon(): void {
     if (this.#refiltering) return;
     this.#refiltering = true;
-    this.#refilter().catch((error: unknown) => {
+    this.#refilterLater().catch((error: unknown) => {
       if (!this.#options.signal.aborted) {
-        this.#options.log.error({ err: error }, 'cannot read the Secrets that objects name');
+        this.#options.log.error({ err: error }, 'cannot read the Secrets and ConfigMaps that objects name');
       }
     });
   }
 
-  async #refilter(): Promise<void> {
+  async #refilterLater(): Promise<void> {
     await this.#options.clock.sleep(REFERENCES_QUIET_MS, this.#options.signal);
     this.#refiltering = false;
-    for (const feed of this.#feeds) if (isSecrets(feed.watch)) feed.refilter();
+    this.#refilter();
+  }
+
+  #refilter(): void {
+    for (const feed of this.#feeds) feed.refilter();
   }
 
   #notServed({ name, watch }: WatchFeed): { readonly where: string; readonly message: string } {

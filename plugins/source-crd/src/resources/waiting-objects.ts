@@ -1,6 +1,6 @@
 import type { KubeObject, PluginContext } from '@haptic/core/contract';
 import type { Changes } from '@haptic/kube';
-import { objectKey } from './secret-references.ts';
+import { objectKey } from './references.ts';
 
 /** Longest wait for a Secret; a list normally takes less. Without a limit, a server that does not answer would block objects. */
 const LONGEST_WAIT_MS = 5_000;
@@ -16,7 +16,7 @@ interface Held {
 }
 
 /**
- * Holds objects back until the Secrets that they name are read. Otherwise they would be rendered as if those Secrets did not exist. The
+ * Holds objects back until the Secrets and ConfigMaps that they name are read. Otherwise they would be rendered as if those did not exist. The
  * previous version of an object stays in the store meanwhile.
  */
 export class WaitingObjects {
@@ -38,6 +38,10 @@ export class WaitingObjects {
   passReady(): void {
     const held = [...this.#objects.values()].map(({ object }) => object);
     this.#pass(held.filter((object) => !this.#options.waits(object)));
+  }
+
+  has(name: KubeObject['metadata']): boolean {
+    return this.#objects.has(objectKey(name));
   }
 
   clear(): void {

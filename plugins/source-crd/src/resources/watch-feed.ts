@@ -3,10 +3,11 @@ import type { Changes, Discovery, KubeApi, Resource } from '@haptic/kube';
 import { confirmAbsence } from './absence.ts';
 import type { Interests } from './interests.ts';
 import { followOwn, type Filter, type WatchPool } from './watch-pool.ts';
-import { allowedSecrets, isSecrets, SecretChoice, selectsByName } from './secret-choice.ts';
-import { objectKey, type SecretReferences } from './secret-references.ts';
+import { allowedSecrets, isSecrets, NamedChoice, namedKindOf } from './named-choice.ts';
+import { NamespaceGate } from './namespace-gate.ts';
+import { NAMED_KINDS, objectKey, type NamedKind, type References } from './references.ts';
 import { ServiceWait } from './service-wait.ts';
-import type { Selection } from './shared-watch.ts';
+import type { Selection, Subscriber } from './shared-watch.ts';
 import { Succession } from './succession.ts';
 import { WaitingObjects } from './waiting-objects.ts';
 
@@ -18,13 +19,13 @@ export interface FeedOptions extends Pick<PluginContext, 'clock' | 'log'> {
   readonly discovery: Discovery;
   readonly pool: WatchPool;
   readonly interests: Interests;
-  readonly references: SecretReferences;
-  /** Called when the set of Secrets that objects refer to, or of those that need a watch of their own, may have changed. */
-  readonly secretNamed: () => void;
-  /** Whether it is still unknown if a Secret exists. */
-  readonly awaitsSecret: (name: string) => boolean;
-  /** Called when the server has returned further Secrets. */
-  readonly secretsCame: () => void;
+  readonly references: Readonly<Record<NamedKind, References>>;
+  /** Called when the set of Secrets and ConfigMaps that objects refer to, or of those that need a watch of their own, may have changed. */
+  readonly namesChanged: () => void;
+  /** Whether it is still unknown if a Secret or ConfigMap exists. */
+  readonly awaits: (kind: NamedKind, name: string) => boolean;
+  /** Called when the server has returned further ones. */
+  readonly namedCame: () => void;
   /** Whether the store lacks a Service or its EndpointSlices. */
   readonly isMissing: (service: ObjectName) => boolean;
   /** Called when Services or EndpointSlices have changed. */
@@ -39,23 +40,30 @@ export class WatchFeed {
   #resource: Resource | undefined;
   /** The subscription that fills the store. A new one replaces it when its list is complete, so that no object is missing in between. */
   readonly #succession = new Succession({
+    replace: (objects) => this.#entrance.replace(objects),
+    apply: (changes) => this.#entrance.apply(changes),
+  });
+  readonly #store: Subscriber = {
     replace: (objects) => this.#replace(objects),
     apply: (changes) => this.#apply(changes),
-  });
+  };
+  /** Where the objects go: into the store, or first through a selector of namespaces. */
+  #entrance = this.#store;
+  #stopGate = (): void => undefined;
   /** Cancels the check of whether a kind that is missing from discovery is really gone. */
   #confirming: AbortController | undefined;
   /** Stops the auxiliary watch, e.g. of IngressClasses, that decides which objects belong to this installation. */
   #stopFilter = (): void => undefined;
-  /** Set for a watch of Secrets, which reads only some of them. */
-  #secrets: SecretChoice | undefined;
-  /** Objects whose Secrets are not read yet. */
+  /** Set for a watch that reads objects by name. */
+  #choice: NamedChoice | undefined;
+  /** Objects whose Secrets or ConfigMaps are not read yet. */
   readonly #waiting: WaitingObjects;
   /** What this feed last delivered to the store. */
   #sinkHas: 'nothing' | 'objects' | 'not served' = 'nothing';
 
   constructor(parts: FeedOptions) {
     this.#options = parts;
-    const { clock, log, sink, name, references, awaitsSecret, isMissing, servicesCame } = parts;
+    const { clock, log, sink, name, references, awaits, isMissing, servicesCame } = parts;
     this.serviceWait = new ServiceWait({
       clock,
       log,
@@ -69,7 +77,10 @@ export class WatchFeed {
     this.#waiting = new WaitingObjects({
       clock,
       log,
-      waits: (object) => references.of(name, object.metadata).some(awaitsSecret),
+      waits: (object) =>
+        NAMED_KINDS.some((kind) =>
+          references[kind].of(name, object.metadata).some((one) => awaits(kind, one)),
+        ),
       pass: (upserts) => this.serviceWait.apply({ upserts, deletes: [] }),
     });
   }
@@ -110,13 +121,23 @@ export class WatchFeed {
     }
   }
 
-  /** Updates the watches of individual Secrets if the set of referenced Secrets changed. */
+  /** Updates the watches of individual objects if the set of referenced ones changed. */
   refilter(): void {
-    if (this.#secrets?.isOutdated === true) this.#succession.next(this.#secrets.whole());
+    if (this.#choice?.isOutdated === true) this.#succession.next(this.#choice.whole());
   }
 
-  awaitsSecret(name: string): boolean {
-    return this.#secrets?.awaits(name) === true;
+  awaits(kind: NamedKind, name: string): boolean {
+    return this.#choice?.kind === kind && this.#choice.awaits(name);
+  }
+
+  /** Asks the plugins again what the stored objects name. */
+  noteAll(): void {
+    if (this.#sinkHas !== 'objects' || this.#resource === undefined) return;
+    const view = this.#options.sink.view?.();
+    if (view?.watches.includes(this.name) !== true) return;
+    for (const object of view.watch(this.name).list()) {
+      if (!this.#waiting.has(object.metadata)) this.#note(object.metadata, object);
+    }
   }
 
   /** Releases the held-back objects whose referenced Secrets have been read. */
@@ -130,8 +151,10 @@ export class WatchFeed {
     this.serviceWait.clear();
     this.#stopFilter();
     this.#succession.stop();
+    this.#stopGate();
+    this.#stopGate = () => undefined;
     this.#confirming = undefined;
-    this.#secrets = undefined;
+    this.#choice = undefined;
     this.#stopFilter = () => undefined;
   }
 
@@ -157,11 +180,11 @@ export class WatchFeed {
   }
 
   #gone(): void {
-    const { references, sink, name, secretNamed } = this.#options;
+    const { sink, name, namesChanged } = this.#options;
     this.stop();
     this.#resource = undefined;
-    references.forget(name);
-    secretNamed();
+    this.#forgetNames();
+    namesChanged();
     this.#sinkHas = 'not served';
     sink.notServed(name);
     this.#synced.resolve();
@@ -172,25 +195,27 @@ export class WatchFeed {
     return discovery.find(watch.apiVersions, watch.resources);
   }
 
-  #attach({ apiVersion, resource }: Resource): void {
-    const { watch, interests } = this.#options;
-    if (isSecrets(watch)) return this.#attachSecrets();
+  #attach({ apiVersion, resource, namespaced }: Resource): void {
+    const { watch, interests, references, pool } = this.#options;
+    if (namespaced && watch.namespaceSelector) {
+      const gate = new NamespaceGate(this.#store);
+      this.#entrance = gate;
+      this.#stopGate = gate.follow(pool, watch.namespaceSelector);
+    }
+    const named = namedKindOf(watch);
+    if (named !== undefined) {
+      this.#choice = new NamedChoice(named, this.#selection(), references[named], pool);
+      return this.#succession.next(this.#choice.first());
+    }
+    if (isSecrets(watch)) {
+      const selection = allowedSecrets(this.#selection());
+      return this.#succession.next((subscriber) => pool.subscribe(selection, subscriber));
+    }
     const kind = { apiVersion, resources: resource };
     this.#stopFilter = followOwn(interests.of(kind), this.#options, (rule) => {
       if (rule !== undefined) interests.decided(kind, rule);
       this.#subscribe(rule);
     });
-  }
-
-  #attachSecrets(): void {
-    const { watch, references, pool } = this.#options;
-    const selection = this.#selection();
-    if (selectsByName(watch)) {
-      this.#succession.next((subscriber) => pool.subscribe(allowedSecrets(selection), subscriber));
-      return;
-    }
-    this.#secrets = new SecretChoice(selection, references, pool);
-    this.#succession.next(this.#secrets.byType());
   }
 
   #subscribe(filter: Filter | undefined): void {
@@ -210,42 +235,48 @@ export class WatchFeed {
   }
 
   #replace(objects: readonly KubeObject[]): void {
-    const { sink, references, secretNamed } = this.#options;
+    const { sink, namesChanged } = this.#options;
     sink.replace(this.name, objects);
     this.#waiting.clear();
     this.serviceWait.clear();
     this.#sinkHas = 'objects';
-    references.forget(this.name);
+    this.#forgetNames();
     for (const object of objects) this.#note(object.metadata, object);
-    if (this.#secrets === undefined) secretNamed();
-    else this.#replaced(this.#secrets, objects);
-    if (this.#secrets?.isWhole !== false) this.#synced.resolve();
+    if (this.#choice === undefined) namesChanged();
+    else this.#replaced(this.#choice, objects);
+    if (this.#choice?.isWhole !== false) this.#synced.resolve();
   }
 
-  #replaced(secrets: SecretChoice, objects: readonly KubeObject[]): void {
-    const { secretNamed, secretsCame } = this.#options;
-    secrets.replaced(objects);
-    if (!secrets.isAsked) this.#succession.next(secrets.whole());
-    else if (secrets.isOutdated) secretNamed();
-    secretsCame();
+  #replaced(choice: NamedChoice, objects: readonly KubeObject[]): void {
+    const { namesChanged, namedCame } = this.#options;
+    choice.replaced(objects);
+    if (!choice.isAsked) this.#succession.next(choice.whole());
+    else if (choice.isOutdated) namesChanged();
+    namedCame();
   }
 
   #apply({ upserts, deletes }: Changes): void {
-    const { secretNamed, secretsCame } = this.#options;
+    const { namesChanged, namedCame } = this.#options;
     for (const name of deletes) this.#note(name, undefined);
     for (const object of upserts) this.#note(object.metadata, object);
     this.serviceWait.apply(this.#waiting.hold({ upserts, deletes }));
-    if (this.#secrets === undefined) return;
-    this.#secrets.applied({ upserts, deletes });
+    if (this.#choice === undefined) return;
+    this.#choice.applied({ upserts, deletes });
     // TLS Secrets are watched by type, other referenced Secrets each by name. A deleted TLS Secret may come back with another type, so it
     // now needs a watch by name if an object refers to it.
-    if (deletes.length > 0) secretNamed();
-    secretsCame();
+    if (deletes.length > 0) namesChanged();
+    namedCame();
   }
 
   #note(name: { readonly namespace?: string; readonly name: string }, object: KubeObject | undefined): void {
-    const { references, secretNamed } = this.#options;
-    if (references.update(this.name, name, this.#named('secrets', object).map(objectKey))) secretNamed();
+    const { references, namesChanged } = this.#options;
+    for (const kind of NAMED_KINDS) {
+      if (references[kind].update(this.name, name, this.#named(kind, object).map(objectKey))) namesChanged();
+    }
+  }
+
+  #forgetNames(): void {
+    for (const kind of NAMED_KINDS) this.#options.references[kind].forget(this.name);
   }
 
   #newServices(object: KubeObject): readonly ObjectName[] {
@@ -257,23 +288,11 @@ export class WatchFeed {
     return named.filter((service) => !known.has(objectKey(service)));
   }
 
-  /** Asks the plugins which Secrets or Services an object names. If a plugin fails for one object, the others are still handled. */
-  #named(kind: 'secrets' | 'services', object: KubeObject | undefined): readonly ObjectName[] {
-    if (object === undefined) return [];
+  #named(what: NamedKind | 'services', object: KubeObject | undefined): readonly ObjectName[] {
     const { interests, log } = this.#options;
     const { apiVersion, resource } = this.#resource!;
-    return interests.of({ apiVersion, resources: resource }).flatMap((reader) => {
-      try {
-        return (reader[kind]?.(object) ?? []).map(({ namespace, name }) => ({ namespace, name }));
-      } catch (err) {
-        const { namespace, name } = object.metadata;
-        const what = kind === 'secrets' ? 'Secrets' : 'Services';
-        log.error(
-          { watch: this.name, namespace, name, err },
-          `a plugin cannot say which ${what} an object names`,
-        );
-        return [];
-      }
-    });
+    return object === undefined
+      ? []
+      : interests.named(what, { apiVersion, resources: resource }, object, log);
   }
 }

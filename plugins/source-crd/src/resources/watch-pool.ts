@@ -1,5 +1,6 @@
 import type { KubeObject, ObjectInterest } from '@haptic/core/contract';
 import { type ReflectorEvent, keepByName, type Discovery } from '@haptic/kube';
+import { nameOfKey, objectKey } from './references.ts';
 import { SharedWatch, type Selection, type SharedWatchOptions, type Subscriber } from './shared-watch.ts';
 
 /** Filter for the selected objects. Filters with equal keys keep the same objects. */
@@ -12,10 +13,15 @@ export interface WatchPoolOptions extends Omit<SharedWatchOptions, 'observe'> {
   readonly observe: (selection: Selection, event: ReflectorEvent) => void;
 }
 
+/** A page of unwanted objects is in memory at once, and each may have 1 MiB. */
+const SIFTED_PAGE = 50;
+
 /** Shares watches with equal selections: a new configuration with the same watches needs no new list. */
 export class WatchPool {
   readonly #options: WatchPoolOptions;
   readonly #watches = new Map<string, SharedWatch>();
+  /** For each watch of `subscribeToNamed`, its subscribers' names. */
+  readonly #named = new Map<string, Set<ReadonlySet<string>>>();
   readonly #stopping = new Set<Promise<void>>();
 
   constructor(parts: WatchPoolOptions) {
@@ -30,6 +36,34 @@ export class WatchPool {
     return () => {
       unsubscribe();
       if (!watch.isUsed) this.#retire(key, watch);
+    };
+  }
+
+  /**
+   * Subscribes to some objects, as `namespace/name`, by one watch of the whole selection that drops the others. A further name costs one
+   * small request, not a new list.
+   */
+  subscribeToNamed(selection: Selection, names: ReadonlySet<string>, subscriber: Subscriber): () => void {
+    const key = JSON.stringify([selection, 'named']);
+    const sets = this.#named.get(key) ?? new Set();
+    const isWanted = (name: string): boolean => sets.values().some((set) => set.has(name));
+    const added = sets.size === 0 ? [] : [...names].filter((name) => !isWanted(name));
+    const own = new Set(names);
+    this.#named.set(key, sets.add(own));
+    const filter = { key, keep: ({ metadata }: KubeObject) => isWanted(objectKey(metadata)) };
+    const watch = this.#watches.get(key) ?? this.#start(key, { ...selection, pageSize: SIFTED_PAGE }, filter);
+    let unsubscribe: (() => void) | undefined;
+    watch
+      .reconsider(added.map(nameOfKey))
+      .then(() => {
+        if (sets.has(own)) unsubscribe = watch.subscribe(onlyNamed(own, subscriber));
+      })
+      .catch((err: unknown) => this.#options.log.error({ err }, 'the handler of a watch failed'));
+    return () => {
+      unsubscribe?.();
+      if (!sets.delete(own) || sets.size > 0) return;
+      this.#named.delete(key);
+      this.#retire(key, watch);
     };
   }
 
@@ -59,6 +93,18 @@ export class WatchPool {
     const stopping = watch.stop().finally(() => this.#stopping.delete(stopping));
     this.#stopping.add(stopping);
   }
+}
+
+function onlyNamed(names: ReadonlySet<string>, subscriber: Subscriber): Subscriber {
+  const isNamed = ({ metadata }: KubeObject): boolean => names.has(objectKey(metadata));
+  return {
+    replace: (objects) => subscriber.replace(objects.filter(isNamed)),
+    apply(changes) {
+      const upserts = changes.upserts.filter(isNamed);
+      const deletes = changes.deletes.filter((name) => names.has(objectKey(name)));
+      if (upserts.length + deletes.length > 0) subscriber.apply({ upserts, deletes });
+    },
+  };
 }
 
 /**

@@ -123,10 +123,16 @@ export class FileResources implements ResourceSource, ObjectFiles {
     const definition = JSON.stringify(watch);
     const kept = before?.watches.get(name);
     if (kept?.definition === definition) return kept;
-    const filter = watchFilter(watch);
+    const filter = watchFilter(watch, (namespace) => this.#labelsOf(namespace));
     const delivered = this.#matching(filter);
     sink.replace(name, [...delivered.values()]);
     return { definition, watch, filter, delivered };
+  }
+
+  /** The labels of a Namespace in the files. */
+  #labelsOf(namespace: string): Labels {
+    const identity = identityOf({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
+    return this.#objects.get(identity)?.object.metadata.labels;
   }
 
   #matching(filter: WatchFilter): Delivered {
@@ -229,6 +235,7 @@ export function uniteObjects(files: Files, before: ReadonlyMap<string, OwnedObje
   return { objects, problems };
 }
 
+type Labels = KubeObject['metadata']['labels'];
 type WatchFilter = (object: KubeObject) => boolean;
 
 /** Whether an object has a watch's API version and kind, regardless of the watch's selectors and namespaces. */
@@ -237,13 +244,19 @@ function isOfKind({ apiVersions, resources }: WatchContent, { apiVersion, kind }
 }
 
 /** Whether a watch selects an object, as an API server would for its list request. */
-export function watchFilter(watch: WatchContent): WatchFilter {
+export function watchFilter(watch: WatchContent, labelsOf?: (namespace: string) => Labels): WatchFilter {
   const labels = parseLabelSelector(watch.labelSelector ?? '');
   const fields = parseFieldSelector(watch.fieldSelector ?? '');
-  const { namespaces } = watch;
+  const { namespaces, namespaceSelector = '' } = watch;
+  const namespaceLabels = parseLabelSelector(namespaceSelector);
+  const isInSelected = ({ metadata: { namespace } }: KubeObject): boolean =>
+    namespaceSelector === '' ||
+    namespace === undefined ||
+    namespaceLabels({ ...labelsOf?.(namespace), 'kubernetes.io/metadata.name': namespace });
   return (object) =>
     isOfKind(watch, object) &&
     (namespaces.length === 0 || namespaces.includes(object.metadata.namespace ?? '')) &&
+    isInSelected(object) &&
     labels(object.metadata.labels) &&
     fields(object);
 }

@@ -27,6 +27,8 @@ describe('watchFilter', () => {
     ['another kind', {}, { kind: 'Secret' }, false],
     ['its namespace', { namespaces: ['x', 'shop'] }, {}, true],
     ['another namespace', { namespaces: ['x'] }, {}, false],
+    ['the labels of its namespace', { namespaceSelector: 'kubernetes.io/metadata.name=shop' }, {}, true],
+    ['other labels of namespaces', { namespaceSelector: 'ingress' }, {}, false],
     ['its labels', { labelSelector: 'app in (web)' }, {}, true],
     ['other labels', { labelSelector: 'app!=web' }, {}, false],
     ['its fields', { fieldSelector: 'spec.type=ClusterIP' }, {}, true],

@@ -4,12 +4,21 @@ export function objectKey({ namespace = '', name }: Name): string {
   return `${namespace}/${name}`;
 }
 
-/** The Secrets that watched objects name, with the number of objects that name each. */
-export class SecretReferences {
+export function nameOfKey(key: string): Required<Name> {
+  const [namespace = '', name = ''] = key.split('/');
+  return { namespace, name };
+}
+
+/** The kinds that are read by name, as `ObjectInterest` calls them. */
+export const NAMED_KINDS = ['secrets', 'configMaps'] as const;
+export type NamedKind = (typeof NAMED_KINDS)[number];
+
+/** The Secrets, or the ConfigMaps, that watched objects name, with the number of objects that name each. */
+export class References {
   readonly #byObject = new Map<string, readonly string[]>();
   readonly #count = new Map<string, number>();
 
-  /** Updates the Secrets that an object names. Returns whether the set of named Secrets changed. */
+  /** Updates what an object names. Returns whether the set of names changed. */
   update(watch: string, name: Name, names: readonly string[]): boolean {
     const key = `${watch} ${objectKey(name)}`;
     const before = this.#byObject.get(key) ?? [];
@@ -34,7 +43,7 @@ export class SecretReferences {
     return this.#byObject.get(`${watch} ${objectKey(name)}`) ?? [];
   }
 
-  /** All named Secrets as `namespace/name`. */
+  /** All names as `namespace/name`. */
   names(): Iterable<string> {
     return this.#count.keys();
   }

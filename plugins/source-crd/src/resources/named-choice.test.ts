@@ -165,4 +165,69 @@ test('is read in one watch of all when very many are named, and only the named o
   await here.subscription.fill();
   expect(here.told.at(-1)).toBe('secrets = secret-7 cert');
   expect(here.selectors).toEqual([BY_TYPE, `type!=${TLS},${NEVER}`]);
+
+  // A further name costs one small request, and the watch goes on.
+  await emit(here, MAPS, 'ADDED', naming('more', 'nobodys'));
+  await untilTold(here, 'secrets = secret-7 nobodys cert', 'maps + more');
+  expect(here.selectors.slice(2)).toEqual([byName('nobodys')]);
+  await vi.waitFor(() => {
+    here.event(SECRETS, 'MODIFIED', { ...secret('nobodys'), data: { x: 'eA==' } });
+    expect(here.told.at(-1)).toBe('secrets + nobodys');
+  }, soon);
+  await emit(here, MAPS, 'DELETED', naming('more', 'nobodys'));
+  await untilTold(here, 'secrets = secret-7 cert');
+  expect(here.lists(SECRETS)).toBe(2);
+});
+
+test('is not asked for by name from a watch of certificates', async () => {
+  const here = await open({ fieldSelector: `type=${TLS}` }, naming('a', 'other'));
+  await here.subscription.fill();
+  expect(here.selectors).toEqual([BY_TYPE]);
+});
+
+test('is read before admission judges the first object that names it', async () => {
+  const here = await open();
+  have(here, secret('other'));
+  await here.subscription.fill();
+  const maps = { group: '', version: 'v1', resource: 'configmaps' };
+  await Promise.all(['other', 'other', 'none'].map((of) => here.interests.readNamed(maps, naming('a', of))));
+  expect(here.told.at(-1)).toBe('secrets = other');
+  expect(here.selectors).toEqual([BY_TYPE, byName('other'), byName('none')]);
+});
+
+test.each([1, 101])('of ConfigMaps, a watch with onlyNamed has the %i that objects name', async (count) => {
+  const names = Array.from({ length: count }, (_, index) => `map-${index}`);
+  const here = await openScene(
+    { owners: coreWatch('namespaces'), maps: { ...coreWatch('configmaps'), onlyNamed: true } },
+    { resources: 'namespaces', configMaps: ({ metadata }) => [{ namespace: 'n', name: metadata.name }] },
+  );
+  here.collections['/api/v1/namespaces'] = names.map((name) => object(name));
+  const maps = ['map-0', 'later', 'dashboard'].map((name) => object(name));
+  here.collections[MAPS] = here.collections['/api/v1/namespaces/n/configmaps'] = maps;
+  await here.subscription.fill();
+  expect(here.told.at(-1)).toBe('maps = map-0');
+  await emit(here, '/api/v1/namespaces', 'ADDED', object('later'));
+  await untilTold(
+    here,
+    expect.stringMatching(/^maps = (later map-0|map-0 later)$/) as string,
+    'owners + later',
+  );
+  expect(here.lists(MAPS)).toBe(count > 100 ? 1 : 0);
+});
+
+test('objects and their Secrets come and go with the labels of their namespace', async () => {
+  const selected = { namespaceSelector: 'ingress=public' };
+  const here = await openScene({
+    maps: { ...coreWatch('configmaps'), ...selected },
+    secrets: { ...coreWatch('secrets'), ...selected },
+  });
+  here.collections[MAPS] = [naming('a', 'other')];
+  have(here, secret('other'));
+  await here.subscription.fill();
+  expect(new Set(here.told)).toEqual(new Set(['maps = ', 'secrets = ']));
+  await emit(here, '/api/v1/namespaces', 'ADDED', object('n'));
+  await untilTold(here, 'secrets = other', 'maps + a');
+  await emit(here, '/api/v1/namespaces', 'DELETED', object('n'));
+  await untilTold(here, 'maps - a', 'secrets - other', 'secrets = ');
+  expect(here.lists(MAPS)).toBe(1);
 });

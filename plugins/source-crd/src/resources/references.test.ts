@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SecretReferences } from './secret-references.ts';
+import { References } from './references.ts';
 
 const named = (name: string): { readonly namespace: string; readonly name: string } => ({
   namespace: 'n',
@@ -7,7 +7,7 @@ const named = (name: string): { readonly namespace: string; readonly name: strin
 });
 
 test('a Secret is named as long as an object names it', () => {
-  const references = new SecretReferences();
+  const references = new References();
   expect(references.update('maps', named('a'), ['n/x']), 'news').toBe(true);
   expect([...references.names()]).toEqual(['n/x']);
   expect(references.update('maps', named('b'), ['n/x']), 'no news').toBe(false);
@@ -20,7 +20,7 @@ test('a Secret is named as long as an object names it', () => {
 });
 
 test('objects missing in a new list name nothing any longer, and other watches keep their references', () => {
-  const references = new SecretReferences();
+  const references = new References();
   references.update('maps', named('a'), ['n/x']);
   references.update('others', named('a'), ['n/y']);
   references.forget('maps');

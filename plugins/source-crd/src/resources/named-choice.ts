@@ -1,6 +1,6 @@
 import { parseFieldRequirements, type KubeObject, type WatchContent } from '@haptic/core/contract';
 import type { Changes, ObjectName } from '@haptic/kube';
-import { objectKey, type SecretReferences } from './secret-references.ts';
+import { nameOfKey, objectKey, type NamedKind, type References } from './references.ts';
 import type { Selection, Subscriber } from './shared-watch.ts';
 import type { Subscribe } from './succession.ts';
 import type { WatchPool } from './watch-pool.ts';
@@ -13,25 +13,31 @@ const TLS = 'kubernetes.io/tls';
  */
 const NEVER = 'type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token';
 
-/** Each referenced Secret gets its own watch, up to this number. Beyond it, one watch reads all and drops unreferenced ones. */
+/** Each referenced object gets its own watch, up to this number. Beyond it, one watch reads all and drops unreferenced ones. */
 const MOST_BY_NAME = 100;
 
 /** A valid `namespace/name`. Users write these names, and an invalid one could add conditions to a field selector. */
 const POSSIBLE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\/[a-z0-9](?:[-a-z0-9.]{0,251}[a-z0-9])?$/;
 
-/** Whether a watch is for Secrets, which are filtered so that only the needed ones are held in memory. */
-export function isSecrets({
-  apiVersions,
-  resources,
-}: Pick<WatchContent, 'apiVersions' | 'resources'>): boolean {
+type Watch = Pick<WatchContent, 'apiVersions' | 'resources' | 'fieldSelector' | 'onlyNamed'>;
+
+export function isSecrets({ apiVersions, resources }: Watch): boolean {
   return resources === 'secrets' && apiVersions.includes('v1');
 }
 
-/** A watch with a field selector for one name gets that Secret, whatever its type. */
-export function selectsByName({ fieldSelector = '' }: Pick<WatchContent, 'fieldSelector'>): boolean {
-  return parseFieldRequirements(fieldSelector).some(
-    ({ path, equal }) => equal && path.join('.') === 'metadata.name',
-  );
+/** The kind of a watch that reads only the objects that others name, besides certificates. Undefined for other watches. */
+export function namedKindOf(watch: Watch): NamedKind | undefined {
+  // A watch with a field selector for one name gets that object, whatever its type.
+  if (required(watch, 'metadata.name') !== undefined) return undefined;
+  if (isSecrets(watch)) return required(watch, 'type') === TLS ? undefined : 'secrets';
+  const isConfigMaps = watch.resources === 'configmaps' && watch.apiVersions.includes('v1');
+  return isConfigMaps && watch.onlyNamed === true ? 'configMaps' : undefined;
+}
+
+/** The value that the watch's field selector demands of a field. */
+function required({ fieldSelector = '' }: Watch, field: string): string | undefined {
+  return parseFieldRequirements(fieldSelector).find(({ path, equal }) => equal && path.join('.') === field)
+    ?.value;
 }
 
 export function isTls(secret: KubeObject): boolean {
@@ -48,42 +54,44 @@ export function allowedSecrets(
 }
 
 /**
- * Selects the Secrets to watch: those of the type `kubernetes.io/tls`, and others by name if a watched object names them. All others stay
- * on the server.
+ * Selects the Secrets or ConfigMaps to watch: Secrets of the type `kubernetes.io/tls`, and others by name if a watched object names them.
+ * All others stay on the server.
  */
-export class SecretChoice {
+export class NamedChoice {
+  readonly kind: NamedKind;
   /** The namespaces and selectors of the configured watch. */
   readonly #selection: Selection;
-  readonly #references: SecretReferences;
+  readonly #references: References;
   readonly #pool: WatchPool;
-  /** The Secrets watched by name. Undefined until the TLS Secrets are listed, since those need no watch of their own. */
+  /** The objects watched by name. Undefined until the TLS Secrets are listed, since those need no watch of their own. */
   #named: ReadonlySet<string> | undefined;
   readonly #byType = new Set<string>();
-  /** The Secrets watched by name whose initial list has completed; undefined until the first set of these watches has synced. */
+  /** The objects watched by name whose initial list has completed; undefined until the first set of these watches has synced. */
   #answered: ReadonlySet<string> | undefined;
 
-  constructor(selection: Selection, references: SecretReferences, pool: WatchPool) {
+  constructor(kind: NamedKind, selection: Selection, references: References, pool: WatchPool) {
+    this.kind = kind;
     this.#selection = selection;
     this.#references = references;
     this.#pool = pool;
   }
 
-  /** Whether the watches for individually referenced Secrets have been started. */
+  /** Whether the watches for individually referenced objects have been started. */
   get isAsked(): boolean {
     return this.#named !== undefined;
   }
 
-  /** Whether the watches for individually referenced Secrets have synced. */
+  /** Whether the watches for individually referenced objects have synced. */
   get isWhole(): boolean {
     return this.#answered !== undefined;
   }
 
-  /** Whether it is still unknown if the Secret exists. */
+  /** Whether it is still unknown if the object exists. */
   awaits(name: string): boolean {
     return !this.#byType.has(name) && this.#answered?.has(name) !== true && this.#isSeen(name);
   }
 
-  /** Whether the Secrets that objects refer to differ from those being watched by name. */
+  /** Whether the names that objects refer to differ from those being watched by name. */
   get isOutdated(): boolean {
     const named = this.#named;
     if (named === undefined) return false;
@@ -91,19 +99,25 @@ export class SecretChoice {
     return isLeftOver || this.#missing().some((name) => !named.has(name));
   }
 
-  byType(): Subscribe {
-    const selection = allowedSecrets(this.#selection, `type=${TLS}`);
-    return (subscriber) => this.#pool.subscribe(selection, subscriber);
+  /** The first subscription. Certificates come first, since they need no watch by name. */
+  first(): Subscribe {
+    return this.#certificates()[0] ?? this.whole();
   }
 
-  /** Subscribes to all TLS Secrets and to the other Secrets that objects refer to. */
+  #certificates(): readonly Subscribe[] {
+    if (this.kind !== 'secrets') return [];
+    const selection = allowedSecrets(this.#selection, `type=${TLS}`);
+    return [(subscriber) => this.#pool.subscribe(selection, subscriber)];
+  }
+
+  /** Subscribes to all TLS Secrets and to the other objects that are named. */
   whole(): Subscribe {
     const missing = this.#missing();
     const named = new Set(missing);
     this.#named = named;
     const others = missing.length > MOST_BY_NAME ? [this.#sifted(named)] : this.#byName(missing);
     return (subscriber) =>
-      subscribeToAll([this.byType(), ...others], {
+      subscribeToAll([...this.#certificates(), ...others], {
         replace: (secrets) => {
           this.#answered = named;
           subscriber.replace(secrets);
@@ -124,46 +138,40 @@ export class SecretChoice {
 
   #note(secret: KubeObject): void {
     const key = objectKey(secret.metadata);
-    if (isTls(secret)) this.#byType.add(key);
+    if (this.kind === 'secrets' && isTls(secret)) this.#byType.add(key);
     else this.#byType.delete(key);
   }
 
-  /** The referenced Secrets in the watched namespaces that are not among the TLS Secrets. */
+  /** The referenced objects in the watched namespaces that are not among the TLS Secrets. */
   #missing(): readonly string[] {
     return [...this.#references.names()].filter((key) => !this.#byType.has(key) && this.#isSeen(key));
   }
 
   #isSeen(key: string): boolean {
     const { namespaces } = this.#selection;
-    return POSSIBLE.test(key) && (namespaces.length === 0 || namespaces.includes(namespaceOf(key)));
+    return POSSIBLE.test(key) && (namespaces.length === 0 || namespaces.includes(nameOfKey(key).namespace));
   }
 
-  /** Subscriptions to Secrets by name. They exclude TLS Secrets, which another watch covers. */
   #byName(names: readonly string[]): readonly Subscribe[] {
-    return names.map((key) => {
-      const namespace = namespaceOf(key);
-      const claim = `metadata.name=${key.slice(namespace.length + 1)}`;
-      const selection = allowedSecrets(
+    return names.map(nameOfKey).map(({ namespace, name }) => {
+      const selection = this.#others(
         { ...this.#selection, namespaces: [namespace] },
-        claim,
-        `type!=${TLS}`,
+        `metadata.name=${name}`,
       );
       return (subscriber) => this.#pool.subscribe(selection, subscriber);
     });
   }
 
   #sifted(names: ReadonlySet<string>): Subscribe {
-    const selection = allowedSecrets(this.#selection, `type!=${TLS}`);
-    const filter = {
-      key: JSON.stringify([...names].toSorted()),
-      keep: ({ metadata }: KubeObject) => names.has(objectKey(metadata)),
-    };
-    return (subscriber) => this.#pool.subscribe(selection, subscriber, filter);
+    return (subscriber) => this.#pool.subscribeToNamed(this.#others(this.#selection), names, subscriber);
   }
-}
 
-function namespaceOf(key: string): string {
-  return key.slice(0, key.indexOf('/'));
+  /** Excludes TLS Secrets, which another watch covers. */
+  #others(selection: Selection, ...claims: readonly string[]): Selection {
+    if (this.kind === 'secrets') return allowedSecrets(selection, ...claims, `type!=${TLS}`);
+    const fieldSelector = [selection.fieldSelector, ...claims].filter(Boolean).join();
+    return fieldSelector === '' ? selection : { ...selection, fieldSelector };
+  }
 }
 
 type Objects = Map<string, KubeObject>;
@@ -175,6 +183,7 @@ type Objects = Map<string, KubeObject>;
 export function subscribeToAll(parts: readonly Subscribe[], subscriber: Subscriber): () => void {
   const has: (Objects | undefined)[] = parts.map(() => undefined);
   const isComplete = (): boolean => !has.includes(undefined);
+  if (parts.length === 0) subscriber.replace([]);
   const ends = parts.map((subscribe, part) =>
     subscribe({
       replace(objects) {
