@@ -137,7 +137,7 @@ annotations:
   haproxy-haptic.org/auth-open-rules: { feature: rules.openRules, type: path, list: commas, doc: Rules of the Ingress whose path begins with one of these need no authentication. }
 
   # External authentication
-  haproxy-haptic.org/auth-url: { feature: route.externalAuth, type: string, pattern: 'off|(https?|\$scheme)://[!-~]+', accepts: an http or https URL or "off", syntax: auth-url, security: true, doc: 'Asks this URL before each request; 2xx lets it pass. Hosts other than `NAME.NAMESPACE.svc` need `settings.externalNames`.' }
+  haproxy-haptic.org/auth-url: { feature: route.externalAuth, type: string, pattern: 'off|(https?|\$scheme)://[!-~]+', accepts: an http or https URL or "off", syntax: auth-url, security: true, doc: 'Asks this URL before each request; 2xx lets it pass. The host is `NAME.NAMESPACE.svc`, or one with a route of this namespace or to a Service in `settings.features.otherNamespaces`. Others need `settings.externalNames`.' }
   haproxy-haptic.org/auth-rule: { feature: rules.authRule, type: path, security: true, needs: [auth-url], doc: 'Asks the Service of the rule with this path, on the same host and in the same namespace, instead of the host of `auth-url`.' }
   haproxy-haptic.org/auth-method: { feature: route.externalAuth.method, type: string, pattern: '[A-Z]{1,20}|\*', accepts: a method or *, security: true, needs: [auth-url], doc: 'The method of the auth request; GET by default. `*` is that of the request.' }
   haproxy-haptic.org/auth-sign-in: { feature: route.externalAuth.signIn, type: string, pattern: '(/|\$|[a-z]+://)[!-~]*', accepts: a URL or a path, syntax: variables, needs: [auth-url], doc: Redirects clients that the service refuses with 401. }

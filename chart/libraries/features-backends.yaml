@@ -157,6 +157,7 @@ templateSnippets:
           http-request set-var(txn.named) var(txn.probe)
           acl backs-off var(txn.r),field(3,|) -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
+          http-request set-var(txn.called) req.fhdr(x-haptic-called) if !{ var(txn.r) -m found }
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),field(2,|)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
@@ -165,6 +166,7 @@ templateSnippets:
           {% include "features-timeouts" %}
           http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
           http-request lua.before-attempt if backs-off
+          {% include "features-called-route" %}
           http-response set-var(txn.answered) bool(true)
           http-after-response set-header x-haptic-error 1 if !{ var(txn.answered) -m found } { status ge 400 }
           {# After a retry, the answer to a probe may come from another server. #}
@@ -219,6 +221,32 @@ templateSnippets:
         server https {% include "features-external-address" %} weight 0 ssl verify required ca-file @system-ca sni var(txn.name) no-ssl-reuse
       {% endif %}
       {% endsection %}
+
+  # A call to a host that HAPTIC serves gets the guards, rewrites and headers of the route, which the controller has chosen.
+  features-called-route:
+    internal: true
+    template: |
+      {# The last rules for requests in _internal. #}
+          http-request allow if !{ var(txn.called) -m found }
+          http-request set-var(txn.r) var(txn.called)
+          http-request set-var(txn.rid) var(txn.r),field(2,|)
+          http-request set-var(txn.target) var(txn.r),field(4,|)
+      {# A refusal by the route is its answer. #}
+          http-request set-var(txn.answered) bool(true)
+      {# The call needs no redirect to HTTPS. #}
+          http-request set-var(txn.scheme) req.fhdr(x-forwarded-proto)
+          http-request set-header X-Forwarded-Proto https
+          http-request set-var(txn.stage) str(early)
+          http-request lua.features
+          http-request set-header X-Forwarded-Proto %[var(txn.scheme)] if { var(txn.scheme) -m found }
+          http-request allow if { var(txn.stage) -m found }
+          http-request set-var(txn.stage) str(request)
+          http-request lua.features
+          http-request allow if { var(txn.stage) -m found }
+          http-request set-pathq %[path] if { var(txn.drops_query) -m found }
+          http-request unset-var(txn.answered)
+          http-request set-var(txn.t) var(txn.target)
+          http-after-response set-header x-haptic-error 1 if { var(txn.called) -m found } { res.fhdr(haptic-reason) -m found }
 
   # This address stands for the one that set-dst chose. With any other, all calls outside the cluster go there.
   features-external-address:
@@ -321,6 +349,7 @@ files:
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
+      local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)
       {% verbatim %}
       do -- calls.lua
@@ -329,8 +358,8 @@ files:
 
       -- An answer has to fit into one buffer of HAProxy, with its headers.
       local LARGEST_BODY = 12288
-      -- A URL may lead back to its own route. The header Haptic-Calls counts the calls that have led to a request.
-      local DEEPEST_CALL = 3
+      local DEEPEST_CALL, MARK_BYTES = 3, 12
+      local programs = Map.new("maps/features.map", Map._str)
       local OF_CONNECTION = {
         connection = true,
         ["content-length"] = true,
@@ -381,45 +410,111 @@ files:
         return (body == "" or #body + #r.uri + #fetch:req_hdrs() <= LARGEST_BODY) and body or nil
       end
 
-      local function remove(headers, name) headers[name] = nil end
-      local function add(headers, name, value)
-        local values = headers[name]
-        if values then
-          values[#values + 1] = value
-        else
-          headers[name] = { [0] = value }
+      -- A URL may lead back to its own route. Each call adds a mark to the header Haptic-Calls, which only this process can make. Marks
+      -- count from the first one of the calling namespace on, so what a client or another namespace's service claims does not.
+      local marks = F.cache(1 << 18)
+      local function calls_header(r, namespace)
+        local txn, mark = r.txn, marks.values[namespace]
+        if not mark then
+          local key = txn:get_var("proc.call_key") or txn.f:uuid(4)
+          txn:set_var("proc.call_key", key)
+          mark = marks.put(namespace, txn.c:base64(txn.c:digest(key .. namespace, "sha256")):sub(1, MARK_BYTES), 150)
+        end
+        local claimed = txn:get_var("txn.claimed_calls") or F.header(r, "haptic-calls")
+        if not claimed then return mark end
+        local first = claimed:find(mark, 1, true)
+        if first and #claimed - first + 1 >= DEEPEST_CALL * MARK_BYTES then return nil end
+        return claimed:sub(-64 * MARK_BYTES) .. mark
+      end
+
+      -- The header lines that tell _internal where a request goes, or nil if the namespace may not call there.
+      local function destination(r, to, namespace)
+        if to.external then
+          local name = F.expand(r, to.external.name)
+          local route = to.served and programs:lookup("@" .. namespace .. "|" .. name .. "|" .. to.served)
+          if route and not route:find("|", 1, true) then return "x-haptic-backend: " .. route end
+          if route then return "x-haptic-backend: _503\r\nx-haptic-called: " .. route end
+          local scheme = F.expand(r, to.external.scheme)
+          local port = to.external.port or scheme == "https" and 443 or 80
+          return ("x-haptic-backend: _external\r\nx-haptic-server: %s %s %d"):format(scheme, F.header_value(name), port)
+        end
+        local is_allowed = not to.namespace or to.namespace == namespace or to.byOperator or OTHER_NAMESPACES
+        if is_allowed or LISTED_SERVICES:find("," .. to.backend:match("^[^_]*_[^_]*"):gsub("_", "/") .. ",", 1, true) then
+          return "x-haptic-backend: " .. to.backend
         end
       end
 
       -- The bytes of a request for the frontend _internal, or nil if the route may not send it.
       function F.message(r, to, method, edits, body)
-        if to.namespace and not OTHER_NAMESPACES and not F.starts(r.object, to.namespace .. "/") then return nil end
-        local depth = #(F.header(r, "haptic-calls") or "")
-        if depth >= DEEPEST_CALL then return nil end
-        local lines, headers = { method .. " " .. F.uri(F.expand(r, to.uri)) .. " HTTP/1.1" }, {}
-        local function line(name, value) lines[#lines + 1] = name .. ": " .. F.header_value(value) end
-        F.apply_edits(edits, headers, remove, add)
-        headers["haptic-calls"] = { [0] = ("i"):rep(depth + 1) }
-        line("host", headers.host and headers.host[0] or F.expand(r, to.host))
-        for _, edit in ipairs(F.edits_of(headers)) do
-          if not F.starts(edit.name, "x-haptic-") then line(edit.name, edit.value) end
+        local namespace = r.object:match("^[^/]*")
+        local calls = calls_header(r, namespace)
+        local steering = destination(r, to, namespace)
+        if not calls or not steering then return nil end
+        -- By the name of a header, its lines.
+        local headers, host, te = {}, nil, nil
+        for index = 1, #edits do
+          local edit = edits[index]
+          local name, value = edit.name:lower(), edit.value
+          local lines = edit.kind == "add" and headers[name] or nil
+          if value == "" then value = nil end
+          if value and (value:find("\n", 1, true) or value:find("\r", 1, true)) then value = F.header_value(value) end
+          if name == "host" then
+            host = value
+          elseif name == "te" then
+            te = value
+          elseif not OF_CONNECTION[name] and not name:find("^x%-haptic%-") then
+            headers[name] = value and (lines or "") .. name .. ": " .. value .. "\r\n" or lines
+          end
         end
-        line("x-haptic-source", r.source)
-        line("x-haptic-backend", to.backend or "_external")
-        if to.external then
-          local scheme = F.expand(r, to.external.scheme)
-          line("x-haptic-server", ("%s %s %d"):format(scheme, F.expand(r, to.external.name), to.external.port or scheme == "https" and 443 or 80))
-        end
-        if headers.te then line("te", "trailers") end
+        headers["haptic-calls"] = "haptic-calls: " .. calls .. "\r\n"
+        if te then headers.te = "te: trailers\r\n" end
         body = body or ""
-        if body ~= "" or method ~= "GET" then line("content-length", tostring(#body)) end
-        return table.concat(lines, "\r\n") .. "\r\nconnection: close\r\n\r\n" .. body
+        if body ~= "" or method ~= "GET" then headers["content-length"] = "content-length: " .. #body .. "\r\n" end
+        local lines = { method, " ", F.uri(F.expand(r, to.uri)), " HTTP/1.1\r\nhost: ", F.header_value(host or F.expand(r, to.host)), "\r\n" }
+        for _, text in pairs(headers) do
+          lines[#lines + 1] = text
+        end
+        return table.concat(lines) .. "x-haptic-source: " .. r.source .. "\r\n" .. steering .. "\r\n\r\n" .. body
+      end
+      end
+      do -- call-sockets.lua
+      -- Sends the messages of calls.lua to the frontend _internal, and reads the answers.
+      local F = features
+
+      -- An answer has to fit into one buffer of HAProxy, with its headers.
+      local LARGEST_BODY = 12288
+
+      local function exactly(socket, length)
+        local bytes = socket:receive(length)
+        return bytes and #bytes == length and bytes or nil
       end
 
-      -- nil for a body that is too large or incomplete
+      -- -> the headers, and their estimated size; nil if they are incomplete
+      local function read_headers(socket)
+        local headers, bytes = {}, 0
+        while true do
+          local line = socket:receive("*l")
+          if line == "" then return headers, bytes end
+          local name, value = (line or ""):match("^([^:]+): *(.*)$")
+          if not name then return nil end
+          name = name:lower()
+          local values = headers[name]
+          if values then
+            values[#values + 1] = value
+          else
+            headers[name] = { [0] = value }
+          end
+          bytes = bytes + #line + 200
+        end
+      end
+
+      -- -> the body, or nil if it is too large or incomplete; and the trailers, if the message was read to its declared end
       local function read_body(socket, headers)
         local length = headers["content-length"] and tonumber(headers["content-length"][0])
-        if length then return length == 0 and "" or length <= LARGEST_BODY and socket:receive(length) or nil end
+        if length then
+          local body = length == 0 and "" or length <= LARGEST_BODY and exactly(socket, length) or nil
+          return body, body and {}
+        end
         local body = ""
         while not headers["transfer-encoding"] do
           local byte = socket:receive(1)
@@ -428,48 +523,126 @@ files:
         end
         while true do
           local size = tonumber(socket:receive("*l") or "", 16)
-          if size == 0 then return body, true end
-          local chunk = size and #body + size <= LARGEST_BODY and socket:receive(size + 2)
+          if size == 0 then return body, (read_headers(socket)) end
+          local chunk = size and #body + size <= LARGEST_BODY and exactly(socket, size + 2)
           if not chunk then return nil end
           body = body .. chunk:sub(1, -3)
         end
       end
 
-      local function read_headers(socket)
-        local headers, bytes = {}, 0
-        while true do
-          local line = socket:receive("*l")
-          if not line then return nil end
-          local name, value = line:match("^([^:]+): *(.*)$")
-          if not name then return headers, bytes end
-          add(headers, name:lower(), value)
-          bytes = bytes + #line + 200
-        end
+      -- NTLM and Negotiate authenticate a connection, which then belongs to one client.
+      local function ends_sharing(headers)
+        local challenges = headers["www-authenticate"] and table.concat(headers["www-authenticate"], " ", 0):lower()
+        return headers.connection or challenges and (challenges:find("ntlm") or challenges:find("negotiate"))
       end
 
-      local function read_answer(socket)
+      -- -> the answer or nil; and "clean" if the socket can take another message, or "lost" if a connection has ended without an answer
+      local function read_answer(socket, is_head)
         local status = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d%d%d)") or "")
-        if not status then return nil end
+        if not status then return nil, "lost" end
         local headers, bytes = read_headers(socket)
-        if not headers or status == 101 or headers["x-haptic-error"] then return nil end
-        if status < 200 then return read_answer(socket) end
-        local body, is_chunked = read_body(socket, headers)
-        local trailers = is_chunked and read_headers(socket) or {}
-        return {
+        if not headers or status == 101 then return nil end
+        if headers["x-haptic-error"] then return nil, status == 502 and "lost" end
+        if status < 200 then return read_answer(socket, is_head) end
+        local body, trailers = "", {}
+        if not is_head and status ~= 204 and status ~= 304 then
+          body, trailers = read_body(socket, headers)
+        end
+        local answer = {
           status = status,
           headers = F.edits_of(headers),
-          grpc_status = trailers["grpc-status"],
+          grpc_status = trailers and trailers["grpc-status"],
           body = body,
           bytes = bytes + #(body or ""),
         }
+        return answer, trailers and not ends_sharing(headers) and "clean"
       end
 
-      -- The answer of the server, or nil.
-      function F.call(message)
-        if not message then return nil end
+      local function exchange(socket, message)
+        if socket:send(message) ~= #message then return nil, "lost" end
+        return read_answer(socket, F.starts(message, "HEAD "))
+      end
+
+      local function open()
         local socket = core.tcp()
         socket:settimeout(TIMEOUT_SECONDS)
-        local answer = socket:connect(SOCKET) and socket:send(message) and read_answer(socket)
+        if socket:connect(SOCKET) then return socket end
+        socket:close()
+      end
+
+      -- Kept sockets. A request takes one out of `idle` and returns it only after a whole answer, so no other request can read its answer.
+      -- HAProxy collects all garbage of a thread after a request that has opened more or fewer sockets than it closed. So one task, which
+      -- never ends, opens and closes the kept ones. HAProxy may interrupt Lua code anywhere, but not within table.insert or table.remove.
+      local TICKS_OF_SECOND, MOST_OPENED = 20, 16
+      local idle, spent, missed, fewest_idle, has_keeper = {}, {}, 0, 0, false
+      -- The sockets in use, as a set for each second. A request whose client has left never returns its socket.
+      local lent = { {} }
+
+      local function replenish()
+        local wanted = math.min(missed, MOST_OPENED)
+        missed = 0
+        for _ = 1, wanted do
+          local socket = core.get_info().Stopping == 0 and open()
+          if not socket then return end
+          table.insert(idle, socket)
+        end
+      end
+
+      -- Unused sockets close within two seconds, since they keep a replaced worker alive.
+      local function close_unused()
+        for _ = 1, fewest_idle do
+          local socket = table.remove(idle, 1)
+          if socket then socket:close() end
+        end
+        fewest_idle = #idle
+        table.insert(lent, 1, {})
+        for socket in pairs(#lent > TIMEOUT_SECONDS + 2 and table.remove(lent) or {}) do
+          socket:close()
+        end
+      end
+
+      local function keep_sockets()
+        for tick = 1, math.maxinteger do
+          replenish()
+          if tick % TICKS_OF_SECOND == 0 then close_unused() end
+          while #spent > 0 do
+            table.remove(spent):close()
+          end
+          core.msleep(1000 // TICKS_OF_SECOND)
+        end
+      end
+
+      -- -> the answer or nil, and whether it is final
+      local function ask_kept(message)
+        local socket = table.remove(idle)
+        if not socket then
+          missed = missed + 1
+          if not has_keeper then
+            has_keeper = true
+            core.register_task(keep_sockets)
+          end
+          return nil, false
+        end
+        fewest_idle = math.min(fewest_idle, #idle)
+        local in_use = lent[1]
+        in_use[socket] = true
+        local answer, state = exchange(socket, message)
+        in_use[socket] = nil
+        table.insert(state == "clean" and idle or spent, socket)
+        return answer, state ~= "lost"
+      end
+
+      -- The answer of the server, or nil. A message that may be repeated uses a kept connection, and a new one if that has just ended.
+      function F.call(message, may_repeat)
+        if not message then return nil end
+        -- CONNECT would turn the socket into a tunnel to one server.
+        if may_repeat and not F.starts(message, "CONNECT ") then
+          local answer, is_final = ask_kept(message)
+          if is_final then return answer end
+        end
+        local socket = open()
+        if not socket then return nil end
+        local answer = exchange(socket, message)
         socket:close()
         return answer
       end

@@ -227,7 +227,7 @@ files:
         if service and service.statuses[tostring(status)] and (is_own or not service.ownOnly) then
           local edits = F.plan_edits(r, service.headers, F.error_headers(r, status))
           edits[#edits + 1] = set("x-request-id", r.requestId)
-          local answer = F.call(F.message(r, service.to, "GET", edits))
+          local answer = F.call(F.message(r, service.to, "GET", edits), true)
           if answer and answer.body then return answer end
         end
         local page = is_own and pages and pages[tostring(status)]

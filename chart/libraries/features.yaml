@@ -6,8 +6,12 @@ settings:
   features:
     # Whether routes may add lines to the configuration of their backends. Their authors can then read every file of HAProxy.
     snippets: false
-    # Whether the URL of an auth service or a mirror may name a Service of another namespace.
+    # The Services of other namespaces that the URL of an auth service or a mirror may lead to: true for all, false for none, or a
+    # list such as [sso/oauth2-proxy]. A URL with a host that HAPTIC serves reaches only listed ones. Your own URLs may name any Service.
     otherNamespaces: true
+    # How many bcrypt hashes of cost 10 HAProxy computes in each check and reload; one of cost 11 counts as two. Lua checks the
+    # passwords of further ones, which makes a user's first request slow.
+    passwordHashes: { namespace: 16, total: 32 }
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.

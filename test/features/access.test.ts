@@ -180,7 +180,7 @@ const rows: Rows = {
             'x-b': undefined,
             'content-length': '4',
             'x-original-method': 'PUT',
-            'haptic-calls': 'i',
+            'haptic-calls': expect.stringMatching(/^.{12}$/),
           },
         },
       ],
@@ -204,7 +204,6 @@ const rows: Rows = {
     features: auth({ to: { url: `http://127.0.0.1:${authPort}?status=403` } }),
     asks: [['/', { status: 403 }]],
   },
-  'call-in-a-loop': { features: auth(), asks: [[steer('', { 'haptic-calls': 'iii' }), { status: 503 }]] },
   firewall: {
     features: { waf: 'deny' },
     asks: [

@@ -1,5 +1,12 @@
 import type { JsonObject } from '@haptic/core/contract';
 import { withinBudgets } from './budgets.ts';
+import {
+  calledRoute,
+  hostCallsOf,
+  routeOfCall,
+  type CalledRoute,
+  type CallPolicy,
+} from './features/called-routes.ts';
 import { HostTables } from './host-tables.ts';
 import { Input, lastResult, listCopier, ListInput, type List } from './incremental/index.ts';
 import { listenerKey, Listeners } from './listeners.ts';
@@ -19,6 +26,8 @@ export interface RoutesToCompile {
   readonly budgets?: JsonObject;
   /** The backend for requests that match no route. It is included even if no route refers to it. */
   readonly defaultBackend?: UsedBackend | undefined;
+  /** Absent: no call of a feature goes to a route. */
+  readonly callPolicy?: CallPolicy | undefined;
 }
 
 /** Map entries and backends. Unchanged parts are the same objects as in the last compilation. */
@@ -36,6 +45,8 @@ export interface CompiledRoutes {
   readonly tables: readonly Table[];
   /** The served routes that have features, such as authentication or rewrites. */
   readonly featured: readonly PreparedRoute[];
+  /** The routes behind auth and mirror URLs whose hosts HAPTIC serves. */
+  readonly called: readonly CalledRoute[];
 }
 
 type Long = 'hosts' | 'paths' | 'ids' | 'backends' | 'tables';
@@ -48,6 +59,7 @@ export class RouteCompiler {
   readonly #listeners = new Input<Listeners>();
   readonly #tenancy = new Input<Tenancy['hosts']>();
   readonly #budgets = new Input<JsonObject>();
+  readonly #callPolicy = new Input<CallPolicy | undefined>();
   readonly #listenersOf = lastResult((listeners: readonly Listener[]) => new Listeners(listeners));
 
   readonly #firstOfListeners = this.#routes.unique(({ listener }) => listener);
@@ -68,7 +80,14 @@ export class RouteCompiler {
   readonly #ids = this.#tables.flatMap(({ keyIds }) => keyIds).concat(this.#entries('routeIds'));
   readonly #inForce = this.#own.flatMap(({ routes }) => routes);
   readonly #featured = this.#inForce.filter(({ features }) => features !== undefined);
+  readonly #called = this.#featured
+    .when(() => this.#callPolicy.value !== undefined)
+    .flatMap(hostCallsOf)
+    .groupBy(({ key }) => key)
+    .map((calls) => calledRoute(calls, (host) => this.#claimsOn(host), this.#callPolicy.value!));
   readonly #backends = this.#inForce
+    // A called route may be one that clients do not reach, since a route of another namespace shadows it.
+    .concat(this.#called.map(routeOfCall))
     .flatMap(({ backends }) => backends)
     .concat(this.#defaultBackend)
     .groupBy(({ name }) => name)
@@ -86,10 +105,18 @@ export class RouteCompiler {
   }
 
   /** Like `compile`, but returns the long results (those named in `Long`) as immutable `List`s, which avoids copying them to arrays. */
-  update({ routes, listeners, tenancy, budgets = {}, defaultBackend }: RoutesToCompile): CompiledLists {
+  update({
+    routes,
+    listeners,
+    tenancy,
+    budgets = {},
+    defaultBackend,
+    callPolicy,
+  }: RoutesToCompile): CompiledLists {
     this.#routes.set(routes);
     this.#defaultBackend.set(defaultBackend ? [defaultBackend] : []);
     this.#tenancy.set(tenancy);
+    this.#callPolicy.setUnlessEqual(callPolicy);
     this.#budgets.setUnlessEqual(budgets);
     const ofRoutes = this.#firstOfListeners.toArray().map(({ listener }) => listener);
     this.#listeners.set(this.#listenersOf([...new Set([...listeners, ...ofRoutes])]));
@@ -106,7 +133,16 @@ export class RouteCompiler {
       shadowed: this.#shadowed.toArray(),
       tables: this.#tables.snapshot(),
       featured: this.#featured.toArray(),
+      called: this.#called.toArray(),
     };
+  }
+
+  /** The routes for a host pattern on all ports, as far as tenancy allows them. */
+  #claimsOn(host: string): readonly PreparedRoute[] {
+    const ports = new Set(this.#listeners.value.all.map(([key]) => key.split('/')[0]));
+    return [...ports].flatMap(
+      (port) => ownedRoutes(this.#byTable.get(`${port}/${host}`), this.#tenancy.value).routes,
+    );
   }
 
   /** The entries of one map for all hosts. Keys are digests of the content, so duplicate keys can be dropped. */

@@ -3,6 +3,7 @@ import { flatText } from './flat-text.ts';
 import { backendName, backendProblem } from './backend.ts';
 import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText } from './condition.ts';
 import { digest } from './digest.ts';
+import type { CompiledFeatures } from './features/compile.ts';
 import { featuredValue, routeFeatures, type RouteFeatures } from './features/route-features.ts';
 import { coveringTables, hostKey, isValidHost } from './host.ts';
 import { NONE, orBefore, perObject } from './incremental/index.ts';
@@ -70,9 +71,11 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
     return to.kind === 'redirect' ? [redirectText(to.redirect, path)] : [];
   });
   // The route id is part of the keys in redirects.map. Hash the redirects into it, so that a changed redirect gets a new key.
-  const hash = digest(JSON.stringify([object.kind, object.namespace, object.name, rule, redirects]));
-  const id = flatText('=', hash);
+  const identity: unknown[] = [object.kind, object.namespace, object.name, rule, redirects];
   const features = routeFeatures(route);
+  // The id is also part of the keys of the auth cache, and a verdict for one path of a rule must not open another.
+  if (features?.compiled.some(cachesVerdicts)) identity.push(path, conditions);
+  const id = flatText('=', digest(JSON.stringify(identity)));
   const target = targetValue(route, id, features);
   const result: PreparedRoute = {
     route,
@@ -204,6 +207,12 @@ function targetValue(
     ...values.map(([letter, value]) => ({ key: `${key}|${letter}`, value, objects })),
   ];
   return { value: `${key}|`, tagged: `${key}|`, weights };
+}
+
+function cachesVerdicts(compiled: CompiledFeatures | undefined): boolean {
+  return (
+    compiled?.features.externalAuth?.cache !== undefined || compiled?.enforced?.some(cachesVerdicts) === true
+  );
 }
 
 function causeOf(to: Destination): Cause | undefined {

@@ -71,6 +71,7 @@ export class RoutingBuilder {
     const {
       tables,
       featured: routes,
+      called,
       backends,
       ...compiled
     } = this.#compiler.update({
@@ -79,10 +80,11 @@ export class RoutingBuilder {
       tenancy,
       budgets: config.controller.budgets,
       defaultBackend: fallback.backend,
+      callPolicy: this.#features.callPolicy(input),
     });
     this.#compilations.add(input, tables);
     const resolved = this.#backends.resolve(backends, view, keywords);
-    const featured = this.#features.resolve(routes, resolved.backends, input);
+    const featured = this.#features.resolve(routes, resolved.backends, called, input);
     const secure = this.#tls.resolve({
       ...input,
       claims: all((set) => set.certificates),

@@ -1,10 +1,17 @@
 # Features that protect a route: source lists, limits, the firewall, external and basic auth. Part of the library features.
 
 maps:
-  # <route id>|<list>|<user> -> hash of the password
+  # <route id>|<list>|<user> -> hash of the password, or @<digest> for bcrypt and DES
+  # @<digest> -> the bcrypt cost of a hash in the userlist, else the hash
   features-users: { match: str, value: str, layer: leaf, secret: true }
 
 templateSnippets:
+  global-features-access:
+    internal: true
+    template: |
+      {# A file of its own, so that it is there beside copies of the others. #}
+          lua-load-per-thread {{ path("file", "features-shared.lua") }}
+
   section-features-access:
     template: |
       {% entries "features-users", routing.features.users %}
@@ -22,11 +29,17 @@ templateSnippets:
       {% endif %}
 
 files:
+  features-shared.lua:
+    internal: true
+    template: |
+      {# lua shared-cache.lua #}
+
   features-access.lua:
     template: |
       {# lua addresses.lua #}
       {# lua source-header/step.lua #}
       {# lua limits/step.lua #}
+      {# lua external-auth/cache.lua #}
       {# lua external-auth/step.lua #}
       {# lua basic-auth/step.lua #}
       {# lua allow/step.lua #}
@@ -38,4 +51,6 @@ files:
 
   features-passwords.lua:
     template: |
+      {# lua basic-auth/bcrypt.lua #}
+      {# lua basic-auth/time.lua #}
       {# lua basic-auth/passwords.lua #}

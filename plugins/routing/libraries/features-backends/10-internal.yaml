@@ -18,6 +18,7 @@ templateSnippets:
           http-request set-var(txn.named) var(txn.probe)
           acl backs-off var(txn.r),{# field flags #} -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
+          http-request set-var(txn.called) req.fhdr(x-haptic-called) if !{ var(txn.r) -m found }
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),{# field routeId #}
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
@@ -26,6 +27,7 @@ templateSnippets:
           {% include "features-timeouts" %}
           http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
           http-request lua.before-attempt if backs-off
+          {% include "features-called-route" %}
           http-response set-var(txn.answered) bool(true)
           http-after-response set-header x-haptic-error 1 if !{ var(txn.answered) -m found } { status ge 400 }
           {# After a retry, the answer to a probe may come from another server. #}
@@ -81,6 +83,32 @@ templateSnippets:
       {% endif %}
       {% endsection %}
 
+  # A call to a host that HAPTIC serves gets the guards, rewrites and headers of the route, which the controller has chosen.
+  features-called-route:
+    internal: true
+    template: |
+      {# The last rules for requests in _internal. #}
+          http-request allow if !{ var(txn.called) -m found }
+          http-request set-var(txn.r) var(txn.called)
+          http-request set-var(txn.rid) var(txn.r),{# field routeId #}
+          http-request set-var(txn.target) var(txn.r),{# field backend #}
+      {# A refusal by the route is its answer. #}
+          http-request set-var(txn.answered) bool(true)
+      {# The call needs no redirect to HTTPS. #}
+          http-request set-var(txn.scheme) req.fhdr(x-forwarded-proto)
+          http-request set-header X-Forwarded-Proto https
+          http-request set-var(txn.stage) str(early)
+          http-request lua.features
+          http-request set-header X-Forwarded-Proto %[var(txn.scheme)] if { var(txn.scheme) -m found }
+          http-request allow if { var(txn.stage) -m found }
+          http-request set-var(txn.stage) str(request)
+          http-request lua.features
+          http-request allow if { var(txn.stage) -m found }
+          http-request set-pathq %[path] if { var(txn.drops_query) -m found }
+          http-request unset-var(txn.answered)
+          http-request set-var(txn.t) var(txn.target)
+          http-after-response set-header x-haptic-error 1 if { var(txn.called) -m found } { res.fhdr(haptic-reason) -m found }
+
   # This address stands for the one that set-dst chose. With any other, all calls outside the cluster go there.
   features-external-address:
     template: 0.0.0.0:0
@@ -91,8 +119,10 @@ files:
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
+      local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)
       {# lua calls.lua #}
+      {# lua call-sockets.lua #}
       {# lua mirrors/step.lua #}
 
   features-attempts.lua:

@@ -3,8 +3,8 @@ local F = features
 
 -- An answer has to fit into one buffer of HAProxy, with its headers.
 local LARGEST_BODY = 12288
--- A URL may lead back to its own route. The header Haptic-Calls counts the calls that have led to a request.
-local DEEPEST_CALL = 3
+local DEEPEST_CALL, MARK_BYTES = 3, 12
+local programs = Map.new("maps/features.map", Map._str)
 local OF_CONNECTION = {
   connection = true,
   ["content-length"] = true,
@@ -55,95 +55,69 @@ function F.whole_body(r)
   return (body == "" or #body + #r.uri + #fetch:req_hdrs() <= LARGEST_BODY) and body or nil
 end
 
-local function remove(headers, name) headers[name] = nil end
-local function add(headers, name, value)
-  local values = headers[name]
-  if values then
-    values[#values + 1] = value
-  else
-    headers[name] = { [0] = value }
+-- A URL may lead back to its own route. Each call adds a mark to the header Haptic-Calls, which only this process can make. Marks
+-- count from the first one of the calling namespace on, so what a client or another namespace's service claims does not.
+local marks = F.cache(1 << 18)
+local function calls_header(r, namespace)
+  local txn, mark = r.txn, marks.values[namespace]
+  if not mark then
+    local key = txn:get_var("proc.call_key") or txn.f:uuid(4)
+    txn:set_var("proc.call_key", key)
+    mark = marks.put(namespace, txn.c:base64(txn.c:digest(key .. namespace, "sha256")):sub(1, MARK_BYTES), 150)
+  end
+  local claimed = txn:get_var("txn.claimed_calls") or F.header(r, "haptic-calls")
+  if not claimed then return mark end
+  local first = claimed:find(mark, 1, true)
+  if first and #claimed - first + 1 >= DEEPEST_CALL * MARK_BYTES then return nil end
+  return claimed:sub(-64 * MARK_BYTES) .. mark
+end
+
+-- The header lines that tell _internal where a request goes, or nil if the namespace may not call there.
+local function destination(r, to, namespace)
+  if to.external then
+    local name = F.expand(r, to.external.name)
+    local route = to.served and programs:lookup("@" .. namespace .. "|" .. name .. "|" .. to.served)
+    if route and not route:find("|", 1, true) then return "x-haptic-backend: " .. route end
+    if route then return "x-haptic-backend: _503\r\nx-haptic-called: " .. route end
+    local scheme = F.expand(r, to.external.scheme)
+    local port = to.external.port or scheme == "https" and 443 or 80
+    return ("x-haptic-backend: _external\r\nx-haptic-server: %s %s %d"):format(scheme, F.header_value(name), port)
+  end
+  local is_allowed = not to.namespace or to.namespace == namespace or to.byOperator or OTHER_NAMESPACES
+  if is_allowed or LISTED_SERVICES:find("," .. to.backend:match("^[^_]*_[^_]*"):gsub("_", "/") .. ",", 1, true) then
+    return "x-haptic-backend: " .. to.backend
   end
 end
 
 -- The bytes of a request for the frontend _internal, or nil if the route may not send it.
 function F.message(r, to, method, edits, body)
-  if to.namespace and not OTHER_NAMESPACES and not F.starts(r.object, to.namespace .. "/") then return nil end
-  local depth = #(F.header(r, "haptic-calls") or "")
-  if depth >= DEEPEST_CALL then return nil end
-  local lines, headers = { method .. " " .. F.uri(F.expand(r, to.uri)) .. " HTTP/1.1" }, {}
-  local function line(name, value) lines[#lines + 1] = name .. ": " .. F.header_value(value) end
-  F.apply_edits(edits, headers, remove, add)
-  headers["haptic-calls"] = { [0] = ("i"):rep(depth + 1) }
-  line("host", headers.host and headers.host[0] or F.expand(r, to.host))
-  for _, edit in ipairs(F.edits_of(headers)) do
-    if not F.starts(edit.name, "x-haptic-") then line(edit.name, edit.value) end
+  local namespace = r.object:match("^[^/]*")
+  local calls = calls_header(r, namespace)
+  local steering = destination(r, to, namespace)
+  if not calls or not steering then return nil end
+  -- By the name of a header, its lines.
+  local headers, host, te = {}, nil, nil
+  for index = 1, #edits do
+    local edit = edits[index]
+    local name, value = edit.name:lower(), edit.value
+    local lines = edit.kind == "add" and headers[name] or nil
+    if value == "" then value = nil end
+    if value and (value:find("\n", 1, true) or value:find("\r", 1, true)) then value = F.header_value(value) end
+    if name == "host" then
+      host = value
+    elseif name == "te" then
+      te = value
+    elseif not OF_CONNECTION[name] and not name:find("^x%-haptic%-") then
+      headers[name] = value and (lines or "") .. name .. ": " .. value .. "\r\n" or lines
+    end
   end
-  line("x-haptic-source", r.source)
-  line("x-haptic-backend", to.backend or "_external")
-  if to.external then
-    local scheme = F.expand(r, to.external.scheme)
-    line("x-haptic-server", ("%s %s %d"):format(scheme, F.expand(r, to.external.name), to.external.port or scheme == "https" and 443 or 80))
-  end
-  if headers.te then line("te", "trailers") end
+  headers["haptic-calls"] = "haptic-calls: " .. calls .. "\r\n"
+  if te then headers.te = "te: trailers\r\n" end
   body = body or ""
-  if body ~= "" or method ~= "GET" then line("content-length", tostring(#body)) end
-  return table.concat(lines, "\r\n") .. "\r\nconnection: close\r\n\r\n" .. body
-end
-
--- nil for a body that is too large or incomplete
-local function read_body(socket, headers)
-  local length = headers["content-length"] and tonumber(headers["content-length"][0])
-  if length then return length == 0 and "" or length <= LARGEST_BODY and socket:receive(length) or nil end
-  local body = ""
-  while not headers["transfer-encoding"] do
-    local byte = socket:receive(1)
-    if not byte or #body > LARGEST_BODY then return not byte and body or nil end
-    body = body .. byte
+  if body ~= "" or method ~= "GET" then headers["content-length"] = "content-length: " .. #body .. "\r\n" end
+  local lines = { method, " ", F.uri(F.expand(r, to.uri)), " HTTP/1.1\r\nhost: ", F.header_value(host or F.expand(r, to.host)), "\r\n" }
+  for _, text in pairs(headers) do
+    lines[#lines + 1] = text
   end
-  while true do
-    local size = tonumber(socket:receive("*l") or "", 16)
-    if size == 0 then return body, true end
-    local chunk = size and #body + size <= LARGEST_BODY and socket:receive(size + 2)
-    if not chunk then return nil end
-    body = body .. chunk:sub(1, -3)
-  end
-end
-
-local function read_headers(socket)
-  local headers, bytes = {}, 0
-  while true do
-    local line = socket:receive("*l")
-    if not line then return nil end
-    local name, value = line:match("^([^:]+): *(.*)$")
-    if not name then return headers, bytes end
-    add(headers, name:lower(), value)
-    bytes = bytes + #line + 200
-  end
-end
-
-local function read_answer(socket)
-  local status = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d%d%d)") or "")
-  if not status then return nil end
-  local headers, bytes = read_headers(socket)
-  if not headers or status == 101 or headers["x-haptic-error"] then return nil end
-  if status < 200 then return read_answer(socket) end
-  local body, is_chunked = read_body(socket, headers)
-  local trailers = is_chunked and read_headers(socket) or {}
-  return {
-    status = status,
-    headers = F.edits_of(headers),
-    grpc_status = trailers["grpc-status"],
-    body = body,
-    bytes = bytes + #(body or ""),
-  }
-end
-
--- The answer of the server, or nil.
-function F.call(message)
-  if not message then return nil end
-  local socket = core.tcp()
-  socket:settimeout(TIMEOUT_SECONDS)
-  local answer = socket:connect(SOCKET) and socket:send(message) and read_answer(socket)
-  socket:close()
-  return answer
+  return table.concat(lines) .. "x-haptic-source: " .. r.source .. "\r\n" .. steering .. "\r\n\r\n" .. body
 end

@@ -1,3 +1,4 @@
+import { digest } from '../digest.ts';
 import type { BackendRef } from '../route.ts';
 import type { Callee, Text, Variable } from './model.ts';
 
@@ -8,6 +9,9 @@ export interface Call {
   readonly namespace?: string;
   /** A server outside the cluster. */
   readonly external?: { readonly scheme: Text; readonly name: Text; readonly port?: number };
+  /** Tells the calls to one host apart, if HAPTIC may serve that host itself: a digest of the path, and of `byOperator`. */
+  readonly served?: string;
+  readonly byOperator?: true;
   readonly host: Text;
   readonly uri: Text;
 }
@@ -29,11 +33,28 @@ export function callOf(callee: Callee): Call | undefined {
   const [start, scheme = '', name = '', port] = origin.exec(parts.map(marked).join('')) ?? [];
   if (start === undefined || Number(port) > 65_535) return undefined;
   const host = [...(name === marks.host ? requestHost : [name]), port === undefined ? '' : `:${port}`];
+  const server = serverOf(
+    scheme.toLowerCase(),
+    name.toLowerCase(),
+    port === undefined ? undefined : Number(port),
+  );
+  const uri = partsAfter(parts, start.length);
+  const { byOperator } = callee;
+  const mayBeServed = server.external && [undefined, '80', '443'].includes(port);
   return {
-    ...serverOf(scheme.toLowerCase(), name.toLowerCase(), port === undefined ? undefined : Number(port)),
+    ...server,
+    ...(mayBeServed && { served: digest(`${byOperator ?? false}${fixedPath(uri)}`) }),
+    ...(byOperator && { byOperator }),
     host: callee.host ?? host,
-    uri: partsAfter(parts, start.length),
+    uri,
   };
+}
+
+/** The whole segments at the start of a URI that no client can change. */
+export function fixedPath(uri: Text): string {
+  const [, path = '', next] = /^([^?\x01-\x04]*)(.?)/.exec([uri].flat().map(marked).join(''))!;
+  const isWhole = next === '' || next === '?' || next === marks.path;
+  return (isWhole ? path : path.replace(/[^/]*$/, '')) || '/';
 }
 
 function serverOf(scheme: string, name: string, port: number | undefined): Omit<Call, 'host' | 'uri'> {
@@ -54,6 +75,7 @@ function serverOf(scheme: string, name: string, port: number | undefined): Omit<
 function marked(part: string | Variable): string {
   if (typeof part === 'string') return part;
   if (part.from === 'scheme' || part.from === 'host') return marks[part.from];
+  if (part.from === 'search') return '?';
   if (part.from === 'header' && part.name.toLowerCase() === 'host') return marks.host;
   return part.from === 'uri' || part.from === 'path' ? marks.path : marks.other;
 }

@@ -169,12 +169,16 @@ export interface BasicAuth {
 
 /**
  * The destination of a subrequest, e.g. for auth or mirroring. A URL with the host `NAME.NAMESPACE.svc[.DOMAIN]` goes
- * to the endpoints of that Service; other hosts need `settings.externalNames`. A backend gets the request's own host
- * and URI by default.
+ * to the endpoints of that Service, and one with a host that HAPTIC serves to its route; other hosts need `settings.externalNames`.
+ * A backend gets the request's own host and URI by default.
  */
-export type Callee =
+export type Callee = (
   | { readonly url: Text; readonly host?: Text }
-  | { readonly backend: BackendRef; readonly uri?: Text; readonly host?: Text };
+  | { readonly backend: BackendRef; readonly uri?: Text; readonly host?: Text }
+) & {
+  /** The operator wrote it, so it may name a Service of any namespace. A route source must never take this from a tenant's object. */
+  readonly byOperator?: true;
+};
 
 /** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */
 export interface ExternalAuth {

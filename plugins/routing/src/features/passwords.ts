@@ -6,17 +6,15 @@ import type { BasicAuth } from './model.ts';
 const unsalted = /^(?:\{PLAIN\}.{1,256}|\{SHA\}[A-Za-z0-9+/]{27}=)$/;
 const checkedByLua =
   /^(?:\{SSHA\}[A-Za-z0-9+/=]{28,128}|\$(?:1|apr1|[56](?:\$rounds=\d{4,9})?)\$[!-#%-~]{0,16}\$[A-Za-z0-9./]{22,86})$/;
-/** bcrypt and DES. Only HAProxy's userlists check them, so a new one needs a reload. */
+/** bcrypt and DES. HAProxy's userlist checks them, so a new one needs a reload. */
 const checkedByUserlist = /^(?:\$2[aby]\$(?:0[4-9]|[1-3]\d)\$[A-Za-z0-9./]{53}|[A-Za-z0-9./]{13})$/;
 
-/** Limits hash cost: a password check blocks a HAProxy thread, and HAProxy computes every userlist hash at start. */
+/** Limits hash cost: a password check blocks a HAProxy thread. */
 const mostShaRounds = 20_000;
 const mostBcryptRounds = 2 ** 12;
-const mostBcryptRoundsTogether = 2 ** 15;
 
 /** Why HAProxy cannot check the passwords, or undefined. The message contains no user names or hashes, which are secret. */
 export function usersProblem(users: BasicAuth['users']): string | undefined {
-  let together = 0;
   for (const [index, { hash }] of users.entries()) {
     if (![unsalted, checkedByLua, checkedByUserlist].some((form) => form.test(hash))) {
       return `user ${index + 1} has an unknown hash, expected $apr1$, $1$, $2y$, $5$, $6$, DES, {SHA}, {SSHA} or {PLAIN}`;
@@ -25,10 +23,8 @@ export function usersProblem(users: BasicAuth['users']): string | undefined {
     if (bcryptRounds > mostBcryptRounds || Number(/^\$.\$rounds=(\d+)/.exec(hash)?.[1]) > mostShaRounds) {
       return `the hash of user ${index + 1} is too slow, expected a bcrypt cost up to 12 or at most ${mostShaRounds} rounds`;
     }
-    together += bcryptRounds;
   }
-  if (together <= mostBcryptRoundsTogether) return undefined;
-  return 'the bcrypt hashes are too slow together, expected at most 32 of cost 10 or 1024 of cost 5';
+  return undefined;
 }
 
 /**

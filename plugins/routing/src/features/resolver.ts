@@ -19,9 +19,11 @@ import {
 import type { MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
-import { hasOwnErrorFiles, hasOwnProfileRules, isIncluded } from '../replaced-snippets.ts';
+import { hasOwnErrorFiles, hasOwnProfileRules, hasText, isIncluded } from '../replaced-snippets.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
+import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';
+import { rankedHashes, withinHashBudget, type HashBudget } from './hash-budget.ts';
 import type { FastcgiApplication } from './profile.ts';
 import { credentialEntries, mayHaveCredentials, type CredentialEntries } from './route-entries.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
@@ -32,6 +34,8 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly applications: readonly FastcgiApplication[];
   /** `settings.features.callTimeout` in milliseconds. */
   readonly callTimeout: number;
+  /** `settings.features.otherNamespaces`, if that is a list. */
+  readonly listedServices: readonly string[];
   /** The port of redirects to HTTPS: `settings.ssl.redirect.port`, or 443 without the template library `ssl`. */
   readonly httpsPort: number;
   /**
@@ -42,11 +46,17 @@ export interface RoutingFeatures extends CredentialEntries {
   readonly hasOwnErrorFiles: boolean;
 }
 
+const SERVICES = 'expected true, false or a list of Services such as [sso/oauth2-proxy]';
+
 const settingsSchema = z.object({
   features: z
     .object({
       snippets: z.boolean(),
-      otherNamespaces: z.boolean(),
+      otherNamespaces: z.union(
+        [z.boolean(), z.array(z.string().regex(/^[a-z0-9-]+\/[a-z0-9-]+$/, SERVICES))],
+        SERVICES,
+      ),
+      passwordHashes: z.strictObject({ namespace: z.number().min(0), total: z.number().min(0) }),
       callTimeout: positiveDuration,
       waf: z
         .object({ agent: z.string().regex(/^(?:[\w.:[\]-]+:\d+)?$/, 'expected HOST:PORT') })
@@ -66,16 +76,34 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
       error.issues.map(({ path, message }) => ({ where: `settings.${path.join('.')}`, message })),
     );
   const externalNames = settings['externalNames'] === true;
+  const { otherNamespaces, passwordHashes = { namespace: 0, total: 0 } } = data.features ?? {};
+  const listedServices = Array.isArray(otherNamespaces) ? otherNamespaces : NONE;
+  const callsRoutes = ['features-calls.lua', 'section-features-internal'].every((name) =>
+    hasText(config, name, 'x-haptic-called'),
+  );
   return {
+    callPolicy: callsRoutes ? { listedServices, externalNames } : undefined,
+    hashBudget: hashBudgetOf(config, passwordHashes),
     permissions: data.features && { ...data.features, externalNames, watchesPods },
     lacksRules: hasLibrary && !isIncluded(config, 'frontend-routed-'),
     members: {
       callTimeout: data.features?.callTimeout ?? 0,
+      listedServices,
       httpsPort: data.ssl.redirect.port,
       countsInFrontend: data.features?.snippets === true || hasOwnProfileRules(config),
       hasOwnErrorFiles: hasOwnErrorFiles(config),
     },
   };
+}
+
+/** An older copy of the Lua code refuses the users beyond the budget, so it gets all that HAProxy can compute within a check. */
+function hashBudgetOf(
+  config: MergedConfig,
+  { namespace, total }: Omit<HashBudget, 'luaChecksBcrypt'>,
+): HashBudget {
+  if (hasText(config, 'features-passwords.lua', 'bcrypt_matches'))
+    return { namespace, total, luaChecksBcrypt: true };
+  return { namespace: Math.max(namespace, 64), total: Math.max(total, 96), luaChecksBcrypt: false };
 }
 
 interface ResolvedFeatures {
@@ -88,6 +116,9 @@ interface ResolvedFeatures {
 export class FeatureResolver {
   readonly #routes = new ListInput<PreparedRoute>();
   readonly #backends = new ListInput<RoutedBackend>();
+  readonly #called = new ListInput<CalledRoute>();
+  readonly #ofHashes = new ListInput<MapEntry>();
+  readonly #hashWarnings = new ListInput<RouteWarning>();
   readonly #services = new WatchInput();
   readonly #pods = new WatchInput();
   readonly #permissions = new Input<Permissions | undefined>();
@@ -96,16 +127,24 @@ export class FeatureResolver {
 
   /** The few routes that may need credentials or cause warnings. The others only add entries to `features.map`. */
   readonly #demanding = this.#routes.filter((route) => mayHaveCredentials(route) || mayWarn(route));
-  readonly #entries = this.#demanding.map(credentialEntries);
+  readonly #calledRoutes = this.#called.map(routeOfCall).unique((route) => route);
+  readonly #entries = this.#demanding.concat(this.#calledRoutes).map(credentialEntries);
   readonly #programs = this.#routes
+    .concat(this.#calledRoutes)
     .flatMap(({ features }) => features?.compiled ?? NONE)
     .unique((one) => one?.program.id)
     .flatMap((one) => [one, ...(one?.enforced ?? NONE)])
     .unique((one) => one?.program.id)
-    .flatMap((one) => one?.program.entries ?? NONE);
-  readonly #users = this.#entriesOf('users');
+    .flatMap((one) => one?.program.entries ?? NONE)
+    .concat(this.#called.map(entryOfCall));
+  readonly #calledByKey = this.#called.groupBy(({ key }) => key);
+  readonly #users = this.#entriesOf('users').concat(this.#ofHashes);
+  readonly #hashes = this.#entries
+    .flatMap(({ userlist }) => userlist)
+    .groupBy(({ objects }) => objects[0]?.namespace)
+    .flatMap(rankedHashes);
+  readonly #budgeted = lastResult(withinHashBudget);
   // Sorted, because these entries become lines of haproxy.cfg, where a change of order would cause a reload.
-  readonly #userlist = this.#entriesOf('userlist').toSorted(byKey);
   readonly #authorities = this.#entriesOf('authorities').toSorted(byKey);
   readonly #certificates = this.#entriesOf('certificates').toSorted(byKey);
   readonly #unusual = this.#backends.filter(isUnusual);
@@ -122,31 +161,42 @@ export class FeatureResolver {
   readonly #warnings = this.#routes
     .when(() => !this.#permissions.value)
     .concat(this.#demanding.filter(mayWarn).when(() => !!this.#permissions.value))
-    .flatMap((route) => warningsOf(route, this.#permissions.value, this.#services))
+    .flatMap((route) => warningsOf(route, this.#permissions.value, this.#services, this.#calledByKey))
+    .concat(this.#hashWarnings)
     .concat(this.#routes.when(() => this.#lacksRules.value).flatMap(notIncludedWarning));
   #features: RoutingFeatures | undefined;
+
+  callPolicy(input: GlobalInput): CallPolicy | undefined {
+    return this.#optionsFor(input).callPolicy;
+  }
+
+  #optionsFor({ config, settings, view }: GlobalInput) {
+    return this.#options(config, settings, view.watches.includes('pods'));
+  }
 
   /** @param routes The routes with features. */
   resolve(
     routes: readonly PreparedRoute[],
     backends: readonly RoutedBackend[],
-    { config, settings, view }: GlobalInput,
+    called: readonly CalledRoute[],
+    input: GlobalInput,
   ): ResolvedFeatures {
-    const { permissions, lacksRules, members } = this.#options(
-      config,
-      settings,
-      view.watches.includes('pods'),
-    );
+    const { view } = input;
+    const { permissions, lacksRules, hashBudget, members } = this.#optionsFor(input);
+    this.#called.set(called);
     this.#routes.set(routes);
     this.#backends.set(routes.length === 0 ? [] : backends);
     this.#services.set(view.watch('services'));
     this.#pods.set(optionalWatch(view, 'pods'));
     this.#permissions.setUnlessEqual(permissions);
     this.#lacksRules.set(lacksRules);
+    const hashes = this.#budgeted(this.#hashes.toArray(), hashBudget);
+    this.#ofHashes.set(hashes.entries);
+    this.#hashWarnings.set(hashes.warnings);
     const features = {
       programs: this.#programs.toArray(),
       users: this.#users.toArray(),
-      userlist: this.#userlist.toArray(),
+      userlist: hashes.userlist,
       authorities: this.#authorities.toArray(),
       certificates: this.#certificates.toArray(),
       applications: this.#applications.toArray(),
@@ -164,6 +214,11 @@ export class FeatureResolver {
   #entriesOf(kind: keyof CredentialEntries): List<MapEntry> {
     return this.#entries.flatMap((entries) => entries[kind]).unique(({ key }) => key);
   }
+}
+
+function entryOfCall(called: CalledRoute): MapEntry | undefined {
+  if ('problem' in called) return undefined;
+  return Object.freeze({ key: called.key, value: called.value, objects: called.route.objects });
 }
 
 function byKey(a: MapEntry, b: MapEntry): number {

@@ -39,7 +39,6 @@ test.each<[Features, string]>([
   [asks(['http://', { from: 'host' }]), 'needs a rule with an exact host'],
   [users('password'), 'user 1 has an unknown hash'],
   [users(`$2y$13$${'a'.repeat(53)}`), 'too slow'],
-  [users(`$2y$10$${'a'.repeat(53)}`, 33), 'too slow together'],
   [users(`$5$rounds=999999$a$${'a'.repeat(43)}`), 'too slow'],
   [{ requestHeaders: [{ kind: 'remove', name: 'Content-Length' }] }, 'length of a body'],
   [{ hsts: '\ud800' }, 'hsts'],

@@ -30,8 +30,13 @@ export const backend = z
 
 export const callee = z
   .union([
-    z.strictObject({ url: text, host: text.optional() }),
-    z.strictObject({ backend, uri: text.optional(), host: text.optional() }),
+    z.strictObject({ url: text, host: text.optional(), byOperator: z.literal(true).optional() }),
+    z.strictObject({
+      backend,
+      uri: text.optional(),
+      host: text.optional(),
+      byOperator: z.literal(true).optional(),
+    }),
   ])
   .refine(
     (to) => callOf(to as Callee) !== undefined,

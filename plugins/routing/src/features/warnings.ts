@@ -4,12 +4,13 @@ import type { BackendRef } from '../route.ts';
 import { isExternalName, servicePort } from '../service-port.ts';
 import type { RouteWarning } from '../service.ts';
 import { describeRoute } from '../shadow.ts';
+import { hostCallOf, type CalledRoute } from './called-routes.ts';
 import type { Call } from './callee.ts';
 
 /** The settings by which the operator permits features. This file only warns about routes that lack one; it enforces nothing. */
-export type Permissions = Readonly<
-  Record<'snippets' | 'otherNamespaces' | 'externalNames' | 'waf' | 'watchesPods', boolean>
->;
+export type Permissions = Readonly<Record<'snippets' | 'externalNames' | 'waf' | 'watchesPods', boolean>> & {
+  readonly otherNamespaces: boolean | readonly string[];
+};
 
 type Services = Pick<WatchView, 'get'>;
 
@@ -24,10 +25,12 @@ export function mayWarn({ features, backends }: PreparedRoute): boolean {
 
 /** The warnings about a route's features. @param permissions Undefined if the template library `features` is disabled. */
 export function warningsOf(
-  { route, features, backends }: PreparedRoute,
+  prepared: PreparedRoute,
   permissions: Permissions | undefined,
   services: Services,
+  called: { get(key: string): readonly CalledRoute[] },
 ): readonly RouteWarning[] {
+  const { route, features, backends } = prepared;
   const { object } = route.origin;
   const warning = (reason: string, effect: string, why: string | undefined): RouteWarning[] => {
     return why === undefined
@@ -49,11 +52,11 @@ export function warningsOf(
       warning('FeatureUnavailable', 'answers 503', whyRefused(ref, permissions)),
     ),
     ...calls.flatMap((call) => {
-      return warning(
-        'FeatureUnavailable',
-        `cannot reach its ${call.role}`,
-        whyUnreachable(call, object.namespace, permissions, services),
-      );
+      const key = hostCallOf(prepared, call)?.key;
+      const [own] = key === undefined ? [] : called.get(key);
+      if (own && 'route' in own) return [];
+      const why = whyUnreachable(call, object.namespace, permissions, services);
+      return warning('FeatureUnavailable', `cannot reach its ${call.role}`, why && (own?.problem ?? why));
     }),
   ];
 }
@@ -77,14 +80,16 @@ function whyRefused(
 }
 
 function whyUnreachable(
-  { backend, namespace }: Call,
+  { backend, namespace, byOperator }: Call,
   from: string,
   permissions: Permissions,
   services: Services,
 ): string | undefined {
-  if (namespace !== undefined && namespace !== from && !permissions.otherNamespaces) {
-    return `settings.features.otherNamespaces does not allow the namespace ${namespace}`;
-  }
+  const { otherNamespaces: others } = permissions;
+  const name = `${namespace}/${backend?.service}`;
+  const isAllowed = byOperator ?? (typeof others === 'boolean' ? others : others.includes(name));
+  if (namespace !== undefined && namespace !== from && !isAllowed)
+    return `settings.features.otherNamespaces does not allow the Service ${name}`;
   const service = backend && services.get(backend.namespace, backend.service);
   if (backend === undefined || (service && isExternalName(service))) {
     return permissions.externalNames

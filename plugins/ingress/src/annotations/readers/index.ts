@@ -1,5 +1,6 @@
 import { createSecureContext } from 'node:tls';
-import type { Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/routing';
+import type { Callee, Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/routing';
+import type { Context } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 import { headersOf, itemsOf, parseAs } from '../value.ts';
 import { objectReaders } from './objects.ts';
@@ -19,6 +20,13 @@ const numberOrWord = (text: string): number | string => (/^\d+$/.test(text) ? Nu
 function headerEdits(kind: 'set' | 'add'): Reader {
   return (headers, { context }): HeaderEdit[] =>
     headersOf(headers).map(({ name, value }) => ({ kind, name, value: withVariables(value, context) }));
+}
+
+/** A URL is the operator's own if `settings.annotations.defaults` has it for one of these annotations. */
+function calleeOf(url: string, annotations: RegExp, context: Context): Callee {
+  const defaults = Object.entries(context.settings.defaults);
+  const isDefault = defaults.some(([name, text]) => annotations.test(name) && text.trim() === url);
+  return { url: withVariables(url, context), ...(isDefault && { byOperator: true }) };
 }
 
 /** Parses an error page: an optional status line, headers, an empty line and the body; or only a body. */
@@ -74,7 +82,7 @@ export const readers: Readonly<Record<string, Reader>> = {
     );
   },
   'auth-url': ({ text }, { context }) =>
-    text === 'off' ? undefined : { to: { url: withVariables(text, context) } },
+    text === 'off' ? undefined : { to: calleeOf(text, /\/auth-url$/, context) },
   ciphers({ text }) {
     try {
       // Checks the list with OpenSSL. TLS 1.3 suites are masked: Node.js accepts them here, but HAProxy does not.
@@ -117,7 +125,7 @@ export const readers: Readonly<Record<string, Reader>> = {
     ),
   mirror({ text }, { context, sibling }) {
     const host = sibling('mirror-host');
-    const to = { url: withVariables(text, context), ...(host && { host }) };
+    const to = { ...calleeOf(text, /\/mirror(?:-target)?$/, context), ...(host && { host }) };
     return [
       { to, share: Number(sibling('mirror-percent') ?? 100) / 100, body: sibling('mirror-body') !== 'false' },
     ];

@@ -2,6 +2,7 @@
 local F = features
 local ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 local LONGEST_PASSWORD = 120
+local users = Map.new("maps/features-users.map", Map._str)
 
 -- The order in which each scheme writes the bytes of its digest.
 local ORDERS = {
@@ -100,7 +101,8 @@ end
 local function crypt(converters, password, scheme, salt, rounds)
   local algorithm = scheme == "5" and "sha256" or scheme == "6" and "sha512" or "md5"
   local function digest(text) return converters:digest(text, algorithm) end
-  local other, sum = digest(password .. salt .. password), nil
+  local other = digest(password .. salt .. password)
+  local sum
   if algorithm == "md5" then
     sum = digest(password .. "$" .. scheme .. "$" .. salt .. stretch(other, #password) .. by_bits(#password, "\0", password:sub(1, 1)))
     rounds = 1000
@@ -137,19 +139,32 @@ local function is_right(r, password, hash)
   return crypt(c, password, hash:match("%w+"), salt, tonumber(hash:match("^%$.%$rounds=(%d+)%$") or 5000)) == sum
 end
 
--- Hashes are slow by design. Wrong passwords for one object may take a tenth of a thread's time, and one second at once.
-local SHARE, BURST = 10, 1
-local verified, busy_until = F.cache(1 << 20), F.cache(1 << 20)
+-- Seconds that a check takes, roughly. They are estimated, since Lua has no clock for one thread.
+local function seconds_of(hash, bcrypt_cost)
+  if bcrypt_cost then return 60e-6 * (1 << bcrypt_cost) end
+  if hash:find("^%$[56]%$") then return 5e-6 * tonumber(hash:match("^%$.%$rounds=(%d+)%$") or 5000) end
+  return F.starts(hash, "$") and 3e-3 or 0
+end
+
+local verified = F.cache(1 << 20)
+local A_DAY = 86400 * 1000000
 
 -- -> "right", "wrong" or "busy"
 function F.check_password(r, password, hash)
   if #password > LONGEST_PASSWORD then return "wrong" end
-  local key = r.txn.c:digest(hash .. "\0" .. password, "sha256")
+  local txn = r.txn
+  local key = txn.c:digest(hash .. "\0" .. password, "sha256")
   if verified.values[key] then return "right" end
-  local now, started = F.microseconds() / 1e6, os.clock()
-  local function debt() return math.max(0, (busy_until.values[r.object] or 0) - now) end
-  if debt() > BURST * SHARE then return "busy" end
-  if is_right(r, password, hash) then return verified.put(key, "right", 100) end
-  busy_until.put(r.object, now + math.min(debt() + (os.clock() - started) * SHARE, 2 * BURST * SHARE), 100)
-  return "wrong"
+  if F.shared_text(txn, "password", key) then return verified.put(key, "right", 100) end
+  -- For a hash of the userlist, the map has its bcrypt cost. For one that did not fit there, it has the hash.
+  local listed = F.starts(hash, "@") and users:lookup(hash) or ""
+  local verdict
+  if #listed > 2 then
+    verdict = F.check_in_background(r, key, password, listed)
+  elseif F.spend_time(r, seconds_of(hash, tonumber(listed))) then
+    verdict = is_right(r, password, hash) and "right" or "wrong"
+  end
+  if verdict ~= "right" then return verdict or "busy" end
+  F.share_text(txn, "password", key, "", F.microseconds() + A_DAY)
+  return verified.put(key, "right", 100)
 end

@@ -18,7 +18,8 @@ end
 
 -- All values of a field. A malformed message is an error, which closes the route.
 local function all(data, field)
-  local found, at, key, value = {}, 1, nil, nil
+  local found, at = {}, 1
+  local key, value
   while at <= #(data or "") do
     key, at = read_varint(data, at)
     local kind = key & 7
@@ -67,9 +68,9 @@ end
 
 function F.check_by_grpc(r, auth, body)
   local headers = { F.set("content-type", "application/grpc"), F.set("te", "trailers") }
-  local answer = F.call(F.message(r, auth.to, "POST", headers, (">Bs4"):pack(0, check_request(r, auth, body))))
+  local answer = F.call(F.message(r, auth.to, "POST", headers, (">Bs4"):pack(0, check_request(r, auth, body))), true)
   local succeeded = answer and answer.status == 200 and answer.grpc_status and answer.grpc_status[0] == "0"
-  if not succeeded or answer.body:byte() ~= 0 then return F.refusal(503) end
+  if not succeeded or answer.body:byte() ~= 0 then return F.refusal(503, { F.set("haptic-reason", "closed") }) end
   local response = (">s4"):unpack(answer.body, 2)
   local denied, ok = one(response, 2), one(response, 3)
   if denied or (one(one(response, 1), 1) or 0) ~= 0 then

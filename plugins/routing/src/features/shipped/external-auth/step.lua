@@ -1,8 +1,15 @@
 local F = features
 local each, set = F.each, F.set
 
+local function unanswered(status)
+  local answer = F.refusal(status, { set("haptic-reason", "closed") })
+  answer.text = "closed: the auth service of this route cannot be asked\n"
+  return answer
+end
+
 local function question(r, auth, body)
-  local edits = F.only(F.edits_of(r.headers), auth.sendHeaders or { "*" })
+  local edits = F.edits_of(r.headers)
+  if auth.sendHeaders then edits = F.only(edits, auth.sendHeaders) end
   local host = F.header(r, "host") or ""
   F.plan_edits(r, {
     set("x-original-url", r.scheme .. "://" .. host .. r.uri),
@@ -20,33 +27,56 @@ local function question(r, auth, body)
   return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body)
 end
 
-local verdicts = F.cache(2 << 20)
 local function ask(r, auth, body)
-  local key = auth.cache and table.concat({ r.id, r.object, r.host, F.expand(r, auth.cache.key) }, "\n")
-  local known = key and verdicts.values[key]
-  if known and known.expires > F.microseconds() then return known end
-  local answer = F.call(question(r, auth, body))
-  local duration = key and answer and auth.cache.durations[tostring(answer.status)]
-  -- A cookie is for one client.
-  if duration and #F.only(answer.headers, { "set-cookie" }) == 0 then
-    answer.expires = F.microseconds() + duration * 1000
-    verdicts.put(key, answer, #key + answer.bytes)
+  if not auth.cache then return F.call(question(r, auth, body), true) end
+  return F.cached_verdict(r, auth, function() return F.call(question(r, auth, body), true) end)
+end
+
+-- CGI and its heirs read "_", "." and other signs in a name as "-".
+local function as_read(name) return (name:gsub("[^%w*]", "-")) end
+
+local function remove_named(r, patterns)
+  for name in pairs(r.headers) do
+    local read = name:gsub("%W", "-")
+    if F.is_named(read, patterns) and name ~= "host" and name ~= "content-length" and name ~= "transfer-encoding" then
+      r.txn.http:req_del_header(name)
+    end
   end
-  return answer
+end
+
+-- A further proxy would drop the headers that Connection names.
+local OWN_OPTIONS = { close = true, ["keep-alive"] = true, upgrade = true, te = true, ["http2-settings"] = true }
+local function clean_connection(r)
+  local given, kept = F.header(r, "connection"), {}
+  if not given or OWN_OPTIONS[given:lower()] then return end
+  for option in given:gmatch("[^,%s]+") do
+    kept[#kept + 1] = OWN_OPTIONS[option:lower()] and option or nil
+  end
+  r.txn.http:req_del_header("connection")
+  if kept[1] then r.txn.http:req_add_header("connection", table.concat(kept, ", ")) end
 end
 
 -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
 function F.remove_forged(r, auth)
   local names = {}
   for _, name in each(auth.copyHeaders) do
-    names[#names + 1] = name ~= "*" and name or nil
+    names[#names + 1] = name ~= "*" and as_read(name) or nil
   end
   for _, renamed in each(auth.renameHeaders) do
-    names[#names + 1] = renamed.to
+    names[#names + 1] = as_read(renamed.to)
   end
-  for _, edit in ipairs(F.edits_of(r.headers)) do
-    -- Many frameworks read "_" as "-".
-    if F.is_named(edit.name, names) or F.is_named(edit.name:gsub("_", "-"), names) then r.txn.http:req_del_header(edit.name) end
+  if names[1] then remove_named(r, names) end
+  clean_connection(r)
+end
+
+-- For headers whose names only the answer tells: those of "*" and of gRPC.
+local function remove_lookalikes(r, first_edit)
+  local names = {}
+  for index = first_edit, #r.request_edits do
+    names[as_read(r.request_edits[index].name:lower())] = true
+  end
+  for name in pairs(next(names) and r.headers or names) do
+    if name:find("[^%w-]") and names[name:gsub("%W", "-")] then r.txn.http:req_del_header(name) end
   end
 end
 
@@ -62,7 +92,7 @@ local function copy_headers(r, auth, answer)
   end
 end
 
-function F.check_external(r, auth)
+local function check(r, auth)
   for _, prefix in each(auth.exceptPaths) do
     if F.starts(r.path .. "/", prefix:gsub("/$", "") .. "/") then return end
   end
@@ -70,7 +100,7 @@ function F.check_external(r, auth)
   if body == nil or body and #body > auth.maxBody then return F.refusal(413) end
   if auth.protocol == "grpc" then return F.check_by_grpc(r, auth, body) end
   local answer = ask(r, auth, body)
-  if not answer then return F.refusal(auth.errorStatus or 503) end
+  if not answer then return unanswered(auth.errorStatus or 503) end
   if auth.cookies then
     r.auth_cookies = {}
     for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do
@@ -84,4 +114,11 @@ function F.check_external(r, auth)
   if auth.refusalHeaders then return { status = status, headers = F.only(answer.headers, auth.refusalHeaders), body = answer.body } end
   if status ~= 401 and status ~= 403 then return F.refusal(auth.errorStatus or 500) end
   return F.refusal(status, F.only(answer.headers, { "www-authenticate" }))
+end
+
+function F.check_external(r, auth)
+  local first_edit = #r.request_edits + 1
+  local refusal = check(r, auth)
+  if not refusal then remove_lookalikes(r, first_edit) end
+  return refusal
 end

@@ -1,0 +1,178 @@
+import { RE2JS } from 're2js';
+import { backendName } from '../backend.ts';
+import { coveringKeys } from '../host.ts';
+import { NONE } from '../incremental/index.ts';
+import { canonicalPath } from '../path.ts';
+import { compareAge, compareRegexes } from '../precedence.ts';
+import type { PreparedRoute } from '../prepared-route.ts';
+import type { BackendRef, Target } from '../route.ts';
+import { fixedPath, type Call } from './callee.ts';
+import { featuredValue } from './route-features.ts';
+
+/** The settings that decide where calls may go. */
+export interface CallPolicy {
+  /** `namespace/name` of the Services in `settings.features.otherNamespaces`. */
+  readonly listedServices: readonly string[];
+  readonly externalNames: boolean;
+}
+
+/** A call of one route to a URL whose host HAPTIC may serve. Calls with the same key get the same route. */
+export interface HostCall {
+  readonly key: string;
+  readonly host: string;
+  readonly call: Call;
+  readonly caller: PreparedRoute;
+}
+
+/** The route that answers a call, and its value for Lua; or why the host's routes do not. */
+export type CalledRoute = { readonly key: string } & (
+  { readonly route: PreparedRoute; readonly value: string } | { readonly problem: string }
+);
+
+const namespaceOf = ({ route }: PreparedRoute): string => route.origin.object.namespace;
+
+export function routeOfCall(called: CalledRoute): PreparedRoute | undefined {
+  return 'route' in called ? called.route : undefined;
+}
+
+export function hostCallOf(caller: PreparedRoute, call: Call): HostCall | undefined {
+  const { host: own } = caller.route;
+  const name = call.external?.name;
+  const host = typeof name === 'string' ? name : own.kind === 'exact' ? own.name : undefined;
+  if (call.served === undefined || host === undefined) return undefined;
+  return { key: `@${namespaceOf(caller)}|${host}|${call.served}`, host, call, caller };
+}
+
+export function hostCallsOf(caller: PreparedRoute): readonly HostCall[] {
+  const compiled = caller.features?.compiled ?? NONE;
+  if (!compiled.some((one) => one?.calls.length)) return NONE;
+  return compiled.flatMap((one) => one?.calls ?? NONE).flatMap((call) => hostCallOf(caller, call) ?? []);
+}
+
+/**
+ * Chooses among the routes of the caller's namespace and those to listed Services only, so that no other tenant can take the calls over.
+ * Undefined if HAPTIC does not serve the URL.
+ *
+ * @param routesOf The routes for a host pattern, also those that another route shadows.
+ */
+export function calledRoute(
+  calls: readonly HostCall[],
+  routesOf: (hostKey: string) => readonly PreparedRoute[],
+  policy: CallPolicy,
+): CalledRoute | undefined {
+  const { key, host, call, caller } = calls[0]!;
+  const path = canonicalPath(fixedPath(call.uri));
+  // A catch-all rule is no sign that the URL means it, and its application might answer 200 to every question.
+  const [exact = NONE, ...wider] = coveringKeys({ kind: 'exact', name: host }).slice(0, -1).map(routesOf);
+  const tables = [exact, ...wider.map((routes) => routes.filter(({ pathKey }) => pathKey !== '/'))];
+  const isListed = (one: PreparedRoute): boolean => leadsToListed(one, policy);
+  const isOwn = (one: PreparedRoute): boolean => namespaceOf(one) === namespaceOf(caller);
+  const matching = tables.flatMap((routes) =>
+    routes.filter((one) => matches(one, path, isOwn(one) || isListed(one))).sort(comparePaths),
+  );
+  const [first] = matching;
+  if (first === undefined) return undefined;
+  const mayUseOwn = !call.byOperator || operatorMeansOwn(calls[0]!, exact, policy);
+  const route =
+    (call.byOperator && matching.find(isListed)) ||
+    matching.find((one) => isListed(one) || (mayUseOwn && isOwn(one)));
+  if (route === undefined || (route !== first && !isListed(route) && isMeantInstead(first, route, calls)))
+    return {
+      key,
+      problem: `settings.features.otherNamespaces does not list the Service behind ${host}${path}`,
+    };
+  if (callsItself(route, key, path)) return { key, problem: `the route of ${host}${path} would call itself` };
+  const value = valueOf(route);
+  if (value === undefined) return { key, problem: `the route of ${host}${path} is closed or has no Service` };
+  return { key, route, value };
+}
+
+/** A tenant must not escape the operator's auth service by a route of its own for that service's host. */
+function operatorMeansOwn(
+  { call, caller }: HostCall,
+  routes: readonly PreparedRoute[],
+  policy: CallPolicy,
+): boolean {
+  if (typeof call.external?.name !== 'string') return true;
+  const [oldest] = routes.toSorted(compareAge);
+  return !policy.externalNames && oldest !== undefined && namespaceOf(oldest) === namespaceOf(caller);
+}
+
+/**
+ * Whether the URL seems to mean another namespace's route, which hides the own one from clients. The call then fails, since the own route
+ * may be the application, which answers 200 to everything.
+ */
+function isMeantInstead(foreign: PreparedRoute, own: PreparedRoute, calls: readonly HostCall[]): boolean {
+  if (foreign.pathKey === own.pathKey) return false;
+  const service = serviceOf(own);
+  return (
+    (foreign.route.age ?? Infinity) < (own.route.age ?? Infinity) ||
+    calls.some(
+      ({ caller }) => serviceOf(caller) === service || (caller.table === own.table && own.pathKey === '/'),
+    )
+  );
+}
+
+function leadsToListed(one: PreparedRoute, { listedServices }: CallPolicy): boolean {
+  // The route must be the Service's own: another one could rewrite the call to a path that needs no login.
+  return backendOf(one)?.namespace === namespaceOf(one) && listedServices.includes(serviceOf(one));
+}
+
+function callsItself(route: PreparedRoute, key: string, path: string): boolean {
+  const open = route.features?.compiled
+    .flatMap((one) => [one, ...(one?.enforced ?? NONE)])
+    .flatMap((one) => one?.features.externalAuth?.exceptPaths ?? NONE);
+  if (open?.some((prefix) => `${path}/`.startsWith(prefix.replace(/\/?$/, '/')))) return false;
+  return hostCallsOf(route).some((one) => one.key === key);
+}
+
+/** Calls take no part in traffic splits: they go to the target with the largest weight. */
+function mainTarget({ route }: PreparedRoute): Target | undefined {
+  return route.targets.filter(({ weight }) => weight > 0).toSorted((a, b) => b.weight - a.weight)[0];
+}
+
+function backendOf(one: PreparedRoute): BackendRef | undefined {
+  const to = mainTarget(one)?.to;
+  return to?.kind === 'backend' ? to.backend : undefined;
+}
+
+function serviceOf(one: PreparedRoute): string {
+  const backend = backendOf(one);
+  return backend ? `${backend.namespace}/${backend.service}` : '';
+}
+
+function valueOf(one: PreparedRoute): string | undefined {
+  const [target, ref] = [mainTarget(one), backendOf(one)];
+  if (target === undefined || ref === undefined || one.features?.isClosed) return undefined;
+  const backend = backendName(ref);
+  const compiled = one.features?.compiled[one.route.targets.indexOf(target)];
+  // Without flags, since the rules that they switch on belong to the frontend of clients.
+  return compiled
+    ? featuredValue(one.route, target, { id: one.id, backend }, { ...compiled, flags: '' })
+    : backend;
+}
+
+/** Exact paths first, then regular expressions, then the longest prefix, as for clients. */
+function comparePaths(a: PreparedRoute, b: PreparedRoute): number {
+  const rank = ({ route }: PreparedRoute): number => ['exact', 'regex', 'prefix'].indexOf(route.path.kind);
+  if (rank(a) !== rank(b)) return rank(a) - rank(b);
+  return a.route.path.kind === 'regex'
+    ? compareRegexes(a, b)
+    : b.pathKey.length - a.pathKey.length || compareAge(a, b);
+}
+
+/**
+ * Whether a route takes the path without conditions. A regular expression counts by its literal start if it needs PCRE, or if it is that
+ * of another tenant, who must not make the controller work for this one.
+ */
+function matches({ route, pathKey }: PreparedRoute, path: string, isTrusted: boolean): boolean {
+  if (route.conditions.length > 0) return false;
+  if (route.path.kind !== 'regex') return `${path}/?`.startsWith(pathKey);
+  try {
+    if (isTrusted) return RE2JS.compile(pathKey).matcher(path).lookingAt();
+  } catch {
+    // RE2 has no lookarounds.
+  }
+  const start = /^(?:\(\?!.*?\(\?:\/\|\$\)\)|\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(pathKey)?.[1] ?? '';
+  return start.length > 1 && path.toLowerCase().startsWith(start.toLowerCase());
+}
