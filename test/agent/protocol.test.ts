@@ -93,7 +93,8 @@ describe.each(RECORDED)('$version', (recorded) => {
     }
     const names = new Set([...ops, ...inPlaceOps].map(({ op }) => op));
     // Controllers send a later operation only to agents that list it.
-    expect([...names, 'tickets.set'].toSorted()).toEqual([...OPERATION_NAMES].toSorted());
+    const later = recorded === RECORDED.at(-1) ? [] : ['tickets.set'];
+    expect([...new Set([...names, ...later])].toSorted()).toEqual([...OPERATION_NAMES].toSorted());
   });
 
   test('recorded applies are carried out', async () => {

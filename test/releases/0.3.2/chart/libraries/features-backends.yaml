@@ -1,0 +1,516 @@
+# Features of backends, and the requests that HAProxy makes itself. Part of the library features.
+
+templateSnippets:
+  # A probe for alternative names has no client, so operators' rules for clients must not answer it.
+  profile-000-features:
+    template: |
+      {% if backend.features && backend.features.probesNames %}
+          http-request allow if { var(txn.probe) -m found }
+      {% endif %}
+
+  profile-features:
+    template: |
+      {% if backend.features %}
+      {% set features = backend.features %}
+          {% if features.snippet && !settings.features.snippets %}
+          http-request deny status 503
+          {% endif %}
+          {% if features.hashFormat %}
+          http-request set-var-fmt(txn.hash) {{ features.hashFormat | expr }}
+          balance hash var(txn.hash)
+          hash-type consistent sdbm avalanche
+          {% elif features.balance %}
+          balance{% for part in features.balance.split(" ") %} {{ part | word }}{% endfor %}
+          {% endif %}
+          {% if features.cookie %}
+          {% include "features-cookie" with {cookie: features.cookie} %}
+          {% endif %}
+          {% if features.retry %}
+          {% include "features-retry" with {retry: features.retry} %}
+          {% endif %}
+          {% for name, time in features.timeouts ?? {} %}
+          timeout {{ (name === "serverFin" ? "server-fin" : name) | word }} {{ time }}ms
+          {% endfor %}
+          {% if features.healthCheck && features.healthCheck.http %}
+          {% set check = features.healthCheck.http %}
+          option httpchk
+          http-check send meth {{ check.method ?? "GET" }} uri {{ check.uri | expr }} ver HTTP/1.1 hdr host {{ check.host ?? "localhost" }}
+          {% endif %}
+          {% if features.keepAlive === false %}
+          option http-server-close
+          http-reuse never
+          {% endif %}
+          {% if features.abortOnClose %}
+          option abortonclose
+          {% endif %}
+          {% if features.forwardedFor === false %}
+          {# The option cannot be unset, and takes one network. #}
+          option forwardfor except 0.0.0.0/0
+          {% endif %}
+          {% if features.serverNames %}
+          {% if features.probesNames %}
+          http-request lua.choose-named-server if !{ var(txn.named) -m found }
+          http-request deny status 502 if !{ var(txn.named) -m found }
+          use-server %[var(txn.named)] if !{ var(txn.named) -m str * }
+          {% endif %}
+          http-response deny deny_status 502 unless { ssl_s_der,hex,lua.has-name({{ features.serverNames | word }}) -m str yes }
+          {% endif %}
+          {% if features.compress %}
+          filter compression
+          compression algo gzip
+          compression type{% for type in features.compress %} {{ type }}{% endfor %}
+          {% endif %}
+          {% if features.application %}
+          filter fcgi-app {{ (features.fastcgiSection ?? features.application.name) | word }}
+          use-fcgi-app {{ (features.fastcgiSection ?? features.application.name) | word }}
+          {% endif %}
+          {% for line in lines(settings.features.snippets ? features.snippet ?? "" : "") %}
+          {{ line | raw }}
+          {% endfor %}
+      {% endif %}
+
+  features-cookie:
+    template: |
+      {% set inserts = (cookie.mode ?? "insert") === "insert" %}
+          cookie {{ cookie.name }} {{ cookie.mode ?? "insert" }}
+            {%- for word in inserts ? cookie.options ?? ["indirect", "nocache"] : [] %} {{ word }}{% endfor %}
+            {%- if cookie.value !== "name" %} dynamic{% endif %}
+            {%- if cookie.httpOnly %} httponly{% endif %}
+            {%- if cookie.secure === true %} secure{% endif %}
+            {%- for domain in cookie.domains ?? [] %} domain {{ domain }}{% endfor %}
+            {%- if inserts && cookie.maxIdle %} maxidle {{ cookie.maxIdle + "ms" }}{% endif %}
+            {%- if inserts && cookie.maxLife %} maxlife {{ cookie.maxLife + "ms" }}{% endif %}
+            {%- if (cookie.path ?? "/") !== "/" %} attr {{ "Path=" + cookie.path }}{% endif %}
+            {%- if cookie.maxAgeSeconds !== undefined %} attr {{ "Max-Age=" + cookie.maxAgeSeconds }}{% endif %}
+            {%- if cookie.sameSite %} attr {{ "SameSite=" + cookie.sameSite }}{% endif %}
+          {% if cookie.value !== "name" %}
+          dynamic-cookie-key {{ settings.features.cookieKey }}
+          {% endif %}
+          {% if cookie.secure === "tls" %}
+          http-request set-var(txn.https) bool(true) if { req.hdr(X-Forwarded-Proto) -m str https }
+          http-after-response replace-header Set-Cookie {{ "^(" + regex(cookie.name) + "=.*)" }} '\1; Secure' if { var(txn.https) -m found }
+          {% endif %}
+          {% if cookie.asHeader %}
+          http-request add-header Cookie {{ cookie.name | word }}=%[req.hdr({{ cookie.name | word }})] if { req.hdr({{ cookie.name | word }}) -m found }
+          http-after-response set-header {{ cookie.name | word }} %[res.cook({{ cookie.name | word }})] if { res.cook({{ cookie.name | word }}) -m found }
+          http-after-response del-header Set-Cookie if { res.cook({{ cookie.name | word }}) -m found } { res.fhdr_cnt(Set-Cookie) eq 1 }
+          {% endif %}
+          {% if cookie.changeOnFailure === false %}
+          option redispatch 0
+          {% endif %}
+
+  features-retry:
+    template: |
+      {% set words = {connect: "conn-failure", reset: "empty-response", timeout: "response-timeout", invalid: "junk-response"} %}
+          retries {{ retry.retries ?? 3 }}
+          retry-on{% for cause in retry.on ?? ["connect"] %} {{ words["" + cause] ?? cause }}{% else %} none{% endfor %}
+          {% if !retry.nonIdempotent %}
+          http-request disable-l7-retry if { method POST PATCH LOCK }
+          {% endif %}
+
+  section-features-files:
+    template: |
+      {# A server that is added at run time finds only loaded files, and its backend may have had no server at the start. #}
+      {% if length(routing.features.authorities) + length(routing.features.certificates) > 0 %}
+      {% section "backend _preloaded" %}
+      backend _preloaded from base
+          {% for file in routing.features.authorities %}
+          {% do files.put("ca", file.key, file.value) %}
+          server ca{{ loop.index }} 127.0.0.1:1 disabled ssl verify required ca-file {{ path("ca", file.key) }}
+          {% endfor %}
+          {% for file in routing.features.certificates %}
+          {% cert file.key, file.value %}
+          server crt{{ loop.index }} 127.0.0.1:1 disabled ssl verify none crt {{ path("certificate", file.key) }}
+          {% endfor %}
+      {% endsection %}
+      {% endif %}
+      {% for application in routing.features.applications %}
+      {% section "fcgi-app " + application.name %}
+      fcgi-app {{ application.name | word }}
+          docroot /
+          {% if application.index %}
+          index {{ application.index }}
+          {% endif %}
+          {% for name, format in application.parameters %}
+          set-param {{ name | word }} {{ format | expr }}
+          {% endfor %}
+      {% endsection %}
+      {% endfor %}
+
+  # Lua and _relay reach backends through _internal, so that these requests get balancing, checks, TLS and kept connections.
+  section-features-internal:
+    template: |
+      {% section "frontend _internal" %}
+      frontend _internal from base
+          bind unix@{{ haproxy.paths.workerSocket | word }}.i mode 600
+          timeout client 12d
+          http-request set-src req.hdr_ip(x-haptic-source,-1)
+          http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
+          http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
+          http-request set-src-port req.fhdr(x-haptic-connection),word(3,' ')
+          http-request set-var(txn.t) req.fhdr(x-haptic-backend)
+          http-request set-var(txn.server) req.fhdr(x-haptic-server)
+          http-request set-var(txn.r) req.fhdr(x-haptic-route)
+          {# Requests with a route come from clients, whose headers must not choose a server. #}
+          http-request set-var(txn.probe) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
+          http-request set-var(txn.named) var(txn.probe)
+          acl backs-off var(txn.r),field(3,|) -m sub K
+          http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
+          http-request del-header x-haptic- -m beg
+          http-request set-var(txn.rid) var(txn.r),field(2,|)
+          http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
+          http-request set-var(txn.path) path,regsub(//+,/,g)
+          http-request set-var(txn.lookup) var(txn.path)
+          http-request set-var(txn.lookup) var(txn.path),lua.lookup if { path -m sub % }
+          http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
+          {% include "features-timeouts" %}
+          http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
+          http-request lua.before-attempt if backs-off
+          http-response set-var(txn.answered) bool(true)
+          http-after-response set-header x-haptic-error 1 if !{ var(txn.answered) -m found } { status ge 400 }
+          {# After a retry, the answer to a probe may come from another server. #}
+          http-after-response set-header x-haptic-error 1 if { var(txn.probe) -m found } !{ srv_name,strcmp(txn.probe) eq 0 }
+          http-after-response lua.after-attempt if backs-off
+          {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
+          {% endif %}
+          use_backend %[var(txn.t)]
+          default_backend _503
+      {% for name in ["_relay", "_backoff"] %}
+      backend {{ name | word }} from base
+          {% if name === "_backoff" %}
+          stick-table type binary len 20 size 100k expire 1d store http_req_cnt
+          retries 100
+          retry-on 425
+          http-request set-header x-haptic-request %[date(0,ms)]/%[uuid]
+          http-response lua.restore-status
+          {% endif %}
+          {% if $byteCount(settings.limits.body) === 0 && !routing.features.countsInFrontend %}
+          filter lua.body-limit
+          {% endif %}
+          option forwardfor header x-haptic-source
+          timeout server 12d
+          timeout tunnel 12d
+          filter bwlim-out bandwidth default-limit 1m default-period 1s
+          http-request set-header x-haptic-backend %[var(txn.target)]
+          http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
+          http-request set-header x-haptic-route %[var(txn.r)]
+          http-request set-timeout server var(txn.r),field(10,|) if { var(txn.r),field(10,|) -m len gt 0 }
+          http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
+          http-response set-var(txn.own_error) res.hdr(x-haptic-error)
+          http-response del-header x-haptic-error
+          use-server http2 if { req.hdr(content-type) -m beg application/grpc }
+        {# Indented less, so that validation tests which count the servers of Services do not count these. #}
+        server http1 unix@{{ haproxy.paths.workerSocket | word }}.i
+        server http2 unix@{{ haproxy.paths.workerSocket | word }}.i proto h2 weight 0
+      {% endfor %}
+      {% if settings.externalNames %}
+      # txn.server is "scheme name port".
+      backend _external from base
+          timeout server {{ routing.features.callTimeout }}ms
+          http-request set-var(txn.name) var(txn.server),word(2,' ')
+          http-request set-var(txn.address) var(txn.name),ipmask(32,128) if { var(txn.name) -m reg :|^[0-9.]+$ }
+          http-request do-resolve(txn.address,system,ipv4) var(txn.name) if !{ var(txn.address) -m found }
+          http-request deny status 503 if !{ var(txn.address) -m found }
+          http-request set-dst var(txn.address)
+          http-request set-dst-port var(txn.server),word(3,' ')
+          use-server https if { var(txn.server) -m beg https }
+        server http {% include "features-external-address" %}
+        server https {% include "features-external-address" %} weight 0 ssl verify required ca-file @system-ca sni var(txn.name) no-ssl-reuse
+      {% endif %}
+      {% endsection %}
+
+  # This address stands for the one that set-dst chose. With any other, all calls outside the cluster go there.
+  features-external-address:
+    template: 0.0.0.0:0
+
+files:
+  features-calls.lua:
+    template: |
+      -- Requests to auth services, error services and mirrors. Not with core.httpclient: it keeps a body of any size in memory.
+      local F = features
+      local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
+      local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
+      local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
+      local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)
+      {% verbatim %}
+      -- An answer has to fit into one buffer of HAProxy, with its headers.
+      local LARGEST_BODY = 12288
+      local MOST_COPIES = 64
+      -- A URL may lead back to its own route. The header Haptic-Calls counts the calls that have led to a request.
+      local DEEPEST_CALL = 3
+      local OF_CONNECTION = {
+        connection = true, ["content-length"] = true, expect = true, host = true, ["keep-alive"] = true, te = true,
+        ["transfer-encoding"] = true, upgrade = true,
+      }
+
+      function F.has_servers(r, backend) return (r.txn.c:nbsrv(spares and spares:lookup(backend) or backend) or 0) > 0 end
+
+      -- Headers as HAProxy lists them -> edits that set them in another message
+      function F.edits_of(headers)
+        local edits = {}
+        for name, values in pairs(headers) do
+          if not OF_CONNECTION[name] then
+            for index = 0, #values do edits[#edits + 1] = (index == 0 and F.set or F.add)(name, values[index]) end
+          end
+        end
+        return edits
+      end
+
+      function F.is_named(name, patterns)
+        for _, pattern in F.each(patterns) do
+          if pattern == "*" or name:find("^" .. pattern:lower():gsub("[^%w*]", "%%%0"):gsub("%*", ".*") .. "$") then return true end
+        end
+        return false
+      end
+
+      function F.only(edits, patterns)
+        local kept = {}
+        for _, edit in ipairs(edits) do kept[#kept + 1] = F.is_named(edit.name, patterns) and edit or nil end
+        return kept
+      end
+
+      -- The body of the request, or nil if HAProxy does not have all of it.
+      function F.whole_body(r)
+        local fetch = r.txn.f
+        local body, length = fetch:req_body() or "", F.header(r, "content-length")
+        if length then return #body == tonumber(length) and body or nil end
+        if F.starts(F.header(r, "content-type") or "", "application/grpc") then return nil end
+        return (body == "" or #body + #r.uri + #fetch:req_hdrs() <= LARGEST_BODY) and body or nil
+      end
+
+      local function remove(headers, name) headers[name] = nil end
+      local function add(headers, name, value)
+        local values = headers[name]
+        if values then values[#values + 1] = value else headers[name] = { [0] = value } end
+      end
+
+      -- The bytes of a request for the frontend _internal, or nil if the route may not send it.
+      function F.message(r, to, method, edits, body)
+        if to.namespace and not OTHER_NAMESPACES and not F.starts(r.object, to.namespace .. "/") then return nil end
+        local depth = #(F.header(r, "haptic-calls") or "")
+        if depth >= DEEPEST_CALL then return nil end
+        local lines, headers = { method .. " " .. F.uri(F.expand(r, to.uri)) .. " HTTP/1.1" }, {}
+        local function line(name, value) lines[#lines + 1] = name .. ": " .. F.header_value(value) end
+        F.apply_edits(edits, headers, remove, add)
+        headers["haptic-calls"] = { [0] = ("i"):rep(depth + 1) }
+        line("host", headers.host and headers.host[0] or F.expand(r, to.host))
+        for _, edit in ipairs(F.edits_of(headers)) do
+          if not F.starts(edit.name, "x-haptic-") then line(edit.name, edit.value) end
+        end
+        line("x-haptic-source", r.source)
+        line("x-haptic-backend", to.backend or "_external")
+        if to.external then
+          local scheme = F.expand(r, to.external.scheme)
+          line("x-haptic-server", ("%s %s %d"):format(scheme, F.expand(r, to.external.name), to.external.port or scheme == "https" and 443 or 80))
+        end
+        if headers.te then line("te", "trailers") end
+        body = body or ""
+        if body ~= "" or method ~= "GET" then line("content-length", tostring(#body)) end
+        return table.concat(lines, "\r\n") .. "\r\nconnection: close\r\n\r\n" .. body
+      end
+
+      -- nil for a body that is too large or incomplete
+      local function read_body(socket, headers)
+        local length = headers["content-length"] and tonumber(headers["content-length"][0])
+        if length then return length == 0 and "" or length <= LARGEST_BODY and socket:receive(length) or nil end
+        local body = ""
+        while not headers["transfer-encoding"] do
+          local byte = socket:receive(1)
+          if not byte or #body > LARGEST_BODY then return not byte and body or nil end
+          body = body .. byte
+        end
+        while true do
+          local size = tonumber(socket:receive("*l") or "", 16)
+          if size == 0 then return body, true end
+          local chunk = size and #body + size <= LARGEST_BODY and socket:receive(size + 2)
+          if not chunk then return nil end
+          body = body .. chunk:sub(1, -3)
+        end
+      end
+
+      local function read_headers(socket)
+        local headers, bytes = {}, 0
+        while true do
+          local line = socket:receive("*l")
+          if not line then return nil end
+          local name, value = line:match("^([^:]+): *(.*)$")
+          if not name then return headers, bytes end
+          add(headers, name:lower(), value)
+          bytes = bytes + #line + 200
+        end
+      end
+
+      local function read_answer(socket)
+        local status = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d%d%d)") or "")
+        if not status then return nil end
+        local headers, bytes = read_headers(socket)
+        if not headers or status == 101 or headers["x-haptic-error"] then return nil end
+        if status < 200 then return read_answer(socket) end
+        local body, is_chunked = read_body(socket, headers)
+        local trailers = is_chunked and read_headers(socket) or {}
+        return { status = status, headers = F.edits_of(headers), grpc_status = trailers["grpc-status"], body = body, bytes = bytes + #(body or "") }
+      end
+
+      -- The answer of the server, or nil.
+      function F.call(message)
+        if not message then return nil end
+        local socket = core.tcp()
+        socket:settimeout(TIMEOUT_SECONDS)
+        local answer = socket:connect(SOCKET) and socket:send(message) and read_answer(socket)
+        socket:close()
+        return answer
+      end
+
+      -- Copies in flight by object. A slow mirror loses copies and delays no request.
+      local copies = {}
+      local function send_copy(object, message)
+        pcall(F.call, message)
+        copies[object] = copies[object] > 1 and copies[object] - 1 or nil
+      end
+
+      function F.mirror(r, mirrors)
+        local headers = r.txn.http:req_get_headers()
+        -- A backend gets what the route's server gets. The variables of a URL are those of the client's request.
+        local changed = setmetatable({ uri = r.txn.f:pathq(), headers = headers }, { __index = r })
+        for _, mirror in ipairs(mirrors) do
+          local body, to = mirror.body == false and "" or F.whole_body(r), mirror.to
+          if body and math.random() < (mirror.share or 1) and (copies[r.object] or 0) < MOST_COPIES then
+            local message = F.message((to.namespace or to.external) and r or changed, to, r.method, F.edits_of(headers), body)
+            copies[r.object] = (copies[r.object] or 0) + 1
+            core.register_task(send_copy, r.object, message)
+          end
+        end
+      end
+      {% endverbatim %}
+
+  features-attempts.lua:
+    template: |
+      {% verbatim %}
+      -- Retries after a pause. HAProxy repeats requests only at once, so _backoff repeats them for the status 425, and _internal waits.
+      local F = features
+      local AGAIN = 425
+      local NOT_IDEMPOTENT = { POST = true, PATCH = true, LOCK = true }
+
+      -- Milliseconds until the request's time-out for all attempts.
+      local function time_left(txn)
+        local limit = tonumber(txn:get_var("txn.r"):match("(%d*)|%d*|[^|]*$")) or math.huge
+        return limit + tonumber(txn:get_var("txn.request"):match("%d+")) - F.microseconds() // 1000
+      end
+
+      core.register_action("before-attempt", { "http-req" }, function(txn)
+        if txn.f:sc_http_req_cnt(3) > 1 then core.msleep(F.program_of(txn:get_var("txn.r")).backoff.pause) end
+        local left = time_left(txn)
+        if left < math.huge then txn:set_var("txn.server_timeout", math.max(1, math.min(left, tonumber(txn:get_var("txn.server_timeout"))))) end
+        txn:set_var("txn.method", txn.f:method())
+      end)
+
+      local function may_repeat(txn, backoff, status)
+        local is_own = not txn:get_var("txn.answered")
+        if is_own and status == 503 then return true end
+        if NOT_IDEMPOTENT[txn:get_var("txn.method")] then return false end
+        if is_own then return status == 502 or status == 504 and backoff.afterTimeout end
+        return backoff.statuses[tostring(status)]
+      end
+
+      core.register_action("after-attempt", { "http-after-res" }, function(txn)
+        local backoff, status = F.program_of(txn:get_var("txn.r")).backoff, txn.f:status()
+        local again = may_repeat(txn, backoff, status) and txn.f:sc_http_req_cnt(3) <= backoff.retries and time_left(txn) > backoff.pause
+        txn.http:res_set_header("x-haptic-status", tostring(status))
+        if again or status == AGAIN then txn.http:res_set_status(again and AGAIN or 400) end
+      end)
+
+      -- Also for a request that was too large to be repeated.
+      core.register_action("restore-status", { "http-res" }, function(txn)
+        local status = tonumber(txn.f:res_hdr("x-haptic-status") or "")
+        if status and status ~= txn.f:status() then txn.http:res_set_status(status) end
+        txn.http:res_del_header("x-haptic-status")
+      end)
+      {% endverbatim %}
+
+  features-names.lua:
+    template: |
+      {% verbatim %}
+      -- Alternative names of servers. HAProxy shows a certificate only with a response, so each server first gets a request without content.
+      local F = features
+
+      -- DER -> its elements as { tag, content }
+      local function elements(der)
+        local found, at = {}, 1
+        while at < #der do
+          local tag, length, start = ("BB"):unpack(der, at)
+          if length > 127 then length, start = (">I" .. length - 128):unpack(der, start) end
+          found[#found + 1], at = { tag = tag, content = der:sub(start, start + length - 1) }, start + length
+        end
+        return found
+      end
+      local function inside(der) return elements(elements(der)[1].content) end
+
+      local EXTENSIONS, SUBJECT_ALT_NAME, KINDS = 0xA3, "\x55\x1D\x11", { [0x82] = "dns", [0x86] = "uri" }
+      local function alternative_names(certificate)
+        local last = table.remove(elements(inside(certificate)[1].content))
+        for _, extension in ipairs(last.tag == EXTENSIONS and inside(last.content) or {}) do
+          local fields = elements(extension.content)
+          if fields[1].content == SUBJECT_ALT_NAME then return inside(fields[#fields].content) end
+        end
+      end
+
+      local function has_name(certificate, wanted)
+        for _, name in F.each(alternative_names(certificate)) do
+          local kind = KINDS[name.tag]
+          local hex = (kind == "dns" and name.content:lower() or name.content):gsub(".", function(c) return ("%02x"):format(c:byte()) end)
+          if kind and wanted:find(":" .. kind .. "-" .. hex .. ":", 1, true) then return "yes" end
+        end
+        return "no"
+      end
+
+      -- Whether a certificate in hexadecimal digits has one of the names ":dns-<hex>:uri-<hex>:".
+      local checked = F.cache(1 << 20)
+      core.register_converters("has-name", function(hex, wanted)
+        local key = hex .. wanted
+        return checked.values[key] or checked.put(key, has_name(F.unescape(hex:gsub("..", "%%%0")), wanted), #key)
+      end)
+
+      local PROBE = "OPTIONS * HTTP/1.1\r\nhost: localhost\r\nx-haptic-backend: %s\r\nx-haptic-probe: %s\r\nconnection: close\r\n\r\n"
+      -- Microseconds. A verdict is renewed in the background, and ends if nothing has used it for long.
+      local RENEW_PASSED, RENEW_FAILED, KEEP = 10e6, 1e6, 30e6
+      local verdicts = F.cache(4 << 20)
+
+      local function probe(verdict, backend, name)
+        local ok, answer = pcall(F.call, PROBE:format(backend, name))
+        verdict.passed, verdict.time, verdict.is_pending = ok and type(answer) == "table", F.microseconds(), false
+      end
+
+      -- Whether the server has one of the names; nil until its probe has ended.
+      local function has_passed(backend, name, address, now)
+        local key = backend .. " " .. name .. " " .. address
+        local verdict = verdicts.values[key] or verdicts.put(key, { time = 0 }, #key + 150)
+        if not verdict.is_pending and now - verdict.time > (verdict.passed and RENEW_PASSED or RENEW_FAILED) then
+          verdict.is_pending, verdict.passed = true, now - verdict.time < KEEP and verdict.passed or nil
+          core.register_task(probe, verdict, backend, name)
+        end
+        return verdict.passed
+      end
+
+      -- "*" if all servers that are up have passed, else the name of one that has; and whether a probe has to end first.
+      local function choose(txn, backend)
+        local passed, up, waits, now = {}, 0, false, F.microseconds()
+        for name, server in pairs(core.backends[backend].servers) do
+          local ok, state = pcall(txn.f.srv_is_up, txn.f, backend .. "/" .. name)
+          if ok and (state == true or state == 1) and not server:is_draining() then
+            local verdict = has_passed(backend, name, server:get_addr() or "", now)
+            passed[#passed + 1], up, waits = verdict and name or nil, up + 1, waits or verdict == nil
+          end
+        end
+        return #passed == up and "*" or #passed > 0 and passed[math.random(#passed)], waits
+      end
+
+      core.register_action("choose-named-server", { "http-req" }, function(txn)
+        for _ = 1, 1000 do
+          local name, waits = choose(txn, txn.f:be_name())
+          if name then txn:set_var("txn.named", name) end
+          if name or not waits then return end
+          core.msleep(10)
+        end
+      end)
+      {% endverbatim %}

@@ -1,0 +1,366 @@
+# Features of routes: the rules, and the Lua code that reads a route's program. docs/features.md explains them.
+# Needs the libraries features-http, features-access and features-backends.
+
+settings:
+  features:
+    # Whether routes may add lines to the configuration of their backends. Their authors can then read every file of HAProxy.
+    snippets: false
+    # Whether the URL of an auth service or a mirror may name a Service of another namespace.
+    otherNamespaces: true
+    # The longest silence of an auth service, error service or mirror.
+    callTimeout: 10s
+    # Pairs of client and object that limits remember. The oldest are dropped.
+    limitedClients: 200k
+    # Salts the values of affinity cookies, which are hashes of the servers' addresses.
+    cookieKey: haptic
+    # The web application firewall: "HOST:PORT" of a Coraza SPOA, and the name of the application in its configuration.
+    waf: { agent: '', application: haptic, timeout: 1s }
+
+maps:
+  features: { match: str, value: str, layer: leaf }
+
+templateSnippets:
+  global-features:
+    template: |
+      {# Counters 0 to 2 are free for other libraries. #}
+          tune.stick-counters 4
+          lua-load-per-thread {{ path("file", "features.lua") }}
+          lua-load-per-thread {{ path("file", "features-calls.lua") }}
+          lua-load-per-thread {{ path("file", "features-attempts.lua") }}
+          lua-load-per-thread {{ path("file", "features-names.lua") }}
+          lua-load-per-thread {{ path("file", "features-grpc.lua") }}
+          lua-load-per-thread {{ path("file", "features-passwords.lua") }}
+          lua-load-per-thread {{ path("file", "features-access.lua") }}
+          lua-load-per-thread {{ path("file", "features-http.lua") }}
+
+  # txn.r is _503|route id|flags|backend|program|largest body|HSTS|server time-out|tunnel time-out|request time-out|segments|object
+  frontend-routed-100-features:
+    template: |
+      {% entries "features", routing.features.programs %}
+          # --- features that answer before the redirect to https
+          http-request set-var(txn.flags,ifnotempty) var(txn.r),field(3,|)
+          acl featured var(txn.flags) -m found
+          http-request allow if !featured !{ var(txn.secure) -m str yes }
+          {% memo settings %}
+          {% for letter, name in {
+            A: "answers-early", B: "needs-body", E: "replaces-errors", L: "limited", M: "measures-body", P: "proxy-headers", Q: "quiet",
+            R: "edits-request", S: "own-https", T: "forces-https", V: "relayed", W: "inspected", D: "waf-denies", Z: "edits-response",
+            C: "counts-body", H: "plain-only", K: "backs-off"
+          } %}
+          acl {{ name | word }} var(txn.flags) -m sub {{ letter | word }}
+          {% endfor %}
+          {% endmemo %}
+          acl unfinished var(txn.stage) -m found
+          {# Any client can claim this, so no feature that protects may depend on it. #}
+          acl grpc-stream req.fhdr(content-type,1) -m beg application/grpc
+          acl came-by-https req.hdr(X-Forwarded-Proto) -m str https
+          http-request set-var(txn.t) str(_404) if plain-only tls
+          http-request allow if plain-only tls
+          http-request set-log-level silent if quiet
+          http-request set-var(txn.target) var(txn.r),field(4,|)
+          http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
+          http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
+          http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or counts-body { req.body_len,sub(txn.max_body) gt 0 }
+          http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
+          {% include "features-stage" %}
+
+  frontend-routed-300-features:
+    template: |
+      {# Not for a route without features that nothing has redirected. #}
+          http-request allow if !featured
+          # --- features that guard and change the request
+          http-request set-src var(txn.source)
+          http-request set-var-fmt(txn.counted) "%[var(txn.r),field(12,|)] %[src,ipmask(32,64)]" if limited
+          http-request track-sc3 var(txn.counted),sha1 table _limits if limited
+          http-request set-var(txn.stage) str(limits) if limited
+          {% include "features-stage" %}
+          http-request sc-set-gpt(0,3) var(txn.bucket0) if limited { var(txn.bucket0) -m found }
+          http-request sc-set-gpt(1,3) var(txn.bucket1) if limited { var(txn.bucket1) -m found }
+          {% include "features-waf" %}
+          {% include "features-proxy-headers" %}
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if needs-body !grpc-stream
+          http-request set-var(txn.stage) str(request) if edits-request
+          {% include "features-stage" %}
+          http-request set-pathq %[path] if edits-request { var(txn.drops_query) -m found }
+          {% include "features-timeouts" %}
+          http-request set-var(txn.t) var(txn.target)
+          http-request set-var(txn.t) str(_relay) if relayed
+          {% include "features-body-count" %}
+          http-request set-var(txn.t) str(_backoff) if backs-off !{ var(txn.target) -m beg _ }
+          http-response lua.feature-errors if replaces-errors
+          http-after-response set-header Strict-Transport-Security %[var(txn.hsts)] if { var(txn.hsts) -m len gt 1 }
+          http-after-response lua.feature-response if edits-response
+
+  features-stage:
+    template: |
+      {# HAProxy goes on after an error in Lua. A stage unsets txn.stage at its end; otherwise the request leaves for _503. #}
+          http-request lua.features if unfinished
+          http-request allow if unfinished
+
+  # A filter counts a body of unknown length that has not arrived completely. In the frontend it would cost every request time, and in
+  # a backend a reload, so such a request passes _relay. Clients must not be able to hide their connection from operators' rules by that.
+  features-body-count:
+    template: |
+      {% if $byteCount(settings.limits.body) === 0 %}
+          http-request unset-var(txn.max_body) if !counts-body
+          {% if !routing.features.countsInFrontend %}
+          http-request set-var(txn.t) str(_relay) if counts-body !{ internal.htx.has_eom } !{ req.hdr(content-length) -m found } !{ var(txn.target) -m beg _ }
+          {% elif length(routing.features.programs) > 0 %}
+          filter lua.body-limit
+          {% endif %}
+      {% endif %}
+
+  features-proxy-headers:
+    template: |
+      {# The headers that applications behind nginx expect. #}
+          acl via-proxy var(txn.proxy) -m found
+          http-request del-header _ -m sub if proxy-headers
+          http-request del-header Proxy if proxy-headers
+          http-request set-header X-Original-Forwarded-For %[req.fhdr(X-Forwarded-For)] if proxy-headers { req.fhdr(X-Forwarded-For) -m found }
+          http-request del-header X-Forwarded-For if proxy-headers
+          http-request set-header X-Real-IP %[src] if proxy-headers
+          http-request set-header X-Request-ID %[uuid] if proxy-headers !{ req.fhdr(X-Request-ID) -m found }
+          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
+          http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
+          http-request set-header X-Forwarded-Host %[req.fhdr(host)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Host) -m found }
+          http-request set-header X-Forwarded-Port %[acl(came-by-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
+
+  features-timeouts:
+    template: |
+      {# The timeouts of the route, for its backend. #}
+          http-request set-var(txn.server_timeout,ifnotempty) var(txn.r),field(8,|)
+          http-request set-var(txn.tunnel_timeout,ifnotempty) var(txn.r),field(9,|)
+
+  profile-features-timeouts:
+    template: |
+      {# Only a backend may set these. Without its variable, a rule does nothing. #}
+          http-request set-timeout server var(txn.server_timeout)
+          http-request set-timeout tunnel var(txn.tunnel_timeout)
+
+files:
+  features.lua:
+    template: |
+      -- What all features share: programs, the parts of a request, and answers. Each thread has its own state.
+      features = { stages = {} }
+      local F = features
+      {% verbatim %}
+      local programs = Map.new("maps/features.map", Map._str)
+      local pages = Map.new("maps/error-pages.map", Map._str)
+      local NONE = {}
+
+      local function percent(c) return ("%%%02X"):format(c:byte()) end
+      local function character(hex) return string.char(tonumber(hex, 16)) end
+      function F.escape(s) return (s:gsub("[^%w._-]", percent)) end
+      function F.unescape(s) return (s:gsub("%%(%x%x)", character)) end
+      function F.each(list) return ipairs(list or NONE) end
+      function F.starts(s, prefix) return s:sub(1, #prefix) == prefix end
+      function F.header_value(s) return (s:gsub("[\0\r\n]", percent)) end
+      function F.uri(s) return (s:byte() == 47 and "" or "/") .. s:gsub('[^!"$-~]', percent) end
+      function F.microseconds()
+        local now = core.now()
+        return now.sec * 1000000 + now.usec
+      end
+
+      -- A table that starts over when its values exceed this estimated number of bytes.
+      function F.cache(capacity)
+        local cache, used = { values = {} }, 0
+        function cache.put(key, value, bytes)
+          if used + bytes > capacity then cache.values, used = {}, 0 end
+          cache.values[key], used = value, used + bytes
+          return value
+        end
+        return cache
+      end
+
+      -- JSON without blanks, whose strings are percent-encoded -> the value at a position, and the position after it
+      local function parse(text, at)
+        local first = text:sub(at, at)
+        if first == '"' then
+          local last = text:find('"', at + 1, true)
+          return F.unescape(text:sub(at + 1, last - 1)), last + 1
+        elseif first ~= "{" and first ~= "[" then
+          local word, after = text:match("^([^,%]}]+)()", at)
+          return tonumber(word) or word == "true", after
+        end
+        local items = {}
+        if text:find("^[%]}]", at + 1) then return items, at + 2 end
+        repeat
+          local key = #items + 1
+          if first == "{" then key, at = parse(text, at + 1) end
+          items[key], at = parse(text, at + 1)
+        until text:sub(at, at) ~= ","
+        return items, at + 1
+      end
+
+      -- An id is a digest of the program, so cached programs never become outdated.
+      local parsed = F.cache(8 << 20)
+      local function load_program(id)
+        local parts = { (assert(programs:lookup(id), "unknown program")) }
+        while parts[#parts]:sub(-1) == "+" do
+          parts[#parts] = parts[#parts]:sub(1, -2)
+          parts[#parts + 1] = assert(programs:lookup(id .. "." .. #parts), "incomplete program")
+        end
+        local text = table.concat(parts)
+        return parsed.put(id, parse(text, 1), 6 * #text)
+      end
+
+      function F.program_of(route)
+        local id = route:match("^[^|]*|[^|]*|[^|]*|[^|]*|(%x+)")
+        return parsed.values[id] or load_program(id), id
+      end
+
+      local function compile(pattern)
+        local ok, regex = Regex.new("(*LIMIT_MATCH=200000)(?:)" .. pattern, true)
+        return ok and regex or error(regex)
+      end
+
+      -- HAProxy lists groups only up to the first one that took no part in the match. In this form of a pattern, a first round sets nine
+      -- empty groups, and a second one those that take part.
+      local function with_all_groups(pattern)
+        return "^(?s:.*?)\\K(?:(?|(?(<_again>)(*F))()()()()()()()()()|(?(<_again>)|(*F))(?:" .. pattern .. "))(?<_again>)){2}"
+      end
+
+      -- The groups of a match, the whole match first, or nil. An invalid pattern is an error, which closes the route. So is a search
+      -- that reaches its limit: HAProxy reports that as a mismatch, which would let a long request pass a rule that denies.
+      local regexes = F.cache(8 << 20)
+      function F.match(pattern, subject)
+        -- With an anchor, the limit holds for all start positions together. A pattern that compiles alone cannot leave its group.
+        local regex = regexes.values[pattern] or compile(pattern) and regexes.put(pattern, {
+          pattern = pattern,
+          found = compile("^(?s:.*?)\\K(?:" .. pattern .. ")"),
+          absent = compile("^(?!(?s:.*?)(?:" .. pattern .. "))"),
+        }, 7000 + 80 * #pattern)
+        local found, groups = regex.found:match(subject)
+        assert(found or regex.absent:exec(subject), "a regular expression takes too long")
+        if not found then return nil end
+        groups.regex, groups.subject = regex, subject
+        return groups
+      end
+
+      local function group(groups, index)
+        if groups[index + 1] then return groups[index + 1] end
+        local regex = groups.regex
+        regex.complete = regex.complete or compile(with_all_groups(regex.pattern))
+        return select(2, regex.complete:match(groups.subject))[index + 1]
+      end
+
+      -- The parts of a request. Each is read at its first use.
+      local parts = {}
+      local Request = { __index = function(r, name)
+        local value = parts[name] and parts[name](r, r.txn)
+        r[name] = value
+        return value
+      end }
+      function parts.scheme(_, txn) return txn.f:req_hdr("x-forwarded-proto") == "https" and "https" or "http" end
+      function parts.host(_, txn) return txn:get_var("txn.host") or "" end
+      function parts.port(r) return r.scheme == "https" and "443" or "80" end
+      function parts.method(_, txn) return txn.f:method() end
+      function parts.uri(_, txn) return txn.f:pathq() or "" end
+      function parts.path(_, txn) return txn:get_var("txn.path") or "" end
+      function parts.search(r) return r.uri:match("%?.+") or "" end
+      function parts.query(r) return r.search:sub(2) end
+      function parts.source(_, txn) return txn.f:src() or "" end
+      function parts.requestId(_, txn) return txn.f:req_fhdr("x-request-id") or txn.f:uuid(4) end
+      function parts.headers(_, txn) return txn.http:req_get_headers() end
+      function parts.object(r) return r.route:match("^.*|(.*)$") end
+      function parts.response_edits() return {} end
+      function parts.request_edits() return {} end
+      F.parts = parts
+
+      function F.header(r, name)
+        local values = r.headers[name]
+        return values and table.concat(values, name == "cookie" and "; " or ", ", 0)
+      end
+
+      local function named(text, name, separator)
+        local _, last = (separator .. text):find(separator .. name .. "=", 1, true)
+        return last and text:match("[^" .. separator .. "]*", last)
+      end
+      local function variable(r, v)
+        if v.from == "header" then return F.header(r, v.name:lower()) end
+        if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
+        if v.from == "parameter" then return named(r.query, v.name, "&") end
+        if v.from == "group" then return r.groups and group(r.groups, v.index) end
+        return r[v.from]
+      end
+
+      function F.expand(r, text)
+        if type(text) == "string" then return text end
+        local result = ""
+        for _, part in ipairs(text) do
+          if type(part) == "table" then
+            local value = variable(r, part) or ""
+            part = part.escape and F.escape(value) or value
+          end
+          result = result .. part
+          assert(#result <= 65536, "a text with variables is too long")
+        end
+        return result
+      end
+
+      -- Appends header edits to a list, with their variables replaced.
+      function F.plan_edits(r, edits, planned)
+        for _, edit in F.each(edits) do
+          if type(edit.value) == "table" then
+            edit = { kind = edit.kind, name = edit.name, value = F.header_value(F.expand(r, edit.value)) }
+            r.planned_bytes = (r.planned_bytes or 0) + #edit.value
+            assert(r.planned_bytes <= 131072, "headers with variables are too long")
+          end
+          planned[#planned + 1] = edit
+        end
+        return planned
+      end
+
+      function F.apply_edits(edits, message, remove, add)
+        for _, edit in F.each(edits) do
+          local name = edit.name:lower()
+          if edit.kind ~= "add" then remove(message, name) end
+          if edit.value and edit.value ~= "" then add(message, name, edit.value) end
+        end
+      end
+
+      function F.set(name, value) return { kind = "set", name = name, value = value } end
+      function F.add(name, value) return { kind = "add", name = name, value = value } end
+
+      -- An answer is { status, headers = edits, body }. One with `stock` may be replaced by an error page.
+      function F.refusal(status, headers) return { status = status, headers = headers, stock = true } end
+      function F.redirect(status, location) return { status = status, headers = { F.set("location", F.header_value(location)) } } end
+
+      -- Ends the request; does not return.
+      function F.send(r, answer)
+        local txn, reply = r.txn, r.txn:reply()
+        local replaced = answer.stock and F.error_answer(r, answer.status, true) or NONE
+        local status, body = replaced.status or answer.status, replaced.body or answer.body
+        local page = answer.stock and not body and pages:lookup(tostring(status))
+        if answer.stock and not body then body = page and txn.c:b64dec(page) or "error " .. status .. "\n" end
+        reply:set_status(status)
+        if body and r.method ~= "HEAD" then reply:set_body(body) end
+        if body then reply:add_header("content-type", page and "text/html" or "text/plain") end
+        for _, edits in ipairs({ answer.headers or NONE, replaced.headers or NONE, F.response_edits(r, status) }) do
+          F.apply_edits(edits, reply, reply.del_header, reply.add_header)
+        end
+        -- done() runs the rules for responses at once, and they must not enter Lua again.
+        txn:unset_var("txn.flags")
+        txn:done(reply)
+      end
+
+      -- A stage is a list of { field of the program or true, step }. A step may return an answer.
+      core.register_action("features", { "http-req" }, function(txn)
+        local r = txn:get_priv()
+        if getmetatable(r) ~= Request then
+          local route = txn:get_var("txn.r")
+          local program, id = F.program_of(route)
+          r = setmetatable({ route = route, id = id, program = program }, Request)
+          txn:set_priv(r)
+        end
+        r.txn = txn
+        local program = r.program
+        for _, step in ipairs(F.stages[txn:get_var("txn.stage")]) do
+          local feature = step[1] == true and program or program[step[1]]
+          local answer = feature and step[2](r, feature)
+          if answer then return F.send(r, answer) end
+        end
+        txn:unset_var("txn.stage")
+      end)
+      {% endverbatim %}

@@ -1,0 +1,325 @@
+# Gateway API. The plugin "gateway" translates the objects; this library opens their ports. docs/gateway.md explains it.
+
+watchedResources:
+  gatewayclasses:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
+    resources: gatewayclasses
+    optional: true
+    ignoreFields: [status]
+  gateways:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
+    resources: gateways
+    optional: true
+    ignoreFields: [status]
+  listenersets:
+    apiVersions: [gateway.networking.k8s.io/v1]
+    resources: listenersets
+    optional: true
+    ignoreFields: [status]
+    indexBy: [spec.parentRef.name]
+  httproutes:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
+    resources: httproutes
+    optional: true
+    ignoreFields: [status]
+  grpcroutes:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
+    resources: grpcroutes
+    optional: true
+    ignoreFields: [status]
+  tlsroutes:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha3, gateway.networking.k8s.io/v1alpha2]
+    resources: tlsroutes
+    optional: true
+    ignoreFields: [status]
+  tcproutes:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
+    resources: tcproutes
+    optional: true
+    ignoreFields: [status]
+  udproutes:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
+    resources: udproutes
+    optional: true
+    ignoreFields: [status]
+  referencegrants:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
+    resources: referencegrants
+    optional: true
+    ignoreFields: [status]
+    indexBy: [metadata.namespace]
+  backendtlspolicies:
+    apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha3]
+    resources: backendtlspolicies
+    optional: true
+    ignoreFields: [status]
+    indexBy: [metadata.namespace]
+  haproxyroutepolicies:
+    apiVersion: haproxy-haptic.org/v1alpha1
+    resources: haproxyroutepolicies
+    optional: true
+  # For the selectors of listeners.
+  gatewayNamespaces:
+    apiVersion: v1
+    resources: namespaces
+    ignoreFields: [status, metadata.annotations]
+  # Certificates, and the Secrets that policies name.
+  gatewaySecrets:
+    apiVersion: v1
+    resources: secrets
+  # Certificates of authorities.
+  gatewayConfigMaps:
+    apiVersion: v1
+    resources: configmaps
+    ignoreFields: [binaryData, metadata.annotations]
+  # They record which port of the HAProxy pods belongs to which Gateway.
+  gatewaySlices:
+    apiVersion: discovery.k8s.io/v1
+    resources: endpointslices
+    labelSelector: endpointslice.kubernetes.io/managed-by=gateway.haproxy-haptic.org
+
+settings:
+  gateway:
+    # spec.controllerName of the GatewayClasses that are served.
+    controllerName: haproxy-haptic.org/gateway-controller
+    # The addresses that HAProxy binds. Empty text: all of IPv4.
+    addresses: ['']
+    # Without Services: added to ports below 1024, which need privileges.
+    lowPortOffset: 0
+    services:
+      # Gives each Gateway a Service. The chart switches it on, and adds the watch gatewayPods for the endpoints.
+      enabled: false
+      # Ports of the HAProxy pods; each port of each Gateway takes one.
+      firstPort: 20000
+      lastPort: 23999
+      # So many of them are always bound for HTTP, and need no reload.
+      httpPorts: 128
+      # The Gateways of one namespace get no further ports beyond this number.
+      portsPerNamespace: 256
+      # They replace those of a Gateway's spec.infrastructure.
+      annotations: {}
+      spec: { type: LoadBalancer }
+
+maps:
+  # "<name of a bind>/<server name>" -> "<backend>=<weight>,…"
+  gateway-streams: { match: str, value: str, layer: host, requires: [gateways] }
+
+templateSnippets:
+  frontend-bind-gateway:
+    requires: [gateways]
+    template: |
+      {% for port in $gateway.plainPorts %}
+      {% for address in port.binds %}
+      {% bind address %}
+          bind {{ address }} name {{ port.key | word }}{% if !loop.first %}-{{ loop.index | word }}{% endif %}
+      {% endfor %}
+      {% endfor %}
+      {% for port in $gateway.ports.filter(one => length(one.https) > 0) %}
+      {% for line in port.https %}
+      {% crt port.key, line.name, "", line.filters %}
+      {% endfor %}
+      {% if port.isStream %}
+          bind {% include "gateway-loop" with {port, mark: "h"} %} mode 600 accept-proxy name {{ port.key | word }} {% include "gateway-https-options" with {port} %}
+      {% else %}
+      {% for address in port.binds %}
+      {% bind address %}
+          bind {{ address }} name {{ port.key | word }}-{{ loop.index | word }} {% include "gateway-https-options" with {port} %}
+      {% endfor %}
+      {% endif %}
+      {% endfor %}
+      {% for line in unique($gateway.ports.flatMap(one => one.https.concat(one.terminated)), one => one.name) %}
+      {% memo line %}
+      {% cert line.name, line.secret %}
+      {% endmemo %}
+      {% endfor %}
+      {% for port in $gateway.ports.filter(one => one.clients && length(one.https) > 0) %}
+      {% do files.put("ca", port.key, port.clients.pem) %}
+      {% endfor %}
+
+  # A socket between two frontends. Its path has a limit of about 100 characters.
+  gateway-loop:
+    requires: [gateways]
+    template: |-
+      unix@{{ (haproxy.paths.workerSocket + "." + mark + port.key.slice(1, 13)) | raw }}
+
+  gateway-tls-options:
+    requires: [gateways]
+    template: |-
+      ssl crt-list {{ path("crt-list", list) }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers no-tls-tickets
+
+  gateway-https-options:
+    requires: [gateways]
+    template: |-
+      {% include "gateway-tls-options" with {list: port.key} %} alpn {{ settings.ssl.alpn }}
+      {%- if port.clients %} ca-file {{ path("ca", port.key) }} verify {% if port.clients.isOptional %}optional crt-ignore-err all ca-ignore-err all{% else %}required{% endif %}{% endif %}
+
+  global-gateway:
+    requires: [gateways]
+    template: |
+      {% if length($gateway.streams) > 0 %}
+          lua-load-per-thread {{ path("file", "gateway.lua") }}
+      {% endif %}
+      {% if $gateway.ports.some(one => one.clients) %}
+          # All binds share the cache, so a session of another port would pass without a client certificate.
+          tune.ssl.cachesize 0
+      {% endif %}
+
+  section-defaults-gateway:
+    requires: [gateways]
+    template: |
+      {% if length($gateway.streams) > 0 %}
+      {% section "named defaults gateway-stream" %}
+      defaults gateway-stream
+          mode tcp
+          retries 3
+          option redispatch 1
+          timeout check {{ settings.timeouts.connect | haproxyTime }}
+          timeout connect {{ settings.timeouts.connect | haproxyTime }}
+          timeout client {{ settings.timeouts.client | haproxyTime }}
+          timeout client-fin {{ settings.timeouts.client | haproxyTime }}
+          timeout server {{ settings.timeouts.server | haproxyTime }}
+          timeout tunnel {{ settings.timeouts.tunnel | haproxyTime }}
+      {% endsection %}
+      {% endif %}
+
+  # A port with TLS listeners reads the server name. Listeners that terminate TLS get the connection over a socket.
+  section-gateway-ports:
+    requires: [gateways]
+    template: |
+      {% entries "gateway-streams", $gateway.streams %}
+      {% for port in $gateway.ports.filter(one => one.isStream) %}
+      {% section "frontend _" + port.key, port.objects %}
+      frontend _{{ port.key | word }} from gateway-stream
+          {% for address in port.binds %}
+          {% bind address %}
+          bind {{ address }}
+          {% endfor %}
+          {% for address in settings.proxyProtocol %}
+          tcp-request connection expect-proxy layer4 if { src {{ address | word }} }
+          {% endfor %}
+          {% if port.isTls %}
+          tcp-request inspect-delay {{ settings.timeouts.httpRequest | haproxyTime }}
+          tcp-request content reject unless { req.ssl_hello_type 1 }
+          tcp-request content set-var(txn.sni) req.ssl_sni,lower,rtrim(.)
+          {% endif %}
+          {% include "gateway-stream-decision" with {name: port.key} %}
+      {% if length(port.https) > 0 %}
+      backend _{{ port.key | word }}-https from gateway-stream
+          server loop {% include "gateway-loop" with {port, mark: "h"} %} send-proxy-v2
+      {% endif %}
+      {% if length(port.terminated) > 0 %}
+      {% for line in port.terminated %}
+      {% crt port.key + "-tls", line.name, "", line.filters %}
+      {% endfor %}
+      backend _{{ port.key | word }}-tls from gateway-stream
+          server loop {% include "gateway-loop" with {port, mark: "t"} %} send-proxy-v2
+      frontend _{{ port.key | word }}-terminate from gateway-stream
+          bind {% include "gateway-loop" with {port, mark: "t"} %} mode 600 accept-proxy {% include "gateway-tls-options" with {list: port.key + "-tls"} %}
+          tcp-request content set-var(txn.sni) ssl_fc_sni,lower,rtrim(.)
+          {% include "gateway-stream-decision" with {name: port.key + "-tls"} %}
+      {% endif %}
+      {% endsection %}
+      {% endfor %}
+
+  # A connection without a backend is closed.
+  gateway-stream-decision:
+    requires: [gateways]
+    template: |
+      {% if settings.accessLog === "json" %}
+          log global
+          log-format "%{+json}o %(time)t %(client)ci %(host)[var(txn.sni)] %(bytes:sint)B %(backend)b %(server)s %(end)ts %(total_ms:sint)Tt"
+      {% elif settings.accessLog %}
+          log global
+          option tcplog
+      {% endif %}
+          tcp-request content set-var(txn.t) rand,concat(/{{ name | word }}/,txn.sni),lua.stream
+      {% if !haproxy.supports.runtimeBackends %}
+          use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
+      {% endif %}
+          use_backend %[var(txn.t)]
+
+  section-gateway-streams:
+    requires: [gateways]
+    template: |
+      {% for backend in $gateway.backends %}
+      {% memo backend %}
+      {% backend {name: backend.name, from: "gateway-stream", mode: "tcp", servers: backend.servers, objects: backend.objects} %}
+          balance leastconn
+      {% endbackend %}
+      {% for file in backend.authorities %}
+      {% do files.put("ca", file.key, file.value) %}
+      {% endfor %}
+      {% for file in backend.certificates %}
+      {% cert file.key, file.value %}
+      {% endfor %}
+      {% endmemo %}
+      {% endfor %}
+
+files:
+  udp.json:
+    requires: [udproutes]
+    reloadOnChange: false
+    template: |
+      {{ json($gateway.udp) }}
+
+  gateway.lua:
+    requires: [gateways]
+    template: |
+      local streams = Map.new("maps/gateway-streams.map", Map._str)
+
+      local function shares_of(bind, name)
+        if #name > 253 then return nil end
+        local shares = streams:lookup(bind .. name)
+        for dot in name:gmatch("()%.") do shares = shares or streams:lookup(bind .. "*" .. name:sub(dot)) end
+        return shares or streams:lookup(bind .. "*")
+      end
+
+      -- "<random number>/<name of the bind>/<server name>" -> backend
+      core.register_converters("stream", function(text)
+        local random, bind, name = text:match("^(%d+)/([^/]+/)(.*)$")
+        local shares, total = shares_of(bind, name) or "", 0
+        for weight in shares:gmatch("=(%d+)") do total = total + tonumber(weight) end
+        local rest = tonumber(random) % math.max(total, 1)
+        for backend, weight in shares:gmatch("([^,=]+)=(%d+)") do
+          rest = rest - tonumber(weight)
+          if rest < 0 then return backend end
+        end
+        return "-"
+      end)
+
+validationTests:
+  gateway-routes:
+    description: The listeners of a Gateway get ports, and a reference into another namespace needs a grant.
+    requires: [gateways]
+    settings: { gateway: { controllerName: example.test/controller } }
+    fixtures:
+      gatewayclasses:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: GatewayClass
+          metadata: { name: test }
+          spec: { controllerName: example.test/controller }
+      gateways:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: Gateway
+          metadata: { name: main, namespace: shop }
+          spec:
+            gatewayClassName: test
+            listeners: [{ name: web, port: 64080, protocol: HTTP }, { name: database, port: 64432, protocol: TCP }]
+      httproutes:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: HTTPRoute
+          metadata: { name: app, namespace: shop }
+          spec:
+            parentRefs: [{ name: main }]
+            hostnames: [shop.test]
+            rules:
+              - backendRefs: [{ name: web, port: 80 }]
+              - { matches: [{ path: { value: /bank } }], backendRefs: [{ namespace: bank, name: web, port: 80 }] }
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+    assertions:
+      - { type: haproxy_valid }
+      - { type: deterministic }
+      - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/ shop_web_80' }
+      - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/bank/ _500' }
+      - { type: contains, target: events, pattern: '^HTTPRoute shop/app RefNotPermitted: ' }
