@@ -41,7 +41,7 @@ const mistakes: readonly (readonly [title: string, template: string, snippet?: s
   ['a member of a missing value', eachIngress('description {{ i.object.spec.defaultBackend.service.name }}')],
   ['a list is printed', 'acl known path {{ settings.paths }}'],
   ['a watch without list()', '{% for service in resources.services %}\n{% endfor %}'],
-  ['a duration without a unit', 'timeout client {{ 30 | haproxyTime }}'],
+  ['a duration without a unit', 'timeout client {{ "1h30" | haproxyTime }}'],
   ['a value as a whole line', '{{ settings.title }}'],
   ['a value as an argument of a fetch', 'http-request set-header X-A %[req.hdr({{ settings.title }})]'],
   ['a value as the name of a file', 'errorfile 503 {{ settings.title }}'],

@@ -8,6 +8,7 @@ import { objectChecks } from './object-checks.ts';
 import { SERVED_ROUTES, servedRoutes } from './served-routes.ts';
 import { ROUTES, type RouteSource } from './service.ts';
 import { tenancySchema } from './tenancy.ts';
+import { unitlessTimes } from './unitless-times.ts';
 
 export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
 export { refusesAmbiguousPaths } from './ambiguous-paths.ts';
@@ -60,6 +61,7 @@ export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from 
 export { serversOf } from './servers.ts';
 export { sameItems } from './same-items.ts';
 export { isExternalName, servicePort, type PortName } from './service-port.ts';
+export { unitlessTimes } from './unitless-times.ts';
 export type { Shadowed, ShadowReason } from './shadow.ts';
 
 /** Provides the services `routes` and `features`, where plugins add sources of routes and features, and the template global `routing` with compiled routes. */
@@ -98,6 +100,9 @@ export default definePlugin({
     const compilations = new Compilations(sources);
     context.provide(COMPILATIONS, compilations);
     context.provide(SERVED_ROUTES, servedRoutes(sources));
+    context.hooks.configAccepted.tap(context.name, ({ settings }) => {
+      for (const { setting, message } of unitlessTimes(settings)) context.log.warn({ setting }, message);
+    });
     const checks = context.tryUse(OBJECT_CHECKS);
     for (const check of objectChecks) checks?.add(check);
     context

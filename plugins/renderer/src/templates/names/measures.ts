@@ -4,18 +4,10 @@ import { helper } from './helper.ts';
 /** Durations that HAProxy reads completely. Of "1m30s" it reads "1m" and ignores the rest. */
 const haproxyTerm = /^\d+(?:us|ms|[smhd])$/;
 
-/**
- * A duration as HAProxy reads it. A number without a unit is milliseconds to HAProxy, but 30 or 3600 almost always
- * means seconds: only multiples of 500, such as 1500 and 5000, are accepted.
- */
+/** A duration as HAProxy reads it, which takes a number without a unit as milliseconds. */
 function haproxyTime(value: unknown): string {
   const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
-  if (typeof count === 'number' && Number.isInteger(count) && count >= 0) {
-    if (count % 500 === 0) return `${parseDuration(`${count}ms`)}ms`;
-    throw new Error(
-      `${describeValue(value)} has no unit: write "${count}s" for seconds or "${count}ms" for milliseconds`,
-    );
-  }
+  if (typeof count === 'number' && Number.isInteger(count) && count >= 0) return `${parseDuration(`${count}ms`)}ms`;
   const ms = parseDuration(value);
   return haproxyTerm.test(value as string) ? (value as string) : `${ms}ms`;
 }
