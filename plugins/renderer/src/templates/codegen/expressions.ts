@@ -110,9 +110,11 @@ export class ExpressionCompiler implements OperandCompiler {
       this.context.readsGlobal(name, expression);
       return value(`rt.global(${this.context.pool.global(global)}, ${this.context.site(expression)})`);
     }
+    // In a snippet that nothing includes, any name may be meant to come from `with`, also that of a function.
+    if (this.context.allowsUnknownNames) return value('undefined');
     if (this.context.names.helpers.has(name) || this.context.macros.has(name)) {
       this.context.problem(expression, `"${name}" is a function: it can be called, but is no value`);
-    } else if (!this.context.allowsUnknownNames) {
+    } else {
       this.context.problem(
         expression,
         `there is no variable "${name}"${nameHint(name) ?? didYouMean(name, [...this.context.visibleNames(scope), 'true', 'false', 'null'])}`,
