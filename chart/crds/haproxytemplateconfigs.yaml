@@ -468,6 +468,12 @@ spec:
                         type: string
                         description: The test is skipped with an older HAProxy. A version such as `"3.2"`, in quotes.
                         pattern: ^\d+\.\d+(?:\.\d+)?$
+                      needs:
+                        type: object
+                        description: Texts by the name of a snippet or file. If an operator's copy of it lacks the text, a failure is only a note. With an empty text, a failure counts only where that snippet exists.
+                        maxProperties: 1000
+                        additionalProperties:
+                          type: string
                       assertions:
                         type: array
                         description: What must hold for the rendered files.
@@ -493,6 +499,12 @@ spec:
                             description:
                               type: string
                               description: For readers.
+                            needs:
+                              type: object
+                              description: Texts by the name of a snippet or file. If an operator's copy of it lacks the text, a failure is only a note. With an empty text, a failure counts only where that snippet exists.
+                              maxProperties: 1000
+                              additionalProperties:
+                                type: string
                             target:
                               type: string
                               description: The text or object to check, such as `map:hosts`.
@@ -561,25 +573,39 @@ spec:
                                   description: The status of the answer.
                                   minimum: 100
                                   maximum: 599
+                                served:
+                                  type: boolean
+                                  description: Whether the answer comes from a server.
+                                forwarded:
+                                  type: string
+                                  description: The path and query that the server gets.
+                                  minLength: 1
+                                headers:
+                                  type: object
+                                  description: Headers of the answer.
+                                  maxProperties: 1000
+                                  additionalProperties:
+                                    type: string
+                                    pattern: ^[^\r\n\0]*$
                           required:
                             - type
                           x-kubernetes-validations:
                             - rule: "!(self.type in ['contains', 'not_contains']) || (has(self.target) && has(self.pattern) && !has(self.patterns) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'contains' or 'not_contains' needs target, pattern, may have description, has no other fields
+                              message: type 'contains' or 'not_contains' needs target, pattern, may have description, needs, has no other fields
                             - rule: "!(self.type in ['equals']) || (has(self.target) && !has(self.pattern) && !has(self.patterns) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'equals' needs target, may have description, expected, has no other fields
+                              message: type 'equals' needs target, may have description, needs, expected, has no other fields
                             - rule: "!(self.type in ['match_count']) || (has(self.target) && has(self.pattern) && !has(self.patterns) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'match_count' needs target, pattern, may have description, expected, has no other fields
+                              message: type 'match_count' needs target, pattern, may have description, needs, expected, has no other fields
                             - rule: "!(self.type in ['match_order']) || (has(self.target) && has(self.patterns) && !has(self.pattern) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'match_order' needs target, patterns, may have description, has no other fields
+                              message: type 'match_order' needs target, patterns, may have description, needs, has no other fields
                             - rule: "!(self.type in ['jsonpath']) || (has(self.target) && has(self.path) && !has(self.pattern) && !has(self.patterns) && !has(self.request) && !has(self.expect))"
-                              message: type 'jsonpath' needs target, path, may have description, expected, has no other fields
+                              message: type 'jsonpath' needs target, path, may have description, needs, expected, has no other fields
                             - rule: "!(self.type in ['haproxy_valid', 'deterministic']) || (!has(self.target) && !has(self.pattern) && !has(self.patterns) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'haproxy_valid' or 'deterministic' may have description, has no other fields
+                              message: type 'haproxy_valid' or 'deterministic' may have description, needs, has no other fields
                             - rule: "!(self.type in ['routes']) || (has(self.request) && has(self.expect) && !has(self.target) && !has(self.pattern) && !has(self.patterns) && !has(self.path))"
-                              message: type 'routes' needs request, expect, may have description, has no other fields
+                              message: type 'routes' needs request, expect, may have description, needs, has no other fields
                             - rule: "!(self.type in ['rendering_error']) || (!has(self.target) && !has(self.patterns) && !has(self.path) && !has(self.request) && !has(self.expect))"
-                              message: type 'rendering_error' may have description, pattern, has no other fields
+                              message: type 'rendering_error' may have description, needs, pattern, has no other fields
                   x-kubernetes-validations:
                     - rule: self.all(name, (name == '_global') != has(self[name].assertions))
                       message: every validation test needs assertions, and _global, which all tests share, takes none

@@ -1,5 +1,7 @@
 # The annotations of haproxy-ingress 0.16, each with the annotations of HAPTIC that it means. See docs/annotations.md.
 
+reservedNames: []
+
 watchedResources:
   # Their labels, for blue-green-balance.
   pods:
@@ -185,3 +187,39 @@ annotations:
   haproxy-ingress.github.io/http-response-502: { type: text, means: {error-page-502: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 502. }
   haproxy-ingress.github.io/http-response-503: { type: text, means: {error-page-503: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 503. }
   haproxy-ingress.github.io/http-response-504: { type: text, means: {error-page-504: $(value)}, appliesTo: [ingress, service], doc: Replaces HAProxy's own 504. }
+
+validationTests:
+  annotations-haproxy-ingress-guards:
+    description: Source lists and passwords in the annotations of haproxy-ingress refuse and admit requests.
+    settings:
+      listeners: { i80: { bind: ':80' } }
+      ingress: { listeners: [i80] }
+      defaultBackend: ''
+    fixtures:
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+      endpointslices:
+        - apiVersion: discovery.k8s.io/v1
+          kind: EndpointSlice
+          metadata: { name: web-1, namespace: shop, labels: { kubernetes.io/service-name: web } }
+          addressType: IPv4
+          ports: [{ port: 8080 }]
+          endpoints: [{ addresses: [10.0.0.1] }]
+      annotationSecrets:
+        # The password of ann is "open".
+        - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { auth: YW5uOntTSEF9WDhmamkvL2dES1JxM1lrVVZHU2k2dmRaMWNJPQ== } }
+      ingresses:
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: inside.test, http: &web { paths: [{ path: /, pathType: Prefix, backend: &backend { service: { name: web, port: { number: 80 } } } }] } }] },
+            metadata: { name: inside, namespace: shop, annotations: { haproxy-ingress.github.io/allowlist-source-range: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: outside.test, http: *web }] },
+            metadata: { name: outside, namespace: shop, annotations: { haproxy-ingress.github.io/allowlist-source-range: '192.0.2.0/24' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: denied.test, http: *web }] },
+            metadata: { name: denied, namespace: shop, annotations: { haproxy-ingress.github.io/denylist-source-range: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: password.test, http: *web }] },
+            metadata: { name: password, namespace: shop, annotations: { haproxy-ingress.github.io/auth-secret: 'users' } } }
+    assertions:
+      - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
+      - { type: routes, request: { host: outside.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: denied.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: true }, needs: *features }

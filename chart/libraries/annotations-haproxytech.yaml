@@ -1,5 +1,7 @@
 # The annotations of HAProxy Technologies' controller 3.2, each with the annotations of HAPTIC that it means. See docs/annotations.md.
 
+reservedNames: []
+
 watchedResources:
   # For settings.annotations.patternFiles.
   annotationConfigMaps:
@@ -75,3 +77,39 @@ annotations:
   haproxy.org/backend-config-snippet: { type: text, means: {backend-snippet: $(value)}, security: true, appliesTo: [ingress, service], doc: Lines in the backend., differs: 'Needs settings.features.snippets, and holds only for the routes of this object.' }
   haproxy.org/scale-server-slots: { type: int, aliases: [servers-increment, server-slots], appliesTo: [ingress, service], doc: Prepared server slots., unneeded: Servers are added without slots. }
   haproxy.org/standalone-backend: { type: switch, appliesTo: [ingress, service], doc: A backend for this Ingress alone., unneeded: Routes with different settings always have different backends. }
+
+validationTests:
+  annotations-haproxytech-guards:
+    description: Source lists and passwords in the annotations of haproxytech refuse and admit requests.
+    settings:
+      listeners: { i80: { bind: ':80' } }
+      ingress: { listeners: [i80] }
+      defaultBackend: ''
+    fixtures:
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+      endpointslices:
+        - apiVersion: discovery.k8s.io/v1
+          kind: EndpointSlice
+          metadata: { name: web-1, namespace: shop, labels: { kubernetes.io/service-name: web } }
+          addressType: IPv4
+          ports: [{ port: 8080 }]
+          endpoints: [{ addresses: [10.0.0.1] }]
+      annotationSecrets:
+        # The password of ann is "open".
+        - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { ann: e1NIQX1YOGZqaS8vZ0RLUnEzWWtVVkdTaTZ2ZFoxY0k9 } }
+      ingresses:
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: inside.test, http: &web { paths: [{ path: /, pathType: Prefix, backend: &backend { service: { name: web, port: { number: 80 } } } }] } }] },
+            metadata: { name: inside, namespace: shop, annotations: { haproxy.org/allow-list: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: outside.test, http: *web }] },
+            metadata: { name: outside, namespace: shop, annotations: { haproxy.org/allow-list: '192.0.2.0/24' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: denied.test, http: *web }] },
+            metadata: { name: denied, namespace: shop, annotations: { haproxy.org/deny-list: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: password.test, http: *web }] },
+            metadata: { name: password, namespace: shop, annotations: { haproxy.org/auth-type: 'basic-auth', haproxy.org/auth-secret: 'users' } } }
+    assertions:
+      - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
+      - { type: routes, request: { host: outside.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: denied.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: true }, needs: *features }

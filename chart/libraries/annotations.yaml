@@ -1,5 +1,7 @@
 # The annotations of HAPTIC. Each sets a field of the feature model. docs/annotations.md explains the declarations.
 
+reservedNames: []
+
 watchedResources:
   # Besides certificates, only the Secrets that annotations name are read.
   annotationSecrets:
@@ -330,3 +332,93 @@ annotations:
   haproxy-haptic.org/error-page-502: { feature: route.errorPages.502, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 502: a body, or headers, an empty line and a body." }
   haproxy-haptic.org/error-page-503: { feature: route.errorPages.503, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 503: a body, or headers, an empty line and a body." }
   haproxy-haptic.org/error-page-504: { feature: route.errorPages.504, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 504: a body, or headers, an empty line and a body." }
+
+testSettings:
+  annotations: { useDefaults: false }
+
+validationTests:
+  # What a guard refuses must never be served. What it admits is served if the frontend runs features, as all but its first texts do.
+  annotations-features:
+    description: The guards of routes refuse and admit requests, and their other features take effect.
+    settings:
+      listeners: { i80: { bind: ':80' } }
+      ingress: { listeners: [i80] }
+      defaultBackend: ''
+      ssl: { listeners: { i80-tls: { bind: ':443' } }, defaultCertificate: '' }
+      # The address of the firewall leads to the test's own HAProxy, which gives no verdict.
+      readiness: { bind: '127.0.0.1:8404' }
+      features: { waf: { agent: '127.0.0.1:8404', timeout: 20ms } }
+    fixtures:
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+        - { apiVersion: v1, kind: Service, metadata: { name: down, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+      endpointslices:
+        - apiVersion: discovery.k8s.io/v1
+          kind: EndpointSlice
+          metadata: { name: web-1, namespace: shop, labels: { kubernetes.io/service-name: web } }
+          addressType: IPv4
+          ports: [{ port: 8080 }]
+          endpoints: [{ addresses: [10.0.0.1] }]
+      annotationSecrets:
+        # The password of ann is "open".
+        - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { auth: YW5uOntTSEF9WDhmamkvL2dES1JxM1lrVVZHU2k2dmRaMWNJPQ== } }
+        - { apiVersion: v1, kind: Secret, metadata: { name: authority, namespace: shop }, data: { ca.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJvekNDQVVpZ0F3SUJBZ0lVRW1tSEdYZ0tmczZoUm5uRllHT3B5Y0ZYNjRvd0NnWUlLb1pJemowRUF3SXcKRkRFU01CQUdBMVVFQXd3SmMyaHZjQzUwWlhOME1DQVhEVEkyTVRJeU5ESXdNall6TkZvWUR6azVOall4TVRJNQpNakF5TmpNMFdqQVVNUkl3RUFZRFZRUUREQWx6YUc5d0xuUmxjM1F3V1RBVEJnY3Foa2pPUFFJQkJnZ3Foa2pPClBRTUJCd05DQUFSbU5JZTBUVnBCb0s5V2Y4MDJ5WFQxM00vRXlnWWExcmhETVhzU2JsTWVpU25ZNnNFb2s4NFYKOFgvSjAzV0ZCNlZ3Wjd4Nk95VzJlV1FoK3RLQW5waFBvM1l3ZERBZEJnTlZIUTRFRmdRVURVZXROOG9QQjhHSQpGVkN6WDZ0akZ2R2t0TVl3SHdZRFZSMGpCQmd3Rm9BVURVZXROOG9QQjhHSUZWQ3pYNnRqRnZHa3RNWXdEd1lEClZSMFRBUUgvQkFVd0F3RUIvekFoQmdOVkhSRUVHakFZZ2dsemFHOXdMblJsYzNTQ0N5b3VjMmh2Y0M1MFpYTjAKTUFvR0NDcUdTTTQ5QkFNQ0Ewa0FNRVlDSVFDZ3FGWWU5L0hwSk1zZ0ZiS2pFVUo2cnVNaUszY0hkNjhnWGtGKwo0UG5Mc0FJaEFMeDBaN2FkRitVTXNOZy9rQnYyN1pManNWRW5ybFAyQ2NrQnVlM2FKc1NPCi0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K } }
+      ingresses:
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: inside.test, http: &web { paths: [{ path: /, pathType: Prefix, backend: &backend { service: { name: web, port: { number: 80 } } } }] } }] },
+            metadata: { name: inside, namespace: shop, annotations: { haproxy-haptic.org/allow-list: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: inside.test, http: { paths: [{ path: /admin, pathType: Prefix, backend: *backend }] } }] },
+            metadata: { name: inside-admin, namespace: shop, annotations: { haproxy-haptic.org/allow-list: '192.0.2.0/24' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: denied.test, http: *web }] },
+            metadata: { name: denied, namespace: shop, annotations: { haproxy-haptic.org/deny-list: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: invalid.test, http: *web }] },
+            metadata: { name: invalid, namespace: shop, annotations: { haproxy-haptic.org/allow-list: 'nobody' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: password.test, http: *web }] },
+            metadata: { name: password, namespace: shop, annotations: { haproxy-haptic.org/auth-secret: 'users' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: asked.test, http: *web }] },
+            metadata: { name: asked, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://web.shop.svc/' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: unanswered.test, http: *web }] },
+            metadata: { name: unanswered, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://down.shop.svc/' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: rate.test, http: *web }] },
+            metadata: { name: rate, namespace: shop, annotations: { haproxy-haptic.org/rate-limit: '1/h' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: small.test, http: *web }] },
+            metadata: { name: small, namespace: shop, annotations: { haproxy-haptic.org/max-body-size: '10' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: rules.test, http: *web }] },
+            metadata: { name: rules, namespace: shop, annotations: { haproxy-haptic.org/rules: 'respond 403 if $uri ~ ^/admin' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: firewall.test, http: *web }] },
+            metadata: { name: firewall, namespace: shop, annotations: { haproxy-haptic.org/waf: 'deny' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: mutual.test, http: *web }] },
+            metadata: { name: mutual, namespace: shop, annotations: { haproxy-haptic.org/client-ca-secret: 'authority' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: https.test, http: *web }] },
+            metadata: { name: https, namespace: shop, annotations: { haproxy-haptic.org/https-redirect: 'always' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: moved.test, http: *web }] },
+            metadata: { name: moved, namespace: shop, annotations: { haproxy-haptic.org/redirect: 'https://shop.test/new' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: edited.test, http: *web }] },
+            metadata: { name: edited, namespace: shop, annotations: { haproxy-haptic.org/rewrite-regex: '^/api/(.*) /v2/$1', haproxy-haptic.org/response-headers: 'x-shop: open', haproxy-haptic.org/cors-origins: '*' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: relayed.test, http: *web }] },
+            metadata: { name: relayed, namespace: shop, annotations: { haproxy-haptic.org/bandwidth: '10M', haproxy-haptic.org/cookie: 'pod' } } }
+    assertions:
+      - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
+      - { type: routes, request: { host: inside.test, path: /admin }, expect: { served: false } }
+      - { type: routes, request: { host: inside.test, path: '//%61dmin' }, expect: { served: false } }
+      - { type: routes, request: { host: inside.test, path: '/admin;x' }, expect: { served: false } }
+      - { type: routes, request: { host: inside.test, path: '/admin%2Fx' }, expect: { served: false } }
+      - { type: routes, request: { host: denied.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: invalid.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOmd1ZXNz } }, expect: { served: false } }
+      - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: asked.test, path: / }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: unanswered.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: rate.test, path: / }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: rate.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: small.test, path: / }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: small.test, path: /, method: POST, headers: { content-length: '11' } }, expect: { served: false } }
+      - { type: routes, request: { host: rules.test, path: / }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: rules.test, path: /admin }, expect: { served: false } }
+      - { type: routes, request: { host: firewall.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: mutual.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: mutual.test, path: /, tls: true }, expect: { served: false }, needs: { frontend-bind-ssl: '' } }
+      - { type: routes, request: { host: https.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: moved.test, path: / }, expect: { redirect: 'https://shop.test/new' }, needs: *features }
+      - { type: routes, request: { host: edited.test, path: '/api/cart?id=1', headers: { origin: 'https://a.test' } }, expect: { forwarded: '/v2/cart?id=1', headers: { x-shop: open, access-control-allow-origin: '*' } }, needs: *features }
+      - { type: routes, request: { host: relayed.test, path: /cart }, expect: { forwarded: /cart }, needs: *features }

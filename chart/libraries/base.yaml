@@ -1,6 +1,11 @@
 # The structure of haproxy.cfg: one fixed frontend that routes all requests by map files. docs/routing.md explains it.
 # Generated from plugins/routing/libraries/base by `npm run libraries`.
 
+reservedNames:
+  # The names of the first release. All others yield to an operator's own.
+  [services, endpointslices, hosts, paths, lists, weights, spares, redirects, ids, global, defaults, frontend, builtin-backends, backends,
+    route-maps, router.lua, base-without-routes, base-settings]
+
 watchedResources:
   services:
     apiVersion: v1
@@ -643,6 +648,14 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
+  # A copy of router.lua from the first release lacks two converters that the frontend calls.
+  global-base-first-router:
+    internal: true
+    template: |
+      {% if routing.features.hasFirstRouter %}
+          lua-load-per-thread {{ path("file", "first-router.lua") }}
+      {% endif %}
+
 files:
   router.lua:
     template: |
@@ -878,6 +891,26 @@ files:
       end
       {% endverbatim %}
 
+  first-router.lua:
+    internal: true
+    template: |
+      {% if routing.features.hasFirstRouter %}
+      {% verbatim %}
+      do -- first-router.lua
+      -- The converters "lookup" and "below" of router.lua, for a copy of it that has neither.
+      local function decoded(hex)
+        if #hex < 2 then return "%25" .. hex end
+        return string.char(tonumber(hex, 16)):match("^[^%c /?#%%\128-\255]")
+      end
+      core.register_converters("lookup", function(path) return path:gsub("%%(%x?%x?)", decoded):sub(1, #path + 500) end)
+      core.register_converters("below", function(s)
+        local count, rest = s:match("^(%d*)(.*)$")
+        return rest:match("^" .. ("/[^/]*"):rep(tonumber(count) or 0) .. "(.*)$") or ""
+      end)
+      end
+      {% endverbatim %}
+      {% endif %}
+
 validationTests:
   base-without-routes:
     description: Without routes, the configuration is valid and every request is answered 404.
@@ -921,13 +954,15 @@ validationTests:
       - { type: contains, target: haproxy.cfg, pattern: 'log-format .*map_beg\(maps/ids\.map,-\)' }
       - { type: contains, target: haproxy.cfg, pattern: '^    bind :8404$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout client 7s$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ' }
-      - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$' }
+      - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$', needs: { defaults: haproxyTime }, description: HAProxy gets durations such as 1m30s in its own notation. }
+      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$', needs: { frontend: client-address }, description: settings.trustedProxies takes effect. }
+      - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ', needs: { builtin-backends: own-answer }, description: Requests without a route get the error page. }
+      - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$', needs: { frontend: error-page }, description: settings.errorPages takes effect. }
       - type: routes
         request: { path: /, bind: ':8404' }
         expect: { status: 200 }
       - type: routes
+        description: settings.metrics takes effect.
+        needs: { frontend: settings.metrics }
         request: { path: /metrics, bind: ':8405' }
         expect: { status: 200 }

@@ -1,6 +1,9 @@
 # Features that protect a route: source lists, limits, the firewall, external and basic auth. Part of the library features.
 # Generated from plugins/routing/libraries/features-access by `npm run libraries`.
 
+reservedNames:
+  []
+
 maps:
   # <route id>|<list>|<user> -> hash of the password, or @<digest> for bcrypt and DES
   # @<digest> -> the bcrypt cost of a hash in the userlist, else the hash
@@ -936,3 +939,11 @@ files:
           args method=method path=path query=query version=req.ver headers=req.hdrs body=var(txn.waf_body)
       spoe-group request
           messages coraza-req
+
+validationTests:
+  # Routes come from later libraries, so the library annotations sends the requests.
+  features-access-rules:
+    description: Limits have their table, and routes that ask for a firewall are closed without its verdict.
+    assertions:
+      - { type: contains, target: haproxy.cfg, pattern: '^backend _limits\b' }
+      - { type: contains, target: haproxy.cfg, pattern: 'http-request deny .*\bwaf-denies\b', needs: { frontend: frontend-routed- } }

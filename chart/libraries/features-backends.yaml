@@ -1,6 +1,9 @@
 # Features of backends, and the requests that HAProxy makes itself. Part of the library features.
 # Generated from plugins/routing/libraries/features-backends by `npm run libraries`.
 
+reservedNames:
+  []
+
 templateSnippets:
   # A probe for alternative names has no client, so operators' rules for clients must not answer it.
   profile-000-features:
@@ -719,3 +722,10 @@ files:
       end)
       end
       {% endverbatim %}
+
+validationTests:
+  # Routes come from later libraries, so the library annotations sends the requests.
+  features-backends-rules:
+    description: HAProxy reaches the frontend for its own calls by a socket that only it may open.
+    assertions:
+      - { type: contains, target: haproxy.cfg, pattern: '^frontend _internal\b.*\n(?: *#.*\n)* *bind .*\bmode 600\b' }

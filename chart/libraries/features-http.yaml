@@ -1,6 +1,9 @@
 # Features that answer or change requests and responses. Part of the library features.
 # Generated from plugins/routing/libraries/features-http by `npm run libraries`.
 
+reservedNames:
+  []
+
 templateSnippets:
   # Sorts after global-features, which loads the code of the shipped steps.
   global-features-steps:
@@ -489,3 +492,10 @@ files:
       end
       end
       {% endverbatim %}
+
+validationTests:
+  # Routes come from later libraries, so the library annotations sends the requests.
+  features-http-rules:
+    description: The steps that answer or change requests are loaded.
+    assertions:
+      - { type: contains, target: haproxy.cfg, pattern: 'lua-load-per-thread \S*features-http\.lua' }

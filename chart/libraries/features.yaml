@@ -2,6 +2,9 @@
 # Needs the libraries features-http, features-access and features-backends.
 # Generated from plugins/routing/libraries/features by `npm run libraries`.
 
+reservedNames:
+  []
+
 settings:
   features:
     # Whether routes may add lines to the configuration of their backends. Their authors can then read every file of HAProxy.
@@ -445,3 +448,16 @@ files:
       end
       end
       {% endverbatim %}
+
+testSettings:
+  features: { enforced: null, defaults: null }
+
+validationTests:
+  # Routes come from later libraries, so the library annotations sends the requests.
+  features-rules:
+    description: The frontend runs the steps of a route before it takes its backend, and closes the route if a step fails.
+    assertions:
+      - type: match_order
+        needs: { frontend: frontend-routed- }
+        target: haproxy.cfg
+        patterns: ['lua\.features\b', 'http-request allow if unfinished', 'set-var\(txn\.t\) var\(txn\.target\)', '^ *use_backend ']

@@ -1,5 +1,7 @@
 # Gateway API. The plugin "gateway" translates the objects; this library opens their ports. docs/gateway.md explains it.
 
+reservedNames: []
+
 watchedResources:
   gatewayclasses:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]

@@ -1,5 +1,7 @@
 # Ingress (networking.k8s.io/v1). The plugin "ingress" translates the objects into routes.
 
+reservedNames: [ingresses, ingressclasses, ingress-routes, ingress-mistakes]
+
 watchedResources:
   ingresses:
     apiVersion: networking.k8s.io/v1

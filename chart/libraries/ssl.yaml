@@ -1,5 +1,7 @@
 # TLS: each host gets the certificate that its Ingress names, chosen by the server name that the client sends. docs/tls.md explains it.
 
+reservedNames: []
+
 watchedResources:
   # Of all Secrets, only certificates are read.
   certificates:

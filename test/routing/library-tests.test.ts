@@ -31,23 +31,29 @@ spec:
     spareBackends: 0
     accessLog: true
     luaMemory: 512
+    limits: { body: 1, connectionsPerClient: 50 }
+    trustedProxies: [127.0.0.0/8]
+    requestIdHeader: X-Id
+    errorPages: { 403: Closed }
+    features: { snippets: true, otherNamespaces: false, waf: { agent: '', application: own },
+      enforced: { allow: [10.9.9.9] }, defaults: { deny: [127.0.0.1] } }
     annotations: { defaults: { haproxy-haptic.org/allow-list: 10.0.0.0/8 } }
     ingress: { listeners: [i81] }
     ssl: { listeners: { i81-tls: { bind: ':8443' } }, redirect: { code: 302, port: 8443 }, hsts: max-age=60,
       defaultCertificate: a/b, sharedSecret: a/c, http3: { enabled: true }, ocsp: none, passthrough: false, tickets: false }
 `;
 
-const allPassed = { passed: 6, failed: 0, skipped: 0, unjudged: 0 };
+const allPassed = (passed: number) => ({ passed, failed: 0, skipped: 0, unjudged: 0 });
 
 forEachVersion((haproxy) => {
   test('the shipped libraries pass their validation tests', async () => {
-    expect(await validate(haproxy.binary)).toMatchObject(allPassed);
+    expect(await validate(haproxy.binary)).toMatchObject(allPassed(11));
   });
 
   test('they pass them with other settings', async () => {
     const folder = await tempDir();
     await writeFile(join(folder, 'config.yaml'), OPERATORS);
     const dialects = DIALECTS.flatMap((name) => ['--annotations', name]);
-    expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed);
+    expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed(14));
   });
 });

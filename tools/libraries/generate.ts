@@ -6,9 +6,10 @@ const root = join(import.meta.dirname, '../..');
 const SOURCES = 'plugins/routing/libraries';
 const SHARED_LUA = `${SOURCES}/lua`;
 const FEATURES = 'plugins/routing/src/features/shipped';
-const KEY_ORDER = 'watchedResources settings maps haproxyConfig templateSnippets files validationTests'.split(
-  ' ',
-);
+const KEY_ORDER =
+  'reservedNames watchedResources settings maps haproxyConfig templateSnippets files testSettings validationTests'.split(
+    ' ',
+  );
 
 /** A line `{# lua router.lua #}` or `{# lua cors/step.lua #}`. `{# lua * #}` stands for the features' files that no such line names. */
 const LUA_LINE = /^( *)\{# lua (\S+) #\}$/gm;

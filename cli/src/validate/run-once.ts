@@ -33,10 +33,10 @@ function print(
   { output, allowSkip }: ValidateRun,
   { out, style }: Terminal,
 ): void {
-  const { digest, overrides } = config;
+  const { digest, overrides, yielded } = config;
   switch (output) {
     case 'json':
-      out(JSON.stringify({ digest, overrides, ...report, validators }));
+      out(JSON.stringify({ digest, overrides, yielded, ...report, validators }));
       return;
     case 'junit':
       out(junitReport(report, validators, allowSkip));
@@ -44,6 +44,13 @@ function print(
     case 'text': {
       for (const { kind, name, of, by } of overrides)
         out(`${kind} "${name}" of ${of} is overridden by ${by}`);
+      for (const { kind, name, of, to, renamed, digest: replaces } of yielded ?? []) {
+        const hint =
+          replaces === undefined ? '' : `; the config replaces it with \`replaces: "${replaces}"\``;
+        out(
+          `${kind} "${name}" of ${to} does not replace that of ${of}, which is in force as "${renamed}"${hint}`,
+        );
+      }
       for (const line of reportLines(report, style)) out(line);
       for (const validator of validators) out(validatorLine(validator, style));
       if (report.unjudged > 0 && !allowSkip)

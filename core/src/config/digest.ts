@@ -20,9 +20,9 @@ function contentsOf(contents: Readonly<Record<string, Originated>>): object {
   );
 }
 
-/** The digest of a configuration. It covers each entry and the name of its source, but not file positions, `overrides` or `sources`. */
+/** The digest of a configuration. It covers each entry and the name of its source, but not file positions, `overrides`, `yielded` or `sources`. */
 export function digestOf(config: Omit<MergedConfig, 'digest'>, hash: Hash): string {
-  const { overrides: _overrides, sources: _sources, ...effective } = config;
+  const { overrides: _overrides, yielded: _yielded, sources: _sources, ...effective } = config;
   return hash(
     canonicalJson({
       ...effective,

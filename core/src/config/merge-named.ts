@@ -1,7 +1,10 @@
 import type { Origin, Override } from '../contract/config.ts';
 import type { Problem } from '../contract/errors.ts';
 import { originAt, problemAt, sourceName, type ParsedSource } from './parse-source.ts';
+import { referencesIn, REFERRED } from './references.ts';
+import type { Entry } from './replacing.ts';
 import type { ParsedContent } from './source-schema.ts';
+import { givesWay } from './yield-names.ts';
 
 /** The configuration sections whose entries have names. Two libraries must not define the same name. */
 export type NamedKind =
@@ -40,6 +43,15 @@ export function twice(
   return problemAt(second.source, path, `defined by both ${places}; ${rule}`, 'key');
 }
 
+/** An override, with what the library's text uses and the replacement does not. */
+export function overrideOf(override: Override, own: Entry, original: Entry): Override {
+  const lacks = REFERRED.flatMap((kind) => {
+    const used = referencesIn(own.template ?? '', kind);
+    return referencesIn(original.template ?? '', kind).filter((name) => !used.includes(name));
+  });
+  return lacks.length === 0 ? override : { ...override, lacks };
+}
+
 type Content<K extends NamedKind> = ParsedContent[K][string];
 
 /** Merges one kind of named content. The same name in two libraries is an error; the config overrides every library. */
@@ -55,8 +67,10 @@ export function mergeNamed<K extends NamedKind>(
     for (const [name, content] of contents) {
       const first = owners.get(name);
       if (first !== undefined) {
-        if (parsed.source.kind === 'config') {
-          overrides.push({ kind, name, of: first.source.name, by: parsed.source.name });
+        // The name of an annotation is in users' objects, so the library's cannot stay under another one.
+        if (parsed.source.kind === 'config' || (kind === 'annotations' && givesWay(first, parsed, name))) {
+          const override = { kind, name, of: first.source.name, by: parsed.source.name };
+          overrides.push(overrideOf(override, content as Entry, merged.get(name) as Entry));
         } else {
           problems.push(twice(first, parsed, [kind, name], 'only the config may override'));
           continue;

@@ -13,7 +13,10 @@ import { mergeJson } from '../contract/merge-json.ts';
 import { checkReferences, checkSkippedTests } from './check-references.ts';
 import { deepFreeze } from '../tools/deep-freeze.ts';
 import { digestOf, type Hash } from './digest.ts';
-import { mergeNamed, type MergeReport, twice, nullRecord } from './merge-named.ts';
+import { completeCopy } from './copied-library.ts';
+import { checkReplacing } from './replacing.ts';
+import { givesWay, yieldNames } from './yield-names.ts';
+import { mergeNamed, overrideOf, type MergeReport, twice, nullRecord } from './merge-named.ts';
 import { mergeTests } from './merge-tests.ts';
 import { parseSource, problemAt, type ParsedSource, originAt } from './parse-source.ts';
 import type { OwnedKey } from './source-schema.ts';
@@ -65,9 +68,15 @@ function mergedSource({ source: { kind, name }, content }: ParsedSource): Merged
  */
 export function mergeSources(set: ConfigSet, owned: readonly OwnedKey[], hash: Hash): MergedConfig {
   checkOrder(set.sources);
-  const sources = parseAll(set.sources, owned);
-  const config = sources.at(-1)!;
   const report: MergeReport = { problems: [], overrides: [] };
+  const written = parseAll(set.sources, owned).map((parsed) => {
+    const { original } = parsed.source;
+    return original === undefined ? parsed : completeCopy(parsed, parseSource(original, owned), hash, report);
+  });
+  const { sources, yielded } = yieldNames(written, hash);
+  const config = sources.at(-1)!;
+  const isOwn = (kind: string, name: string) => yielded.some((one) => one.kind === kind && one.name === name);
+  checkReplacing(config, written.slice(0, -1), { hash, isOwn }, report.problems);
   const haproxyConfig = mergeMainTemplate(sources, report);
   const controller = config.controller!;
   const watchedResources = mergeWatches(sources, controller.debounce, report);
@@ -91,6 +100,7 @@ export function mergeSources(set: ConfigSet, owned: readonly OwnedKey[], hash: H
     controller,
     owned: config.owned,
     overrides: report.overrides.toSorted(byKindAndName),
+    ...(yielded.length > 0 && { yielded }),
     sources: sources.map(mergedSource),
   };
   return deepFreeze({ ...merged, digest: digestOf(merged, hash) });
@@ -109,8 +119,9 @@ function mergeMainTemplate(
       continue;
     }
     if (winner !== undefined) {
-      const { name } = winner.source;
-      overrides.push({ kind: 'haproxyConfig', name: 'haproxyConfig', of: name, by: parsed.source.name });
+      const [of, by] = [winner.source.name, parsed.source.name];
+      const override = { kind: 'haproxyConfig', name: 'haproxyConfig', of, by };
+      overrides.push(overrideOf(override, parsed.content.haproxyConfig, winner.content.haproxyConfig!));
     }
     winner = parsed;
   }
@@ -150,7 +161,8 @@ function mergeWatches(
     for (const [name, watch] of Object.entries(parsed.content.watchedResources)) {
       const first = merged.get(name);
       if (first !== undefined && identity(first.watch) === identity(watch)) continue;
-      if (first !== undefined && parsed.source.kind === 'library') {
+      const isOwn = first?.watch.resources === watch.resources && givesWay(first.owner, parsed, name);
+      if (first !== undefined && parsed.source.kind === 'library' && !isOwn) {
         const rule = 'different definitions of one watch do not unite';
         problems.push(twice(first.owner, parsed, ['watchedResources', name], rule));
         continue;
@@ -159,7 +171,12 @@ function mergeWatches(
         const of = first.owner.source.name;
         overrides.push({ kind: 'watchedResources', name, of, by: parsed.source.name });
       }
-      merged.set(name, { owner: parsed, watch });
+      // The templates of both libraries look objects up by their own indexes.
+      const indexBy =
+        isOwn && parsed.source.kind === 'library'
+          ? [...new Set([...watch.indexBy, ...first.watch.indexBy])]
+          : watch.indexBy;
+      merged.set(name, { owner: parsed, watch: { ...watch, indexBy } });
     }
   }
   if (merged.size === 0) {

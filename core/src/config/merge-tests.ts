@@ -111,6 +111,7 @@ export function mergeTests(
   const merged = new Map<string, ValidationTest>();
   const shared = mergeGlobal(sources, report);
   if (shared !== undefined) merged.set(GLOBAL_TEST, shared);
+  const testSettings = sources.map(({ content }) => content.testSettings ?? {}).reduce(mergeJson, {});
   for (const parsed of sources) {
     for (const [name, test] of Object.entries(parsed.content.validationTests)) {
       refuseTwins(parsed, name, report);
@@ -125,7 +126,15 @@ export function mergeTests(
       }
       owners.set(name, parsed);
       const origin = originAt(parsed.source, ['validationTests', name]);
-      merged.set(name, { ...test, fixtures: nullRecord(Object.entries(fixturesOf(test.fixtures))), origin });
+      const fixtures = Object.entries(fixturesOf(test.fixtures));
+      // Tests without fixtures keep the operator's settings, so that mistakes in those are found.
+      const under = parsed.content.reservedNames !== undefined && fixtures.length > 0 ? testSettings : {};
+      merged.set(name, {
+        ...test,
+        settings: mergeJson(under, test.settings),
+        fixtures: nullRecord(fixtures),
+        origin,
+      });
     }
   }
   return nullRecord(merged);

@@ -97,7 +97,7 @@ describe('parseSource', () => {
       'library',
       { maps: { host: { match: 'str', frobnicate: 1 } } },
       [
-        'library base | maps.host.frobnicate: unknown key "frobnicate", known keys are match, value, layer, secret, requires',
+        'library base | maps.host.frobnicate: unknown key "frobnicate", known keys are match, value, layer, secret, requires, internal, replaces',
       ],
     ],
     [
@@ -260,7 +260,7 @@ describe('parseSource', () => {
       [
         'library base | validationTests.t.assertions.0.request.path: expected a path that begins with "/", as it is sent',
         'library base | validationTests.t.assertions.0.request.hots: unknown key "hots", did you mean "host"?',
-        'library base | validationTests.t.assertions.0.expect: expected a backend, a redirect or a status',
+        'library base | validationTests.t.assertions.0.expect: expected a backend, a redirect or a status, or `served`, `forwarded` or `headers`',
       ],
     ],
     [
@@ -274,7 +274,7 @@ describe('parseSource', () => {
       'library',
       test({ type: 'haproxy_valid', pattern: 'x' }),
       [
-        'library base | validationTests.t.assertions.0.pattern: unknown key "pattern", known keys are type, description',
+        'library base | validationTests.t.assertions.0.pattern: unknown key "pattern", known keys are type, description, needs',
       ],
     ],
     [

@@ -2,6 +2,16 @@ import { z } from 'zod';
 
 export const description = z.string().exactOptional().describe('For readers.');
 
+export const needs = z
+  .record(z.string(), z.string())
+  .exactOptional()
+  .describe(
+    "Texts by the name of a snippet or file. If an operator's copy of it lacks the text, a failure is only a note. With an empty text, a failure counts only where that snippet exists.",
+  );
+
+/** The fields of every assertion. */
+export const common = { description, needs };
+
 /** The value of an HTTP header. Line breaks are refused, because they would end the header. */
 const headerText = z.string().regex(/^[^\r\n\0]*$/, 'a header is one line');
 const headerName = z.string().regex(/^[!#$%&'*+.^_`|~\w-]+$/, 'expected the name of a header');
@@ -49,13 +59,19 @@ const expectation = z
     backend: z.string().min(1).exactOptional().describe('The backend that gets the request.'),
     redirect: z.string().min(1).exactOptional().describe('The header Location of the answer.'),
     status: z.int().min(100).max(599).exactOptional().describe('The status of the answer.'),
+    served: z.boolean().exactOptional().describe('Whether the answer comes from a server.'),
+    forwarded: z.string().min(1).exactOptional().describe('The path and query that the server gets.'),
+    headers: z.record(headerName, headerText).exactOptional().describe('Headers of the answer.'),
   })
-  .refine((expect) => Object.keys(expect).length > 0, 'expected a backend, a redirect or a status');
+  .refine(
+    (expect) => Object.keys(expect).length > 0,
+    'expected a backend, a redirect or a status, or `served`, `forwarded` or `headers`',
+  );
 
 /** An assertion about the response of a real HAProxy. */
 export const routes = z.strictObject({
   type: z.literal('routes'),
-  description,
+  ...common,
   request: request.describe('The request that is sent to a HAProxy with the rendered files.'),
   expect: expectation.describe('The expected answer. All given fields must match.'),
 });

@@ -97,6 +97,17 @@ export const revision = z
 export const librarySchema = z.strictObject({
   ...content,
   revision: revision.exactOptional(),
+  testSettings: jsonObject
+    .exactOptional()
+    .describe(
+      "Settings for the tests with fixtures of all libraries with `reservedNames`. They keep an operator's rules for all routes away from those fixtures.",
+    ),
+  reservedNames: z
+    .array(z.string())
+    .exactOptional()
+    .describe(
+      'The names that the library has had since its first release. With this field, its other names yield to libraries without it.',
+    ),
 });
 
 const configSchema = z.strictObject({

@@ -3,7 +3,7 @@ import type { Json } from '../contract/object.ts';
 import { checkedText, parsePattern } from './checked-text.ts';
 import { jsonObject, requires } from './content-schema.ts';
 import { parseJsonPath } from './json-path.ts';
-import { description, routes } from './route-schema.ts';
+import { common, description, needs, routes } from './route-schema.ts';
 import { parseDataTarget, parseTarget } from './target.ts';
 
 const fixture = z.looseObject({
@@ -30,18 +30,18 @@ const json = z.custom<Json>((value) => value !== undefined, 'missing, expected a
 const EXPECTED = 'The expected text, number of matches, or value at the path.';
 
 const assertion = z.discriminatedUnion('type', [
-  z.strictObject({ type: z.literal(['contains', 'not_contains']), description, target, pattern }),
-  z.strictObject({ type: z.literal('equals'), description, target, expected: z.string().describe(EXPECTED) }),
+  z.strictObject({ type: z.literal(['contains', 'not_contains']), ...common, target, pattern }),
+  z.strictObject({ type: z.literal('equals'), ...common, target, expected: z.string().describe(EXPECTED) }),
   z.strictObject({
     type: z.literal('match_count'),
-    description,
+    ...common,
     target,
     pattern,
     expected: z.int().min(0).describe(EXPECTED),
   }),
   z.strictObject({
     type: z.literal('match_order'),
-    description,
+    ...common,
     target,
     patterns: z
       .array(pattern)
@@ -50,14 +50,14 @@ const assertion = z.discriminatedUnion('type', [
   }),
   z.strictObject({
     type: z.literal('jsonpath'),
-    description,
+    ...common,
     target: dataTarget,
     path: jsonPath,
     expected: json.exactOptional().describe(EXPECTED),
   }),
-  z.strictObject({ type: z.literal(['haproxy_valid', 'deterministic']), description }),
+  z.strictObject({ type: z.literal(['haproxy_valid', 'deterministic']), ...common }),
   routes,
-  z.strictObject({ type: z.literal('rendering_error'), description, pattern: pattern.exactOptional() }),
+  z.strictObject({ type: z.literal('rendering_error'), ...common, pattern: pattern.exactOptional() }),
 ]);
 
 const httpResource = z.strictObject({
@@ -104,6 +104,7 @@ export const validationTest = z.strictObject({
     .regex(/^\d+\.\d+(?:\.\d+)?$/, 'expected a version such as "3.2", in quotes')
     .exactOptional()
     .describe('The test is skipped with an older HAProxy. A version such as `"3.2"`, in quotes.'),
+  needs,
   assertions: z.array(assertion).min(1).describe('What must hold for the rendered files.'),
 });
 

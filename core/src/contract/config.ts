@@ -21,6 +21,8 @@ export interface ConfigSource {
   readonly locate?: (path: readonly (string | number)[], of?: 'key' | 'value') => Position | undefined;
   /** The source line with a caret below it, for error messages. */
   readonly excerpt?: (position: Position) => string;
+  /** The shipped library that this one stands in for. A copy of it gets the entries that the original has gained. */
+  readonly original?: ConfigSource;
 }
 
 /** Identifies the version of the Kubernetes object that holds the config. */
@@ -125,13 +127,31 @@ export interface Override {
   readonly of: string;
   /** Name of the config that supplies the replacement. */
   readonly by: string;
+  /** The snippets, files and maps that the library's text uses, and the replacement does not. */
+  readonly lacks?: readonly string[];
 }
+
+/** An entry of a library that has another name, because an operator has used its name for an entry of their own. */
+export interface YieldedName {
+  readonly kind: string;
+  readonly name: string;
+  /** The library. */
+  readonly of: string;
+  /** The library or config that keeps the name. */
+  readonly to: string;
+  readonly renamed: string;
+  /** What an override names in `replaces`, if the entry is internal. */
+  readonly digest?: string;
+}
+
+/** Texts by the name of a snippet or file. If an override lacks its text, a failure is only a note. */
+export type Needs = Readonly<Record<string, string>>;
 
 /** Kubernetes objects of a validation test, by watch. */
 export type Fixtures = Readonly<Record<string, readonly KubeObject[]>>;
 
 /** An assertion of a validation test. The schema checks type and target when the configuration loads. */
-export type Assertion = { readonly description?: string } & (
+export type Assertion = { readonly description?: string; readonly needs?: Needs } & (
   | { readonly type: 'contains' | 'not_contains'; readonly target: string; readonly pattern: string }
   | { readonly type: 'equals'; readonly target: string; readonly expected: string }
   | {
@@ -173,6 +193,12 @@ export interface RouteExpectation {
   /** The Location header of a redirect. */
   readonly redirect?: string;
   readonly status?: number;
+  /** Whether the answer comes from a server. */
+  readonly served?: boolean;
+  /** The path and query that the server gets. */
+  readonly forwarded?: string;
+  /** Headers of the answer. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** A server of the previous render, which a validation test supplies to templates as `current.servers`. */
@@ -204,6 +230,8 @@ export interface ValidationTest {
   readonly currentFiles?: Readonly<Record<string, string>>;
   /** Skips the test with an older HAProxy. `3.2` or `3.2.1`. */
   readonly minHAProxyVersion?: string;
+  /** What all its assertions need. */
+  readonly needs?: Needs;
   readonly assertions: readonly Assertion[];
   readonly origin: Origin;
 }
@@ -270,6 +298,8 @@ export interface MergedConfig {
   /** Keys of the config that plugins own (`definePlugin({config})`), parsed by their schemas. */
   readonly owned: Readonly<Record<string, unknown>>;
   readonly overrides: readonly Override[];
+  /** Absent if there are none. */
+  readonly yielded?: readonly YieldedName[];
   /** The libraries and the config that were merged, in merge order. */
   readonly sources: readonly MergedSource[];
   /** SHA-256 of the content, independent of the order of keys. */

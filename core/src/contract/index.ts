@@ -1,5 +1,6 @@
 export * from './check-template-names.ts';
 export * from './config.ts';
+export * from './overrides.ts';
 export * from './contents.ts';
 export * from './controller.ts';
 export * from './deploy-plan.ts';

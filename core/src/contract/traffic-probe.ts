@@ -7,6 +7,10 @@ export interface ProbeAnswer {
   /** Undefined if HAProxy closed the connection or did not answer in time. */
   readonly status?: number;
   readonly location?: string;
+  /** By their names in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The path and query that the stand-in server got. Undefined if the answer is not the server's. */
+  readonly forwarded?: string;
   /** Backends that handled the request. None if the frontend answered; several if one forwards to another frontend. */
   readonly backends: readonly string[];
 }

@@ -255,6 +255,9 @@ export class Configurations {
     for (const { kind, name, of, by } of config.overrides) {
       log.info({ kind, name, of, by }, 'the configuration overrides a library');
     }
+    for (const yielded of config.yielded ?? []) {
+      log.warn({ ...yielded }, 'an entry only shares its name with one of a library, so both are in force');
+    }
     for (const test of config.controller.skipTests) {
       const of = config.validationTests[test]?.origin.source;
       log.warn({ test, of }, 'the configuration leaves out a test of a library');

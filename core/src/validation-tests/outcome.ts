@@ -48,7 +48,7 @@ export interface TestResult {
   /** Why the test was skipped or failed as a whole. */
   readonly reason?: string;
   readonly assertions: readonly AssertionResult[];
-  /** Errors that a user's own `fail` calls or validators raised for the fixtures of a library's test. They do not fail the test. */
+  /** Errors that a user's own `fail` calls or validators raised for the fixtures of a library's test, and what older copies of snippets lack. They do not fail the test. */
   readonly notes?: readonly string[];
   /** A validator gave no verdict, so another run may give another result. */
   readonly isInterrupted?: boolean;

@@ -48,13 +48,21 @@ export function answerFailure(
   known: readonly string[],
 ): string | undefined {
   const missed: string[] = [];
-  const { backend, redirect, status } = expect;
+  const { backend, redirect, status, served, forwarded, headers = {} } = expect;
   if (backend !== undefined && !answer.backends.includes(backend)) {
     const unknown = known.includes(backend) ? '' : `, which does not exist${didYouMean(backend, known)}`;
     missed.push(`backend ${backend}${unknown}`);
   }
   if (status !== undefined && answer.status !== status) missed.push(`status ${status}`);
   if (redirect !== undefined && answer.location !== redirect) missed.push(`Location: ${redirect}`);
+  if (served !== undefined && served !== (answer.forwarded !== undefined))
+    missed.push(served ? 'the answer of a server' : 'no answer of a server');
+  if (forwarded !== undefined && answer.forwarded !== forwarded)
+    missed.push(`that the server gets ${forwarded} (it got ${answer.forwarded ?? 'nothing'})`);
+  for (const [name, value] of Object.entries(headers)) {
+    const actual = answer.headers?.[name.toLowerCase()];
+    if (actual !== value) missed.push(`${name}: ${value} (it is ${actual ?? 'missing'})`);
+  }
   if (missed.length === 0) return undefined;
   return `${describeRequest(request)}: ${describeAnswer(answer)}; expected ${missed.join(' and ')}`;
 }

@@ -1,9 +1,10 @@
-import type { ValidationTest } from '../contract/config.ts';
+import type { MergedConfig, ValidationTest } from '../contract/config.ts';
 import { Bug, Cancelled, Refused } from '../contract/errors.ts';
 import { RenderAwaitsContent } from '../contract/render-errors.ts';
 import { compareVersions } from '../tools/versions.ts';
 import { judgeAssertion, type Trials } from './assertions.ts';
 import { asItsLibraryKnows } from './library-claims.ts';
+import { excuseOlderCopies } from './older-copies.ts';
 import type { AssertionResult, RenderOutcome, TestReport, TestResult, JudgedRender } from './outcome.ts';
 import { prepareTest, testNames, type PreparedTest } from './prepare-test.ts';
 import type { TestStage } from './stage.ts';
@@ -44,13 +45,20 @@ const NO_TRIALS: Trials = {
   route: () => Promise.reject(new Bug('nothing was rendered')),
 };
 
-async function judgeAll({ test }: PreparedTest, outcome: RenderOutcome, trials: Trials): Promise<Judged> {
-  const assertions: AssertionResult[] = [];
-  for (const assertion of test.assertions) assertions.push(await judgeAssertion(assertion, outcome, trials));
+async function judgeAll(
+  config: MergedConfig,
+  { test }: PreparedTest,
+  outcome: RenderOutcome,
+  trials: Trials,
+): Promise<Judged> {
+  const results: AssertionResult[] = [];
+  for (const assertion of test.assertions) results.push(await judgeAssertion(assertion, outcome, trials));
+  const { assertions, notes } = excuseOlderCopies(config, test, results);
   const reason = unclaimedFailure(test, outcome);
   return {
     status: statusOf(reason, assertions),
     assertions,
+    ...(notes.length > 0 && { notes }),
     ...(reason !== undefined && { reason, isRefused: true }),
   };
 }
@@ -62,7 +70,7 @@ async function judgeTest(stage: TestStage, name: string): Promise<Judged> {
   const claims = asItsLibraryKnows(stage.config, prepared);
   const rendered = await renderOrRefusal(stage, claims);
   if (rendered instanceof Refused)
-    return await judgeAll(prepared, { kind: 'refused', message: rendered.message }, NO_TRIALS);
+    return await judgeAll(stage.config, prepared, { kind: 'refused', message: rendered.message }, NO_TRIALS);
   const whole = claims === prepared ? rendered : await renderOrRefusal(stage, prepared);
   if (!(whole instanceof Refused)) stage.observer?.rendered?.(name, whole);
   const { verdict, judged, notes } = await judgeWhole(stage, prepared, whole);
@@ -73,10 +81,15 @@ async function judgeTest(stage: TestStage, name: string): Promise<Judged> {
     deterministic: () => repeats.deterministic(),
     route: (request, expect) => routes.route(request, expect),
   };
-  const result = await judgeAll(prepared, { kind: 'rendered', rendered, verdict, judged }, trials);
+  const result = await judgeAll(
+    stage.config,
+    prepared,
+    { kind: 'rendered', rendered, verdict, judged },
+    trials,
+  );
   return {
     ...result,
-    ...(notes.length > 0 && { notes }),
+    ...(notes.length > 0 && { notes: [...notes, ...(result.notes ?? [])] }),
     ...(verdict.kind === 'interrupted' && { isInterrupted: true }),
   };
 }

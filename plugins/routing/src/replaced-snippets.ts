@@ -1,18 +1,24 @@
-import type { MergedConfig } from '@haptic/core/contract';
+import { isOverridden, textInForce, type MergedConfig } from '@haptic/core/contract';
 
 // Operators may override library snippets, often with a copy from an older release. These functions detect which
 // features such overrides break.
 
-const TEXTS = new Set(['haproxyConfig', 'templateSnippets', 'files']);
-
 /** Whether the operator replaces one of these snippets or files of the libraries. The main template is "haproxyConfig". */
-export function isReplaced({ overrides }: MergedConfig, ...names: readonly string[]): boolean {
-  return overrides.some(({ kind, name }) => TEXTS.has(kind) && names.includes(name));
+export function isReplaced(config: MergedConfig, ...names: readonly string[]): boolean {
+  return names.some((name) => isOverridden(config, name));
 }
 
 /** Whether the snippet or file in force, be it the library's or a copy, has this text. */
 export function hasText(config: MergedConfig, name: string, text: string): boolean {
-  return (config.templateSnippets[name] ?? config.files[name])?.template.includes(text) === true;
+  return textInForce(config, name)?.includes(text) === true;
+}
+
+/** Whether router.lua is a copy from the first release, without the converters `lookup` and `below`. */
+export function hasFirstRouter(config: MergedConfig): boolean {
+  return (
+    isReplaced(config, 'router.lua') &&
+    !/["'](?:lookup|below)["']/.test(textInForce(config, 'router.lua') ?? '')
+  );
 }
 
 /** Whether a template includes snippets that begin with the prefix. */

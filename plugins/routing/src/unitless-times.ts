@@ -6,7 +6,9 @@ import { isJsonObject, type JsonObject } from '@haptic/core/contract';
  */
 export function unitlessTimes(settings: JsonObject): readonly { setting: string; message: string }[] {
   const { timeouts, hardStopAfter } = settings;
-  const times = Object.entries(isJsonObject(timeouts) ? timeouts : {}).map(([name, time]) => [`timeouts.${name}`, time] as const);
+  const times = Object.entries(isJsonObject(timeouts) ? timeouts : {}).map(
+    ([name, time]) => [`timeouts.${name}`, time] as const,
+  );
   return [...times, ['hardStopAfter', hardStopAfter] as const].flatMap(([name, time]) => {
     const count = typeof time === 'string' && /^\d+$/.test(time) ? Number(time) : time;
     if (typeof count !== 'number' || count % 250 === 0) return [];

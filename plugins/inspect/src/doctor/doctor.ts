@@ -7,6 +7,7 @@ import { counted, listed } from '../wording.ts';
 import { ofAdmission } from './admission.ts';
 import { CHECK_SERVERS, SEVERITIES, type Diagnosis } from './diagnosis.ts';
 import { ofEvent, ofQuarantined } from './objects.ts';
+import { ofOverrides } from './overrides.ts';
 
 const EXPIRY_DAYS = 14;
 const READ_LOG = "read the controller's log";
@@ -17,6 +18,7 @@ export async function doctor(subject: Subject): Promise<{ readonly problems: rea
   const [readings = [], checks] = await Promise.all([live?.read({ down: true }, signal), ofChecks(subject)]);
   const ofObjects = served && [
     ...ofAdmission(live, served.plan),
+    ...ofOverrides(served.input.config),
     ...findings.map((finding) => ofFinding(served, finding)),
     ...quarantine.map((held) => ofQuarantined(served, held)),
     ...ofServers(served, readings),

@@ -41,13 +41,15 @@ validationTests:
       - { type: contains, target: haproxy.cfg, pattern: 'log-format .*map_beg\(maps/ids\.map,-\)' }
       - { type: contains, target: haproxy.cfg, pattern: '^    bind :8404$' }
       - { type: contains, target: haproxy.cfg, pattern: '^    timeout client 7s$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$' }
-      - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ' }
-      - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$' }
+      - { type: contains, target: haproxy.cfg, pattern: '^    timeout server 90000ms$', needs: { defaults: haproxyTime }, description: HAProxy gets durations such as 1m30s in its own notation. }
+      - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$', needs: { frontend: client-address }, description: settings.trustedProxies takes effect. }
+      - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ', needs: { builtin-backends: own-answer }, description: Requests without a route get the error page. }
+      - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$', needs: { frontend: error-page }, description: settings.errorPages takes effect. }
       - type: routes
         request: { path: /, bind: ':8404' }
         expect: { status: 200 }
       - type: routes
+        description: settings.metrics takes effect.
+        needs: { frontend: settings.metrics }
         request: { path: /metrics, bind: ':8405' }
         expect: { status: 200 }

@@ -19,7 +19,13 @@ import {
 import type { MapEntry } from '../map-entry.ts';
 import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
-import { hasOwnErrorFiles, hasOwnProfileRules, hasText, isIncluded } from '../replaced-snippets.ts';
+import {
+  hasFirstRouter,
+  hasOwnErrorFiles,
+  hasOwnProfileRules,
+  hasText,
+  isIncluded,
+} from '../replaced-snippets.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';
@@ -44,6 +50,7 @@ export interface RoutingFeatures extends CredentialEntries {
    */
   readonly countsInFrontend: boolean;
   readonly hasOwnErrorFiles: boolean;
+  readonly hasFirstRouter: boolean;
 }
 
 const SERVICES = 'expected true, false or a list of Services such as [sso/oauth2-proxy]';
@@ -92,6 +99,7 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
       httpsPort: data.ssl.redirect.port,
       countsInFrontend: data.features?.snippets === true || hasOwnProfileRules(config),
       hasOwnErrorFiles: hasOwnErrorFiles(config),
+      hasFirstRouter: hasFirstRouter(config),
     },
   };
 }

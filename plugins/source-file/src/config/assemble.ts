@@ -125,7 +125,11 @@ export function assemble({ shipped, folder }: ConfigFiles, settings: JsonObject)
   const libraries =
     config.refs.length > 0 ? resolveRefs(config, named, problems) : defaultOrder(files, problems);
   if (problems.length > 0) throw new Refused(problems);
-  return [...libraries.map(({ source }) => source), withSettings(config.source, settings)];
+  const sources = libraries.map((library) => {
+    const original = shipped.find((one) => one !== library && sameName(one, library));
+    return original === undefined ? library.source : { ...library.source, original: original.source };
+  });
+  return [...sources, withSettings(config.source, settings)];
 }
 
 interface FileConfigOptions {

@@ -6,6 +6,7 @@ import { Staging } from '../staging.ts';
 import { WorkFolder } from '../work-folder.ts';
 import { holdPorts, LOOPBACK } from './held-ports.ts';
 import { HaproxySite } from './probe-site.ts';
+import { FORWARDED_HEADER } from './send-request.ts';
 
 export interface ProbeOptions {
   /** Absolute path. */
@@ -60,6 +61,8 @@ export class HaproxyProbe implements TrafficProbe {
   }
 }
 
+const LONGEST_ECHO = 2000;
+
 /** HTTP server options that accept every request that HAProxy forwards, even a malformed one. */
 const LENIENT = { requireHostHeader: false, insecureHTTPParser: true, maxHeaderSize: 1024 * 1024 };
 
@@ -87,7 +90,9 @@ class StandInServer {
 async function start(): Promise<Server> {
   const server = createServer(LENIENT, (request, response) => {
     request.resume();
-    response.writeHead(200, { 'content-type': 'text/plain' }).end('stand-in\n');
+    // The answer must fit into HAProxy's buffer, and a header takes no control characters.
+    const echo = request.url!.slice(0, LONGEST_ECHO).replaceAll(/[^!-~]/g, '?');
+    response.writeHead(200, { 'content-type': 'text/plain', [FORWARDED_HEADER]: echo }).end('stand-in\n');
   });
   server.listen({ host: LOOPBACK, port: 0 });
   await once(server, 'listening');

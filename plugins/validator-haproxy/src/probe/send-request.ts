@@ -5,7 +5,10 @@ import { Refused, type ProbeAnswer, type RouteRequest } from '@haptic/core/contr
 import { TimeLimit } from '@haptic/core/tools';
 import { LOOPBACK } from './held-ports.ts';
 
-type Answer = Pick<ProbeAnswer, 'status' | 'location'>;
+type Answer = Omit<ProbeAnswer, 'backends'>;
+
+/** The header in which the stand-in server repeats the target of the request. */
+export const FORWARDED_HEADER = 'x-stand-in-got';
 
 /** Request timeout. Longer than HAProxy's three attempts to connect to a server that refuses connections. */
 const TIMEOUT_MS = 8000;
@@ -45,8 +48,14 @@ function open(port: number, asked: RouteRequest, signal: AbortSignal): ClientReq
   });
 }
 
-function answerOf({ statusCode, headers: { location } }: IncomingMessage): Answer {
+function answerOf({ statusCode, headers: all }: IncomingMessage): Answer {
+  const headers = Object.fromEntries(
+    Object.entries(all).map(([name, value]) => [name, [value].flat().join(', ')]),
+  );
+  const { location, [FORWARDED_HEADER]: forwarded } = headers;
   return {
+    headers,
+    ...(forwarded !== undefined && { forwarded }),
     ...(statusCode !== undefined && { status: statusCode }),
     ...(location !== undefined && { location }),
   };

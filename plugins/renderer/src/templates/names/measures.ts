@@ -7,7 +7,8 @@ const haproxyTerm = /^\d+(?:us|ms|[smhd])$/;
 /** A duration as HAProxy reads it, which takes a number without a unit as milliseconds. */
 function haproxyTime(value: unknown): string {
   const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
-  if (typeof count === 'number' && Number.isInteger(count) && count >= 0) return `${parseDuration(`${count}ms`)}ms`;
+  if (typeof count === 'number' && Number.isInteger(count) && count >= 0)
+    return `${parseDuration(`${count}ms`)}ms`;
   const ms = parseDuration(value);
   return haproxyTerm.test(value as string) ? (value as string) : `${ms}ms`;
 }

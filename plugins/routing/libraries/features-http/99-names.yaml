@@ -1,0 +1,2 @@
+reservedNames:
+  []

@@ -1,0 +1,88 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { entriesOf, present, releasedLibraries } from './copies.ts';
+import { ALL_PARTS, rightAnswers, Trial } from './trial.ts';
+
+const KINDS = ['templateSnippets', 'files', 'maps'];
+const [first, last] = [releasedLibraries.get('first')!, [...releasedLibraries.values()].at(-1)!];
+const manual = readFileSync(join(import.meta.dirname, '../../docs/overrides.md'), 'utf8');
+
+test.for(KINDS)('each new name of %s is internal, or an extension point of the manual', (kind) => {
+  const released = entriesOf(last, kind);
+  const added = Object.entries(entriesOf(present, kind)).filter(([name]) => !Object.hasOwn(released, name));
+  expect(
+    added
+      .filter(([name, { internal }]) => !internal && !manual.includes(`\`${name}\``))
+      .map(([name]) => name),
+  ).toEqual([]);
+});
+
+test.for(KINDS)('each released name of %s is there, and is not internal', (kind) => {
+  const now = entriesOf(present, kind);
+  const released = [...releasedLibraries.values()].flatMap((libraries) =>
+    Object.entries(entriesOf(libraries, kind)),
+  );
+  const lost = released.filter(
+    ([name, { internal }]) => !internal && (now[name] === undefined || now[name].internal),
+  );
+  expect(lost.map(([name]) => name)).toEqual([]);
+});
+
+test('the libraries reserve the names of the first release, and no others', () => {
+  for (const [name, library] of Object.entries(present)) {
+    const names = [...KINDS, 'watchedResources', 'validationTests'].flatMap((kind) =>
+      Object.keys(first[name]?.[kind] ?? {}),
+    );
+    expect(new Set(library['reservedNames'] as string[]), name).toEqual(
+      new Set(names.filter((one) => one !== '_global')),
+    );
+    expect(library, name).toHaveProperty('reservedNames');
+  }
+});
+
+test('each library has a validation test, and the present texts have what the tests need', () => {
+  const texts = { ...entriesOf(present, 'templateSnippets'), ...entriesOf(present, 'files') };
+  for (const [name, library] of Object.entries(present)) {
+    const { _global, ...tests } = (library['validationTests'] ?? {}) as Record<
+      string,
+      { needs?: object; assertions: { needs?: object }[] }
+    >;
+    expect(Object.keys(tests), name).not.toEqual([]);
+    for (const { needs = {} } of Object.values(tests).flatMap((one) => [one, ...one.assertions]))
+      for (const [snippet, mark] of Object.entries(needs))
+        expect(texts[snippet]?.template, snippet).toContain(mark);
+  }
+});
+
+forEachVersion((haproxy) => {
+  let trial: Trial;
+  beforeAll(async () => {
+    trial = await Trial.start(haproxy);
+  });
+
+  /** An operator's own entries, under every name that `takes` selects. */
+  function ownEntries(takes: (name: string, kind: string) => boolean): Record<string, object> {
+    const own = (kind: string) => (kind === 'maps' ? { match: 'ip' } : { template: '{# mine #}' });
+    const names = (kind: string) => Object.keys(entriesOf(present, kind)).filter((name) => takes(name, kind));
+    return Object.fromEntries(
+      KINDS.map((kind) => [kind, Object.fromEntries(names(kind).map((name) => [name, own(kind)]))]),
+    );
+  }
+
+  const mine = ownEntries((name, kind) => !Object.hasOwn(entriesOf(first, kind), name));
+  const config = ownEntries((name, kind) => entriesOf(present, kind)[name]!.internal === true);
+  test.for([
+    ['a library with every name that later releases have added', { libraries: { mine } }],
+    ['a config with every internal name', { config }],
+  ] as const)('%s loads and serves', async ([, folder]) => {
+    expect.soft((await trial.validate(folder)).failures).toEqual([]);
+    expect(await trial.answers(folder, ALL_PARTS)).toEqual(rightAnswers(ALL_PARTS));
+  });
+
+  test('times without a unit are milliseconds', async () => {
+    const config = { settings: { timeouts: { connect: 250, server: '30100' }, hardStopAfter: 90_100 } };
+    expect(await trial.answers({ config }, ['routing'])).toEqual(rightAnswers(['routing']));
+  });
+}, versionsOfOwnLogic);
