@@ -1,6 +1,7 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import type { BackendRef } from './backend-ref.ts';
 import type { Features } from './features/model.ts';
+import type { Scope } from './features/scopes.ts';
 import type { HostPattern } from './host.ts';
 
 /** The object, rule and position in the rule that define a route. They order routes that are otherwise equal. */
@@ -12,6 +13,8 @@ export interface RouteOrigin {
 
 /** A port of HAProxy and the hosts that it serves. Listeners with equal `portKey` and `host` share their routes. */
 export interface Listener {
+  /** Features for all routes of the listener. It must be the same object while it is unchanged. */
+  readonly scope?: Scope;
   /** The `name` of the bind up to the first `-`, such as `i80`. Lower-case letters and digits. */
   readonly portKey: string;
   /** The hosts of the listener, except those of more specific listeners of the same port. */

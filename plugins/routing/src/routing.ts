@@ -10,6 +10,7 @@ import { fastTier, type FastTier } from './fast-tier.ts';
 import { featureCode, type FeatureCode } from './features/order.ts';
 import { registeredFeatures } from './features/registry.ts';
 import { FeatureResolver, type RoutingFeatures } from './features/resolver.ts';
+import { ScopedRoutes } from './features/scoped-routes.ts';
 import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from './incremental/index.ts';
 import type { RouteSet, RouteWarning } from './service.ts';
 import type { Shadowed } from './shadow.ts';
@@ -37,6 +38,7 @@ export interface Routing
 export class RoutingBuilder {
   readonly #compilations: Compilations;
   readonly #tls: TlsResolver;
+  readonly #scopes = new ScopedRoutes();
   readonly #guard = new HostGuard();
   readonly #compiler = new RouteCompiler();
   readonly #backends = new BackendResolver();
@@ -65,7 +67,7 @@ export class RoutingBuilder {
     const fallback = (this.#fallback = orEqual(defaultBackend(input), this.#fallback));
     const guarded = this.#guard.apply(
       all((set) => set.hostTls),
-      all((set) => set.routes),
+      this.#scopes.apply(all((set) => set.routes), listeners, input),
       input,
     );
     const {

@@ -34,6 +34,7 @@ export function assemble(
   }
   for (const row of tables.defaults) if (row.field.length > 0) own.entryOf(row);
   const evaluated = own.run();
+  if (tables.settings.useDefaults) for (const entry of evaluated) keepDefaultRules(entry, context);
   let model = modelOf(evaluated);
   if (problemOf(model) !== undefined) {
     dropRefused(evaluated, model);
@@ -48,6 +49,13 @@ export function assemble(
   if (model.backend?.tcp)
     refuseProtections(evaluated, isNotForTcp, 'a TCP port checks only allow and deny lists');
   return { model, evaluated };
+}
+
+/** The operator's default rules are not replaced: they run before those of the Ingress. */
+function keepDefaultRules(entry: Evaluated<unknown>, context: Context): void {
+  const { row, value, result } = entry;
+  if (row.content.syntax !== 'rules' || row.default === undefined || value === row.default || !Array.isArray(result)) return;
+  entry.result = [...(reading(row, row.default, () => undefined, context).result as readonly unknown[]), ...result];
 }
 
 function modelOf(evaluated: readonly Evaluated<unknown>[]): Model {

@@ -1,6 +1,7 @@
 import { classOf } from '../ingress-class.ts';
 import { assemble } from './assemble.ts';
 import { Context, type Subject } from './context.ts';
+import { refuseChangesOfLogins, tablesFor } from './default-logins.ts';
 import type { Evaluated } from './evaluate.ts';
 import type { Model } from './model.ts';
 import type { Outcome, Spelling } from './outcome.ts';
@@ -25,7 +26,7 @@ export interface Reading {
 
 /** Reads annotations in two steps: into the HAPTIC annotations, and from there into the feature model. Pure. */
 export function readAnnotations(tables: AnnotationTables, subject: Subject): Reading {
-  return explained(tables, stepsOf(tables, inputOf(tables, subject), new Context(subject, tables.settings)));
+  return explained(stepsOf(tables, inputOf(tables, subject), new Context(subject, tables.settings)));
 }
 
 /** The part of the parsed annotations that is needed to build routes. `outcomes` has only the problems. */
@@ -37,7 +38,7 @@ export function readEffect(tables: AnnotationTables, input: ReadInput, context: 
   const isFaultless =
     others.length === 0 && !sources.some(hasFault) && !evaluated.some(({ problem }) => problem);
   if (isFaultless) return { model, closed: false, outcomes: [] };
-  const { closed, outcomes } = explained(tables, steps);
+  const { closed, outcomes } = explained(steps);
   return { model, closed, outcomes: outcomes.filter(isProblem) };
 }
 
@@ -61,16 +62,30 @@ export function inputOf(tables: AnnotationTables, { ingress, service }: Subject)
   return { written: [...own, ...writtenOn(tables, service, 'service')], dialect };
 }
 
-function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, context: Context) {
-  const { chosen, others } = choose(tables, written, dialect);
+interface Steps {
+  readonly tables: AnnotationTables;
+  readonly dialect: Dialect | undefined;
+  readonly chosen: ReadonlyMap<Row, Written>;
+  readonly others: readonly Outcome[];
+  readonly sources: readonly Evaluated<Translated>[];
+  readonly model: Model;
+  readonly evaluated: readonly Evaluated<unknown>[];
+}
+
+function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, context: Context): Steps {
+  const { chosen, others: ignored } = choose(tables, written, dialect);
+  const variant = tablesFor(tables, chosen);
+  if (variant !== tables)
+    return stepsOf(variant, { written, dialect: variant.dialects.find(({ name }) => name === dialect?.name) }, context);
+  const others = [...ignored, ...refuseChangesOfLogins(tables, chosen)];
   const sources = respell(tables, chosen, dialect, context);
   const { model, evaluated } = assemble(tables, sources, dialect, context);
-  return { dialect, chosen, others, sources, model, evaluated };
+  return { tables, dialect, chosen, others, sources, model, evaluated };
 }
 
 /** Completes parsed annotations with a report: whether each one took effect, and the equivalent HAPTIC annotations. */
-function explained(tables: AnnotationTables, steps: ReturnType<typeof stepsOf>): Reading {
-  const { dialect, chosen, others, sources, model, evaluated } = steps;
+function explained(steps: Steps): Reading {
+  const { tables, dialect, chosen, others, sources, model, evaluated } = steps;
   const first = sources.map((source) => outcomeOf(source, chosen.get(source.row)));
   const origins = originsOf(tables, sources, first);
   const revised = new Map(first.map((outcome) => [outcome, outcome]));

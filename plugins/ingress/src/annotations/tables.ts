@@ -1,4 +1,5 @@
 import { didYouMean, Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
+import { isFromPlugin, mayGuard } from '@haptic/routing';
 import type { Outcome, Spelling } from './outcome.ts';
 import { readers } from './readers/index.ts';
 import { OWN_PREFIX, prefixOf, rowOf, targetsOf, type Row } from './row.ts';
@@ -31,8 +32,12 @@ export class AnnotationTables {
   readonly #known: readonly Dialect[];
   readonly #prefixes: ReadonlySet<string>;
 
+  readonly #annotations: MergedConfig['annotations'];
+  readonly #allSettings: JsonObject;
+
   /** @throws Refused for mistakes in declarations and settings */
   constructor(annotations: MergedConfig['annotations'], settings: JsonObject) {
+    [this.#annotations, this.#allSettings] = [annotations, settings];
     const hasLibrary = Object.values(annotations).some(({ feature }) => feature !== undefined);
     // Without the annotations library, `settings.annotations` may belong to an operator's templates and is not parsed.
     const isRequired = (settings['annotations'] as JsonObject | undefined)?.['required'] !== undefined;
@@ -59,6 +64,13 @@ export class AnnotationTables {
     ]);
     this.#check(Object.keys(annotations));
     for (const row of new Set(this.rows.values())) this.#link(row);
+  }
+
+  /** The same tables without the operator's defaults for these annotations. */
+  withoutDefaults(names: ReadonlySet<string>): AnnotationTables {
+    const defaults = Object.fromEntries(Object.entries(this.settings.defaults).filter(([name]) => !names.has(name)));
+    const annotations = { ...(this.#allSettings['annotations'] as JsonObject), defaults };
+    return new AnnotationTables(this.#annotations, { ...this.#allSettings, annotations });
   }
 
   /** Whether an annotation is declared, or has the prefix of HAPTIC or of an emulated controller. */
@@ -148,6 +160,9 @@ export class AnnotationTables {
       );
       among(where, 'annotation of HAPTIC', targetsOf(content), own);
       among(where, 'syntax', syntax ? [syntax] : [], Object.keys(feature ? readers : syntaxes));
+      const [part, field = ''] = feature?.split('.') ?? [];
+      if (part === 'route' && isFromPlugin(field) && mayGuard(field) && !content.security)
+        throw new Refused([{ where, message: `the feature ${field} is a guard, so its annotations need "security: true"` }]);
       if (feature !== undefined && !(FEATURE.test(feature) && name.startsWith(OWN_PREFIX))) {
         throw new Refused([
           {

@@ -31,7 +31,7 @@ export function choose(
   tables: AnnotationTables,
   written: readonly Written[],
   dialect: Dialect | undefined,
-): { readonly chosen: ReadonlyMap<Row, Written>; readonly others: readonly Outcome[] } {
+): { readonly chosen: Map<Row, Written>; readonly others: readonly Outcome[] } {
   const chosen = new Map<Row, Written>();
   const others: Outcome[] = [];
   for (const one of written) {

@@ -17,7 +17,7 @@ templateSnippets:
       {% entries "features-users", routing.features.users %}
       {% section "backend _limits" %}
       backend _limits from base
-          stick-table type binary len 20 size {{ settings.features.limitedClients | word }} expire 1d store gpt(2),conn_cur
+          stick-table type binary len 20 size {{ settings.features.limitedClients | word }} expire 1d store gpt(6),conn_cur
       {% endsection %}
       {% if length(routing.features.userlist) > 0 %}
       {% section "userlist _features", [], {secret: true} %}

@@ -11,6 +11,10 @@ settings:
     # How many bcrypt hashes of cost 10 HAProxy computes in each check and reload; one of cost 11 counts as two. Lua checks the
     # passwords of further ones, which makes a user's first request slow.
     passwordHashes: { namespace: 16, total: 32 }
+    # Features of all routes, which no route can replace: { responseHeaders: [{ kind: set, name: X-Frame-Options, value: DENY }] }.
+    enforced: {}
+    # Features of the routes that do not set them. Default `rules` run before those of the route.
+    defaults: {}
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.

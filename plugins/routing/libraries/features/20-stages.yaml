@@ -35,6 +35,7 @@ templateSnippets:
           {% include "features-stage" %}
           http-request sc-set-gpt(0,3) var(txn.bucket0) if limited { var(txn.bucket0) -m found }
           http-request sc-set-gpt(1,3) var(txn.bucket1) if limited { var(txn.bucket1) -m found }
+          {% include "features-enforced-buckets" %}
           {% include "features-waf" %}
           {% include "features-proxy-headers" %}
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if needs-body !grpc-stream

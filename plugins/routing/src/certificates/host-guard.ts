@@ -6,6 +6,7 @@ import type { RouteWarning } from '../service.ts';
 import { guardedRoutes } from './guarded-routes.ts';
 import { hostPolicies, type HostPolicies } from './host-policies.ts';
 import type { HostTls } from './host-tls.ts';
+import { guardFinder } from './passthrough-guards.ts';
 import { hostName } from './rule-hosts.ts';
 import { tlsSettings } from './settings.ts';
 
@@ -65,8 +66,10 @@ function decide(
   const noPassthrough = options.passthrough
     ? passthroughObstacle(config)
     : 'settings.ssl.passthrough is false';
-  const allowed = wanted.filter(({ object, passthrough }) => {
-    const why = noOptions ?? (passthrough && noPassthrough);
+  const bypassedGuard = guardFinder(routes);
+  const allowed = wanted.filter((one) => {
+    const { object, passthrough } = one;
+    const why = noOptions ?? (passthrough && (noPassthrough ?? bypassedGuard(one)));
     if (why === undefined) return true;
     warnings.push({ object, reason: 'TlsOptionIgnored', message: `TLS options are ignored: ${why}` });
     return false;

@@ -64,6 +64,11 @@ export function registerFeature(definition: FeatureDefinition): () => void {
   };
 }
 
+/** Whether a plugin has added the feature with this name. */
+export function isFromPlugin(name: string): boolean {
+  return added.some((one) => one.name === name);
+}
+
 /** Why features are invalid, or undefined. */
 export function featuresProblem(features: Features): string | undefined {
   return registeredFeatures().problemOf(features);

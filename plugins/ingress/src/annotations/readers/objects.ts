@@ -56,6 +56,13 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
     if (users.length === 0) throw unusable(secret, byKey ? 'it has no keys' : 'it has no users in "auth"');
     return users;
   },
+  /** The texts of a Secret by key, for features of plugins. */
+  'secret-data'({ text }, { context }) {
+    const secret = context.named('Secret', text);
+    const data = dataOf(secret);
+    if (data.size === 0) throw unusable(secret, 'it has no keys');
+    return Object.fromEntries(data);
+  },
   authorities: ({ text }, { context }) => authorities(context.named('Secret', text)),
   'server-authorities'({ text }, { context }): BackendTls {
     const secret = context.named('Secret', text);

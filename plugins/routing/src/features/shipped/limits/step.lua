@@ -21,8 +21,9 @@ function F.check_limits(r, limits)
   local txn = r.txn
   if limits.concurrent and txn.f:sc_conn_cur(3) > limits.concurrent then return F.refusal(limits.status or 429) end
   for index, rate in each(limits.rates) do
-    local bucket = fill(txn.f:sc_get_gpt(index - 1, 3), rate)
+    local number = (r.first_bucket or 0) + index - 1
+    local bucket = fill(txn.f:sc_get_gpt(number, 3), rate)
     if not bucket then return F.refusal(limits.status or 429) end
-    txn:set_var("txn.bucket" .. index - 1, bucket)
+    txn:set_var("txn.bucket" .. number, bucket)
   end
 end
