@@ -15,6 +15,7 @@ const runBy: Readonly<Record<string, string>> = {
   'docs/image.md': 'test/image/image.test.ts',
   'docs/install.md': 'test/chart/docs.test.ts',
   'docs/kubernetes.md': 'plugins/publish/src/documentation.test.ts',
+  'docs/own-features.md': 'test/plugins/feature.test.ts',
   'docs/templates.md': 'test/templates/documentation.test.ts',
   'docs/validation-tests.md': 'test/validation-tests/docs.test.ts',
   'docs/validators.md': 'test/validators/docs.test.ts',

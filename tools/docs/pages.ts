@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { annotationPages } from './annotations.ts';
 import { configurationPage } from './configuration.ts';
+import { featureReferencePage } from './features.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
@@ -12,6 +13,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
   const texts = {
     ...(await annotationPages()),
     'configuration.md': configurationPage(),
+    'feature-reference.md': featureReferencePage(),
     'values.md': valuesPage(),
     'template-reference.md': await templateReferencePage(),
   };

@@ -26,7 +26,7 @@ export type * from './features/backend-model.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
 export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
 export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
-export { describeFeatures } from './features/describe.ts';
+export { describeFeatures, explainFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
 export { featuresProblem, isFromPlugin, registeredFeatures } from './features/registry.ts';
 export type { Scope } from './features/scopes.ts';

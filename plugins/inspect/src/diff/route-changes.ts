@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describeRef } from '@haptic/core/contract';
-import { backendName, servedRoute, type Route } from '@haptic/routing';
+import { describeRef, redactText } from '@haptic/core/contract';
+import { backendName, explainFeatures, servedRoute, type Route } from '@haptic/routing';
 import { matchText, routesInForce, targetsOf } from '../routes.ts';
 import type { Served } from '../served.ts';
 import { streamRows } from '../streams.ts';
@@ -50,21 +50,30 @@ function byMatch(served: Served): ReadonlyMap<string, Route> {
   );
 }
 
-/** Names features without their values, which may hold secrets. */
 function* ofRoute(from: Route, to: Route): Generator<string> {
   if (from === to) return;
   const [old, next] = [servedRoute(from), servedRoute(to)];
   if (old.to !== next.to) yield `${old.to} → ${next.to}`;
   else if (!isDeepStrictEqual(from.targets, to.targets)) yield `the options of ${next.to} change`;
   if (old.from !== next.from) yield `taken over from ${old.from}`;
-  const [had, has] = [
-    new Map(Object.entries(from.features ?? {})),
-    new Map(Object.entries(to.features ?? {})),
-  ];
+  const [had, has] = [featuresOf(from), featuresOf(to)];
   for (const name of new Set([...had.keys(), ...has.keys()])) {
-    if (!isDeepStrictEqual(had.get(name), has.get(name)))
-      yield `${name} is ${changeOf(had.get(name), has.get(name))}`;
+    const [before, after] = [had.get(name), has.get(name)];
+    if (isDeepStrictEqual(before?.values, after?.values)) continue;
+    const words = new Set([before?.words, after?.words].filter((text) => text !== undefined));
+    yield `${name} is ${changeOf(before, after)}: ${redactText([...words].join(' → '))}`;
   }
+}
+
+/** A route's features by name: their values, which may hold secrets, and their explanations, which do not. */
+function featuresOf({ features = {} }: Route) {
+  const byName = Map.groupBy(explainFeatures(features), ({ feature }) => feature.name);
+  return new Map(
+    [...byName].map(([name, all]) => [
+      name,
+      { values: all.map(({ value }) => value), words: all.map(({ feature }) => feature.value).join('; ') },
+    ]),
+  );
 }
 
 function* ofBackends(route: Route, before: Served, after: Served): Generator<string> {

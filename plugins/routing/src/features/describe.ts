@@ -24,23 +24,22 @@ export function describeFeatures(
   if (closed !== undefined) return [{ name: 'closed', value: closed }];
   const ofBackend = target?.to.kind === 'backend' ? target.to.backend.features : undefined;
   return [
-    ...(features.enforced ?? []).flatMap((one) => described(one, 'enforced.')),
-    ...described(features, ''),
+    ...explainFeatures(features).map(({ feature }) => feature),
     ...Object.entries(ofBackend ?? {})
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => ({ name: `backend.${name}`, value: JSON.stringify(value, withoutKeys) })),
   ];
 }
 
-function described(features: Features, prefix: string): readonly DescribedFeature[] {
-  return registeredFeatures()
-    .entriesOf(features)
-    .map(([definition, value]) => ({
-      name: prefix + definition.name,
-      value: definition.explain(withoutSecrets(definition, value)),
-      doubt:
-        definition.doubt ?? (definition.guards ? `"${definition.name}" may refuse the request` : undefined),
-    }));
+/** Each feature in words, enforced ones first, beside its value, which may hold secrets. */
+export function explainFeatures(features: Features, prefix = ''): readonly { readonly feature: DescribedFeature; readonly value: unknown }[] {
+  const set = registeredFeatures();
+  const own = set.entriesOf(features).map(([definition, value]) => {
+    const { name, guards, doubt = guards ? `"${name}" may refuse the request` : undefined } = definition;
+    const words = set.problemOf({ [name]: value }) ?? definition.explain(withoutSecrets(definition, value));
+    return { feature: { name: prefix + name, value: words, doubt }, value };
+  });
+  return [...(features.enforced ?? []).flatMap((one) => explainFeatures(one, 'enforced.')), ...own];
 }
 
 function withoutSecrets({ secrets }: FeatureDefinition, value: unknown): unknown {
