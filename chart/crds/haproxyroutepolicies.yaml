@@ -125,6 +125,10 @@ spec:
                 accessLog:
                   type: boolean
                   description: False keeps the requests out of the access log.
+                extensions:
+                  type: object
+                  description: Features that plugins add, by name. An unknown name closes the routes.
+                  x-kubernetes-preserve-unknown-fields: true
                 backend:
                   type: object
                   description: How HAProxy uses the servers.

@@ -21,7 +21,7 @@ templateSnippets:
       {% entries "features-users", routing.features.users %}
       {% section "backend _limits" %}
       backend _limits from base
-          stick-table type binary len 20 size {{ settings.features.limitedClients | word }} expire 1d store gpt(2),conn_cur
+          stick-table type binary len 20 size {{ settings.features.limitedClients | word }} expire 1d store gpt(6),conn_cur
       {% endsection %}
       {% if length(routing.features.userlist) > 0 %}
       {% section "userlist _features", [], {secret: true} %}
@@ -183,9 +183,10 @@ files:
         local txn = r.txn
         if limits.concurrent and txn.f:sc_conn_cur(3) > limits.concurrent then return F.refusal(limits.status or 429) end
         for index, rate in each(limits.rates) do
-          local bucket = fill(txn.f:sc_get_gpt(index - 1, 3), rate)
+          local number = (r.first_bucket or 0) + index - 1
+          local bucket = fill(txn.f:sc_get_gpt(number, 3), rate)
           if not bucket then return F.refusal(limits.status or 429) end
-          txn:set_var("txn.bucket" .. index - 1, bucket)
+          txn:set_var("txn.bucket" .. number, bucket)
         end
       end
       end

@@ -15,6 +15,10 @@ settings:
     # How many bcrypt hashes of cost 10 HAProxy computes in each check and reload; one of cost 11 counts as two. Lua checks the
     # passwords of further ones, which makes a user's first request slow.
     passwordHashes: { namespace: 16, total: 32 }
+    # Features of all routes, which no route can replace: { responseHeaders: [{ kind: set, name: X-Frame-Options, value: DENY }] }.
+    enforced: {}
+    # Features of the routes that do not set them. Default `rules` run before those of the route.
+    defaults: {}
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.
@@ -93,6 +97,7 @@ templateSnippets:
           {% include "features-stage" %}
           http-request sc-set-gpt(0,3) var(txn.bucket0) if limited { var(txn.bucket0) -m found }
           http-request sc-set-gpt(1,3) var(txn.bucket1) if limited { var(txn.bucket1) -m found }
+          {% include "features-enforced-buckets" %}
           {% include "features-waf" %}
           {% include "features-proxy-headers" %}
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if needs-body !grpc-stream
@@ -113,6 +118,14 @@ templateSnippets:
       {# HAProxy goes on after an error in Lua. A stage unsets txn.stage at its end; otherwise the request leaves for _503. #}
           http-request lua.features if unfinished
           http-request allow if unfinished
+
+  # The enforced limits of the operator and of a listener have two buckets each.
+  features-enforced-buckets:
+    internal: true
+    template: |
+      {% for bucket in range(2, 6) %}
+          http-request sc-set-gpt({{ bucket | word }},3) var(txn.bucket{{ bucket | word }}) if { var(txn.bucket{{ bucket | word }}) -m found }
+      {% endfor %}
 
   # A filter counts a body of unknown length that has not arrived completely. In the frontend it would cost every request time, and in
   # a backend a reload, so such a request passes _relay. Clients must not be able to hide their connection from operators' rules by that.

@@ -9,24 +9,38 @@ const dialects = {
   'ingress-nginx': [nginx, 'auth-signin', 'auth-response-headers'],
   haptic: [own, 'auth-sign-in', 'auth-copy-headers'],
 } as const;
-const pairs = Object.keys(dialects).flatMap((a) => Object.keys(dialects).map((b) => [a, b] as (keyof typeof dialects)[]));
+const pairs = Object.keys(dialects).flatMap((a) =>
+  Object.keys(dialects).map((b) => [a, b] as (keyof typeof dialects)[]),
+);
 
 function globalAuth(dialect: keyof typeof dialects) {
   const [prefixed, signIn, headers] = dialects[dialect];
   return withDefaults(
-    prefixed({ 'auth-url': GLOBAL, 'auth-cache-key': '$cookie_sso', [signIn]: 'https://sso.test/', [headers]: 'X-User' }),
+    prefixed({
+      'auth-url': GLOBAL,
+      'auth-cache-key': '$cookie_sso',
+      [signIn]: 'https://sso.test/',
+      [headers]: 'X-User',
+    }),
   );
 }
 
-test.each(pairs)('an own auth-url takes nothing of a default in %s, when written in %s', (ofDefault, written) => {
-  const annotations = dialects[written][0]({ 'auth-url': OWN });
-  expect(read(annotations, {}, globalAuth(ofDefault)).model).toEqual(read(annotations).model);
-});
+test.each(pairs)(
+  'an own auth-url takes nothing of a default in %s, when written in %s',
+  (ofDefault, written) => {
+    const annotations = dialects[written][0]({ 'auth-url': OWN });
+    expect(read(annotations, {}, globalAuth(ofDefault)).model).toEqual(read(annotations).model);
+  },
+);
 
 test.each(pairs)('a default auth-url in %s holds as a whole against options in %s', (ofDefault, written) => {
   const [prefixed, , headers] = dialects[written];
   const base = nginx({ 'proxy-body-size': '1m' });
-  const { model, outcomes, closed } = read({ ...base, ...prefixed({ [headers]: 'X-Role' }) }, {}, globalAuth(ofDefault));
+  const { model, outcomes, closed } = read(
+    { ...base, ...prefixed({ [headers]: 'X-Role' }) },
+    {},
+    globalAuth(ofDefault),
+  );
   expect(model.route?.externalAuth).toEqual(read(base, {}, globalAuth(ofDefault)).model.route?.externalAuth);
   expect(model.route?.externalAuth?.copyHeaders).toEqual(['X-User']);
   expect(outcomes.find(({ name }) => name.endsWith(headers))?.message).toContain('holds as a whole');

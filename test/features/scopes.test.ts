@@ -8,7 +8,8 @@ import { backend, echoPort, featureSite, route, siteOptions, to, type FeatureSit
 
 const BANNED = '10.6.6.6';
 const agent = (name: string) => [{ text: [{ from: 'header', name: 'user-agent' }], equals: name }] as const;
-const refuses = (name: string, status: number) => ({ when: agent(name), action: { kind: 'respond', status } }) as const;
+const refuses = (name: string, status: number) =>
+  ({ when: agent(name), action: { kind: 'respond', status } }) as const;
 const as = (name: string) => ({ headers: { 'user-agent': name } });
 const rate = (burst: number) => ({ rates: [{ requests: 1, period: 3_600_000, burst }] });
 const password = { realm: 'r', users: [{ name: 'jane', hash: '{PLAIN}secret' }] };
@@ -27,9 +28,14 @@ const within = (scope: Listener['scope'] & object, portKey = 'i80'): Partial<Rou
   listener: { portKey, host: anyHost, fallThrough: 'namespace', scope },
 });
 const refused = { status: 403, body: 'ask the platform team', headers: { 'x-frame-options': 'DENY' } };
-const edited = { got: { 'x-platform': 'edge', 'x-internal': undefined }, headers: { 'x-frame-options': 'DENY' } };
+const edited = {
+  got: { 'x-platform': 'edge', 'x-internal': undefined },
+  headers: { 'x-frame-options': 'DENY' },
+};
 const origin = (name: string) => ({ headers: { origin: `https://${name}.test` } });
-const allows = (name: string | undefined) => ({ headers: { 'access-control-allow-origin': name && `https://${name}.test` } });
+const allows = (name: string | undefined) => ({
+  headers: { 'access-control-allow-origin': name && `https://${name}.test` },
+});
 
 /** Whatever a route sets, the enforced features hold. */
 const attempts: Readonly<Record<string, Features>> = {
@@ -43,11 +49,21 @@ const attempts: Readonly<Record<string, Features>> = {
   },
   'own-rules': {
     rules: [
-      { when: [], action: { kind: 'headers', request: [set('x-platform', 'own')], response: [set('x-frame-options', 'own')] } },
+      {
+        when: [],
+        action: {
+          kind: 'headers',
+          request: [set('x-platform', 'own')],
+          response: [set('x-frame-options', 'own')],
+        },
+      },
       { when: [], action: { kind: 'rewrite', path: '/own', last: true } },
     ],
   },
-  'own-pages': { errorPages: { 403: { body: 'own' } }, errorService: { backend: backend('errors'), statuses: [403] } },
+  'own-pages': {
+    errorPages: { 403: { body: 'own' } },
+    errorService: { backend: backend('errors'), statuses: [403] },
+  },
   'own-size': { maxBody: { bytes: 0 } },
 };
 
@@ -68,19 +84,42 @@ const rows: Rows = {
   ),
   'own-guards-hold-too': {
     features: { deny: ['10.1.1.1'], maxBody: { bytes: 10 } },
-    asks: [[from('10.1.1.1'), refused], [{ method: 'POST', body: 'x'.repeat(11) }, { status: 413 }]],
+    asks: [
+      [from('10.1.1.1'), refused],
+      [{ method: 'POST', body: 'x'.repeat(11) }, { status: 413 }],
+    ],
   },
   'features-of-a-target': {
-    route: { targets: [{ ...to('app').targets[0]!, features: { deny: [], requestHeaders: [set('x-platform', 'own')] } }] },
-    asks: [['/', edited], [from(BANNED), refused]],
+    route: {
+      targets: [
+        { ...to('app').targets[0]!, features: { deny: [], requestHeaders: [set('x-platform', 'own')] } },
+      ],
+    },
+    asks: [
+      ['/', edited],
+      [from(BANNED), refused],
+    ],
   },
   'a-redirect': {
-    route: { targets: [{ to: { kind: 'redirect', redirect: { code: 302, host: 'other.test' } }, weight: 1 }] },
-    asks: [['/', { status: 302, headers: edited.headers }], [as('bad-bot'), refused]],
+    route: {
+      targets: [{ to: { kind: 'redirect', redirect: { code: 302, host: 'other.test' } }, weight: 1 }],
+    },
+    asks: [
+      ['/', { status: 302, headers: edited.headers }],
+      [as('bad-bot'), refused],
+    ],
   },
-  'defaults-hold': { asks: [[as('old-bot'), { status: 410 }], [origin('default'), allows('default')]] },
+  'defaults-hold': {
+    asks: [
+      [as('old-bot'), { status: 410 }],
+      [origin('default'), allows('default')],
+    ],
+  },
   'defaults-are-replaced-but-not-rules': {
-    features: { rules: [refuses('old-bot', 404), refuses('own-bot', 404)], cors: { origins: ['https://own.test'] } },
+    features: {
+      rules: [refuses('old-bot', 404), refuses('own-bot', 404)],
+      cors: { origins: ['https://own.test'] },
+    },
     asks: [
       [as('old-bot'), { status: 410 }],
       [as('own-bot'), { status: 404 }],
@@ -91,28 +130,49 @@ const rows: Rows = {
   'a-listener': {
     features: { responseHeaders: [set('x-zone', 'own')] },
     route: within({
-      enforced: { basicAuth: password, responseHeaders: [set('x-zone', 'listener'), set('x-frame-options', 'listener')] },
+      enforced: {
+        basicAuth: password,
+        responseHeaders: [set('x-zone', 'listener'), set('x-frame-options', 'listener')],
+      },
       defaults: { cors: { origins: ['https://listener.test'] } },
     }),
     asks: [
       ['/', { status: 401, headers: { 'x-zone': 'listener', 'x-frame-options': 'DENY' } }],
-      [{ headers: { authorization: `Basic ${btoa('jane:secret')}`, origin: 'https://listener.test' } }, allows('listener')],
+      [
+        { headers: { authorization: `Basic ${btoa('jane:secret')}`, origin: 'https://listener.test' } },
+        allows('listener'),
+      ],
     ],
   },
-  'an-invalid-listener': { route: within({ enforced: { allow: ['nonsense'] } }), asks: [['/', { status: 503 }]] },
+  'an-invalid-listener': {
+    route: within({ enforced: { allow: ['nonsense'] } }),
+    asks: [['/', { status: 503 }]],
+  },
   'an-enforced-rate': {
     features: { limits: rate(50), sourceHeader: 'x-client' },
     route: within({ enforced: { limits: { ...rate(1), status: 509 } } }),
-    asks: [1, 2, 3].map((at) => [{ headers: { 'x-client': `10.0.0.${at}` } }, { status: at < 3 ? 200 : 509 }]),
+    asks: [1, 2, 3].map((at) => [
+      { headers: { 'x-client': `10.0.0.${at}` } },
+      { status: at < 3 ? 200 : 509 },
+    ]),
   },
   'an-own-rate-besides': {
     features: { limits: rate(0) },
     route: within({ enforced: { limits: { ...rate(50), status: 509 } } }),
-    asks: [['/', {}], ['/', { status: 429 }]],
+    asks: [
+      ['/', {}],
+      ['/', { status: 429 }],
+    ],
   },
   'an-error-service-stays-behind-guards': {
-    features: { rules: [refuses('visitor', 404)], errorService: { backend: backend('errors'), statuses: [404] } },
-    asks: [[as('visitor'), { status: 404, body: 'error 404\n' }], ['/?status=404', { status: 404, server: 'errors' }]],
+    features: {
+      rules: [refuses('visitor', 404)],
+      errorService: { backend: backend('errors'), statuses: [404] },
+    },
+    asks: [
+      [as('visitor'), { status: 404, body: 'error 404\n' }],
+      ['/?status=404', { status: 404, server: 'errors' }],
+    ],
   },
 };
 
@@ -143,12 +203,21 @@ describe('the settings', () => {
 
   test('refuse the configuration if a replaced file cannot run enforced features', async () => {
     const files = { 'features-http.lua': { template: '-- an old copy\n' } };
-    await expect(rendered({ enforced }, { files })).rejects.toThrow('the replaced "features-http.lua" cannot run');
+    await expect(rendered({ enforced }, { files })).rejects.toThrow(
+      'the replaced "features-http.lua" cannot run',
+    );
   });
 
   test('change only maps', async () => {
-    const [without, within] = [await rendered({}), await rendered({ enforced: { ...enforced, limits: rate(5) }, defaults })];
-    const [before, after] = [without, within].map(({ files }) => Buffer.from(files.read('haproxy.cfg')).toString().replaceAll(/\S*worker\.sock/g, ''));
+    const [without, within] = [
+      await rendered({}),
+      await rendered({ enforced: { ...enforced, limits: rate(5) }, defaults }),
+    ];
+    const [before, after] = [without, within].map(({ files }) =>
+      Buffer.from(files.read('haproxy.cfg'))
+        .toString()
+        .replaceAll(/\S*worker\.sock/g, ''),
+    );
     expect(after).toBe(before);
   });
 });

@@ -9,8 +9,19 @@ function row({ name, doc, guards, enforce, extend }: FeatureDefinition): string 
 /** The shipped features in the order of a request. */
 export function featureReferencePage(): string {
   const stages = Object.entries(STAGES).map(([stage, { doc }]) => {
-    const rows = registeredFeatures().all.filter((feature) => feature.stage === stage).map(row);
-    return [`## ${stage}`, '', doc, '', '| feature | effect | guard | enforced and own |', '|-|-|-|-|', ...rows, ''].join('\n');
+    const rows = registeredFeatures()
+      .all.filter((feature) => feature.stage === stage)
+      .map(row);
+    return [
+      `## ${stage}`,
+      '',
+      doc,
+      '',
+      '| feature | effect | guard | enforced and own |',
+      '|-|-|-|-|',
+      ...rows,
+      '',
+    ].join('\n');
   });
   return [
     '# Features in order',

@@ -67,7 +67,11 @@ export class RoutingBuilder {
     const fallback = (this.#fallback = orEqual(defaultBackend(input), this.#fallback));
     const guarded = this.#guard.apply(
       all((set) => set.hostTls),
-      this.#scopes.apply(all((set) => set.routes), listeners, input),
+      this.#scopes.apply(
+        all((set) => set.routes),
+        listeners,
+        input,
+      ),
       input,
     );
     const {

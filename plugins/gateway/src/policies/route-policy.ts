@@ -1,5 +1,11 @@
 import { didYouMean, duration, type KubeObject, type ObjectInterest } from '@haptic/core/contract';
-import { isFromPlugin, registeredFeatures, type BackendFeatures, type BasicAuth, type Features } from '@haptic/routing';
+import {
+  isFromPlugin,
+  registeredFeatures,
+  type BackendFeatures,
+  type BasicAuth,
+  type Features,
+} from '@haptic/routing';
 import { z } from 'zod';
 import { Fault, isFault, namespaceOf, specReader, type Reference } from '../api/common.ts';
 import { dataOf } from '../reading/certificates.ts';
@@ -62,7 +68,10 @@ export const routePolicySpec = z.strictObject({
   bandwidth: optional(count, 'Bytes per second of each response.'),
   hsts: optional(z.string(), 'The header Strict-Transport-Security over TLS.'),
   accessLog: optional(z.boolean(), 'False keeps the requests out of the access log.'),
-  extensions: optional(z.record(z.string(), z.unknown()), 'Features that plugins add, by name. An unknown name closes the routes.'),
+  extensions: optional(
+    z.record(z.string(), z.unknown()),
+    'Features that plugins add, by name. An unknown name closes the routes.',
+  ),
   backend: optional(backend, 'How HAProxy uses the servers.'),
 });
 const readPolicy = specReader(routePolicySpec);
@@ -98,7 +107,8 @@ export function routePolicyOf(
   const { basicAuth, backend = {}, extensions = {}, ...own } = spec;
   // Not the shipped features: their values can name the Services of all namespaces.
   const unknown = Object.keys(extensions).find((feature) => !isFromPlugin(feature));
-  if (unknown !== undefined) return invalid(`extensions: no plugin adds the feature "${unknown}"${nearestExtension(unknown)}`);
+  if (unknown !== undefined)
+    return invalid(`extensions: no plugin adds the feature "${unknown}"${nearestExtension(unknown)}`);
   const features = { ...own, ...extensions };
   if (basicAuth === undefined) return { features, backend };
   const secret = find(lookups, 'gatewaySecrets', namespaceOf(route), basicAuth.secretName);
@@ -109,7 +119,12 @@ export function routePolicyOf(
 }
 
 function nearestExtension(name: string): string {
-  return didYouMean(name, registeredFeatures().all.map((feature) => feature.name).filter(isFromPlugin));
+  return didYouMean(
+    name,
+    registeredFeatures()
+      .all.map((feature) => feature.name)
+      .filter(isFromPlugin),
+  );
 }
 
 function usersOf(secret: KubeObject): BasicAuth['users'] {

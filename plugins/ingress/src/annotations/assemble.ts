@@ -54,8 +54,17 @@ export function assemble(
 /** The operator's default rules are not replaced: they run before those of the Ingress. */
 function keepDefaultRules(entry: Evaluated<unknown>, context: Context): void {
   const { row, value, result } = entry;
-  if (row.content.syntax !== 'rules' || row.default === undefined || value === row.default || !Array.isArray(result)) return;
-  entry.result = [...(reading(row, row.default, () => undefined, context).result as readonly unknown[]), ...result];
+  if (
+    row.content.syntax !== 'rules' ||
+    row.default === undefined ||
+    value === row.default ||
+    !Array.isArray(result)
+  )
+    return;
+  entry.result = [
+    ...(reading(row, row.default, () => undefined, context).result as readonly unknown[]),
+    ...result,
+  ];
 }
 
 function modelOf(evaluated: readonly Evaluated<unknown>[]): Model {

@@ -33,7 +33,9 @@ const namesOf = (rows: readonly Row[]): ReadonlySet<string> => new Set(rows.map(
 /** The guard of the kind `identity` that an annotation sets. */
 function loginOf(row: Row, tables: AnnotationTables): string | undefined {
   const own = [row, ...targetsOf(row.content).map((short) => tables.under(OWN_PREFIX, short)!)];
-  return own.map(({ field }) => field[1] ?? '').find((name) => registeredFeatures().get(name)?.guards === 'identity');
+  return own
+    .map(({ field }) => field[1] ?? '')
+    .find((name) => registeredFeatures().get(name)?.guards === 'identity');
 }
 
 const variantsOf = perObject((_tables: AnnotationTables) => new Map<string, AnnotationTables>());
@@ -51,7 +53,10 @@ export function tablesFor(tables: AnnotationTables, chosen: ReadonlyMap<Row, Wri
 }
 
 /** Takes the annotations out of `chosen` that would change a default login, and returns their outcomes. */
-export function refuseChangesOfLogins(tables: AnnotationTables, chosen: Map<Row, Written>): readonly Outcome[] {
+export function refuseChangesOfLogins(
+  tables: AnnotationTables,
+  chosen: Map<Row, Written>,
+): readonly Outcome[] {
   return loginsOf(tables).flatMap(({ leads, options }) =>
     [...chosen].flatMap(([row, written]): Outcome[] => {
       if (!options.has(row.name)) return [];

@@ -76,7 +76,11 @@ function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, cont
   const { chosen, others: ignored } = choose(tables, written, dialect);
   const variant = tablesFor(tables, chosen);
   if (variant !== tables)
-    return stepsOf(variant, { written, dialect: variant.dialects.find(({ name }) => name === dialect?.name) }, context);
+    return stepsOf(
+      variant,
+      { written, dialect: variant.dialects.find(({ name }) => name === dialect?.name) },
+      context,
+    );
   const others = [...ignored, ...refuseChangesOfLogins(tables, chosen)];
   const sources = respell(tables, chosen, dialect, context);
   const { model, evaluated } = assemble(tables, sources, dialect, context);

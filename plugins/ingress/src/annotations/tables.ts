@@ -68,7 +68,9 @@ export class AnnotationTables {
 
   /** The same tables without the operator's defaults for these annotations. */
   withoutDefaults(names: ReadonlySet<string>): AnnotationTables {
-    const defaults = Object.fromEntries(Object.entries(this.settings.defaults).filter(([name]) => !names.has(name)));
+    const defaults = Object.fromEntries(
+      Object.entries(this.settings.defaults).filter(([name]) => !names.has(name)),
+    );
     const annotations = { ...(this.#allSettings['annotations'] as JsonObject), defaults };
     return new AnnotationTables(this.#annotations, { ...this.#allSettings, annotations });
   }
@@ -162,7 +164,9 @@ export class AnnotationTables {
       among(where, 'syntax', syntax ? [syntax] : [], Object.keys(feature ? readers : syntaxes));
       const [part, field = ''] = feature?.split('.') ?? [];
       if (part === 'route' && isFromPlugin(field) && mayGuard(field) && !content.security)
-        throw new Refused([{ where, message: `the feature ${field} is a guard, so its annotations need "security: true"` }]);
+        throw new Refused([
+          { where, message: `the feature ${field} is a guard, so its annotations need "security: true"` },
+        ]);
       if (feature !== undefined && !(FEATURE.test(feature) && name.startsWith(OWN_PREFIX))) {
         throw new Refused([
           {

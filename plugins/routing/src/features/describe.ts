@@ -32,7 +32,10 @@ export function describeFeatures(
 }
 
 /** Each feature in words, enforced ones first, beside its value, which may hold secrets. */
-export function explainFeatures(features: Features, prefix = ''): readonly { readonly feature: DescribedFeature; readonly value: unknown }[] {
+export function explainFeatures(
+  features: Features,
+  prefix = '',
+): readonly { readonly feature: DescribedFeature; readonly value: unknown }[] {
   const set = registeredFeatures();
   const own = set.entriesOf(features).map(([definition, value]) => {
     const { name, guards, doubt = guards ? `"${name}" may refuse the request` : undefined } = definition;

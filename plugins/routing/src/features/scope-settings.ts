@@ -34,7 +34,8 @@ export function operatorsScope(config: MergedConfig, settings: JsonObject): Scop
 
 function read(name: string, setting: unknown): Features | undefined {
   if (setting === undefined || setting === null) return undefined;
-  if (!isJsonObject(setting)) throw refusal(name, 'expected features by name, such as { allow: [10.0.0.0/8] }');
+  if (!isJsonObject(setting))
+    throw refusal(name, 'expected features by name, such as { allow: [10.0.0.0/8] }');
   if (Object.keys(setting).length === 0) return undefined;
   const problem = featuresProblem(setting);
   if (problem !== undefined) throw refusal(name, problem);

@@ -23,7 +23,11 @@ export class ScopedRoutes {
   #operators: Scope | undefined;
 
   /** @param listeners All listeners of the routes. @throws Refused for mistakes in the settings */
-  apply(routes: readonly Route[], listeners: readonly Listener[], { config, settings }: GlobalInput): readonly Route[] {
+  apply(
+    routes: readonly Route[],
+    listeners: readonly Listener[],
+    { config, settings }: GlobalInput,
+  ): readonly Route[] {
     this.#operators = orEqual(this.#read(config, settings), this.#operators);
     if (this.#operators === undefined && !listeners.some(({ scope }) => scope)) return routes;
     this.#scoping.set(this.#scopingOf(config, this.#operators));
@@ -37,10 +41,13 @@ type Scoping = (own: Features) => Features;
 /** Routes that share their features share the result, too, which is then compiled once. */
 function scoping(config: MergedConfig, operators: Scope = {}, { enforced, defaults }: Scope): Scoping {
   const problem =
-    (enforced && (featuresProblem(enforced) ?? enforcementObstacle(config, enforced))) ?? (defaults && featuresProblem(defaults));
+    (enforced && (featuresProblem(enforced) ?? enforcementObstacle(config, enforced))) ??
+    (defaults && featuresProblem(defaults));
   if (problem !== undefined) return () => ({ closed: `the features of its listener: ${problem}` });
   // Invalid features stay as they are, and close the route.
-  return perObject((own) => (featuresProblem(own) === undefined ? withinScopes(own, [operators, { enforced, defaults }]) : own));
+  return perObject((own) =>
+    featuresProblem(own) === undefined ? withinScopes(own, [operators, { enforced, defaults }]) : own,
+  );
 }
 
 function scoped(route: Route, within: Scoping | undefined): Route {
@@ -48,11 +55,16 @@ function scoped(route: Route, within: Scoping | undefined): Route {
   const { features = NO_FEATURES, ...rest } = route;
   if (route.targets.every((target) => target.features === undefined))
     return Object.freeze({ ...rest, features: within(features) });
-  const targets = route.targets.map((target) => ({ ...target, features: within(featuresOf(route, target) ?? NO_FEATURES) }));
+  const targets = route.targets.map((target) => ({
+    ...target,
+    features: within(featuresOf(route, target) ?? NO_FEATURES),
+  }));
   return Object.freeze({ ...rest, targets });
 }
 
 /** False for a route that only answers with an error, and for a TCP port. */
 function servesRequests({ targets }: Route): boolean {
-  return targets.some(({ to }) => to.kind === 'redirect' || (to.kind === 'backend' && !to.backend.features?.tcp));
+  return targets.some(
+    ({ to }) => to.kind === 'redirect' || (to.kind === 'backend' && !to.backend.features?.tcp),
+  );
 }

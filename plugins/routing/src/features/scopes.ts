@@ -15,7 +15,9 @@ type Values = Record<string, unknown>;
 
 /** The features of a route within its scopes. @param scopes The widest first. Their features are valid. */
 export function withinScopes(own: Features, scopes: readonly Scope[]): Features {
-  const values = scopes.reduceRight<Values>((narrower, { defaults }) => withDefaults(narrower, defaults), { ...own });
+  const values = scopes.reduceRight<Values>((narrower, { defaults }) => withDefaults(narrower, defaults), {
+    ...own,
+  });
   const enforced = scopes.flatMap((scope) => scope.enforced ?? []);
   // Nothing can interfere here, so these routes can take the fast tier.
   if (enforced.length === 1 && Object.keys(values).length === 0) return enforced[0]!;
@@ -40,6 +42,10 @@ function withDefaults(own: Values, defaults: Features = {}): Values {
 
 /** The enforced features that run besides the route's own, and are not merged with them. */
 const runningApart = perObject((features: Features): Features | undefined => {
-  const entries = registeredFeatures().entriesOf(features).filter(([{ enforce }]) => enforce === undefined);
-  return entries.length === 0 ? undefined : Object.fromEntries(entries.map(([{ name }, value]) => [name, value]));
+  const entries = registeredFeatures()
+    .entriesOf(features)
+    .filter(([{ enforce }]) => enforce === undefined);
+  return entries.length === 0
+    ? undefined
+    : Object.fromEntries(entries.map(([{ name }, value]) => [name, value]));
 });
