@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface Target {
   readonly address: string;
+  readonly port?: number;
   readonly host: string;
 }
 
@@ -97,9 +98,9 @@ export class SteadyTraffic {
 
   /** Returns the failure, if any. */
   #request(agent: Agent): Promise<string | undefined> {
-    const { address, host } = this.#target;
+    const { address, port, host } = this.#target;
     return new Promise((resolve) => {
-      const call = request({ agent, host: address, path: '/', headers: { host }, timeout: TIMEOUT_MS });
+      const call = request({ agent, host: address, port, path: '/', headers: { host }, timeout: TIMEOUT_MS });
       call.on('response', (response) => {
         response.on('error', (error) => resolve(`in the answer: ${error.message}`));
         response.on('end', () =>

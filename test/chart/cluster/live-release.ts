@@ -1,7 +1,8 @@
-import { writeFile } from 'node:fs/promises';
+import { cp, glob, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { parse, stringify } from 'yaml';
 import { hasHelm3, helm3Binary } from '../../../tools/kube/helm3.ts';
 import { helmBinary } from '../../../tools/kube/index.ts';
 import type { ClusterAccess } from '../../cluster/index.ts';
@@ -38,42 +39,54 @@ const CHOSEN = new Set([
 /** Kubernetes chooses ports of the nodes from here on, and leaves the lower ones to users. */
 const FIRST_CHOSEN_PORT = 30_086;
 
+/**
+ * A copy of a chart whose libraries have only their watches, without the definitions and the schema of values. No value changes them, and they
+ * take most of Helm's time.
+ */
+export async function slimChart(from = chart): Promise<string> {
+  const copy = await tempDir();
+  await cp(from, copy, { recursive: true });
+  for (const name of ['crds', 'values.schema.json']) await rm(join(copy, name), { recursive: true });
+  for await (const file of glob(join(copy, 'libraries/*.yaml'))) {
+    const { watchedResources = {} } = parse(await readFile(file, 'utf8')) as { watchedResources?: object };
+    await writeFile(file, stringify({ watchedResources }));
+  }
+  return copy;
+}
+
+export interface LiveReleaseOptions {
+  /** Of the release and of its namespace. */
+  readonly name: string;
+  readonly binary: string;
+  readonly chart: string;
+  /** For each installation and upgrade. */
+  readonly flags?: readonly string[];
+}
+
 /** A release in a cluster without nodes. Of its Jobs only that for ports runs: as a process, with the rights of its account. */
 export class LiveRelease {
   readonly #access: ClusterAccess;
-  readonly #binary: string;
-  readonly #flags: readonly string[];
-  /** Of the release and of its namespace. */
+  readonly #options: LiveReleaseOptions;
   readonly name: string;
 
-  /** @param flags For each installation and upgrade. */
-  constructor(access: ClusterAccess, name: string, binary: string, flags: readonly string[] = []) {
+  constructor(access: ClusterAccess, options: LiveReleaseOptions) {
     this.#access = access;
-    this.#binary = binary;
-    this.#flags = flags;
-    this.name = name;
+    this.#options = options;
+    this.name = options.name;
   }
 
-  async apply(args: readonly string[], from = chart): Promise<void> {
-    const jobs = ['--set=crds.apply=false', '--set=preRolloutValidation.enabled=false'];
-    const quick = ['--skip-crds', '--disable-openapi-validation', '--history-max=3'];
-    await this.helm(
-      'upgrade',
-      from,
-      '--install',
-      '--reset-values',
-      ...quick,
-      ...jobs,
-      ...this.#flags,
-      ...args,
-    );
+  async apply(args: readonly string[], from = this.#options.chart): Promise<void> {
+    const { flags = [] } = this.#options;
+    const values = '--set=fullnameOverride=haptic,crds.apply=false,preRolloutValidation.enabled=false';
+    const quick = ['--disable-openapi-validation', '--history-max=3'];
+    await this.helm('upgrade', from, '--install', '--reset-values', ...quick, values, ...flags, ...args);
   }
 
   async helm(command: string, ...args: readonly string[]): Promise<void> {
     const kubeconfig = await kubeconfigFile(this.#access.adminKubeconfig);
     const flags = [`--namespace=${this.name}`, '--qps=1000', '--burst-limit=1000'];
     const ended = new AbortController();
-    const run = helm([command, this.name, ...args, ...flags], { kubeconfig, binary: this.#binary });
+    const run = helm([command, this.name, ...args, ...flags], { kubeconfig, binary: this.#options.binary });
     await Promise.all([run.finally(() => ended.abort()), this.#runJobs(ended.signal)]);
   }
 

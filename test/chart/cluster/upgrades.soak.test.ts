@@ -6,7 +6,7 @@ import { until } from '../../haproxy/until.ts';
 import { sharedDefinitions } from '../../kube/definitions.ts';
 import { profile, profiles } from '../helm.ts';
 import { foreignDefinitions } from './foreign-definitions.ts';
-import { helms, LiveRelease } from './live-release.ts';
+import { helms, LiveRelease, slimChart } from './live-release.ts';
 
 const FOREIGN = [
   '/apis/cert-manager.io/v1/certificates',
@@ -41,9 +41,8 @@ withOwnClusters((start) => {
     test('an upgrade from each profile to each other one gives the objects of a new installation', async () => {
       const { access } = await start({ controllers: true });
       await prepare(access);
-      const release = new LiveRelease(access, (await access.namespace()).name, await binary(), [
-        '--set=fullnameOverride=haptic',
-      ]);
+      const options = { binary: await binary(), chart: await slimChart() };
+      const release = new LiveRelease(access, { ...options, name: (await access.namespace()).name });
       const names = profiles.map(({ name }) => name);
       const installed = new Map<string, object>();
       for (const name of names.toReversed()) {

@@ -4,7 +4,7 @@ import { currentMinor, forEachCluster } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { sharedDefinitions } from '../../kube/definitions.ts';
 import { profile } from '../helm.ts';
-import { helms, LiveRelease } from './live-release.ts';
+import { helms, LiveRelease, slimChart } from './live-release.ts';
 
 const ON = '--set=service.http3=true';
 const TCP = ['80/TCP', '443/TCP'];
@@ -32,8 +32,9 @@ forEachCluster(
       async function newRelease(): Promise<LiveRelease> {
         const namespace = await cluster().namespace();
         // A class belongs to the whole cluster, which other tests use, too.
-        const flags = [`--set=ingressClass.name=${namespace.name}`, '--set=fullnameOverride=haptic'];
-        const release = new LiveRelease(cluster(), namespace.name, await binary(), flags);
+        const { name } = namespace;
+        const flags = [`--set=ingressClass.name=${name}`];
+        const release = new LiveRelease(cluster(), { name, flags, binary: await binary(), chart: await slimChart() });
         onCleanup(async () => {
           await release.helm('uninstall');
           await namespace[Symbol.asyncDispose]();
@@ -86,7 +87,7 @@ forEachCluster(
 
       test.runIf(version === 3)('keeps HTTPS of a release that 0.3 installed with HTTP/3', async () => {
         const release = await newRelease();
-        await release.apply([ON], former);
+        await release.apply([ON], await slimChart(former));
         await expect(release.apply([])).rejects.toThrow('Upgrade once with service.http3=true');
         await expect(release.apply([ON, '--set=haproxy.hostPorts.https=443'])).rejects.toThrow(
           '--cascade=orphan',
