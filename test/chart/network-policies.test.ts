@@ -37,7 +37,10 @@ describe.each([
       string,
       readonly { readonly ports?: readonly { readonly containerPort: number }[] }[]
     >;
-    const ports = [...containers!, ...initContainers].flatMap((container) => container.ports ?? []);
+    const ports = [...containers!, ...initContainers]
+      .flatMap((container) => container.ports ?? [])
+      // Only the kubelet asks this port, and no policy applies to it.
+      .filter(({ containerPort }) => containerPort !== 5558);
     const allowed = rules(component).flatMap((rule) => rule.ports.map(({ port }) => port));
     expect(new Set(allowed)).toEqual(new Set(ports.map(({ containerPort }) => containerPort)));
   });

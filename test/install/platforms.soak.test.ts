@@ -65,7 +65,10 @@ test('behind a load balancer that takes 30 s to notice a change, the values for 
       expect((await timesOf(name))[value], `${name}: ${value}`).toBeGreaterThanOrEqual(least);
 
   // The hardest rollout: the only pod moves to the other node.
-  const on = (node: number): object => ({ replicas: 1, nodeSelector: { 'kubernetes.io/hostname': `node${node}` } });
+  const on = (node: number): object => ({
+    replicas: 1,
+    nodeSelector: { 'kubernetes.io/hostname': `node${node}` },
+  });
   const hasty = { minReadySeconds: 0, shutdownDelaySeconds: 10 };
   await roll([profile('gke')], on(1));
   const { spec } = JSON.parse(await release.kubectl('get', 'service', 'haptic', '--output=json'));
@@ -77,7 +80,10 @@ test('behind a load balancer that takes 30 s to notice a change, the values for 
   });
   const port = await balancer.listen();
   const sendsTo = (node: number): Promise<boolean> =>
-    until(() => balancer.targets.join() === nodes[node - 1], { ...WAIT, what: `only node ${node} is a target` });
+    until(() => balancer.targets.join() === nodes[node - 1], {
+      ...WAIT,
+      what: `only node ${node} is a target`,
+    });
   await Promise.all([sendsTo(1), serves(await release.address())]);
   const traffic = new SteadyTraffic({ address: '127.0.0.1', port, host }, { perSecond: 50 });
   try {
@@ -100,7 +106,9 @@ test('behind a load balancer that takes 30 s to notice a change, the values for 
 
 test('the webhook answers on the port for GKE', async () => {
   await cluster.kubectl(['apply', '--filename=-'], JSON.stringify(ingress('other.test')));
-  expect(await release.kubectl('get', 'validatingwebhookconfigurations', '--output=yaml')).toContain('caBundle');
+  expect(await release.kubectl('get', 'validatingwebhookconfigurations', '--output=yaml')).toContain(
+    'caBundle',
+  );
 });
 
 const quick = { replicas: 1, shutdownDelaySeconds: 1, drainSeconds: 1, minReadySeconds: 0 };
@@ -112,7 +120,12 @@ test('pods serve as a user that the cluster chooses, with HTTP/3 that a hook has
   );
   await roll([profile('openshift'), profile('tenants'), ...chosen, '--set=service.http3=true'], quick);
   await serves(await release.address());
-  const ports = await release.kubectl('get', 'service', 'haptic', '--output=jsonpath={.spec.ports[1:].nodePort}');
+  const ports = await release.kubectl(
+    'get',
+    'service',
+    'haptic',
+    '--output=jsonpath={.spec.ports[1:].nodePort}',
+  );
   expect(ports).toMatch(/^(\d+) \1$/);
 });
 
@@ -121,7 +134,7 @@ test('on bare metal each node answers on its ports', async () => {
   for (const node of nodes) await serves(node);
 });
 
-test("in the network of the nodes each node answers, and the webhook does", async () => {
+test('in the network of the nodes each node answers, and the webhook does', async () => {
   const own = ['controller.initContainers=null', 'haproxy.sidecars=null', 'haproxy.updateStrategy=null'];
   const args = [profile('host-network'), ...own.map((value) => `--set=${value}`)];
   await roll(args, { ...quick, kind: 'DaemonSet' }, 'daemonset');

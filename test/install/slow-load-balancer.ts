@@ -73,7 +73,10 @@ export class SlowLoadBalancer implements AsyncDisposable {
     if (host === undefined) return void client.resetAndDestroy();
     const node = connect({ host, port: this.#options.nodePort, timeout: CONNECT_MS });
     node.on('connect', () => node.setTimeout(0)).on('timeout', () => node.destroy(new Error('no answer')));
-    for (const [from, to] of [[client, node], [node, client]] as const) {
+    for (const [from, to] of [
+      [client, node],
+      [node, client],
+    ] as const) {
       this.#sockets.add(from);
       from.on('error', () => to.destroy()).on('close', () => this.#sockets.delete(from));
       from.pipe(to);

@@ -34,7 +34,12 @@ forEachCluster(
         // A class belongs to the whole cluster, which other tests use, too.
         const { name } = namespace;
         const flags = [`--set=ingressClass.name=${name}`];
-        const release = new LiveRelease(cluster(), { name, flags, binary: await binary(), chart: await slimChart() });
+        const release = new LiveRelease(cluster(), {
+          name,
+          flags,
+          binary: await binary(),
+          chart: await slimChart(),
+        });
         onCleanup(async () => {
           await release.helm('uninstall');
           await namespace[Symbol.asyncDispose]();
