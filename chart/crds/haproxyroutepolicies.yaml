@@ -122,6 +122,13 @@ spec:
                 hsts:
                   type: string
                   description: The header Strict-Transport-Security over TLS.
+                ambiguousPaths:
+                  type: string
+                  description: Which paths with %2F, ";" or a backslash get 400.
+                  enum:
+                    - compare
+                    - refuse
+                    - allow
                 accessLog:
                   type: boolean
                   description: False keeps the requests out of the access log.

@@ -146,7 +146,7 @@ annotations:
   nginx.ingress.kubernetes.io/proxy-request-buffering: { type: enum, enum: ['on', 'off'], values: {'on': {buffer-request: 'true'}}, invalidThere: default, doc: Waits for the whole body before a pod is asked., differs: 'HAProxy waits for one buffer at most, and only with this annotation.' }
   nginx.ingress.kubernetes.io/client-body-buffer-size: { type: size, invalidThere: ingress-ignored, doc: Memory for a request body before it goes to disk., unneeded: HAProxy streams bodies. }
   nginx.ingress.kubernetes.io/proxy-buffering: { type: enum, enum: ['on', 'off'], invalidThere: default, doc: Collects answers before sending them., unneeded: HAProxy streams responses. }
-  nginx.ingress.kubernetes.io/proxy-buffer-size: { type: size, invalidThere: default, doc: Buffer for response headers; too small gives 502., differs: 'One limit holds for all routes. For headers above 15k, raise settings.limits.headerBytes.' }
+  nginx.ingress.kubernetes.io/proxy-buffer-size: { type: size, invalidThere: default, doc: Buffer for response headers; too small gives 502., differs: 'One limit holds for all routes. For headers above 33k, raise settings.limits.headerBytes.' }
   nginx.ingress.kubernetes.io/proxy-buffers-number: { type: int, invalidThere: default, doc: Response buffers., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-busy-buffers-size: { type: size, invalidThere: default, doc: Buffers that may be busy sending., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-max-temp-file-size: { type: size, invalidThere: default, doc: Disk for buffered answers., unneeded: HAProxy writes no files. }

@@ -77,6 +77,10 @@ settings:
   # What servers get: "sent", the path and query as the client sent them but for dot segments, or "normalised", as rules see them.
   forwardedTarget: sent
 
+  # Paths with %2F, ";" and the like, on hosts with guards. "compare" refuses those that a server could read as a path with further guards,
+  # "refuse" all of them, and "allow" none.
+  ambiguousPaths: compare
+
   # Whether common routes and features run as rules of HAProxy. False runs them in Lua, with the same answers at a higher cost.
   fastTier: true
 
@@ -186,6 +190,7 @@ templateSnippets:
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
+          {% include "base-readings" %}
           # --- fast path: a lookup of the host, and one of the path
           acl host-known var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}),set-var(txn.hv) -m found
           acl path-known var(txn.hv),word(2,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
@@ -195,10 +200,6 @@ templateSnippets:
           acl plain var(txn.r) -m found
           acl special var(txn.r) -m sub |
           acl samesni var(txn.sni),strcmp(txn.host) eq 0
-          # Paths that an application may interpret differently: with escaped separators, path parameters, or escapes that the
-          # normalisation left or created. Hosts with access rules, which have the mark "!", refuse them.
-          acl ambiguous path -m reg [;\\\\]|%(00|2[DEF]|3[0-9]|4[1-9A-F]|5[0-9ACF]|6[1-9A-F]|7[0-9AE])|%([^0-9A-F]|$)|%[0-9A-F]([^0-9A-F]|$)
-          http-request deny status 400 if { var(txn.hv) -m sub ! } ambiguous
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if plain !special samesni
@@ -207,8 +208,6 @@ templateSnippets:
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
           acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
           http-request set-var(txn.r) var(txn.rt),word(3,' ') if routed
-          {# lint-ignore late-rule: the fast path has the same rule #}
-          http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
           acl host-context var(txn.rt),word(1,' '),rtrim(!),set-var(txn.hc) -m found
           acl same-context var(txn.p),concat(/,txn.sni),lua.ctx,set-var(txn.sc),strcmp(txn.hc) eq 0
           http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) }
@@ -288,13 +287,31 @@ templateSnippets:
           {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
           http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
 
-  # Puts back the client's path and query, each unless a rule has changed it. `when` is a further condition.
+  # Puts back the client's path and query, each unless a rule has changed it.
   base-sent-target:
     internal: true
     template: |
       {# strcmp takes only a variable. #}
-          http-request set-path %[var(txn.sent),field(1,?)] if { var(txn.sent) -m found }{{ when | raw }} { path,set-var(txn.part) -m found } { var(txn.normal),field(1,?),strcmp(txn.part) eq 0 }
-          http-request set-query %[var(txn.sent),field(2,?,0)] if { var(txn.sent) -m found }{{ when | raw }} { query,set-var(txn.part) -m found } { var(txn.normal),field(2,?,0),strcmp(txn.part) eq 0 }
+          http-request set-path %[var(txn.sent),field(1,?)] if { var(txn.sent) -m found } { path,set-var(txn.part) -m found } { var(txn.normal),field(1,?),strcmp(txn.part) eq 0 }
+          http-request set-query %[var(txn.sent),field(2,?,0)] if { var(txn.sent) -m found } { query,set-var(txn.part) -m found } { var(txn.normal),field(2,?,0),strcmp(txn.part) eq 0 }
+
+  global-base-readings:
+    internal: true
+    template: |
+      {# router.lua uses tables.lua only for requests, so it may be loaded first. #}
+          lua-load-per-thread {{ path("file", "tables.lua") }}
+          lua-load-per-thread {{ path("file", "readings.lua") }}
+
+  # Paths that applications read in several ways: with separators that only some know, or with escapes that not all decode once.
+  base-readings:
+    internal: true
+    template: |
+      {% if !["compare", "refuse", "allow"].includes(settings.ambiguousPaths) %}
+      {% do fail('settings.ambiguousPaths must be "compare", "refuse" or "allow"') %}
+      {% endif %}
+          acl ambiguous-path var(txn.sent),field(1,?) -m reg -i [;\\\\]|%(00|2[35DEF]|3[0-9BF]|4[1-9A-F]|5[0-9ACF]|6[1-9A-F]|7[0-9AE]|(?![0-9A-F]{2}))
+          http-request lua.readings if ambiguous-path { str(unchecked),set-var(txn.ambiguous) -m found }
+          http-request return status 400 content-type text/plain lf-string "ambiguous path: %[var(txn.ambiguous)]\n" if { var(txn.ambiguous) -m found }
 
   route-maps:
     template: |
@@ -409,7 +426,6 @@ templateSnippets:
           http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 
-  # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.
   base-client-headers:
     internal: true
     template: |
@@ -418,11 +434,14 @@ templateSnippets:
           {# A further proxy would remove the headers that Connection names, also those that HAProxy sets. #}
           http-request set-header Connection upgrade if { req.hdr(connection) -m str -i upgrade }
           http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
-          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
 
   # Addresses in X-Forwarded-For are read from the last one on. HAProxy adds the client's address again when it forwards the request.
+  # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.
   client-address:
     template: |
+      {# One search of the names spares most requests the rules below. #}
+          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
+          acl forwarded var(txn.arrived) -m found
       {% if settings.trustedProxies !== "any" %}
           {% if length(settings.trustedProxies) > 0 %}
           {% for network in settings.trustedProxies %}
@@ -434,9 +453,7 @@ templateSnippets:
           http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
           {% endfor %}
           {% endif %}
-          acl forwarded req.hdr_names -m sub forwarded real
-          {% include "base-original-headers" with {when: "{ var(txn.arrived) -m found }"} %}
-          http-request del-header X-Forwarded-For
+          {% include "base-original-headers" with {when: "forwarded"} %}
           {# CGI and its heirs read "_" in a name as "-". #}
           http-request del-header ^(x[-_.]forwarded[-_.].*|x[-_.]real[-_.]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found } forwarded
       {% endif %}
@@ -444,11 +461,12 @@ templateSnippets:
   base-original-headers:
     internal: true
     template: |
-      {# X-Original-Forwarded-For and -Host are the headers as they arrived, never the client's own ones of these names. #}
+      {# X-Original-Forwarded-For and -Host are the headers as they arrived. The buffer may be full, so the long one is moved, not copied. #}
           http-request del-header ^x[-_.]original[-_.]forwarded[-_.](for|host)$ -m reg if {{ when | raw }}
-          http-request set-header X-Original-Forwarded-For %[req.fhdr(X-Forwarded-For)] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) eq 1 }
-          http-request set-header X-Original-Forwarded-For %[req.hdrs,lua.forwarded-for] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) gt 1 }
-          http-request set-header X-Original-Forwarded-Host %[req.fhdr(X-Forwarded-Host,1)] if {{ when | raw }} { req.fhdr(X-Forwarded-Host) -m found }
+          http-request set-var(txn.chain) req.hdrs,lua.forwarded-for if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) gt 1 }
+          http-request del-header X-Forwarded-For if {{ when | raw }} { var(txn.chain) -m found } or {{ when | raw }} { req.fhdr(X-Forwarded-For),set-var(txn.chain) -m found }
+          http-request set-header X-Original-Forwarded-For %[var(txn.chain)] if { var(txn.chain) -m found }
+          http-request set-header X-Original-Forwarded-Host %[req.fhdr(X-Forwarded-Host,1)] if {{ when | raw }} { req.fhdr(X-Forwarded-Host,1) -m len 1:300 }
 
   global-base-client-headers:
     internal: true
@@ -579,6 +597,7 @@ templateSnippets:
       # code|scheme|host|port|mode|segments of the matched prefix|path; an empty part is taken from the request.
       backend _redirect from base
           {% include "profile-*" with {backend: {name: "_redirect", profile: ""}} %}
+          {% include "base-sent-target" %}
           http-request set-var(txn.a) var(txn.rid),map_str({{ path("map", "redirects") }})
           http-request set-var-fmt(txn.ls) %[ssl_fc,iif(https,http)]
           {% if settings.trustedProxies !== "any" %}
@@ -614,7 +633,7 @@ templateSnippets:
       {% section "backend " + backend.name, backend.objects %}
       backend {{ backend.name | word }} from base
           {% include "profile-*" with {backend} %}
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
           server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
       {% endsection %}
       {% else %}
@@ -631,7 +650,7 @@ templateSnippets:
           balance roundrobin
           {% endif %}
           {% include "profile-*" with {backend} %}
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
       {% endbackend %}
       {% endfor %}
       {% endif %}
@@ -657,13 +676,13 @@ templateSnippets:
       {% endif %}
 
 files:
-  router.lua:
+  tables.lua:
+    internal: true
     template: |
       {% verbatim %}
-      do -- router.lua
-      -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
-      -- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
-      collectgarbage("generational")
+      do -- tables.lua
+      -- Searches the maps of routes, for router.lua and readings.lua. Each thread has its own state. docs/routing.md describes the maps.
+      -- luacheck: globals tables
       local hostm = Map.new("maps/hosts.map", Map._str)
       local pathm = Map.new("maps/paths.map", Map._beg)
       local listm = Map.new("maps/lists.map", Map._str)
@@ -676,10 +695,12 @@ files:
       local UNDECIDED = {}
       local cache, cached = {}, 0
 
-      local function dec(s) return (s:gsub("%%(%x%x)", function(x) return string.char(tonumber(x, 16)) end)) end
+      local function dec(s)
+        return (s:gsub("%%(%x%x)", function(x) return string.char(tonumber(x, 16)) end))
+      end
       local function qdec(s) return dec((s:gsub("+", " "))) end
       local function regex(p)
-        local ok, re = Regex.new(p, true)  -- an invalid pattern disables its own rule only
+        local ok, re = Regex.new(p, true) -- an invalid pattern disables its own rule only
         return ok and re or nil
       end
 
@@ -705,8 +726,14 @@ files:
         local subject, op, x = text:match("^([^=~]+)([=~])(.*)$")
         local kind, name = subject:sub(1, 1), dec(subject:sub(3))
         local c = { kind = kind }
-        if subject:sub(2, 2) == "!" then guard(c, dec(x))
-        elseif op == "~" then c.re = regex(dec(x)); c.dead = not c.re else c.x = dec(x) end
+        if subject:sub(2, 2) == "!" then
+          guard(c, dec(x))
+        elseif op == "~" then
+          c.re = regex(dec(x))
+          c.dead = not c.re
+        else
+          c.x = dec(x)
+        end
         c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
         return c
       end
@@ -717,11 +744,15 @@ files:
         local out, bytes = {}, #text
         for rule in text:gmatch("[^,]+") do
           if rule:sub(1, 1) == "@" then
-            for _, r in ipairs(depth < DEEPEST_LIST and lists(rule:sub(2), depth + 1) or {}) do out[#out + 1] = r end
+            for _, r in ipairs(depth < DEEPEST_LIST and lists(rule:sub(2), depth + 1) or {}) do
+              out[#out + 1] = r
+            end
           else
             local conds, value = rule:match("^([^>]*)>(.*)$")
             local r = { value = dec(value) }
-            for cond in conds:gmatch("[^&]+") do r[#r + 1] = condition(cond) end
+            for cond in conds:gmatch("[^&]+") do
+              r[#r + 1] = condition(cond)
+            end
             out[#out + 1] = r
             bytes = bytes + RULE_BYTES + CONDITION_BYTES * #r
           end
@@ -735,7 +766,9 @@ files:
         if not text then return nil end
         local bytes
         l, bytes = compile(text, depth)
-        if cached + bytes > CACHE_BYTES then cache, cached = {}, 0 end
+        if cached + bytes > CACHE_BYTES then
+          cache, cached = {}, 0
+        end
         cache[id], cached = l, cached + bytes
         return l
       end
@@ -744,7 +777,7 @@ files:
       local function query_value(key, req)
         local q = "&" .. req.query .. "&"
         local _, b = q:find(key, 1, true)
-        return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1))  -- the first parameter of that name
+        return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1)) -- the first parameter of that name
       end
       local function header_value(key, req)
         local sig = req.sig
@@ -761,10 +794,15 @@ files:
       local function holds(c, req)
         if c.dead then return false end
         local v
-        if c.kind == "m" then v = req.method
-        elseif c.kind == "p" then v = req.path
-        elseif c.kind == "q" then v = query_value(c.key, req)
-        else v = header_value(c.key, req) end
+        if c.kind == "m" then
+          v = req.method
+        elseif c.kind == "p" then
+          v = req.path
+        elseif c.kind == "q" then
+          v = query_value(c.key, req)
+        else
+          v = header_value(c.key, req)
+        end
         if not v then return false end
         if c.guards then return guarded_match(c, v) end
         if c.re then return (c.re:match(v)) end
@@ -788,30 +826,6 @@ files:
         return hostm:lookup(port .. "/*") or "-"
       end
 
-      -- "<port>/<sni>" -> TLS context
-      core.register_converters("ctx", function(s)
-        local port, host = s:match("^([^/]*)/(.*)$")
-        return port and hostval(port, host):match("^[^|!]+") or "-"
-      end)
-
-      -- A normalised path -> the path as the keys of the maps spell it. Clients differ in which characters they escape, so all
-      -- printable ones are decoded, except "/", "?", "#" and "%". A "%" that begins no escape becomes "%25".
-      -- HAProxy 3.4 drops a result that is longer than its buffer, so the end of such a path is cut off.
-      local printable = {}
-      for code = 0x21, 0x7e do printable[("%02X"):format(code)] = string.char(code) end
-      for _, delimiter in ipairs({ "2F", "3F", "23", "25" }) do printable[delimiter] = nil end
-      local function decoded(hex) return printable[hex] or #hex < 2 and "%25" .. hex end
-      core.register_converters("lookup", function(path)
-        return path:gsub("%%(%x?%x?)", decoded):sub(1, #path + 500)
-      end)
-
-      -- "<n>/a/b/c" -> the path below its first n segments, for redirects that replace a prefix
-      core.register_converters("below", function(s)
-        local n, rest = s:match("^(%d*)(.*)$")
-        for _ = 1, tonumber(n) or 0 do rest = rest:match("^/[^/]*(.*)$") or "" end
-        return rest
-      end)
-
       -- The value of the first rule of the list whose conditions hold. A request that may belong to a guarded rule reaches no other.
       local function decide(id, req)
         for _, r in ipairs(lists(id, 0) or {}) do
@@ -826,19 +840,221 @@ files:
         return nil
       end
 
+      -- The route value of a table for a request, or nil.
+      local function search(name, req)
+        local v = pathm:lookup(name .. req.path .. "/?")
+        -- "?<list id>|"
+        if v and v:byte() == 63 then return decide(v:match("^%?([^|]+)"), req) end
+        return v
+      end
+
+      -- The digits of an escape -> its spelling in the keys of the maps, unless it stays as it is
+      local printable = {}
+      for code = 0x21, 0x7e do
+        printable[("%02X"):format(code)] = string.char(code)
+      end
+      for _, delimiter in ipairs({ "2F", "3F", "23", "25" }) do
+        printable[delimiter] = nil
+      end
+      local function decoded(hex) return printable[hex] or #hex < 2 and "%25" .. hex end
+
+      tables = { of_host = hostval, search = search, decoded = decoded, paths = pathm }
+      end
+      {% endverbatim %}
+
+  readings.lua:
+    internal: true
+    template: |
+      local MODE = {{ json(settings.ambiguousPaths) }}
+      {% verbatim %}
+      do -- readings.lua
+      -- Applications differ in whether %2F, a backslash, ";" and a second decoding separate segments. A path is served only if none of its
+      -- readings leads to a guard that its route lacks. docs/requests.md explains it, and guards/reading-tables.ts writes the entries.
+      -- luacheck: read globals tables MODE
+      -- luacheck: globals readings
+      readings = {}
+      local MOST_READINGS, MOST_BYTES = 64, 256 * 1024
+
+      local unreserved = {}
+      for code = 0x21, 0x7e do
+        local character = string.char(code)
+        unreserved[("%02X"):format(code)] = character:match("[%w._~-]")
+      end
+
+      local function replacing(pattern, replacement)
+        return function(path) return (path:gsub(pattern, replacement)) end
+      end
+      local upper_escapes = replacing("%%%x%x", string.upper)
+      local without_parameters = replacing(";[^/]*", "")
+      local function decoded_again(path) return upper_escapes((path:gsub("%%(%x%x)", unreserved):gsub("%%25", "%%"))) end
+
+      local SEPARATORS = {
+        without_parameters,
+        replacing("\\", "/"),
+        replacing("%%2F", "/"),
+        replacing("%%5C", "/"),
+        without_parameters,
+        function(path) return without_parameters((path:gsub("%%3B", ";"))) end,
+        replacing(";.*", ""),
+        replacing("%%00.*", ""),
+        function(path) return (path:gsub("%%3F.*", ""):gsub("%%23.*", "")) end,
+      }
+      -- An application may take or leave each step.
+      local STEPS = { table.unpack(SEPARATORS) }
+      STEPS[#STEPS + 1] = decoded_again
+      table.move(SEPARATORS, 1, #SEPARATORS, #STEPS + 1, STEPS)
+
+      local function add(list, value)
+        if not list[value] then
+          list[#list + 1], list[value] = value, true
+        end
+      end
+
+      local function kept_or_decoded(hex) return not unreserved[hex] and tables.decoded(hex) end
+      local function spelled(path, decoder)
+        path = path:gsub("%%(%x?%x?)", decoder)
+        if path:find("/.", 1, true) then path = path:gsub("/([^/]+)", { ["."] = "/" }) end
+        return (path:gsub("//+", "/"))
+      end
+
+      -- Every way to read a path that a server gets, spelled as the keys of the maps are; nil if there are too many.
+      function readings.of(sent)
+        local forms, found = {}, {}
+        add(forms, upper_escapes(sent))
+        for _, step in ipairs(STEPS) do
+          for index = 1, #forms do
+            add(forms, step(forms[index]))
+          end
+          if #forms > MOST_READINGS or #forms * #sent > MOST_BYTES then return nil end
+        end
+        for _, form in ipairs(forms) do
+          add(found, spelled(form, tables.decoded))
+          add(found, spelled(form, kept_or_decoded))
+        end
+        return found
+      end
+
+      function readings.climbs(path) return (path .. "/"):find("/../", 1, true) end
+
+      local function search(names, request, path)
+        request.path = path
+        for _, name in ipairs(names) do
+          local value = tables.search(name, request)
+          if value then
+            local namespace, mode, has, needs, services, route = value:match("^([^|]*)|=%x*|([^|]*)|([^|]*)|([^|]*)|([^|]*)|(.*)$")
+            -- The search for a guarded regular expression may be undecided.
+            if not namespace then return { value = value, has = "", needs = "undecided:", services = "*", route = "" } end
+            return { value = value, namespace = namespace, mode = mode, has = has, needs = needs, services = services, route = route }
+          end
+        end
+      end
+
+      -- The route of a request on a host with guards, or nil. Its field `guarded` says whether its namespace has guards there, and `find(path)`
+      -- searches the routes of that namespace.
+      function readings.route_of(txn)
+        local host = tables.of_host(txn:get_var("txn.p"), txn:get_var("txn.host") or "")
+        if not host:find("^[^|]*!") then return nil end
+        local names, own = {}, {}
+        for name in host:gmatch("|([^|]+)") do
+          names[#names + 1] = "!" .. name
+        end
+        local fetch = txn.f
+        local request = { sig = "\n" .. fetch:req_hdrs(), headers = 1, method = fetch:method(), query = fetch:query() or "" }
+        local chosen = search(names, request, txn:get_var("txn.lookup") or "")
+        if not chosen or not chosen.namespace then return nil end
+        for _, name in ipairs(names) do
+          local table_name, guarded = (tables.paths:lookup(name .. "@" .. chosen.namespace .. "?") or ""):match("^([^|]+)|(.*)$")
+          own[#own + 1], chosen.guarded = table_name, chosen.guarded or guarded == "guarded"
+        end
+        function chosen.find(path) return search(own, request, path) end
+        return chosen
+      end
+
+      -- The names of the guards of another route that the chosen one lacks, as a set; nil if there are none.
+      function readings.lacking(chosen, other)
+        if not other or other.value == chosen.value then return nil end
+        local names
+        for guard, name in other.needs:gmatch("(([^:,]+):%x*)") do
+          if not ("," .. chosen.has .. ","):find("," .. guard .. ",", 1, true) then
+            names = names or {}
+            names[name] = true
+          end
+        end
+        return names
+      end
+
+      local REFUSED = select(2, Regex.new([[[;\\]|%(00|2[DEF]|3[0-9]|4[1-9A-F]|5[0-9ACF]|6[1-9A-F]|7[0-9AE]|(?![0-9A-F]{2}))]], true))
+
+      -- Why the request is refused, or nil.
+      local function objection(txn)
+        local chosen = readings.route_of(txn)
+        local mode = chosen and (chosen.mode ~= "" and chosen.mode or MODE)
+        if not chosen or not chosen.guarded and chosen.mode ~= "refuse" or mode == "allow" and MODE == "allow" then return nil end
+        local path = txn.f:path()
+        -- An operator's copy of features-http.lua may not try its rules on each reading.
+        local refuses = mode == "refuse" or features and not features.denial
+        if refuses and REFUSED:exec(path) then return 'this route takes no paths with ";", a backslash or escaped separators' end
+        local is_unchanged = path == txn:get_var("txn.normal"):match("^[^?]*")
+        local all = readings.of(is_unchanged and txn:get_var("txn.sent"):match("^[^?]*") or path)
+        if not all then return "servers can read it in too many ways" end
+        for _, reading in ipairs(mode == "allow" and {} or all) do
+          if readings.climbs(reading) then return 'servers can read a part of it as ".."' end
+          if readings.lacking(chosen, chosen.find(reading)) then return "servers can read it as a path with other access rules" end
+        end
+        txn:set_var("txn.readings", table.concat(all, "\n"))
+      end
+
+      -- The variable stays set after an error, which refuses the request.
+      core.register_action("readings", { "http-req" }, function(txn)
+        local why = objection(txn)
+        if why then
+          txn:set_var("txn.ambiguous", why)
+        else
+          txn:unset_var("txn.ambiguous")
+        end
+      end)
+      end
+      {% endverbatim %}
+
+  router.lua:
+    template: |
+      {% verbatim %}
+      do -- router.lua
+      -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
+      -- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
+      -- luacheck: read globals tables
+      collectgarbage("generational")
+
+      -- "<port>/<sni>" -> TLS context
+      core.register_converters("ctx", function(s)
+        local port, host = s:match("^([^/]*)/(.*)$")
+        return port and tables.of_host(port, host):match("^[^|!]+") or "-"
+      end)
+
+      -- A normalised path -> the path as the keys of the maps spell it. Clients differ in which characters they escape, so all
+      -- printable ones are decoded, except "/", "?", "#" and "%". A "%" that begins no escape becomes "%25".
+      -- HAProxy 3.4 drops a result that is longer than its buffer, so the end of such a path is cut off.
+      core.register_converters("lookup", function(path) return path:gsub("%%(%x?%x?)", tables.decoded):sub(1, #path + 500) end)
+
+      -- "<n>/a/b/c" -> the path below its first n segments, for redirects that replace a prefix
+      core.register_converters("below", function(s)
+        local n, rest = s:match("^(%d*)(.*)$")
+        for _ = 1, tonumber(n) or 0 do
+          rest = rest:match("^/[^/]*(.*)$") or ""
+        end
+        return rest
+      end)
+
       -- "<port>\t<method>\t<path>?[query]\n<host>\n<headers>" -> "<TLS context>[!] <table> <route value>"
       -- A host cannot hold a line feed, so no part of a request can imitate another one.
       core.register_converters("route", function(sig)
         local port, method, path, query, host, headers = sig:match("^([^\t]*)\t([^\t]*)\t([^?\n]*)%?([^\n]*)\n([^\n]*)()\n")
         if not port then return "- - _404" end
         local req = { sig = sig, headers = headers, method = method, path = path, query = query }
-        local hv = hostval(port, host)
+        local hv = tables.of_host(port, host)
         local ctx = hv:match("^[^|]+")
         for tab in hv:gmatch("|([^|]+)") do
-          local v = pathm:lookup(tab .. path .. "/?")
-          if v and v:byte() == 63 then  -- "?<list id>|"
-            v = decide(v:match("^%?([^|]+)"), req)
-          end
+          local v = tables.search(tab, req)
           if v then return ctx .. " " .. tab .. " " .. v end
         end
         return ctx .. " - _404"
@@ -854,15 +1070,17 @@ files:
       local BodyLimit = { id = "body limit", flags = filter.FLT_CFG_FL_HTX }
       BodyLimit.__index = BodyLimit
       function BodyLimit:new() return setmetatable({}, BodyLimit) end
+      -- While a filter reads one direction of a stream, HAProxy holds back the other one unless a filter reads that, too.
       function BodyLimit:http_headers(txn, msg)
         if msg:is_resp() then
-          -- While a filter reads the request, HAProxy forwards no part of the response that no filter reads.
-          if self.counts and not self.ended then filter.register_data_filter(self, msg.channel) end
+          if self.reads and not self.ended then filter.register_data_filter(self, msg.channel) end
           return
         end
-        self.left = tonumber(txn:get_var("txn.max_body")) or 0
-        self.counts = self.left > 0 and not txn.f:req_hdr("content-length")
-        if self.counts then filter.register_data_filter(self, msg.channel) end
+        local limit = tonumber(txn:get_var("txn.max_body")) or 0
+        self.left = limit > 0 and limit or math.huge
+        -- The filter that limits the bandwidth reads the response.
+        self.reads = (limit > 0 or txn:get_var("txn.bandwidth")) and not txn.f:req_hdr("content-length")
+        if self.reads then filter.register_data_filter(self, msg.channel) end
       end
       function BodyLimit:http_payload(txn, msg)
         if msg:is_resp() or self.ended then return end -- what follows the end belongs to a WebSocket

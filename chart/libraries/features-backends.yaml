@@ -200,7 +200,7 @@ templateSnippets:
           http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
           http-request set-header x-haptic-route %[var(txn.r)]
           http-request set-timeout server var(txn.r),field(10,|) if { var(txn.r),field(10,|) -m len gt 0 }
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
           http-response set-var(txn.own_error) res.hdr(x-haptic-error)
           http-response del-header x-haptic-error
@@ -662,9 +662,9 @@ files:
       end
 
       function F.mirror(r, mirrors)
-        local headers = r.txn.http:req_get_headers()
+        local headers, target = r.txn.http:req_get_headers(), F.forwarded_target(r.txn)
         -- A backend gets what the route's server gets. The variables of a URL are those of the client's request.
-        local changed = setmetatable({ uri = r.txn.f:pathq(), headers = headers }, { __index = r })
+        local changed = setmetatable({ uri = target, sent_uri = target, headers = headers }, { __index = r })
         for _, mirror in ipairs(mirrors) do
           local body, to = mirror.body == false and "" or F.whole_body(r), mirror.to
           if body and math.random() < (mirror.share or 1) and (copies[r.object] or 0) < MOST_COPIES then

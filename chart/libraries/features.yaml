@@ -31,6 +31,9 @@ settings:
 maps:
   features: { match: str, value: str, layer: leaf }
 
+  # Route id -> "*", or the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
+  rewrites: { match: str, value: str, layer: leaf, internal: true }
+
 templateSnippets:
   global-features:
     template: |
@@ -80,7 +83,6 @@ templateSnippets:
           http-request set-var(txn.target) var(txn.r),field(4,|)
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
-          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
           http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or counts-body { req.body_len,sub(txn.max_body) gt 0 }
           http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
           {% include "features-stage" %}
@@ -127,6 +129,26 @@ templateSnippets:
           http-request sc-set-gpt({{ bucket | word }},3) var(txn.bucket{{ bucket | word }}) if { var(txn.bucket{{ bucket | word }}) -m found }
       {% endfor %}
 
+  # Sorts after global-features, whose code it extends.
+  global-features-target:
+    internal: true
+    template: |
+      {# A file of its own, so that it also works with an operator's copy of features.lua. #}
+          lua-load-per-thread {{ path("file", "features-target.lua") }}
+
+  frontend-routed-040-rewrites:
+    internal: true
+    template: |
+      {% entries "rewrites", routing.rewrites %}
+          http-request set-var(txn.enters_guard) var(txn.rid),map_str({{ path("map", "rewrites") }})
+
+  frontend-routed-900-rewrites:
+    internal: true
+    template: |
+      {# The request has passed the features of its own route. #}
+          http-request lua.guards-of-rewrite if { var(txn.enters_guard) -m found }
+          http-request deny status 503 if { var(txn.enters_guard) -m found }
+
   # A filter counts a body of unknown length that has not arrived completely. In the frontend it would cost every request time, and in
   # a backend a reload, so such a request passes _relay. Clients must not be able to hide their connection from operators' rules by that.
   features-body-count:
@@ -142,24 +164,28 @@ templateSnippets:
 
   features-proxy-headers:
     template: |
-      {# The headers that applications behind nginx expect. #}
-          acl via-proxy var(txn.proxy) -m found
-          acl over-https req.hdr(X-Forwarded-Proto) -m str https
-          acl has-id req.fhdr(X-Request-ID) -m len gt 0
-          {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9-] -m reg if proxy-headers { req.hdr_names -m reg [^a-z0-9,-] }
-          http-request del-header Proxy if proxy-headers
+      {% include "features-nginx-headers" with {when: "proxy-headers"} %}
+
+  # The headers that applications behind nginx expect, for requests that meet the condition `when`.
+  features-nginx-headers:
+    internal: true
+    template: |
+      {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
+          http-request del-header [^a-z0-9-] -m reg if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
+          http-request del-header Proxy if {{ when | raw }}
           {% if settings.trustedProxies === "any" %}
-          {% include "base-original-headers" with {when: "{ var(txn.arrived) -m found } proxy-headers"} %}
+          {% include "base-original-headers" with {when: when + " { req.hdr_names -m sub forwarded }"} %}
+          {% else %}
+          http-request del-header X-Forwarded-For if {{ when | raw }}
           {% endif %}
-          http-request del-header X-Forwarded-For if proxy-headers
-          http-request set-header X-Real-IP %[src] if proxy-headers
-          http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } proxy-headers !has-id
-          http-request set-header X-Request-ID %[uuid] if proxy-headers !has-id
-          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
-          http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if proxy-headers
-          http-request set-header X-Forwarded-Host %[req.fhdr(host)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Host) -m found }
-          http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if proxy-headers !via-proxy or proxy-headers !{ req.hdr(X-Forwarded-Port) -m found }
+          http-request set-header X-Real-IP %[src] if {{ when | raw }}
+          http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
+          http-request set-header X-Request-ID %[uuid] if {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
+          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if {{ when | raw }}
+          http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if {{ when | raw }}
+          http-request set-header X-Forwarded-Host %[req.fhdr(host)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Host) -m found }
+          acl over-https req.hdr(X-Forwarded-Proto) -m str https
+          http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Port) -m found }
 
   features-timeouts:
     template: |
@@ -300,12 +326,10 @@ files:
       function parts.host(_, txn) return txn:get_var("txn.host") or "" end
       function parts.port(r) return r.scheme == "https" and "443" or "80" end
       function parts.method(_, txn) return txn.f:method() end
-      function parts.uri(_, txn) return txn.f:pathq() or "" end
       function parts.path(_, txn) return txn:get_var("txn.path") or "" end
       function parts.search(r) return r.uri:match("%?.+") or "" end
       function parts.query(r) return r.search:sub(2) end
       function parts.source(_, txn) return txn.f:src() or "" end
-      function parts.requestId(_, txn) return txn.f:req_fhdr("x-request-id") or txn.f:uuid(4) end
       function parts.headers(_, txn) return txn.http:req_get_headers() end
       function parts.object(r) return r.route:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)") end
       function parts.response_edits() return {} end
@@ -322,7 +346,8 @@ files:
         return last and text:match("[^" .. separator .. "]*", last)
       end
       local function variable(r, v)
-        if v.from == "header" then return F.header(r, v.name:lower()) end
+        if v.from == "header" then return F.arrived_header(r, v.name:lower()) or F.header(r, v.name:lower()) end
+        if v.from == "uri" then return r.sent_uri end
         if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
         if v.from == "parameter" then return named(r.query, v.name, "&") end
         if v.from == "group" then return r.groups and group(r.groups, v.index) end
@@ -408,6 +433,12 @@ files:
         txn:unset_var("txn.stage")
       end)
       end
+      {% endverbatim %}
+
+  features-target.lua:
+    internal: true
+    template: |
+      {% verbatim %}
       do -- arrived.lua
       -- Parts of a request as they arrived, before the frontend normalised the target and replaced the forwarding headers.
       local F = features
@@ -425,6 +456,7 @@ files:
         return (path == normal_path and sent_path or path) .. (search == normal_search and sent_search or search)
       end
 
+      function parts.lookup(_, txn) return txn:get_var("txn.lookup") end
       function parts.sent_uri(_, txn) return F.forwarded_target(txn) end
 
       -- Auth services decide by this path, so it is the normalised one. Signatures need the query as it was sent.
@@ -459,6 +491,93 @@ files:
         txn:set_var("txn.request_id", id)
         return id
       end
+      end
+      do -- rewrites/guards.lua
+      -- A rewrite that leads to the path of another route of its namespace meets the guards of that route.
+      -- luacheck: read globals readings
+      local F = features
+
+      -- Rules of the frontend run these guards, and only for the request's own route.
+      local NOT_IN_LUA = { limits = true, waf = true, enforced = true, closed = true, undecided = true }
+
+      -- Whether the author of the rewrite has chosen the other route, or the path means nothing to the server that gets it.
+      local function is_exempt(txn, chosen, other, starts)
+        if starts == "*" then return false end
+        local service = txn:get_var("txn.target"):match("^[^_]*_[^_]*")
+        if other.services ~= "*" and not ("," .. other.services .. ","):find("," .. service .. ",", 1, true) then return true end
+        for start in starts:gmatch("[^,]+") do
+          local intended = chosen.find(F.unescape(start))
+          if intended and intended.value == other.value then return true end
+        end
+      end
+
+      local function run_guards(r, other, names, path)
+        local program, id = F.program_of(other.route)
+        local guards = { satisfy = program.satisfy, sourceHeader = program.sourceHeader }
+        for name in pairs(names) do
+          guards[name] = name ~= "rules" and assert(program[name], "a guard is not in the program") or nil
+        end
+        local view = setmetatable({ txn = r.txn, route = other.route, id = id, program = guards, path = path, lookup = path }, getmetatable(r))
+        local answer = names.rules and F.denial(view, program.rules, path)
+        for _, call in ipairs({ "early", "request" }) do
+          for _, step in ipairs(F.stages[call]) do
+            local value = step[1] == true and guards or guards[step[1]]
+            answer = answer or value and step[2](view, value)
+          end
+        end
+        return answer
+      end
+
+      local function meet(r, other, names, path)
+        for name in pairs(names) do
+          if NOT_IN_LUA[name] or other.route == "" then return F.refusal(503) end
+        end
+        -- Passwords are looked up by the id of the route.
+        local own = r.txn:get_var("txn.rid")
+        r.txn:set_var("txn.rid", other.route:match("^[^|]*|([^|]*)"))
+        local answer = run_guards(r, other, names, path)
+        r.txn:set_var("txn.rid", own)
+        return answer
+      end
+
+      local function enforced_denial(r, path)
+        for _, scope in F.each(r.scopes) do
+          local view = scope.program.rules and setmetatable({ txn = r.txn, source = scope.source }, getmetatable(r))
+          local answer = view and F.denial(view, scope.program.rules, path)
+          if answer then return answer end
+        end
+      end
+
+      local function refusal(r, starts)
+        local chosen = readings.route_of(r.txn)
+        if not chosen then return nil end
+        local all, met = readings.of(r.new_path), {}
+        if not all then return F.refusal(400) end
+        for _, path in ipairs(all) do
+          if readings.climbs(path) then return F.refusal(400) end
+          local denial = enforced_denial(r, path)
+          if denial then return denial end
+          local other = chosen.find(path)
+          local names = readings.lacking(chosen, other)
+          if names and not is_exempt(r.txn, chosen, other, starts) then
+            -- Only rules judge each reading anew.
+            local answer = (names.rules or not met[other.value]) and meet(r, other, names, path)
+            if answer then return answer end
+            met[other.value] = true
+          end
+        end
+      end
+
+      -- The variable stays set after an error, which refuses the request.
+      core.register_action("guards-of-rewrite", { "http-req" }, function(txn)
+        local r = txn:get_priv()
+        if r and r.new_path then
+          r.txn = txn
+          local answer = refusal(r, txn:get_var("txn.enters_guard"))
+          if answer then return F.send(r, answer) end
+        end
+        txn:unset_var("txn.enters_guard")
+      end)
       end
       {% endverbatim %}
 

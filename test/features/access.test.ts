@@ -46,7 +46,7 @@ const rows: Rows = {
     features: { closed: 'no Secret' },
     asks: [
       ['/', { status: 503 }],
-      ['/a%2Fb', { status: 400 }],
+      ['/a%2Fb', { status: 503 }],
     ],
   },
   lists: {

@@ -229,7 +229,7 @@ const rows: Rows = {
     },
     asks: [
       ['//admin', { status: 418, body: 'a\nb' }],
-      ['/%2Fadmin', { status: 400 }],
+      ['/%2Fadmin', { status: 418 }],
       [{ ...from('192.0.2.1'), path: '/admin' }, { headers: { 'x-end': '1' } }],
       ['/old/a', redirects(301, '/a')],
       [{ method: 'PUT' }, { url: '/put', headers: { 'x-end': undefined } }],

@@ -218,3 +218,22 @@ test('a namespace has limits for ports and for routes of connections', async () 
     'main PortUnavailable',
   ]);
 });
+
+test.each([
+  [2, 'PartiallyInvalid', 'True'],
+  [1, 'Accepted', 'False'],
+])('a route with %i rules tells the one that a limit drops', async (count, type, status) => {
+  const matching = (value: string) => ({
+    ...to('web'),
+    matches: [{ path: { type: 'RegularExpression', value } }],
+  });
+  const older = Array.from({ length: 200 }, (_, index) => route(`a${index}`, [matching(`/p${index}`)]));
+  const rules = [{ ...matching('/admin'), filters: [policy('office')] }, to('web')].slice(0, count);
+  const loaded = load([route('b', rules), ...older, main, ...web, ...policies]);
+  await loaded.render();
+  const own = loaded.statuses().find(({ object }) => object.metadata.name === 'b')!;
+  const message = expect.stringMatching(/^Dropped Rule 0: .* answers 503.* 200 older regular expressions/);
+  expect(own.fields({}, { generation: 7, time: 'now' })).toMatchObject({
+    parents: [{ conditions: expect.arrayContaining([expect.objectContaining({ type, status, message })]) }],
+  });
+});

@@ -17,9 +17,11 @@ import { compose } from '../../cli/src/compose.ts';
 import { onceOnlyPreset } from '../../cli/src/presets.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { startHaproxy } from '../haproxy/start-haproxy.ts';
+import { siteOptions } from '../features/site.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { seed as firstSeed, seeded } from '../random.ts';
+import { routes as guardedRoutes } from '../requests/reading-cases.ts';
 import type { Request } from '../routing/oracle.ts';
 import { requestFor, ruleSet } from '../routing/random-rules.ts';
 import { upstream, writeFiles } from '../routing/site.ts';
@@ -167,5 +169,44 @@ forNewestAnd('3.0', (haproxy) => {
         .join(', '),
     );
     expect(statuses).toEqual(expect.arrayContaining([200, 404, 421, 503]));
+  });
+
+  test('why refuses the ambiguous paths that the wire refuses', async () => {
+    const { port } = await upstream();
+    await using controller = await compose({
+      preset: onceOnlyPreset({ haproxy: haproxy.binary }, {}),
+      log: memoryLog(),
+    });
+    const routes = guardedRoutes.filter(({ features }) => !JSON.stringify(features).includes('rewrite'));
+    const { sources, objects } = siteOptions(routes, { app: [port], other: [port] });
+    controller.host.use(ROUTES).add(sources![0]!);
+    await using subject = await serve(
+      controller,
+      haproxy,
+      configSpec((items) => items[0]!),
+      objects!,
+    );
+    const piece = fc.constantFrom(
+      ...'/ / ; ;a %2F %2f %5C %3B %3F %00 %25 %252F %2e . .. x %61 admin admin admin %2561dmin public %70ublic'.split(
+        ' ',
+      ),
+    );
+    const names = routes.flatMap(({ host }) => (host.kind === 'exact' ? host.name : []));
+    const samples = fc.sample(
+      fc.tuple(fc.constantFrom(...names), fc.array(piece, { minLength: 1, maxLength: 4 })),
+      { seed: firstSeed, numRuns: 400 },
+    );
+    let refusals = 0;
+    for (const [name, pieces] of samples) {
+      const request = {
+        ...parseRequest([`http://${name}:${ports.http.ingress}/`], { headers: [] }),
+        target: `/${pieces.join('')}`,
+      };
+      const isRefused = (await onTheWire(request)).status === 400;
+      const { endings } = await questions.why(subject, request);
+      expect(endings[0]!.status === 400, `HAPTIC_SEED=${firstSeed} ${name}${request.target}`).toBe(isRefused);
+      refusals += Number(isRefused);
+    }
+    expect(refusals).toBeGreaterThan(10);
   });
 });

@@ -37,15 +37,17 @@ test.each(DIALECTS)('ten applications of %s get the right report', async (contro
   expect(JSON.stringify([report, objects])).not.toContain('jane');
 });
 
-test('all Ingresses of a host that will refuse %2F are told', async () => {
+test('the Ingresses that will refuse some paths with %2F are told, with the switch', async () => {
   const annotations = { [`${NGINX}allowlist-source-range`]: '10.0.0.0/8' };
   const { report } = await plan([
     ingress('a', annotations),
     ingress('b', {}, { host: 'a.test', services: ['other'] }),
-    ingress('c'),
+    ingress('c', annotations, { services: ['app', 'other'] }),
+    ingress('d', { [`${NGINX}auth-url`]: 'http://app.default.svc/check' }),
   ]);
   const told = report.ingresses.filter(({ items }) => items.some(({ name }) => name === 'ambiguousPaths'));
-  expect(told.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(['a differs', 'b differs']);
+  expect(told.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(['b differs']);
+  expect(JSON.stringify(told)).toContain('haproxy-haptic.org/ambiguous-paths: allow');
 });
 
 test('annotations of the other nginx controller are named', async () => {

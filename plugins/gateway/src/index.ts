@@ -7,7 +7,7 @@ import {
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
 import { PUBLICATIONS } from '@haptic/publish';
-import { ROUTES } from '@haptic/routing';
+import { COMPILATIONS, ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { objectChecks } from './api/checks.ts';
 import { routeInterests } from './api/route-interests.ts';
@@ -53,12 +53,14 @@ export default definePlugin({
     for (const interest of [policyInterest, ...routeInterests, ...authorityInterests])
       context.tryUse(OBJECT_INTERESTS)?.add(interest);
     const previews = context.tryUse(PREVIEWS);
+    const compilations = context.tryUse(COMPILATIONS);
     const statuses = new Statuses();
     context.tryUse(PUBLICATIONS)?.add({
       statuses(input) {
         // `reader` caches its result per view object, so pass the same view that the render used, to avoid translating again.
-        const model = reader.read(previews?.asRendered(input) ?? input);
-        return model ? statuses.of(model) : [];
+        const rendered = previews?.asRendered(input) ?? input;
+        const model = reader.read(rendered);
+        return model ? statuses.of(model, compilations?.shadowedOf(rendered)) : [];
       },
       resources(input) {
         const topology = reader.topology(input);

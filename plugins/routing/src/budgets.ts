@@ -1,10 +1,11 @@
 import type { JsonObject } from '@haptic/core/contract';
 import { credentialEntries, programEntries } from './features/route-entries.ts';
+import { distinctGuarded, isGuarded, lacksGuardOf } from './guards/route-guards.ts';
+import { standIn } from './guards/stand-ins.ts';
 import type { Input, List } from './incremental/index.ts';
 import { compareAge } from './precedence.ts';
 import { ruleOf, type PreparedRoute } from './prepared-route.ts';
-import type { Route } from './route.ts';
-import { describeRoute, type Shadowed } from './shadow.ts';
+import { dropped, type Shadowed } from './shadow.ts';
 
 /** How much a route counts towards each per-namespace quota in `controller.budgets`. */
 interface Uses {
@@ -21,6 +22,15 @@ const NAMES = {
   listLength: 'rules for one host and path',
 } as const;
 const KEYS = Object.keys(NAMES) as (keyof Uses)[];
+
+/** Guarded routes beyond the budget that keep their places, for one namespace. Without a bound, these would undo the budget. */
+const MOST_STAND_INS = 1000;
+
+interface Refusal {
+  readonly route: PreparedRoute;
+  readonly shadowed: Shadowed;
+  readonly standIn?: PreparedRoute | undefined;
+}
 
 function usesOf(prepared: PreparedRoute): Uses {
   const { route, table, pathKey, value, weights, redirects } = prepared;
@@ -45,7 +55,7 @@ function counterOf(key: keyof Uses, { route, table, pathKey }: PreparedRoute): s
   return `${table} ${route.path.kind === 'regex' ? '' : pathKey}`;
 }
 
-/** The routes that fit into the budgets of their namespaces, oldest first; the others are reported and get no traffic. */
+/** The routes that fit into the budgets of their namespaces, oldest first; the others are reported, and guarded ones answer 503. */
 export function withinBudgets(
   routes: List<PreparedRoute>,
   budgets: Input<JsonObject>,
@@ -56,7 +66,9 @@ export function withinBudgets(
     .flatMap((ofNamespace) => refusalsOf(ofNamespace, budgets.value));
   const refused = refusals.groupBy(({ route }) => route);
   return {
-    routes: routes.filter((route) => !budgets.ask(hasLimits) || !refused.has(route)),
+    routes: routes.map((route) =>
+      budgets.ask(hasLimits) && refused.has(route) ? refused.get(route)[0]!.standIn : route,
+    ),
     shadowed: refusals.map(({ shadowed }) => shadowed),
   };
 }
@@ -65,10 +77,11 @@ function hasLimits(budgets: JsonObject): boolean {
   return KEYS.some((key) => budgets[key] !== undefined);
 }
 
-function refusalsOf(routes: readonly PreparedRoute[], budgets: JsonObject) {
+function refusalsOf(routes: readonly PreparedRoute[], budgets: JsonObject): readonly Refusal[] {
   const limited = KEYS.filter((key) => budgets[key] !== undefined);
   const used = new Map<string, number>();
-  const refusals: { readonly route: PreparedRoute; readonly shadowed: Shadowed }[] = [];
+  const served: PreparedRoute[] = [];
+  const beyondBudget = new Map<PreparedRoute, string>();
   for (const candidate of routes.toSorted(compareAge)) {
     const uses = usesOf(candidate);
     const sums = limited.map((key) => {
@@ -78,18 +91,31 @@ function refusalsOf(routes: readonly PreparedRoute[], budgets: JsonObject) {
     const beyond = sums.find(({ key, sum }) => uses[key] > 0 && sum > Number(budgets[key]));
     if (beyond === undefined) {
       for (const { counter, sum } of sums) used.set(counter, sum);
+      served.push(candidate);
     } else {
-      const shadowed = beyondBudget(candidate.route, beyond.key, Number(budgets[beyond.key]));
-      refusals.push({ route: candidate, shadowed });
+      const { namespace } = candidate.route.origin.object;
+      const limit = `${Number(budgets[beyond.key])} ${NAMES[beyond.key]} (controller.budgets.${beyond.key})`;
+      beyondBudget.set(candidate, `namespace ${namespace} may have ${limit}, and older routes use them`);
     }
   }
-  return refusals;
+  const guarded = [...beyondBudget.keys()].filter(isGuarded);
+  const placed = new Set(guarded.splice(0, MOST_STAND_INS));
+  const why = `its namespace has more than ${MOST_STAND_INS} guarded routes beyond controller.budgets, whose requests could reach it`;
+  return [
+    ...Array.from(beyondBudget, ([route, reason]) => refusal(route, reason, placed.has(route))),
+    ...lackingGuards(served, guarded).map((route) => refusal(route, why, true)),
+  ];
 }
 
-function beyondBudget(route: Route, key: keyof Uses, limit: number): Shadowed {
-  const { origin } = route;
-  const message =
-    `${describeRoute(route)} gets no traffic: namespace ${origin.object.namespace} may have ${limit} ${NAMES[key]} ` +
-    `(controller.budgets.${key}), and older routes use them`;
-  return { origin, reason: 'BudgetExceeded', message };
+function lackingGuards(
+  routes: readonly PreparedRoute[],
+  others: readonly PreparedRoute[],
+): readonly PreparedRoute[] {
+  const distinct = distinctGuarded(others);
+  return routes.filter((route) => distinct.some((other) => lacksGuardOf(route, other)));
+}
+
+function refusal(route: PreparedRoute, why: string, isClosed: boolean): Refusal {
+  const shadowed = dropped(route.route, 'BudgetExceeded', why, isClosed);
+  return { route, shadowed, standIn: isClosed ? standIn(route) : undefined };
 }

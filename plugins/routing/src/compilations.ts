@@ -8,10 +8,16 @@ import {
 import type { CompiledRoutes } from './compiler.ts';
 import type { List } from './incremental/index.ts';
 import type { RouteSource } from './service.ts';
+import type { Shadowed } from './shadow.ts';
 import type { SourcePort } from './source-port.ts';
 import type { Table } from './table.ts';
 
 type Input = Pick<RenderInput, 'config' | 'view'>;
+
+interface Known {
+  readonly tables: List<Table>;
+  readonly shadowed: readonly Shadowed[];
+}
 
 export interface Compilation extends Pick<CompiledRoutes, 'tables'> {
   readonly ports: readonly SourcePort[];
@@ -19,7 +25,7 @@ export interface Compilation extends Pick<CompiledRoutes, 'tables'> {
 
 /** The compiled routes of each render, for as long as its input is in use. */
 export class Compilations {
-  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, List<Table>>>();
+  readonly #known = new WeakMap<MergedConfig, WeakMap<StoreView, Known>>();
 
   readonly #sources: ReadonlyMap<string, RouteSource>;
 
@@ -27,13 +33,18 @@ export class Compilations {
     this.#sources = sources;
   }
 
-  add({ config, view }: Input, tables: List<Table>): void {
-    this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, tables));
+  add({ config, view }: Input, tables: List<Table>, shadowed: readonly Shadowed[] = []): void {
+    this.#known.set(config, (this.#known.get(config) ?? new WeakMap()).set(view, { tables, shadowed }));
+  }
+
+  /** The routes of a render that get no traffic. */
+  shadowedOf({ config, view }: Input): readonly Shadowed[] | undefined {
+    return this.#known.get(config)?.get(view)?.shadowed;
   }
 
   /** Undefined if the templates do not read the global `routing`. */
   of(input: Input): Compilation | undefined {
-    const tables = this.#known.get(input.config)?.get(input.view);
+    const tables = this.#known.get(input.config)?.get(input.view)?.tables;
     return (
       tables && {
         tables: tables.toArray(),
@@ -42,4 +53,4 @@ export class Compilations {
     );
   }
 }
-export const COMPILATIONS: ServiceKey<Pick<Compilations, 'of'>> = serviceKey('compilations');
+export const COMPILATIONS: ServiceKey<Pick<Compilations, 'of' | 'shadowedOf'>> = serviceKey('compilations');

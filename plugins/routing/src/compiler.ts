@@ -7,13 +7,14 @@ import {
   type CalledRoute,
   type CallPolicy,
 } from './features/called-routes.ts';
+import { standInForInvalid } from './guards/stand-ins.ts';
 import { HostTables } from './host-tables.ts';
 import { Input, lastResult, listCopier, ListInput, type List } from './incremental/index.ts';
 import { listenerKey, Listeners } from './listeners.ts';
 import type { MapEntry } from './map-entry.ts';
 import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
 import type { Listener, Route } from './route.ts';
-import { describeRoute, type Shadowed } from './shadow.ts';
+import { dropped, type Shadowed } from './shadow.ts';
 import { compileTable, type Table } from './table.ts';
 import { ownedRoutes, type Tenancy } from './tenancy.ts';
 import { mergedUses, type UsedBackend } from './used-backend.ts';
@@ -39,6 +40,7 @@ export interface CompiledRoutes {
   readonly fastLists: readonly MapEntry[];
   readonly weights: readonly MapEntry[];
   readonly redirects: readonly MapEntry[];
+  readonly rewrites: readonly MapEntry[];
   readonly ids: readonly MapEntry[];
   readonly backends: readonly UsedBackend[];
   readonly shadowed: readonly Shadowed[];
@@ -64,7 +66,8 @@ export class RouteCompiler {
 
   readonly #firstOfListeners = this.#routes.unique(({ listener }) => listener);
   readonly #prepared = this.#routes.map((route) => prepared(route));
-  readonly #allowed = withinBudgets(this.#prepared.filter(isPrepared), this.#budgets);
+  readonly #standIns = this.#prepared.map((outcome) => standIns.get(outcome));
+  readonly #allowed = withinBudgets(this.#prepared.filter(isPrepared).concat(this.#standIns), this.#budgets);
   readonly #placed = this.#allowed.routes.map((route) => placed(route, this.#listeners.value));
   readonly #byTable = this.#placed.filter(isPrepared).groupBy(({ table }) => table);
   readonly #own = this.#byTable.map((routes) => hostTable(routes, this.#tenancy.value));
@@ -72,8 +75,12 @@ export class RouteCompiler {
   readonly #tables = this.#own.concat(this.#hosts.partial);
   readonly #elaborate = this.#tables.filter(isElaborate);
 
-  readonly #paths = this.#tables.flatMap(({ paths }) => paths);
-  readonly #lists = this.#entries('lists');
+  readonly #paths = this.#tables
+    .flatMap(({ paths }) => paths)
+    .concat(this.#hosts.readings.flatMap(({ paths }) => paths));
+  readonly #lists = this.#entries('lists').concat(
+    this.#hosts.readings.flatMap(({ lists }) => lists).unique(({ key }) => key),
+  );
   readonly #fastLists = this.#entries('fastLists');
   readonly #weights = this.#entries('weights');
   readonly #redirects = this.#entries('redirects');
@@ -128,6 +135,7 @@ export class RouteCompiler {
       fastLists: this.#fastLists.toArray(),
       weights: this.#weights.toArray(),
       redirects: this.#redirects.toArray(),
+      rewrites: this.#hosts.rewrites.toArray(),
       ids: this.#ids.snapshot(),
       backends: this.#backends.snapshot(),
       shadowed: this.#shadowed.toArray(),
@@ -157,18 +165,21 @@ type Outcome = PreparedRoute | Shadowed;
 const isPrepared = (outcome: Outcome) => 'route' in outcome;
 const isShadowed = (outcome: Outcome) => 'reason' in outcome;
 
+/** The stand-ins of invalid routes, by their reports. */
+const standIns = new WeakMap<Outcome, PreparedRoute | undefined>();
+
 function prepared(route: Route): Outcome {
   const result = prepareRoute(route);
-  return 'problem' in result ? unserved(route, 'RouteInvalid', result.problem) : result;
+  if (!('problem' in result)) return result;
+  const standIn = standInForInvalid(route);
+  const report = dropped(route, 'RouteInvalid', result.problem, standIn !== undefined);
+  standIns.set(report, standIn);
+  return report;
 }
 
 function placed(one: PreparedRoute, listeners: Listeners): Outcome {
   if (listeners.ownerOf(one.covering) === listenerKey(one.route.listener)) return one;
-  return unserved(one.route, 'OtherListener', 'a more specific listener of its port serves the host');
-}
-
-function unserved(route: Route, reason: Shadowed['reason'], why: string): Shadowed {
-  return { origin: route.origin, reason, message: `${describeRoute(route)} gets no traffic: ${why}` };
+  return dropped(one.route, 'OtherListener', 'a more specific listener of its port serves the host');
 }
 
 function hostTable(routes: readonly PreparedRoute[], tenancy: Tenancy['hosts']): Table {

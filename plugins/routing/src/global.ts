@@ -28,6 +28,10 @@ export function routingGlobal(
       { name: 'fastLists', doc: 'Entries of fast-lists.map.' },
       { name: 'weights', doc: 'Entries of weights.map.' },
       { name: 'redirects', doc: 'Entries of redirects.map.' },
+      {
+        name: 'rewrites',
+        doc: 'Entries of rewrites.map: routes whose rewrites may lead to the guard of another.',
+      },
       { name: 'ids', doc: 'Entries of ids.map: the route behind a decision, for logs.' },
       {
         name: 'backends',

@@ -1,3 +1,5 @@
+import { readingEntries } from './guards/reading-tables.ts';
+import { enteringRewrites } from './guards/rewrites.ts';
 import { Input, ListInput, NONE, orBefore, type Groups, type List } from './incremental/index.ts';
 import type { Listeners } from './listeners.ts';
 import type { MapEntry } from './map-entry.ts';
@@ -10,7 +12,7 @@ import { objectsOf, type Table } from './table.ts';
  * listener. For all other listeners it begins with this placeholder.
  */
 const sharedContext = '-';
-/** Flag in a `hosts.map` value: the host refuses ambiguous paths, such as those with `%2F`. */
+/** Flag in a `hosts.map` value: the host compares the readings of ambiguous paths, such as those with `%2F`. */
 const securityMark = '!';
 
 /**
@@ -32,6 +34,10 @@ export class HostTables {
   readonly partial: List<Table>;
   /** The entries of `wildcards.map`. Valid after `update`. */
   readonly wildcards: List<MapEntry>;
+  /** The entries for the readings of paths, of all tables that a host with guards searches. */
+  readonly readings: List<Pick<Table, 'paths' | 'lists'>>;
+  /** The entries of `rewrites.map`. */
+  readonly rewrites: List<MapEntry>;
   readonly #entries: List<MapEntry>;
   readonly #listeners: Input<Listeners>;
   readonly #listenerHosts = new ListInput<Listeners['all'][number]>();
@@ -55,6 +61,19 @@ export class HostTables {
     this.#entries = lines.map(({ entry }) => entry);
     this.wildcards = this.#entries.map(wildcardEntry);
     this.partial = lines.flatMap(({ partial }) => partial).unique(({ name }) => name);
+    const guarded = lines.filter((line) => line.tables.some(({ security }) => security));
+    this.readings = guarded
+      .flatMap((line) => line.tables)
+      .unique(({ name }) => name)
+      .map((table) => readingEntries(table));
+    this.rewrites = guarded
+      .flatMap((line) =>
+        line.tables.flatMap((from) => line.tables.map((into) => enteringRewrites(from)(into))),
+      )
+      .filter((entries) => entries.length > 0)
+      .unique((entries) => entries)
+      .flatMap((entries) => entries)
+      .unique(({ key }) => key);
   }
 
   update(): List<MapEntry> {

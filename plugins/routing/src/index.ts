@@ -11,7 +11,8 @@ import { tenancySchema } from './tenancy.ts';
 import { unitlessTimes } from './unitless-times.ts';
 
 export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
-export { refusesAmbiguousPaths } from './ambiguous-paths.ts';
+export { refusesAmbiguousPaths, refusingReadings } from './guards/ambiguous-paths.ts';
+export * as ambiguousPaths from './guards/readings.ts';
 export { backendName } from './backend.ts';
 export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
@@ -53,7 +54,7 @@ export type {
 export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
 export { COMPILATIONS, type Compilation } from './compilations.ts';
 export type { SourcePort, StreamRoute } from './source-port.ts';
-export { canonicalPath, forwardedPath } from './path.ts';
+export { canonicalPath, forwardedPath, sentPath } from './path.ts';
 export { prepareRoute, ruleOf, type PreparedRoute } from './prepared-route.ts';
 export type { Table } from './table.ts';
 export { isWellFormedRegex } from './regex-structure.ts';

@@ -22,15 +22,23 @@ export function normalPath(path: string): string {
   return mergeSlashes(forwardedPath(path));
 }
 
-/** Like `normalPath`, but keeps repeated slashes. Servers and redirects get the path in this form. */
+/** Like `normalPath`, but keeps repeated slashes. HAProxy's rules see the path in this form. */
 export function forwardedPath(path: string): string {
-  // A request cannot hold a space, "?", "#" or non-ASCII character in its path other than escaped.
-  const sendable = path.replace(/[ ?#]|[^\x00-\x7f]/gu, encodeURIComponent);
-  const decoded = sendable.replace(/%[0-9A-Fa-f]{2}/g, (escape) => {
+  const decoded = sendable(path).replace(/%[0-9A-Fa-f]{2}/g, (escape) => {
     const character = decodeEscape(escape);
     return unreserved.test(character) ? character : escape.toUpperCase();
   });
   return withoutDotSegments(decoded);
+}
+
+/** The path that servers get: as it was sent, with dot segments resolved, also escaped ones. */
+export function sentPath(path: string): string {
+  return withoutDotSegments(sendable(path).replace(/(?<=\/)(?:\.|%2e){1,2}(?=\/|$)/gi, decodeURIComponent));
+}
+
+/** A request cannot hold a space, "?", "#" or non-ASCII character in its path other than escaped. */
+function sendable(path: string): string {
+  return path.replace(/[ ?#]|[^\x00-\x7f]/gu, encodeURIComponent);
 }
 
 /**

@@ -21,7 +21,7 @@ export interface Routing
   extends
     Pick<
       CompiledRoutes,
-      'hosts' | 'wildcards' | 'paths' | 'lists' | 'fastLists' | 'weights' | 'redirects' | 'ids'
+      'hosts' | 'wildcards' | 'paths' | 'lists' | 'fastLists' | 'weights' | 'redirects' | 'rewrites' | 'ids'
     >,
     Tls {
   readonly passthrough: readonly RoutedBackend[];
@@ -88,7 +88,7 @@ export class RoutingBuilder {
       defaultBackend: fallback.backend,
       callPolicy: this.#features.callPolicy(input),
     });
-    this.#compilations.add(input, tables);
+    this.#compilations.add(input, tables, compiled.shadowed);
     const resolved = this.#backends.resolve(backends, view, keywords);
     const featured = this.#features.resolve(routes, resolved.backends, called, input);
     const secure = this.#tls.resolve({

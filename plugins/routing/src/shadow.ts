@@ -25,6 +25,12 @@ export interface Shadowed {
   readonly by?: RouteOrigin;
 }
 
+/** Reports a route that is not served. With `isClosed`, a stand-in keeps its place. */
+export function dropped(route: Route, reason: ShadowReason, why: string, isClosed = false): Shadowed {
+  const effect = isClosed ? 'answers 503, so that no request gets past a guard' : 'gets no traffic';
+  return { origin: route.origin, reason, message: `${describeRoute(route)} ${effect}: ${why}` };
+}
+
 /** The name of a route in logs: `namespace/name/rule`. */
 export function routeName({ object, rule }: RouteOrigin): string {
   return flatText(object.namespace, '/', object.name, '/', rule);

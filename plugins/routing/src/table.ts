@@ -1,13 +1,15 @@
 import type { ObjectRef } from '@haptic/core/contract';
-import { refusesAmbiguousPaths } from './ambiguous-paths.ts';
 import { decisionList, type DecisionList } from './decision-list.ts';
 import { fastList } from './fast-lists.ts';
+import { refusesAmbiguousPaths } from './guards/ambiguous-paths.ts';
+import { isGuarded, namespaceOf } from './guards/route-guards.ts';
+import { isStandIn, mergedStandIn, standIn } from './guards/stand-ins.ts';
 import { joined, orBefore } from './incremental/index.ts';
 import { uniqueEntries, type MapEntry } from './map-entry.ts';
 import { parentPrefix } from './path.ts';
 import { compareAge, compareConditions, compareRegexes } from './precedence.ts';
 import { ruleOf, type PreparedRoute } from './prepared-route.ts';
-import { describeRoute, type Shadowed } from './shadow.ts';
+import { describeRoute, dropped, type Shadowed } from './shadow.ts';
 
 /** Limits for the rules that HAProxy searches for one request. */
 const mostRulesOfPath = 1000;
@@ -20,6 +22,8 @@ export interface Table {
   readonly covering: readonly string[];
   /** Routes that can get traffic. */
   readonly routes: readonly PreparedRoute[];
+  /** All routes for the host, also those that get no traffic. */
+  readonly claims: readonly PreparedRoute[];
   readonly namespaces: readonly string[];
   readonly security: boolean;
   readonly paths: readonly MapEntry[];
@@ -50,8 +54,9 @@ export function compileTable(name: string, routes: readonly PreparedRoute[]): Ta
     name,
     covering: inForce[0]?.covering ?? [],
     routes: inForce,
+    claims: shadowed.length === 0 ? inForce : routes,
     namespaces: [...new Set(inForce.map(({ route }) => route.origin.object.namespace))],
-    security: refusesAmbiguousPaths(inForce),
+    security: refusesAmbiguousPaths(routes),
     paths,
     lists,
     fastLists,
@@ -91,23 +96,41 @@ function keyedRoutes(byAge: readonly PreparedRoute[], shadowed: Shadowed[]): Key
   const paths = new Map<string, PreparedRoute[]>();
   const regexes: PreparedRoute[] = [];
   for (const candidate of byAge) {
-    const regex = candidate.route.path.kind === 'regex';
-    const rules = regex ? regexes : (paths.get(candidate.pathKey) ?? []);
-    if (rules.length >= (regex ? mostRegexes : mostRulesOfPath)) {
-      shadowed.push(oneTooMany(candidate, rules.length));
-      continue;
-    }
-    rules.push(candidate);
-    if (!regex) paths.set(candidate.pathKey, rules);
+    if (candidate.route.path.kind === 'regex') regexes.push(candidate);
+    else if (paths.has(candidate.pathKey)) paths.get(candidate.pathKey)!.push(candidate);
+    else paths.set(candidate.pathKey, [candidate]);
   }
-  for (const rules of paths.values()) rules.sort(compareConditions);
-  return { paths, regexes: regexes.sort(compareRegexes) };
+  for (const [key, rules] of paths)
+    paths.set(key, limited(rules, mostRulesOfPath, compareConditions, shadowed));
+  return { paths, regexes: limited(regexes, mostRegexes, compareRegexes, shadowed) };
 }
 
-function oneTooMany({ route }: PreparedRoute, limit: number): Shadowed {
-  const what = route.path.kind === 'regex' ? 'regular expressions of one host' : 'rules of one host and path';
-  const message = `${describeRoute(route)} gets no traffic: there are ${limit} older ${what}`;
-  return { origin: route.origin, reason: 'TooManyRules', message };
+/**
+ * The oldest `limit` routes and the stand-ins of the other guarded ones, in order of precedence. A namespace has up to `limit` stand-ins;
+ * the last one then covers all further routes.
+ */
+function limited(
+  byAge: PreparedRoute[],
+  limit: number,
+  compare: (a: PreparedRoute, b: PreparedRoute) => number,
+  shadowed: Shadowed[],
+): PreparedRoute[] {
+  if (byAge.length <= limit) return byAge.sort(compare);
+  const served = byAge.filter((one) => !isStandIn(one));
+  const beyond = served.splice(limit);
+  for (const one of beyond) shadowed.push(oneTooMany(one, limit));
+  const standIns = byAge.filter(isStandIn).concat(beyond.filter(isGuarded).map(standIn));
+  for (const own of Map.groupBy(standIns.sort(compareAge), namespaceOf).values()) {
+    if (own.length > limit) own.push(mergedStandIn(own.splice(limit - 1).sort(compare)));
+    served.push(...own);
+  }
+  return served.sort(compare);
+}
+
+function oneTooMany(prepared: PreparedRoute, limit: number): Shadowed {
+  const what =
+    prepared.route.path.kind === 'regex' ? 'regular expressions of one host' : 'rules of one host and path';
+  return dropped(prepared.route, 'TooManyRules', `there are ${limit} older ${what}`, isGuarded(prepared));
 }
 
 function pathEntries(

@@ -10,3 +10,5 @@
   model: { route: { errorService: { ownOnly: true } } }
 - given: { source-address: 127.0.0.1, compress: 'text/html, application/json', health-check-path: /up, health-check-host: up.test }
   model: { backend: { sourceAddress: 127.0.0.1, compress: [text/html, application/json], healthCheck: { http: { uri: /up, host: up.test } } } }
+- given: { ambiguous-paths: allow }
+  model: { route: { ambiguousPaths: allow } }

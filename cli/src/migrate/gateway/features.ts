@@ -50,6 +50,7 @@ const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'enforced' | 'httpsRedi
   bandwidth: inPolicy,
   hsts: inPolicy,
   accessLog: inPolicy,
+  ambiguousPaths: inPolicy,
   maxBody(rule, { bytes, declaredOnly }, name) {
     if (bytes === 0) return;
     if (declaredOnly) rule.of.differs(name, 'chunked bodies are measured too');

@@ -67,6 +67,10 @@ export const routePolicySpec = z.strictObject({
   ),
   bandwidth: optional(count, 'Bytes per second of each response.'),
   hsts: optional(z.string(), 'The header Strict-Transport-Security over TLS.'),
+  ambiguousPaths: optional(
+    z.enum(['compare', 'refuse', 'allow']),
+    'Which paths with %2F, ";" or a backslash get 400.',
+  ),
   accessLog: optional(z.boolean(), 'False keeps the requests out of the access log.'),
   extensions: optional(
     z.record(z.string(), z.unknown()),

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import type { PluginStatus } from '@haptic/publish';
-import { Input, joined, ListInput } from '@haptic/routing';
+import { Input, joined, ListInput, NONE, type Shadowed } from '@haptic/routing';
 import { GROUP, isFault } from '../api/common.ts';
 import type { Gateway } from '../gateways/gateway.ts';
 import type { Model } from '../model.ts';
@@ -8,6 +8,7 @@ import type { TlsPolicy } from '../policies/backend-tls.ts';
 import { watchOf } from '../reading/cluster.ts';
 import type { Attachment, TranslatedRoute } from '../routes/translate.ts';
 import { condition, raised } from './conditions.ts';
+import { droppedRules, withDropped } from './dropped-rules.ts';
 import { GatewayStatus } from './gateway-status.ts';
 import { ownStatus, sharedStatus } from './merge.ts';
 import { SUPPORTED_FEATURES } from './supported-features.ts';
@@ -19,14 +20,19 @@ import { SUPPORTED_FEATURES } from './supported-features.ts';
 export class Statuses {
   readonly #routes = new ListInput<TranslatedRoute>();
   readonly #controllerName = new Input<string>();
-  readonly #ofRoutes = this.#routes.map((route) => routeStatus(route, this.#controllerName.value));
+  readonly #shadowed = new ListInput<Shadowed>();
+  readonly #dropped = droppedRules(this.#shadowed);
+  readonly #ofRoutes = this.#routes.map((route) =>
+    routeStatus(withDropped(route, this.#dropped), this.#controllerName.value),
+  );
   readonly #attached = this.#routes.flatMap(({ listeners }) => listeners).groupBy((listener) => listener);
   readonly #withPolicies = this.#routes.flatMap(({ attachments }) =>
     attachments.filter(({ tlsPolicies }) => tlsPolicies.length > 0),
   );
 
-  of(model: Model): readonly PluginStatus[] {
+  of(model: Model, shadowed: readonly Shadowed[] = NONE): readonly PluginStatus[] {
     const { classes, gateways, settings } = model.topology;
+    this.#shadowed.set(shadowed);
     this.#routes.set(model.translated);
     this.#controllerName.set(settings.gateway.controllerName);
     const attached = new Map(this.#attached.toArray().map((uses) => [uses[0]!, uses.length]));

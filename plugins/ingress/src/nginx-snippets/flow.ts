@@ -8,7 +8,10 @@ export const PATH: Text = [{ from: 'path' }];
 
 const ABSOLUTE = /^(https?:\/\/|\$scheme)/;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
-const REROUTED = { differs: 'the new path goes to the same Service; nginx would look for another location' };
+const REROUTED = {
+  differs:
+    'the new path meets the access rules of its location, but goes to the same Service; nginx would use that of the location',
+};
 
 export const respond = (when: readonly Test[], status: number): Rule => ({
   when,
@@ -85,7 +88,12 @@ const rewrite: Translator = (directive, scope) => {
     );
   add(scope, {
     when,
-    action: { kind: 'rewrite', path: scope.variables.text(target), ...(flag !== '' && { last: true }) },
+    action: {
+      kind: 'rewrite',
+      path: scope.variables.text(target),
+      ...(flag !== '' && { last: true }),
+      ...(flag === 'break' && { break: true }),
+    },
   });
   return flag === 'break' ? undefined : REROUTED;
 };

@@ -113,7 +113,7 @@ test.each([
   'respond 403 if $uri ~',
   'respond 403 if source in x',
   'respond 200 "a',
-  'rewrite /a break',
+  'rewrite /a redirect',
   'request-header set A',
 ])('the rule %j is refused with the accepted forms', (line) =>
   expect(() => read(line)).toThrow(/^expected /),

@@ -7,6 +7,7 @@ import {
   type Target,
   type Text,
 } from '@haptic/routing';
+import { serverPath } from './readings.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
 const LONGEST_VALUE = 200;
@@ -61,14 +62,15 @@ export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features):
 }
 
 /** Describes a redirect. Variables that the request does not determine are shown as `{name}`. */
-function redirected({ request, host, path, query }: Trace, status: number, text: Text): Ending {
+function redirected(trace: Trace, status: number, text: Text): Ending {
+  const { request, host, query } = trace;
   const search = query && `?${query}`;
   const known: Readonly<Record<string, string>> = {
     scheme: request.scheme,
     host,
     query,
     search,
-    uri: forwardedPath(path) + search,
+    uri: serverPath(trace) + search,
   };
   const parts = typeof text === 'string' ? [text] : text;
   const location = parts

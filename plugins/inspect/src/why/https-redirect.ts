@@ -1,6 +1,7 @@
 import { forwardedPath, type HttpsRedirect } from '@haptic/routing';
 import { wildcardOf } from '../certs.ts';
 import { listenersOf, settingsAt } from './listener.ts';
+import { serverPath } from './readings.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
 /** The HTTPS redirect that applies to a request: the route's own, or else the one from the settings. */
@@ -38,13 +39,13 @@ function isPaired({ served }: Trace, portKey: string): boolean {
 }
 
 export function toHttps(trace: Trace, own?: HttpsRedirect): Ending {
-  const { served, request, host, path, query } = trace;
+  const { served, request, host, query } = trace;
   const { code, port: usual = 443 } = settingsAt(served, 'ssl', 'redirect');
   const port =
     own?.port === 'request'
       ? /:(\d+)$/.exec(request.host)?.[1]
       : (own?.port ?? (usual !== 443 && Number(usual)));
-  const uri = `${forwardedPath(path)}${query && `?${query}`}`;
+  const uri = `${serverPath(trace)}${query && `?${query}`}`;
   const location = `https://${host}${port ? `:${port}` : ''}${own?.dropSlash ? uri.replace(/\/$/, '') : uri}`;
   if (trace.header('x-forwarded-proto') === 'https')
     trace.doubts.add(

@@ -68,6 +68,18 @@ function routeOfEntry(trace: Trace, table: string, entry: Entry, path: string): 
   return undefined;
 }
 
+/** The value that a table has for the request with this path. It leaves no steps in the trace. */
+export function searchValue(trace: Trace, table: string, path: string): string | undefined {
+  const value = trace.served.lookup('paths', `${table}${path}/?`)?.value;
+  const [, list] = /^\?([^|]+)/.exec(value ?? '') ?? [];
+  if (list === undefined) return value;
+  for (const [rule] of rulesOf(trace, list)) {
+    const [conditions = '', target = ''] = rule.split('>');
+    if (conditions.split('&').every((condition) => holds(trace, condition, path))) return bytes(target);
+  }
+  return undefined;
+}
+
 function* rulesOf(trace: Trace, list: string): Generator<readonly [string, Entry]> {
   const entry = trace.lookup('lists', list);
   if (entry === undefined) return;

@@ -12,6 +12,7 @@ import { targetRow } from '../routes.ts';
 import { counted, listed } from '../wording.ts';
 import { earlyAnswer, missingPassword, noteFeatures } from './features.ts';
 import { httpsRedirect } from './https-redirect.ts';
+import { serverPath } from './readings.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
 export function endingOf(trace: Trace, route: Route, target: Target): Ending {
@@ -72,7 +73,7 @@ export function atBackend(trace: Trace, name: string): Ending {
 
 function locationOf(trace: Trace, route: Route, { scheme, host, port, path }: Redirect): string {
   const origin = `${scheme ?? trace.request.scheme}://${host?.toLowerCase() ?? trace.host}${port === undefined ? '' : `:${port}`}`;
-  let target = forwardedPath(path?.value ?? trace.path);
+  let target = path ? forwardedPath(path.value) : serverPath(trace);
   if (path?.kind === 'prefix') {
     const matched = canonicalPath(route.path.value).split('/').filter(Boolean).length;
     target = [

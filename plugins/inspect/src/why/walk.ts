@@ -1,16 +1,14 @@
-import { canonicalPath, forwardedPath } from '@haptic/routing';
+import { canonicalPath, prepareRoute } from '@haptic/routing';
 import { targetsOf } from '../routes.ts';
 import { connection } from './connection.ts';
 import { httpsRedirect } from './https-redirect.ts';
 import { entranceOf } from './listener.ts';
 import { notFound } from './not-found.ts';
+import { ambiguousPath } from './readings.ts';
 import { findRoute, hostEntry, hostsOf } from './tables.ts';
 import { endingOf } from './targets.ts';
 import { hostTls, misdirected } from './tls.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
-
-/** Mirrors the base library's ACL `ambiguous`: paths that servers may interpret differently. */
-const AMBIGUOUS = /[;\\]|%(?:00|2[DEF]|3\d|4[1-9A-F]|5[\dACF]|6[1-9A-F]|7[\dAE])|%(?![\dA-F]{2})/;
 
 /** Simulates the shipped frontend rules on the rendered maps. Tests compare the result with a real HAProxy. */
 export function walk(trace: Trace): readonly Ending[] {
@@ -43,19 +41,16 @@ function routed(trace: Trace, portKey: string, path: string): readonly Ending[] 
       : `no rules for ${trace.host}`,
     host,
   );
-  if (context.includes('!') && AMBIGUOUS.test(forwardedPath(trace.path))) {
-    return [
-      answer(
-        400,
-        'the host has access rules, so it refuses paths with ";", "\\" or escapes that servers read differently',
-      ),
-    ];
-  }
-  const early = misdirected(trace, portKey, host);
+  const early =
+    (context.includes('!') ? ambiguousPath(trace, tables, path) : undefined) ??
+    misdirected(trace, portKey, host);
   if (early !== undefined) return [early];
 
   const route = findRoute(trace, tables, path);
   if (route === undefined) return [httpsRedirect(trace, portKey) ?? notFound(trace, portKey, tables)];
   trace.objects.push(route.origin.object);
+  const prepared = prepareRoute(route);
+  if ('id' in prepared && trace.served.lookup('rewrites', prepared.id))
+    trace.doubts.add('if the rewritten path belongs to another rule, the guards of that rule apply, too');
   return targetsOf(route).map((target) => endingOf(trace, route, target));
 }

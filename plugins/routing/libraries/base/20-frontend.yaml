@@ -25,6 +25,7 @@ templateSnippets:
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
+          {% include "base-readings" %}
           # --- fast path: a lookup of the host, and one of the path
           acl host-known var(txn.p),concat(/,txn.host),map_str({{ path("map", "hosts") }}),set-var(txn.hv) -m found
           acl path-known var(txn.hv),word(2,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
@@ -34,10 +35,6 @@ templateSnippets:
           acl plain var(txn.r) -m found
           acl special var(txn.r) -m sub |
           acl samesni var(txn.sni),strcmp(txn.host) eq 0
-          # Paths that an application may interpret differently: with escaped separators, path parameters, or escapes that the
-          # normalisation left or created. Hosts with access rules, which have the mark "!", refuse them.
-          acl ambiguous path -m reg [;\\\\]|%(00|2[DEF]|3[0-9]|4[1-9A-F]|5[0-9ACF]|6[1-9A-F]|7[0-9AE])|%([^0-9A-F]|$)|%[0-9A-F]([^0-9A-F]|$)
-          http-request deny status 400 if { var(txn.hv) -m sub ! } ambiguous
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if plain !special samesni
@@ -46,8 +43,6 @@ templateSnippets:
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
           acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
           http-request set-var(txn.r) var(txn.rt),word(3,' ') if routed
-          {# lint-ignore late-rule: the fast path has the same rule #}
-          http-request deny status 400 if { var(txn.rt),word(1,' ') -m sub ! } ambiguous
           acl host-context var(txn.rt),word(1,' '),rtrim(!),set-var(txn.hc) -m found
           acl same-context var(txn.p),concat(/,txn.sni),lua.ctx,set-var(txn.sc),strcmp(txn.hc) eq 0
           http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) }

@@ -31,10 +31,10 @@ templateSnippets:
           {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
           http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
 
-  # Puts back the client's path and query, each unless a rule has changed it. `when` is a further condition.
+  # Puts back the client's path and query, each unless a rule has changed it.
   base-sent-target:
     internal: true
     template: |
       {# strcmp takes only a variable. #}
-          http-request set-path %[var(txn.sent),field(1,?)] if { var(txn.sent) -m found }{{ when | raw }} { path,set-var(txn.part) -m found } { var(txn.normal),field(1,?),strcmp(txn.part) eq 0 }
-          http-request set-query %[var(txn.sent),field(2,?,0)] if { var(txn.sent) -m found }{{ when | raw }} { query,set-var(txn.part) -m found } { var(txn.normal),field(2,?,0),strcmp(txn.part) eq 0 }
+          http-request set-path %[var(txn.sent),field(1,?)] if { var(txn.sent) -m found } { path,set-var(txn.part) -m found } { var(txn.normal),field(1,?),strcmp(txn.part) eq 0 }
+          http-request set-query %[var(txn.sent),field(2,?,0)] if { var(txn.sent) -m found } { query,set-var(txn.part) -m found } { var(txn.normal),field(2,?,0),strcmp(txn.part) eq 0 }

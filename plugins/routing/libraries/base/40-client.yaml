@@ -1,5 +1,4 @@
 templateSnippets:
-  # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.
   base-client-headers:
     internal: true
     template: |
@@ -8,11 +7,14 @@ templateSnippets:
           {# A further proxy would remove the headers that Connection names, also those that HAProxy sets. #}
           http-request set-header Connection upgrade if { req.hdr(connection) -m str -i upgrade }
           http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
-          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
 
   # Addresses in X-Forwarded-For are read from the last one on. HAProxy adds the client's address again when it forwards the request.
+  # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.
   client-address:
     template: |
+      {# One search of the names spares most requests the rules below. #}
+          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
+          acl forwarded var(txn.arrived) -m found
       {% if settings.trustedProxies !== "any" %}
           {% if length(settings.trustedProxies) > 0 %}
           {% for network in settings.trustedProxies %}
@@ -24,9 +26,7 @@ templateSnippets:
           http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
           {% endfor %}
           {% endif %}
-          acl forwarded req.hdr_names -m sub forwarded real
-          {% include "base-original-headers" with {when: "{ var(txn.arrived) -m found }"} %}
-          http-request del-header X-Forwarded-For
+          {% include "base-original-headers" with {when: "forwarded"} %}
           {# CGI and its heirs read "_" in a name as "-". #}
           http-request del-header ^(x[-_.]forwarded[-_.].*|x[-_.]real[-_.]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found } forwarded
       {% endif %}
@@ -34,11 +34,12 @@ templateSnippets:
   base-original-headers:
     internal: true
     template: |
-      {# X-Original-Forwarded-For and -Host are the headers as they arrived, never the client's own ones of these names. #}
+      {# X-Original-Forwarded-For and -Host are the headers as they arrived. The buffer may be full, so the long one is moved, not copied. #}
           http-request del-header ^x[-_.]original[-_.]forwarded[-_.](for|host)$ -m reg if {{ when | raw }}
-          http-request set-header X-Original-Forwarded-For %[req.fhdr(X-Forwarded-For)] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) eq 1 }
-          http-request set-header X-Original-Forwarded-For %[req.hdrs,lua.forwarded-for] if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) gt 1 }
-          http-request set-header X-Original-Forwarded-Host %[req.fhdr(X-Forwarded-Host,1)] if {{ when | raw }} { req.fhdr(X-Forwarded-Host) -m found }
+          http-request set-var(txn.chain) req.hdrs,lua.forwarded-for if {{ when | raw }} { req.fhdr_cnt(X-Forwarded-For) gt 1 }
+          http-request del-header X-Forwarded-For if {{ when | raw }} { var(txn.chain) -m found } or {{ when | raw }} { req.fhdr(X-Forwarded-For),set-var(txn.chain) -m found }
+          http-request set-header X-Original-Forwarded-For %[var(txn.chain)] if { var(txn.chain) -m found }
+          http-request set-header X-Original-Forwarded-Host %[req.fhdr(X-Forwarded-Host,1)] if {{ when | raw }} { req.fhdr(X-Forwarded-Host,1) -m len 1:300 }
 
   global-base-client-headers:
     internal: true

@@ -86,6 +86,7 @@ templateSnippets:
       # code|scheme|host|port|mode|segments of the matched prefix|path; an empty part is taken from the request.
       backend _redirect from base
           {% include "profile-*" with {backend: {name: "_redirect", profile: ""}} %}
+          {% include "base-sent-target" %}
           http-request set-var(txn.a) var(txn.rid),map_str({{ path("map", "redirects") }})
           http-request set-var-fmt(txn.ls) %[ssl_fc,iif(https,http)]
           {% if settings.trustedProxies !== "any" %}

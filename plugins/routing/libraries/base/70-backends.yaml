@@ -9,7 +9,7 @@ templateSnippets:
       {% section "backend " + backend.name, backend.objects %}
       backend {{ backend.name | word }} from base
           {% include "profile-*" with {backend} %}
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
           server external {{ backend.external.host }}:{{ backend.port }} resolvers system resolve-prefer {{ settings.externalNameFamily }} init-addr none{% for word in backend.external.keywords %} {{ word }}{% endfor %}
       {% endsection %}
       {% else %}
@@ -26,7 +26,7 @@ templateSnippets:
           balance roundrobin
           {% endif %}
           {% include "profile-*" with {backend} %}
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
       {% endbackend %}
       {% endfor %}
       {% endif %}

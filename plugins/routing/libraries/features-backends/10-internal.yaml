@@ -58,7 +58,7 @@ templateSnippets:
           http-request set-header x-haptic-connection "%[dst] %[dst_port] %[src_port]"
           http-request set-header x-haptic-route %[var(txn.r)]
           http-request set-timeout server var(txn.r),{# field requestTimeout #} if { var(txn.r),{# field requestTimeout #} -m len gt 0 }
-          {% include "base-sent-target" with {when: ""} %}
+          {% include "base-sent-target" %}
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
           http-response set-var(txn.own_error) res.hdr(x-haptic-error)
           http-response del-header x-haptic-error

@@ -16,4 +16,3 @@ files:
   features.lua:
     template: |
       {# lua runtime.lua #}
-      {# lua arrived.lua #}

@@ -18,7 +18,6 @@ templateSnippets:
           http-request set-var(txn.target) var(txn.r),{# field backend #}
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),{# field maxBody #}
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),{# field hsts #},url_dec if tls
-          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if measures-body !{ req.hdr(content-length) -m found }
           http-request set-var(txn.too_large) bool(true) if { req.hdr_val(content-length),sub(txn.max_body) gt 0 } { var(txn.max_body) -m int gt 0 } featured or counts-body { req.body_len,sub(txn.max_body) gt 0 }
           http-request set-var(txn.stage) str(early) if answers-early or { var(txn.too_large) -m found } or own-https { var(txn.secure) -m str yes } or forces-https !came-by-https
           {% include "features-stage" %}

@@ -14,6 +14,7 @@ function F.forwarded_target(txn)
   return (path == normal_path and sent_path or path) .. (search == normal_search and sent_search or search)
 end
 
+function parts.lookup(_, txn) return txn:get_var("txn.lookup") end
 function parts.sent_uri(_, txn) return F.forwarded_target(txn) end
 
 -- Auth services decide by this path, so it is the normalised one. Signatures need the query as it was sent.

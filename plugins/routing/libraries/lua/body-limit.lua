@@ -2,15 +2,17 @@
 local BodyLimit = { id = "body limit", flags = filter.FLT_CFG_FL_HTX }
 BodyLimit.__index = BodyLimit
 function BodyLimit:new() return setmetatable({}, BodyLimit) end
+-- While a filter reads one direction of a stream, HAProxy holds back the other one unless a filter reads that, too.
 function BodyLimit:http_headers(txn, msg)
   if msg:is_resp() then
-    -- While a filter reads the request, HAProxy forwards no part of the response that no filter reads.
-    if self.counts and not self.ended then filter.register_data_filter(self, msg.channel) end
+    if self.reads and not self.ended then filter.register_data_filter(self, msg.channel) end
     return
   end
-  self.left = tonumber(txn:get_var("txn.max_body")) or 0
-  self.counts = self.left > 0 and not txn.f:req_hdr("content-length")
-  if self.counts then filter.register_data_filter(self, msg.channel) end
+  local limit = tonumber(txn:get_var("txn.max_body")) or 0
+  self.left = limit > 0 and limit or math.huge
+  -- The filter that limits the bandwidth reads the response.
+  self.reads = (limit > 0 or txn:get_var("txn.bandwidth")) and not txn.f:req_hdr("content-length")
+  if self.reads then filter.register_data_filter(self, msg.channel) end
 end
 function BodyLimit:http_payload(txn, msg)
   if msg:is_resp() or self.ended then return end -- what follows the end belongs to a WebSocket

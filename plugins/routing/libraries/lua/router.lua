@@ -1,167 +1,27 @@
 -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
 -- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
+-- luacheck: read globals tables
 collectgarbage("generational")
-local hostm = Map.new("maps/hosts.map", Map._str)
-local pathm = Map.new("maps/paths.map", Map._beg)
-local listm = Map.new("maps/lists.map", Map._str)
-
--- Compiled lists by id. An id is a digest of the content, so entries never become outdated. A thread empties its cache
--- when it exceeds this estimated number of bytes.
-local CACHE_BYTES = 8 * 1024 * 1024
-local RULE_BYTES, CONDITION_BYTES, ITEM_BYTES = 250, 400, 16
-local DEEPEST_LIST = 4
-local UNDECIDED = {}
-local cache, cached = {}, 0
-
-local function dec(s) return (s:gsub("%%(%x%x)", function(x) return string.char(tonumber(x, 16)) end)) end
-local function qdec(s) return dec((s:gsub("+", " "))) end
-local function regex(p)
-  local ok, re = Regex.new(p, true)  -- an invalid pattern disables its own rule only
-  return ok and re or nil
-end
-
--- HAProxy reports a search that reaches its limit as a mismatch, so a guarding pattern also has to prove its mismatches.
--- An invalid one decides no value that begins with its literal start.
-local function guard(c, pattern)
-  local body = pattern:match("%^(.*)")
-  c.guards, c.re = true, regex("(*LIMIT_MATCH=50000)^" .. body)
-  c.absent = c.re and regex("(*LIMIT_MATCH=50000)^(?!" .. body .. ")")
-  if c.absent then return end
-  core.Warning(("a rule with access checks answers 503, because PCRE refuses %q"):format(body))
-  local start, rest = body:lower():match("^[(?:i)^]*(/[%w/_-]*)(.*)")
-  c.start = (not start or rest:find("|")) and "" or start:sub(1, rest:find("^[*?{]") and -2 or -1)
-end
-local function guarded_match(c, v)
-  if c.start then return v:lower():sub(1, #c.start) == c.start and UNDECIDED end
-  return c.re:exec(v) or not c.absent:exec(v) and UNDECIDED
-end
-
--- cond = m=METHOD | p~regex | h:name=value | h:name~regex | q:name=value | q:name~regex  (values percent-encoded)
--- "!" as the second character marks a regex of a rule with access checks.
-local function condition(text)
-  local subject, op, x = text:match("^([^=~]+)([=~])(.*)$")
-  local kind, name = subject:sub(1, 1), dec(subject:sub(3))
-  local c = { kind = kind }
-  if subject:sub(2, 2) == "!" then guard(c, dec(x))
-  elseif op == "~" then c.re = regex(dec(x)); c.dead = not c.re else c.x = dec(x) end
-  c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
-  return c
-end
-
--- list = rule { "," rule };  rule = [ cond { "&" cond } ] ">" route value  |  "@" list id
-local lists
-local function compile(text, depth)
-  local out, bytes = {}, #text
-  for rule in text:gmatch("[^,]+") do
-    if rule:sub(1, 1) == "@" then
-      for _, r in ipairs(depth < DEEPEST_LIST and lists(rule:sub(2), depth + 1) or {}) do out[#out + 1] = r end
-    else
-      local conds, value = rule:match("^([^>]*)>(.*)$")
-      local r = { value = dec(value) }
-      for cond in conds:gmatch("[^&]+") do r[#r + 1] = condition(cond) end
-      out[#out + 1] = r
-      bytes = bytes + RULE_BYTES + CONDITION_BYTES * #r
-    end
-  end
-  return out, bytes + ITEM_BYTES * #out
-end
-lists = function(id, depth)
-  local l = cache[id]
-  if l then return l end
-  local text = listm:lookup(id)
-  if not text then return nil end
-  local bytes
-  l, bytes = compile(text, depth)
-  if cached + bytes > CACHE_BYTES then cache, cached = {}, 0 end
-  cache[id], cached = l, cached + bytes
-  return l
-end
-
--- req is { sig, headers = offset of the header lines in sig, method, path, query }
-local function query_value(key, req)
-  local q = "&" .. req.query .. "&"
-  local _, b = q:find(key, 1, true)
-  return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1))  -- the first parameter of that name
-end
-local function header_value(key, req)
-  local sig = req.sig
-  local _, b = sig:find(key, req.headers, true)
-  if not b then return nil end
-  local v = sig:sub(b + 1, sig:find("\r", b, true) - 1)
-  _, b = sig:find(key, b, true)
-  while b do
-    v = v .. "," .. sig:sub(b + 1, sig:find("\r", b, true) - 1)
-    _, b = sig:find(key, b, true)
-  end
-  return v
-end
-local function holds(c, req)
-  if c.dead then return false end
-  local v
-  if c.kind == "m" then v = req.method
-  elseif c.kind == "p" then v = req.path
-  elseif c.kind == "q" then v = query_value(c.key, req)
-  else v = header_value(c.key, req) end
-  if not v then return false end
-  if c.guards then return guarded_match(c, v) end
-  if c.re then return (c.re:match(v)) end
-  return v == c.x
-end
-
-local function hostval(port, host)
-  local v = hostm:lookup(port .. "/" .. host)
-  if v then return v end
-  if #host <= 253 then
-    local d, one = host, true
-    while true do
-      local i = d:find(".", 1, true)
-      if not i then break end
-      d = d:sub(i + 1)
-      v = one and hostm:lookup(port .. "/~." .. d) or hostm:lookup(port .. "/*." .. d)
-      if v then return v end
-      one = false
-    end
-  end
-  return hostm:lookup(port .. "/*") or "-"
-end
 
 -- "<port>/<sni>" -> TLS context
 core.register_converters("ctx", function(s)
   local port, host = s:match("^([^/]*)/(.*)$")
-  return port and hostval(port, host):match("^[^|!]+") or "-"
+  return port and tables.of_host(port, host):match("^[^|!]+") or "-"
 end)
 
 -- A normalised path -> the path as the keys of the maps spell it. Clients differ in which characters they escape, so all
 -- printable ones are decoded, except "/", "?", "#" and "%". A "%" that begins no escape becomes "%25".
 -- HAProxy 3.4 drops a result that is longer than its buffer, so the end of such a path is cut off.
-local printable = {}
-for code = 0x21, 0x7e do printable[("%02X"):format(code)] = string.char(code) end
-for _, delimiter in ipairs({ "2F", "3F", "23", "25" }) do printable[delimiter] = nil end
-local function decoded(hex) return printable[hex] or #hex < 2 and "%25" .. hex end
-core.register_converters("lookup", function(path)
-  return path:gsub("%%(%x?%x?)", decoded):sub(1, #path + 500)
-end)
+core.register_converters("lookup", function(path) return path:gsub("%%(%x?%x?)", tables.decoded):sub(1, #path + 500) end)
 
 -- "<n>/a/b/c" -> the path below its first n segments, for redirects that replace a prefix
 core.register_converters("below", function(s)
   local n, rest = s:match("^(%d*)(.*)$")
-  for _ = 1, tonumber(n) or 0 do rest = rest:match("^/[^/]*(.*)$") or "" end
+  for _ = 1, tonumber(n) or 0 do
+    rest = rest:match("^/[^/]*(.*)$") or ""
+  end
   return rest
 end)
-
--- The value of the first rule of the list whose conditions hold. A request that may belong to a guarded rule reaches no other.
-local function decide(id, req)
-  for _, r in ipairs(lists(id, 0) or {}) do
-    local hit = true
-    for j = 1, #r do
-      local result = holds(r[j], req)
-      if result ~= true then hit = result end
-      if not hit then break end
-    end
-    if hit then return hit == UNDECIDED and "_503|||closed" or r.value end
-  end
-  return nil
-end
 
 -- "<port>\t<method>\t<path>?[query]\n<host>\n<headers>" -> "<TLS context>[!] <table> <route value>"
 -- A host cannot hold a line feed, so no part of a request can imitate another one.
@@ -169,13 +29,10 @@ core.register_converters("route", function(sig)
   local port, method, path, query, host, headers = sig:match("^([^\t]*)\t([^\t]*)\t([^?\n]*)%?([^\n]*)\n([^\n]*)()\n")
   if not port then return "- - _404" end
   local req = { sig = sig, headers = headers, method = method, path = path, query = query }
-  local hv = hostval(port, host)
+  local hv = tables.of_host(port, host)
   local ctx = hv:match("^[^|]+")
   for tab in hv:gmatch("|([^|]+)") do
-    local v = pathm:lookup(tab .. path .. "/?")
-    if v and v:byte() == 63 then  -- "?<list id>|"
-      v = decide(v:match("^%?([^|]+)"), req)
-    end
+    local v = tables.search(tab, req)
     if v then return ctx .. " " .. tab .. " " .. v end
   end
   return ctx .. " - _404"

@@ -120,12 +120,10 @@ function parts.scheme(_, txn) return txn.f:req_hdr("x-forwarded-proto") == "http
 function parts.host(_, txn) return txn:get_var("txn.host") or "" end
 function parts.port(r) return r.scheme == "https" and "443" or "80" end
 function parts.method(_, txn) return txn.f:method() end
-function parts.uri(_, txn) return txn.f:pathq() or "" end
 function parts.path(_, txn) return txn:get_var("txn.path") or "" end
 function parts.search(r) return r.uri:match("%?.+") or "" end
 function parts.query(r) return r.search:sub(2) end
 function parts.source(_, txn) return txn.f:src() or "" end
-function parts.requestId(_, txn) return txn.f:req_fhdr("x-request-id") or txn.f:uuid(4) end
 function parts.headers(_, txn) return txn.http:req_get_headers() end
 function parts.object(r) return r.route:match("{# pattern object #}") end
 function parts.response_edits() return {} end
@@ -142,7 +140,8 @@ local function named(text, name, separator)
   return last and text:match("[^" .. separator .. "]*", last)
 end
 local function variable(r, v)
-  if v.from == "header" then return F.header(r, v.name:lower()) end
+  if v.from == "header" then return F.arrived_header(r, v.name:lower()) or F.header(r, v.name:lower()) end
+  if v.from == "uri" then return r.sent_uri end
   if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
   if v.from == "parameter" then return named(r.query, v.name, "&") end
   if v.from == "group" then return r.groups and group(r.groups, v.index) end

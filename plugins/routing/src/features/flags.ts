@@ -11,6 +11,7 @@ export const FLAGS = {
   plainOnly: { letter: 'H', acl: 'plain-only' },
   backsOff: { letter: 'K', acl: 'backs-off' },
   limited: { letter: 'L', acl: 'limited' },
+  // No shipped feature asks for it.
   measuresBody: { letter: 'M', acl: 'measures-body' },
   proxyHeaders: { letter: 'P', acl: 'proxy-headers' },
   quiet: { letter: 'Q', acl: 'quiet' },

@@ -12,6 +12,8 @@ export interface Features {
   readonly enforced?: readonly Features[];
   /** If set, the route answers 503 for this reason: an access check is invalid or lacks its Secret. */
   readonly closed?: string;
+  /** Replaces `settings.ambiguousPaths`. */
+  readonly ambiguousPaths?: 'compare' | 'refuse' | 'allow';
   /** Requests over TLS get 404. */
   readonly plainOnly?: boolean;
   /** The header that holds the client's address. Honoured only in requests from `settings.trustedProxies`. */
@@ -46,7 +48,7 @@ export interface Features {
   readonly satisfy?: 'all' | 'any';
   /**
    * Sets X-Real-IP, X-Request-ID, X-Forwarded-Host, -Port and -Scheme, moves the client's X-Forwarded-For to
-   * X-Original-Forwarded-For, and removes Proxy and headers with `_` in their names.
+   * X-Original-Forwarded-For, and removes Proxy and headers whose names have more than letters, digits and `-`.
    */
   readonly proxyHeaders?: boolean;
   /** Applied in order. */
@@ -100,8 +102,11 @@ export interface Rule {
         readonly headers?: readonly HeaderEdit[];
       }
     | { readonly kind: 'redirect'; readonly status: number; readonly location: Text }
-    /** The server gets this path instead of the result of `rewrites`. `last` skips the further rules. */
-    | { readonly kind: 'rewrite'; readonly path: Text; readonly last?: boolean }
+    /**
+     * The server gets this path instead of the result of `rewrites`. `last` skips the further rules. The new path meets the guards of its
+     * own route; with `break`, only as far as the result of `rewrites` does.
+     */
+    | { readonly kind: 'rewrite'; readonly path: Text; readonly last?: boolean; readonly break?: boolean }
     | {
         readonly kind: 'headers';
         readonly request?: readonly HeaderEdit[];

@@ -5,7 +5,7 @@ import type { Reader } from './reader.ts';
 import { withVariables, writeVariables } from './variables.ts';
 
 const ACTIONS =
-  'respond STATUS [BODY [TYPE]], redirect STATUS URL, rewrite PATH [last], or request-header or response-header with set NAME VALUE, add NAME VALUE or remove NAME';
+  'respond STATUS [BODY [TYPE]], redirect STATUS URL, rewrite PATH [last|break], or request-header or response-header with set NAME VALUE, add NAME VALUE or remove NAME';
 const TESTS = 'TEXT = VALUE, TEXT ~ REGEX or source in NETWORKS, where "!" negates the operator';
 
 type ReadText = (written: string) => Text;
@@ -61,8 +61,13 @@ function actionOf([kind = '', ...args]: readonly string[], text: ReadText): Rule
     return { kind, status, ...(second !== undefined && { body: text(second), headers }) };
   }
   if (kind === 'redirect' && status && args.length === 2) return { kind, status, location: text(second!) };
-  if (kind === 'rewrite' && args.length === (second === 'last' ? 2 : 1))
-    return { kind, path: text(first), ...(second && { last: true }) };
+  if (kind === 'rewrite' && args.length === (second === 'last' || second === 'break' ? 2 : 1))
+    return {
+      kind,
+      path: text(first),
+      ...(second && { last: true }),
+      ...(second === 'break' && { break: true }),
+    };
   const side = /^(request|response)-header$/.exec(kind)?.[1];
   if (side === undefined || !/^(set|add|remove)$/.test(first) || args.length !== (first === 'remove' ? 2 : 3))
     return undefined;
@@ -113,7 +118,9 @@ function actionWords(action: Rule['action']): string[][] {
     case 'redirect':
       return [['redirect', String(action.status), writeVariables(action.location)]];
     case 'rewrite':
-      return [['rewrite', writeVariables(action.path), ...(action.last ? ['last'] : [])]];
+      return [
+        ['rewrite', writeVariables(action.path), ...(action.last ? [action.break ? 'break' : 'last'] : [])],
+      ];
     case 'headers':
       return (['request', 'response'] as const).flatMap((side) =>
         (action[side] ?? []).map((edit) => [`${side}-header`, edit.kind, edit.name, ...valueWords(edit)]),

@@ -1,6 +1,7 @@
 import type { FeatureDefinition } from '../definition.ts';
 import accessLog from './access-log/index.ts';
 import allow from './allow/index.ts';
+import ambiguousPaths from './ambiguous-paths/index.ts';
 import appRoot from './app-root/index.ts';
 import backoff from './backoff/index.ts';
 import bandwidth from './bandwidth/index.ts';
@@ -38,6 +39,7 @@ import wafApplication from './waf-application/index.ts';
 
 /** Features of one stage run in this order. */
 export const shippedFeatures: readonly FeatureDefinition[] = [
+  ambiguousPaths,
   closed,
   plainOnly,
   sourceHeader,

@@ -6,6 +6,6 @@ function F.redirect_to_https(r, https)
   if not wanted or r.scheme == "https" or F.starts(r.path, "/.well-known/acme-challenge/") then return end
   local port = https.port or HTTPS_PORT ~= 443 and HTTPS_PORT
   if port == "request" then port = (F.header(r, "host") or ""):match(":(%d+)$") end
-  local uri = https.dropSlash and r.uri:gsub("/$", "") or r.uri
+  local uri = https.dropSlash and r.sent_uri:gsub("/$", "") or r.sent_uri
   return F.redirect(https.status or 308, "https://" .. r.host .. (port and ":" .. port or "") .. uri)
 end

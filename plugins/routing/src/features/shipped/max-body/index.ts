@@ -3,9 +3,6 @@ import { defineFeature } from '../../definition.ts';
 import { notInProgram } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 
-/** How much of a request body HAProxy can buffer before it forwards the request. */
-const BUFFER_BYTES = 15 * 1024;
-
 export default defineFeature({
   name: 'maxBody',
   doc: 'Larger bodies get 413.',
@@ -15,10 +12,7 @@ export default defineFeature({
   step: 'check_size',
   always: true,
   passive: true,
-  needs({ bytes, declaredOnly }) {
-    if (declaredOnly || bytes === 0) return [];
-    return bytes < BUFFER_BYTES ? ['countsBody', 'measuresBody'] : ['countsBody'];
-  },
+  needs: ({ bytes, declaredOnly }) => (declaredOnly || bytes === 0 ? [] : ['countsBody']),
   encode: notInProgram,
   enforce: (enforced, own) =>
     own.bytes > 0 && own.bytes < (enforced.bytes || Infinity) ? { ...enforced, bytes: own.bytes } : enforced,

@@ -9,9 +9,9 @@ local function send_copy(object, message)
 end
 
 function F.mirror(r, mirrors)
-  local headers = r.txn.http:req_get_headers()
+  local headers, target = r.txn.http:req_get_headers(), F.forwarded_target(r.txn)
   -- A backend gets what the route's server gets. The variables of a URL are those of the client's request.
-  local changed = setmetatable({ uri = r.txn.f:pathq(), headers = headers }, { __index = r })
+  local changed = setmetatable({ uri = target, sent_uri = target, headers = headers }, { __index = r })
   for _, mirror in ipairs(mirrors) do
     local body, to = mirror.body == false and "" or F.whole_body(r), mirror.to
     if body and math.random() < (mirror.share or 1) and (copies[r.object] or 0) < MOST_COPIES then

@@ -23,7 +23,7 @@ const rule = z.strictObject({
       headers: headerEdits.optional(),
     }),
     z.strictObject({ kind: z.literal('redirect'), ...redirect }),
-    z.strictObject({ kind: z.literal('rewrite'), path: text, last: flag }),
+    z.strictObject({ kind: z.literal('rewrite'), path: text, last: flag, break: flag }),
     z.strictObject({
       kind: z.literal('headers'),
       request: headerEdits.optional(),

@@ -1,15 +1,20 @@
 local F = features
 local expand = F.expand
 
+local function matches(r, test, text)
+  if test.equals then return text == test.equals end
+  local groups = F.match(test.regex, text)
+  r.groups = groups or r.groups
+  return groups ~= nil
+end
+
 local function holds(r, test)
   if test.source then return F.is_from(r, test.source) end
   local text = expand(r, test.text)
-  -- Servers read /a%3Ab as /a:b, so a rule for one holds for both.
-  local decoded = text == r.path and r.txn:get_var("txn.lookup") or text
-  if test.equals then return text == test.equals or decoded == test.equals end
-  local groups = F.match(test.regex, text) or decoded ~= text and F.match(test.regex, decoded) or nil
-  r.groups = groups or r.groups
-  return groups ~= nil
+  if matches(r, test, text) then return true end
+  -- Servers read /a%3Ab as /a:b and ?%61 as ?a, so a rule for one holds for both.
+  local decoded = text == r.path and r.lookup or r.normalised and expand(r.normalised, test.text) or text
+  return decoded ~= text and matches(r, test, decoded)
 end
 
 local function all_hold(r, tests)
@@ -19,20 +24,37 @@ local function all_hold(r, tests)
   return true
 end
 
+local function response(r, action)
+  local body = action.body and expand(r, action.body)
+  return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
+end
+
+-- The answer of the rules if they deny the request with this path. No rule changes anything.
+function F.denial(r, rules, path)
+  local uri = path .. r.search
+  local reading = setmetatable({ path = path, lookup = path, uri = uri, sent_uri = uri }, { __index = r })
+  reading.normalised = r.normalised and setmetatable({ path = path, sent_uri = path .. r.normalised.search }, { __index = r.normalised })
+  for _, rule in ipairs(rules) do
+    local action = rule.action
+    local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
+    if is_final and all_hold(reading, rule.when) then
+      return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil
+    end
+  end
+end
+
 function F.run_rules(r, rules)
+  for path in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
+    local denial = F.denial(r, rules, path)
+    if denial then return denial end
+  end
   for _, rule in ipairs(rules) do
     local action = rule.action
     local kind = all_hold(r, rule.when) and action.kind
     if kind == "redirect" then
       return F.send_redirect(r, action)
     elseif kind == "respond" then
-      local body = action.body and expand(r, action.body)
-      return {
-        status = action.status,
-        headers = F.plan_edits(r, action.headers, {}),
-        body = body,
-        stock = not body and action.status >= 400,
-      }
+      return response(r, action)
     elseif kind == "rewrite" then
       F.rewrite_to(r, expand(r, action.path))
       if action.last then return end

@@ -1,0 +1,3 @@
+import { compareWithNginx } from './like-nginx.ts';
+
+await compareWithNginx(1000);
