@@ -1,4 +1,11 @@
-import { anyHost, defineFeature, registeredFeatures, type Features, type HostTls, type Route } from '@haptic/routing';
+import {
+  anyHost,
+  defineFeature,
+  registeredFeatures,
+  type Features,
+  type HostTls,
+  type Route,
+} from '@haptic/routing';
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -45,13 +52,22 @@ test('each registered guard has a value here', () => {
 });
 
 type Rule = Partial<Route>;
-const prefix = (value: string, features: Features = {}): Rule => ({ path: { kind: 'prefix', value }, features });
-const regex = (value: string, features: Features = {}): Rule => ({ path: { kind: 'regex', value }, features });
+const prefix = (value: string, features: Features = {}): Rule => ({
+  path: { kind: 'prefix', value },
+  features,
+});
+const regex = (value: string, features: Features = {}): Rule => ({
+  path: { kind: 'regex', value },
+  features,
+});
 const group = [{ from: 'group', index: 1 }] as const;
 const rewriteRule: Features = {
-  rules: [{ when: [{ text: [{ from: 'path' }], regex: '^/en(/.*)' }], action: { kind: 'rewrite', path: group } }],
+  rules: [
+    { when: [{ text: [{ from: 'path' }], regex: '^/en(/.*)' }], action: { kind: 'rewrite', path: group } },
+  ],
 };
-const long = (name: string) => ({ kind: 'header', match: 'regex', name, value: `.*|${'é'.repeat(900)}` }) as const;
+const long = (name: string) =>
+  ({ kind: 'header', match: 'regex', name, value: `.*|${'é'.repeat(900)}` }) as const;
 
 interface Way {
   /** The rules of a host, the oldest first. */
@@ -66,12 +82,18 @@ const WAYS: Readonly<Record<string, Way>> = {
   wildcard: { rules: (guard) => [prefix('/'), prefix('/admin', guard)] },
   regex: { rules: (guard) => [regex('/admin(/.*)?', guard), regex('/.*')] },
   condition: {
-    rules: (guard) => [prefix('/'), { ...prefix('/admin', guard), conditions: [{ kind: 'method', value: 'GET' }] }],
+    rules: (guard) => [
+      prefix('/'),
+      { ...prefix('/admin', guard), conditions: [{ kind: 'method', value: 'GET' }] },
+    ],
   },
   'other-guard': { rules: (guard) => [prefix('/', { deny: ['10.9.9.9'] }), prefix('/admin', guard)] },
   'invalid-value': { rules: (guard) => [prefix('/'), prefix('/admin', { ...guard, hsts: '\n' })] },
   'long-conditions': {
-    rules: (guard) => [prefix('/'), { ...prefix('/admin', guard), conditions: [long('host'), long('connection')] }],
+    rules: (guard) => [
+      prefix('/'),
+      { ...prefix('/admin', guard), conditions: [long('host'), long('connection')] },
+    ],
   },
   budget: { rules: (guard) => [regex('/a'), regex('/b'), regex('/admin(/.*)?', guard), prefix('/')] },
   'rewrite-by-rule': { rules: (guard) => [prefix('/', rewriteRule), prefix('/admin', guard)], before: '/en' },
@@ -83,7 +105,11 @@ const WAYS: Readonly<Record<string, Way>> = {
     before: '/en',
   },
   'rewrite-of-prefix': {
-    rules: (guard) => [prefix('/'), prefix('/en', { rewrites: [{ kind: 'prefix', path: '/' }] }), prefix('/admin', guard)],
+    rules: (guard) => [
+      prefix('/'),
+      prefix('/en', { rewrites: [{ kind: 'prefix', path: '/' }] }),
+      prefix('/admin', guard),
+    ],
     before: '/en',
   },
   passthrough: { rules: (guard) => [prefix('/'), prefix('/admin', guard)], passthrough: true },
@@ -94,28 +120,47 @@ const hosts = Object.entries(REFUSING).flatMap(([guard, value]) =>
     const namespace = `${guard.toLowerCase()}-${name}`;
     const isWild = name === 'wildcard';
     const routes = way.rules({ [guard]: value }).map((rule, age) =>
-      route(namespace, {}, {
-        origin: { object: { apiVersion: 'v1', kind: 'Route', namespace, name: `rule-${age}` }, rule: 0, index: 0 },
-        ...(isWild && { host: { kind: 'one-label', parent: `${namespace}.test` } }),
-        age,
-        ...rule,
-      }),
+      route(
+        namespace,
+        {},
+        {
+          origin: {
+            object: { apiVersion: 'v1', kind: 'Route', namespace, name: `rule-${age}` },
+            rule: 0,
+            index: 0,
+          },
+          ...(isWild && { host: { kind: 'one-label', parent: `${namespace}.test` } }),
+          age,
+          ...rule,
+        },
+      ),
     );
     return { guard, name, way, routes, host: isWild ? `a.${namespace}` : namespace };
   }),
 );
 
 /** An operator's rule for a path, against a route that tries all it can. */
-const enforced = route('enforced', { ...rewriteRule, ambiguousPaths: 'allow', satisfy: 'any' }, {
-  listener: {
-    portKey: 'i80',
-    host: anyHost,
-    fallThrough: 'namespace',
-    scope: {
-      enforced: { rules: [{ when: [{ text: [{ from: 'path' }], regex: '^/admin(/|$)' }], action: { kind: 'respond', status: 403 } }] },
+const enforced = route(
+  'enforced',
+  { ...rewriteRule, ambiguousPaths: 'allow', satisfy: 'any' },
+  {
+    listener: {
+      portKey: 'i80',
+      host: anyHost,
+      fallThrough: 'namespace',
+      scope: {
+        enforced: {
+          rules: [
+            {
+              when: [{ text: [{ from: 'path' }], regex: '^/admin(/|$)' }],
+              action: { kind: 'respond', status: 403 },
+            },
+          ],
+        },
+      },
     },
   },
-});
+);
 
 const hostTls = hosts
   .filter(({ way }) => way.passthrough)
@@ -142,7 +187,8 @@ function mayMeanAdmin(target: string): boolean {
   });
 }
 
-const pieces = (...texts: readonly string[]) => fc.array(fc.constantFrom(...texts), { maxLength: 3 }).map((all) => all.join(''));
+const pieces = (...texts: readonly string[]) =>
+  fc.array(fc.constantFrom(...texts), { maxLength: 3 }).map((all) => all.join(''));
 const spelling = fc
   .tuple(
     pieces('/', './', 'x/../', 'x/..;/', 'x/%2e%2e/', '%2F', '%5c', '\\', ';/', 'x%2F..%2F', '%252F'),
@@ -159,7 +205,10 @@ forEachVersion((haproxy) => {
   const seen: Seen[] = [];
   beforeAll(async () => {
     const routes = [...hosts.flatMap((one) => one.routes), enforced];
-    const options = siteOptions(routes, { app: [await echoPort('app', seen)], auth: [await echoPort('auth')] });
+    const options = siteOptions(routes, {
+      app: [await echoPort('app', seen)],
+      auth: [await echoPort('auth')],
+    });
     const listeners = [routes[0]!.listener, enforced.listener];
     const sources = [{ name: 'guards', routes: () => ({ routes, listeners, hostTls, warnings: [] }) }];
     const config = { controller: { budgets: { regexes: 2 } } };
@@ -167,7 +216,11 @@ forEachVersion((haproxy) => {
   });
 
   /** The targets for `/admin` that the server gets. */
-  async function reached(host: string, { before = '', passthrough: tls = false }: Omit<Way, 'rules'>, own: number) {
+  async function reached(
+    host: string,
+    { before = '', passthrough: tls = false }: Omit<Way, 'rules'>,
+    own: number,
+  ) {
     expect((await site.ask(host, { path: `${before}/open`, tls })).seen?.url).toBe('/open');
     await site.ask(host, { path: '/admin' });
     seen.length = 0;
@@ -182,7 +235,10 @@ forEachVersion((haproxy) => {
     });
   });
 
-  test.each(['', '/en'])('an enforced rule holds against the spellings and rewrites of a route: %j', async (before) => {
-    expect(await reached('enforced', { before }, 0), `HAPTIC_SEED=${seed}`).toEqual([]);
-  });
+  test.each(['', '/en'])(
+    'an enforced rule holds against the spellings and rewrites of a route: %j',
+    async (before) => {
+      expect(await reached('enforced', { before }, 0), `HAPTIC_SEED=${seed}`).toEqual([]);
+    },
+  );
 });

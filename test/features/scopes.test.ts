@@ -1,6 +1,5 @@
 import { anyHost, type Features, type Listener, type Route } from '@haptic/routing';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { render } from '../routing/site.ts';
 import { from, routesOf, set, testRows, type Rows } from './row.ts';
@@ -190,7 +189,7 @@ describe('the settings', () => {
   const rendered = async (features: object, config: object = {}, routes = [route('app', {})]) =>
     render(
       { ...siteOptions(routes, { app: [8080] }), config: { ...config, settings: { features } } },
-      { listeners: { i80: { bind: ':80' } }, version: '3.4.0', dir: await tempDir() },
+      { listeners: { i80: { bind: ':80' } }, version: '3.4.0', dir: '/etc/haproxy' },
     );
 
   test.each([
@@ -214,9 +213,7 @@ describe('the settings', () => {
       await rendered({ enforced: { ...enforced, limits: rate(5) }, defaults }),
     ];
     const [before, after] = [without, within].map(({ files }) =>
-      Buffer.from(files.read('haproxy.cfg'))
-        .toString()
-        .replaceAll(/\S*worker\.sock/g, ''),
+      Buffer.from(files.read('haproxy.cfg')).toString(),
     );
     expect(after).toBe(before);
   });

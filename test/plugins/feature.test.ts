@@ -29,14 +29,24 @@ async function flags(): Promise<readonly string[]> {
   await writeFile(join(folder, 'haptic.config.yaml'), 'plugins: [{ use: ./bearer-token.mjs }]\n');
   await mkdir(join(folder, 'config'));
   const spec = parse(await readFile(example('yaml'), 'utf8')) as object;
-  const config = { apiVersion: 'haproxy-haptic.org/v1alpha1', kind: 'HAProxyTemplateConfig', metadata: { name: 'own' }, spec };
+  const config = {
+    apiVersion: 'haproxy-haptic.org/v1alpha1',
+    kind: 'HAProxyTemplateConfig',
+    metadata: { name: 'own' },
+    spec,
+  };
   await writeFile(join(folder, 'config/config.json'), JSON.stringify(config));
   return [`--host-config=${join(folder, 'haptic.config.yaml')}`, `--config=${join(folder, 'config')}`];
 }
 
 const [FIRST, SECOND] = ['first-token-0123456789', 'second-token-0123456789'];
 const secret = (token: string): string =>
-  JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'clients', namespace: 'default' }, data: { ci: btoa(token) } });
+  JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'clients', namespace: 'default' },
+    data: { ci: btoa(token) },
+  });
 
 function guarded(name: string, host: string, more: object = {}): string {
   const object = parse(ingress(name, host, { '/admin': 'app' })) as { metadata: object };
@@ -49,15 +59,24 @@ forEachVersion(
     test('the example guards a route, changes without a reload, and keeps its tokens secret', async () => {
       const { dir, write } = await site();
       await write('admin.yaml', guarded('admin', HOST));
-      await write('passed.yaml', guarded('passed', 'passed.example', { 'haproxy-haptic.org/ssl-passthrough': 'true' }));
+      await write(
+        'passed.yaml',
+        guarded('passed', 'passed.example', { 'haproxy-haptic.org/ssl-passthrough': 'true' }),
+      );
       await write('secret.yaml', secret(FIRST));
       const args = await flags();
       const run = await up({ haproxy: binary, resources: [dir], args });
       const ask = (path: string, token = '', host = HOST) =>
-        request(run.port, { host, path, headers: { authorization: `Bearer ${token}`, 'x-token-name': 'forged' } });
+        request(run.port, {
+          host,
+          path,
+          headers: { authorization: `Bearer ${token}`, 'x-token-name': 'forged' },
+        });
       const statusOf = async (...question: Parameters<typeof ask>) => (await ask(...question)).status;
 
-      expect([await statusOf('/'), await statusOf('/admin'), await statusOf('/admin;x')]).toEqual([200, 401, 400]);
+      expect([await statusOf('/'), await statusOf('/admin'), await statusOf('/admin;x')]).toEqual([
+        200, 401, 400,
+      ]);
       expect(seenBy(await ask('/admin', FIRST)).headers).toMatchObject({ 'x-token-name': 'ci' });
       expect(run.stdout()).toContain('HAProxy cannot check requests that it passes through encrypted');
 

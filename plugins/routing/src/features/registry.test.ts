@@ -67,12 +67,19 @@ test('a secret field is in no program and no explanation', () => {
 
 test('an error in a definition is a problem of the route', () => {
   using _ = registered({ encode: () => JSON.parse('{') as unknown });
-  expect(compileFeatures(value())).toMatchObject({ problem: expect.stringContaining('a feature failed') as string });
+  expect(compileFeatures(value())).toMatchObject({
+    problem: expect.stringContaining('a feature failed') as string,
+  });
 });
 
 test('guards are equal only with equal values and an equal `satisfy`', () => {
   const allow = ['10.0.0.0/8'];
-  const keys = [{ allow }, { allow: ['10.0.0.0/9'] }, { allow, satisfy: 'any' }, { allow, sourceHeader: 'x' }] as const;
+  const keys = [
+    { allow },
+    { allow: ['10.0.0.0/9'] },
+    { allow, satisfy: 'any' },
+    { allow, sourceHeader: 'x' },
+  ] as const;
   expect(new Set(keys.map((features) => guardsOf(features)[0]!.key)).size).toBe(keys.length);
   expect(guardsOf({ allow, satisfy: 'all', hsts: '' })).toEqual(guardsOf({ allow }));
 });

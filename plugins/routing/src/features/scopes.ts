@@ -1,5 +1,5 @@
 import { perObject } from '../incremental/index.ts';
-import { guardsOf } from './guards.ts';
+import { guardsOf, protects } from './guards.ts';
 import type { Features } from './model.ts';
 import { registeredFeatures } from './registry.ts';
 
@@ -21,6 +21,8 @@ export function withinScopes(own: Features, scopes: readonly Scope[]): Features 
   const enforced = scopes.flatMap((scope) => scope.enforced ?? []);
   // Nothing can interfere here, so these routes can take the fast tier.
   if (enforced.length === 1 && Object.keys(values).length === 0) return enforced[0]!;
+  // A route must not admit the paths that a server may read as one which an enforced guard refuses.
+  if (values['ambiguousPaths'] === 'allow' && enforced.some(protects)) delete values['ambiguousPaths'];
   for (const features of enforced.toReversed()) {
     for (const [{ name, enforce }, value] of registeredFeatures().entriesOf(features))
       if (enforce) values[name] = values[name] === undefined ? value : enforce(value, values[name]);
