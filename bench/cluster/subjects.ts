@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import type { Running } from '../../test/e2e/haptic-process.ts';
 import { freePort } from '../../test/haproxy/free-port.ts';
 import { runtimeCommand } from '../../test/haproxy/runtime-command.ts';
-import { configObject, libraryObjects } from '../../test/kube/e2e/installation.ts';
+import { configObject, libraryObject, testsOf } from '../../test/kube/e2e/installation.ts';
 import type { World } from '../../test/kube/e2e/world.ts';
 import { counted } from '../../test/kube/scale/metrics.ts';
 import { installedCommand } from '../../test/program/index.ts';
@@ -23,12 +23,12 @@ export interface Started {
   readonly haproxy?: { reloads(): Promise<number>; reload(): Promise<void> };
 }
 
-/** The default libraries of the chart. */
+/** The default libraries of the chart. They run with their validation tests. */
 const LIBRARIES =
   'base features features-access features-backends features-http ingress ssl annotations'.split(' ');
 
 async function install(world: World, more: object = {}): Promise<void> {
-  const libraries = libraryObjects(world.namespace, 'all', LIBRARIES);
+  const libraries = LIBRARIES.map((name) => libraryObject(world.namespace, name, testsOf(name)));
   const settings = {
     listeners: { i80: { bind: `127.0.0.1:${world.port}` } },
     ssl: {

@@ -99,7 +99,16 @@ export function resolveRequires(config: MergedConfig, served: Served, hash: Hash
     annotations: keep('annotations', config.annotations, unmet, dropped),
     validationTests: resolveTests(config.validationTests, unmet, isServed, dropped),
   };
-  return { config: deepFreeze({ ...resolved, digest: digestOf(resolved, hash) }), dropped };
+  deepFreeze(resolved);
+  let digest: string | undefined;
+  const prepared = {
+    ...resolved,
+    // Computed on first use: validation tests prepare dozens of variants and never read it.
+    get digest() {
+      return (digest ??= digestOf(resolved, hash));
+    },
+  };
+  return { config: Object.freeze(prepared), dropped };
 }
 
 /** A parsed `requires` entry: a watched resource, or a field of its schema, that the API server must serve. */

@@ -15,7 +15,7 @@ export interface TestRender {
   readonly settings?: JsonObject;
   /** Set when the render is for a test HAProxy that receives real requests. */
   readonly probe?: { readonly workerSocket: string; readonly standIn: StandIn };
-  /** Recompiles the templates, so that no cached result of an earlier render is used. */
+  /** Prepares the configuration again, so that no cached result of an earlier render is used. */
   readonly anew?: boolean;
 }
 

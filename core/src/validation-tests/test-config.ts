@@ -31,7 +31,7 @@ export interface ConfigUnderTest {
   readonly observer?: TestObserver;
 }
 
-/** Compiles the templates once for each library under test and each set of settings. */
+/** Prepares the configuration once for each library under test and each set of settings. */
 class Configurations {
   readonly #prepare: (config: MergedConfig) => MergedConfig;
   readonly #merged: MergedConfig;
@@ -54,7 +54,7 @@ class Configurations {
     return known;
   }
 
-  /** Compiles the templates afresh, so that the render uses no cached result. */
+  /** Prepares the configuration afresh, so that the render uses no cached result. */
   anew({ library }: PreparedTest, settings: JsonObject): MergedConfig {
     return this.#prepare({ ...this.#whole(library), settings });
   }

@@ -28,7 +28,7 @@ export class Trial implements Trials, AsyncDisposable {
     this.#rendered = rendered;
   }
 
-  /** Renders again, and once more with reordered objects and newly compiled templates. */
+  /** Renders again, and once more with reordered objects and empty caches. */
   async deterministic(): Promise<Judgement> {
     const again = await this.#difference('rendered again', {});
     if (again !== undefined) return fails(again);

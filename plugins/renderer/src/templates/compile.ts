@@ -2,9 +2,10 @@ import { Bug, type MergedConfig, type PlannedEvent } from '@haptic/core/contract
 import { Linker, type Template } from './codegen/linker.ts';
 import type { NameRegistry } from './names/registry.ts';
 import { Problems } from './problems.ts';
-import { Program, type Roots, type UnitFunction } from './program.ts';
+import { Program, type Code, type Roots, type UnitFunction } from './program.ts';
 import { library } from './runtime/library.ts';
-import { extensionPoints, parseTemplates, includesOf, type Templates } from './sources.ts';
+import { allTemplates, extensionPoints, parseTemplates, includesOf, type Templates } from './sources.ts';
+import type { Body } from './syntax/nodes.ts';
 import { haproxyMode } from './text/haproxy-mode.ts';
 import { pemMode, plainMode } from './text/plain-mode.ts';
 import type { TextMode } from './text/text-mode.ts';
@@ -21,6 +22,11 @@ export function compileConfig(
   names: NameRegistry,
   options: CompileOptions = {},
 ): Program {
+  return new Program(config, compileCode(config, names, options));
+}
+
+/** @throws Refused */
+export function compileCode(config: MergedConfig, names: NameRegistry, options: CompileOptions): Code {
   const problems = new Problems();
   const dropped = options.dropped ?? new Set();
   const templates = parseTemplates(config, names, dropped, problems);
@@ -52,7 +58,13 @@ export function compileConfig(
     certificates: run(certificates),
     resources: run(resources),
   };
-  return new Program(config, compiled, linker.pool, unusedSnippets(unused, config, templates));
+  const named = new Map(allTemplates(templates).map(({ content, body }) => [content, namedIn(body)]));
+  return { config, roots: compiled, pool: linker.pool, unused: unusedSnippets(unused, config, templates), named };
+}
+
+function namedIn(body: Body): readonly string[] {
+  const nodes = [...includesOf(body), ...body.filter((node) => node.kind === 'import')];
+  return nodes.map(({ snippet }) => snippet.value).filter((name) => !name.includes('*'));
 }
 
 /**
@@ -106,10 +118,10 @@ function unusedSnippets(
   names: readonly string[],
   { templateSnippets }: MergedConfig,
   templates: Templates,
-): readonly PlannedEvent[] {
-  if (names.length === 0) return [];
+): Code['unused'] {
+  if (names.length === 0) return new Map();
   const patterns = [...new Set(extensionPoints(templates).map(({ pattern }) => pattern))].toSorted();
-  return names.map((name) => {
+  const warningOf = (name: string): PlannedEvent => {
     const { kind, source } = templateSnippets[name]!.origin;
     return {
       object: {
@@ -121,5 +133,6 @@ function unusedSnippets(
       reason: 'SnippetUnused',
       message: `no template includes the snippet "${name}", so it has no effect; included by name are ${patterns.join(', ')}`,
     };
-  });
+  };
+  return new Map(names.map((name) => [name, warningOf(name)]));
 }

@@ -9,6 +9,7 @@ export {
   type NameRegistry,
 } from './names/registry.ts';
 export type * from './output.ts';
+export { Compiler } from './compiler.ts';
 export type { Program, RenderOptions } from './program.ts';
 export { mapEntryRefusal } from './runtime/map-entry.ts';
 export { lintTemplates, type LintProblem } from './lint/lint.ts';

@@ -11,6 +11,7 @@ import {
   type RenderInput,
   RenderTimeout,
   type StoreView,
+  type TemplateContent,
 } from '@haptic/core/contract';
 import type { Pool } from './codegen/pool.ts';
 import type { RenderOutput } from './output.ts';
@@ -49,6 +50,17 @@ export interface Roots {
   readonly resources: readonly FileRoot[];
 }
 
+/** The result of a compilation. It has no state, so several programs can run it. */
+export interface Code {
+  readonly config: MergedConfig;
+  readonly roots: Roots;
+  readonly pool: Pool;
+  /** A warning for each snippet that no template includes. Every render reports them. */
+  readonly unused: ReadonlyMap<string, PlannedEvent>;
+  /** For each template, the snippets that it includes or imports by their exact names. */
+  readonly named: ReadonlyMap<TemplateContent, readonly string[]>;
+}
+
 /** Longest text of an expression in a message. */
 const EXPRESSION_WIDTH = 60;
 
@@ -58,14 +70,23 @@ export class Program {
   readonly #roots: Roots;
   readonly #pool: Pool;
   readonly #warnings: readonly PlannedEvent[];
+  readonly #absent: ReadonlySet<string>;
   /** The cached `{% memo %}` results of the last complete render. */
   #memo: MemoResults | undefined;
 
-  /** @param warnings Compile-time warnings, such as unused snippets. Every render reports them. */
-  constructor(config: MergedConfig, roots: Roots, pool: Pool, warnings: readonly PlannedEvent[] = []) {
-    this.#warnings = warnings;
+  /** @param config That of the code, or one with fewer templates (see `Compiler`). */
+  constructor(config: MergedConfig, { roots, pool, unused, config: whole }: Code) {
+    const present = (group: 'files' | 'sslCertificates' | 'k8sResources', all: readonly FileRoot[]) =>
+      all.filter(({ name }) => Object.hasOwn(config[group], name));
+    this.#absent = new Set(Object.keys(whole.templateSnippets).filter((name) => !Object.hasOwn(config.templateSnippets, name)));
+    this.#warnings = [...unused].flatMap(([name, warning]) => (this.#absent.has(name) ? [] : warning));
     this.#config = config;
-    this.#roots = roots;
+    this.#roots = {
+      main: roots.main,
+      files: present('files', roots.files),
+      certificates: present('sslCertificates', roots.certificates),
+      resources: present('k8sResources', roots.resources),
+    };
     this.#pool = pool;
   }
 
@@ -82,6 +103,7 @@ export class Program {
       deadlineMs,
       steps,
       globals: this.#pool.globals,
+      absent: this.#absent,
       memo: this.#memo,
       where: (site) => {
         const { source, start } = this.#pool.sites[site]!;

@@ -7,31 +7,28 @@ import { TemplateSource } from './source.ts';
 import { bodiesOf, type Body, type IncludeNode, type MacroNode } from './syntax/nodes.ts';
 import { parseTemplate } from './syntax/parser.ts';
 
+/** A parsed template with its entry in the configuration. */
+interface Entry extends Template {
+  readonly content: TemplateContent;
+}
+
 /** The parsed templates of a configuration, by name. */
 export interface Templates {
-  readonly main: Template;
-  readonly snippets: ReadonlyMap<string, Template>;
-  readonly files: ReadonlyMap<string, Template>;
-  readonly certificates: ReadonlyMap<string, Template>;
-  readonly resources: ReadonlyMap<string, Template>;
+  readonly main: Entry;
+  readonly snippets: ReadonlyMap<string, Entry>;
+  readonly files: ReadonlyMap<string, Entry>;
+  readonly certificates: ReadonlyMap<string, Entry>;
+  readonly resources: ReadonlyMap<string, Entry>;
 }
 
 /** Name of the main template in messages and provenance. */
 const MAIN = 'haproxyConfig';
 
 interface Parsed {
+  readonly content: TemplateContent;
   readonly source: TemplateSource;
   readonly body: Body;
   readonly macros: Map<string, Macro>;
-}
-
-/** Caches syntax trees weakly, because validation tests compile the same templates many times in a row. */
-const bodies = new WeakMap<TemplateContent, WeakRef<Body>>();
-
-function bodyOf(content: TemplateContent, source: TemplateSource, problems: Problems): Body {
-  const body = bodies.get(content)?.deref() ?? parseTemplate(source, problems);
-  if (problems.count === 0) bodies.set(content, new WeakRef(body));
-  return body;
 }
 
 export function parseTemplates(
@@ -43,7 +40,7 @@ export function parseTemplates(
   const parse = (name: string, content: TemplateContent): Parsed => {
     const { source: owner, position } = content.origin;
     const source = new TemplateSource(name, owner, content.template, position);
-    return { source, body: bodyOf(content, source, problems), macros: new Map() };
+    return { content, source, body: parseTemplate(source, problems), macros: new Map() };
   };
   const parseAll = (kind: string, contents: Readonly<Record<string, TemplateContent>>): Map<string, Parsed> =>
     new Map(Object.entries(contents).map(([name, content]) => [name, parse(`${kind}${name}`, content)]));
@@ -128,7 +125,7 @@ export function allTemplates({
   files,
   certificates,
   resources,
-}: Templates): readonly Template[] {
+}: Templates): readonly Entry[] {
   return [main, ...[snippets, files, certificates, resources].flatMap((group) => [...group.values()])];
 }
 

@@ -146,6 +146,7 @@ export class Linker implements UnitLinker {
   /** The snippets that an include names, in code-unit order. `*` stands for any characters. */
   includedNames(node: IncludeNode): readonly string[] {
     const parts = node.snippet.value.split('*');
+    if (parts.length === 1) return parts.filter((name) => this.#snippets.has(name));
     return [...this.#snippets.keys()].filter((name) => matchesGlob(name, parts)).sort();
   }
 
@@ -220,8 +221,9 @@ export class Linker implements UnitLinker {
     const result = from.place === 'main' ? '' : 'return o;';
     const temporaries = context.temporaries.length === 0 ? '' : `let ${context.temporaries.join(', ')};`;
     const enter = unit.isRoot ? '' : 'if (rt.enter(c)) yield;';
+    const absent = unit.isRoot || macro ? '' : `if (rt.absent.has(${this.pool.constant(source.name)})) return "";`;
     const leave = unit.isRoot ? '' : 'rt.leave();';
-    const code = `function* ${unit.js}(${['rt', 'c', ...parameters].join(', ')}) { ${temporaries} ${enter} ${defaults}
+    const code = `function* ${unit.js}(${['rt', 'c', ...parameters].join(', ')}) { ${temporaries} ${absent} ${enter} ${defaults}
 ${body}
 ${leave} ${result} }`;
     return { code, context };

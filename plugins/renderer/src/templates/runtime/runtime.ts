@@ -33,6 +33,8 @@ export interface RuntimeOptions {
   readonly deadlineMs: number;
   readonly steps: number;
   readonly globals: readonly KnownGlobal[];
+  /** Snippets that were compiled, but that the rendered configuration lacks. They yield nothing. */
+  readonly absent: ReadonlySet<string>;
   /** The cached results of the previous render's `{% memo %}` blocks. */
   readonly memo: MemoResults | undefined;
   /** Formats a template position, given by its index, as `snippet:line:column`. */
@@ -45,6 +47,7 @@ export class Runtime implements StepCounter {
   readonly declarations: Declarations;
   readonly contents: ContentRequests;
   readonly memo: Memo;
+  readonly absent: ReadonlySet<string>;
   /** Units of work done so far, such as loop iterations. When they reach `check`, compiled code calls `tick` to check limits and time. */
   steps = 0;
   check = STRIDE;
@@ -57,6 +60,7 @@ export class Runtime implements StepCounter {
 
   constructor(options: RuntimeOptions) {
     this.#options = options;
+    this.absent = options.absent;
     const { config, view, fleet, contents } = options.input;
     this.contents = new ContentRequests(contents, options.where);
     this.#input = { config, view, fleet, settings: config.settings, contents: this.contents };
