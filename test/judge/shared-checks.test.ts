@@ -207,11 +207,20 @@ forEachVersion(
       },
     );
 
-    test.each(['certs/default_live-5.pem', 'certs/'])('with the option, a template may load %s by itself', LONG, async (path) => {
-      const template = `{% section "own" %}\nfrontend own from base\n    bind 127.0.0.1:8444 ssl crt ${path}\n{% endsection %}`;
-      const { propose } = await shippedController(binary, objects, { templateSnippets: { 'section-own': { template } } });
-      expect(await propose([ingress('new-0')], { skipUnchangedCertificates: true })).toMatchObject({ answers: [{ allowed: true }], checks: [1] });
-    });
+    test.each(['certs/default_live-5.pem', 'certs/'])(
+      'with the option, a template may load %s by itself',
+      LONG,
+      async (path) => {
+        const template = `{% section "own" %}\nfrontend own from base\n    bind 127.0.0.1:8444 ssl crt ${path}\n{% endsection %}`;
+        const { propose } = await shippedController(binary, objects, {
+          templateSnippets: { 'section-own': { template } },
+        });
+        expect(await propose([ingress('new-0')], { skipUnchangedCertificates: true })).toMatchObject({
+          answers: [{ allowed: true }],
+          checks: [1],
+        });
+      },
+    );
   },
   ['3.4'],
 );

@@ -1,4 +1,11 @@
-import { filePath, type CrtListLine, type FileEntry, type FileSet, type Rendered, type RenderPlan } from '../contract/index.ts';
+import {
+  filePath,
+  type CrtListLine,
+  type FileEntry,
+  type FileSet,
+  type Rendered,
+  type RenderPlan,
+} from '../contract/index.ts';
 import { sha256 } from '../tools/sha256.ts';
 import { unshared } from './footprint.ts';
 
@@ -36,15 +43,22 @@ export function withChangedCertificates(rendered: Rendered, base: RenderPlan): R
 }
 
 /** A path in the folder of certificates, or the folder itself. */
-const IN_FOLDER = new RegExp(String.raw`\b${filePath('certificate', '').split('/')[0]}(?![\w-])[\w./-]*`, 'g');
+const IN_FOLDER = new RegExp(
+  String.raw`\b${filePath('certificate', '').split('/')[0]}(?![\w-])[\w./-]*`,
+  'g',
+);
 
 /**
  * Leaves out the certificate files that no other file names, since even comparing thousands with the disk takes as long as a check.
  * All stay if a text speaks of their folder in another way, for example to load all of it.
  */
 function withoutUnnamed(files: FileSet): readonly FileEntry[] {
-  const texts = files.entries.filter(({ kind }) => kind === 'config' || kind === 'crt-list' || kind === 'file');
-  const named = new Set(texts.flatMap(({ path }) => new TextDecoder().decode(files.read(path)).match(IN_FOLDER) ?? []));
+  const texts = files.entries.filter(
+    ({ kind }) => kind === 'config' || kind === 'crt-list' || kind === 'file',
+  );
+  const named = new Set(
+    texts.flatMap(({ path }) => new TextDecoder().decode(files.read(path)).match(IN_FOLDER) ?? []),
+  );
   const kept = files.entries.filter(({ kind, path }) => kind !== 'certificate' || named.has(path));
   return kept.filter(({ kind }) => kind === 'certificate').length === named.size ? kept : files.entries;
 }

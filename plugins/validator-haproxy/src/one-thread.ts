@@ -2,7 +2,7 @@ import type { FileSet } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 
 /**
- * A file that HAProxy reads before the configuration. Without it a check takes a thread's memory for each core of the node: 171 MiB on 96
+ * A file that HAProxy reads before the configuration. Without it a check or a test takes a thread's memory for each core of the node: 171 MiB on 96
  * cores. An `nbthread` of the configuration overrides it. No rendered file has such a name.
  */
 export const ONE_THREAD = '.one-thread.cfg';

@@ -59,7 +59,13 @@ export function compileCode(config: MergedConfig, names: NameRegistry, options: 
     resources: run(resources),
   };
   const named = new Map(allTemplates(templates).map(({ content, body }) => [content, namedIn(body)]));
-  return { config, roots: compiled, pool: linker.pool, unused: unusedSnippets(unused, config, templates), named };
+  return {
+    config,
+    roots: compiled,
+    pool: linker.pool,
+    unused: unusedSnippets(unused, config, templates),
+    named,
+  };
 }
 
 function namedIn(body: Body): readonly string[] {

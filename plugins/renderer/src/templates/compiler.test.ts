@@ -24,14 +24,18 @@ const whole = templateConfig({
 });
 
 function without(...names: readonly string[]): MergedConfig {
-  const kept = <T>(group: Readonly<Record<string, T>>) => Object.fromEntries(Object.entries(group).filter(([name]) => !names.includes(name)));
+  const kept = <T>(group: Readonly<Record<string, T>>) =>
+    Object.fromEntries(Object.entries(group).filter(([name]) => !names.includes(name)));
   return { ...whole, templateSnippets: kept(whole.templateSnippets), files: kept(whole.files) };
 }
 
 async function outputOf(program: Program, config: MergedConfig): Promise<string> {
   const fleet = { haproxyVersion: '3.4.0', paths: { base: '/', workerSocket: '/s' } };
   const options = { signal: new AbortController().signal, deadlineMs: 60_000, clock: fakeClock() };
-  const { pieces, files, events } = await program.render({ config, fleet, view: fixtureView({}, {}) }, options);
+  const { pieces, files, events } = await program.render(
+    { config, fleet, view: fixtureView({}, {}) },
+    options,
+  );
   return JSON.stringify([pieces, files, events.map(({ message }) => message)]);
 }
 

@@ -29,9 +29,18 @@ export class Compiler {
 }
 
 /** Whether the code serves `config`: it has all names that the compiler has checked, and lacks only templates that no other one names. */
-function isVariant(config: MergedConfig, dropped: ReadonlySet<string>, { config: whole, named }: Code): boolean {
-  const contents = [config.haproxyConfig, ...GROUPS.flatMap((group): readonly TemplateContent[] => Object.values(config[group]))];
-  const isKept = (snippet: string): boolean => Object.hasOwn(config.templateSnippets, snippet) || (dropped.has(snippet) && !Object.hasOwn(whole.templateSnippets, snippet));
+function isVariant(
+  config: MergedConfig,
+  dropped: ReadonlySet<string>,
+  { config: whole, named }: Code,
+): boolean {
+  const contents = [
+    config.haproxyConfig,
+    ...GROUPS.flatMap((group): readonly TemplateContent[] => Object.values(config[group])),
+  ];
+  const isKept = (snippet: string): boolean =>
+    Object.hasOwn(config.templateSnippets, snippet) ||
+    (dropped.has(snippet) && !Object.hasOwn(whole.templateSnippets, snippet));
   return (
     GROUPS.every((group) => isPartOf(config[group], whole[group])) &&
     isPartOf(whole.watchedResources, config.watchedResources) &&

@@ -78,7 +78,9 @@ export class Program {
   constructor(config: MergedConfig, { roots, pool, unused, config: whole }: Code) {
     const present = (group: 'files' | 'sslCertificates' | 'k8sResources', all: readonly FileRoot[]) =>
       all.filter(({ name }) => Object.hasOwn(config[group], name));
-    this.#absent = new Set(Object.keys(whole.templateSnippets).filter((name) => !Object.hasOwn(config.templateSnippets, name)));
+    this.#absent = new Set(
+      Object.keys(whole.templateSnippets).filter((name) => !Object.hasOwn(config.templateSnippets, name)),
+    );
     this.#warnings = [...unused].flatMap(([name, warning]) => (this.#absent.has(name) ? [] : warning));
     this.#config = config;
     this.#roots = {

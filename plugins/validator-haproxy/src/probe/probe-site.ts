@@ -16,6 +16,7 @@ import {
   type StandIn,
 } from '@haptic/core/contract';
 import { parseMessages } from '../messages.ts';
+import { ONE_THREAD, withOneThread } from '../one-thread.ts';
 import type { Staging } from '../staging.ts';
 import { startProcess, type HaproxyProcess } from './haproxy-process.ts';
 import { LOOPBACK, releasePorts, type HeldPort } from './held-ports.ts';
@@ -99,9 +100,13 @@ export class HaproxySite implements ProbeSite {
 
   /** Writes the rendered files to a folder and runs HAProxy on them. The folder stays reserved until HAProxy is killed. */
   async #run({ files }: Rendered, signal: AbortSignal, onStarted: () => void): Promise<void> {
-    await this.#options.staging.withTree(files, signal, async (tree) => {
+    await this.#options.staging.withTree(withOneThread(files), signal, async (tree) => {
       try {
-        await this.#launch(tree, signal);
+        await this.#launch(tree, [ONE_THREAD, MAIN_CONFIG], signal).catch(async (error: unknown) => {
+          // The configuration may need more threads.
+          if (this.#process?.running !== false) throw error;
+          await this.#launch(tree, [MAIN_CONFIG], signal);
+        });
         onStarted();
         await this.#over.promise;
       } finally {
@@ -110,11 +115,11 @@ export class HaproxySite implements ProbeSite {
     });
   }
 
-  async #launch(tree: string, signal: AbortSignal): Promise<void> {
+  async #launch(tree: string, files: readonly string[], signal: AbortSignal): Promise<void> {
     const { binary, maxOutput, ports } = this.#options;
     const process = await startProcess({
       binary,
-      args: ['-db', '-dr', '-C', tree, '-f', MAIN_CONFIG, '-f', this.#extra],
+      args: ['-db', '-dr', '-C', tree, ...[...files, this.#extra].flatMap((file) => ['-f', file])],
       maxOutput,
     }).catch((error: unknown) => {
       throw new Retry(`cannot run ${binary}: ${(error as Error).message}`, { cause: error });

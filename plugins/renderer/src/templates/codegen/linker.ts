@@ -221,7 +221,8 @@ export class Linker implements UnitLinker {
     const result = from.place === 'main' ? '' : 'return o;';
     const temporaries = context.temporaries.length === 0 ? '' : `let ${context.temporaries.join(', ')};`;
     const enter = unit.isRoot ? '' : 'if (rt.enter(c)) yield;';
-    const absent = unit.isRoot || macro ? '' : `if (rt.absent.has(${this.pool.constant(source.name)})) return "";`;
+    const absent =
+      unit.isRoot || macro ? '' : `if (rt.absent.has(${this.pool.constant(source.name)})) return "";`;
     const leave = unit.isRoot ? '' : 'rt.leave();';
     const code = `function* ${unit.js}(${['rt', 'c', ...parameters].join(', ')}) { ${temporaries} ${absent} ${enter} ${defaults}
 ${body}
