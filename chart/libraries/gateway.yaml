@@ -148,7 +148,8 @@ templateSnippets:
   gateway-tls-options:
     requires: [gateways]
     template: |-
-      ssl crt-list {{ path("crt-list", list) }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers no-tls-tickets
+      ssl crt-list {{ path("crt-list", list) }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers
+      {%- if routing.tls.ticketKeys && $gateway.mayResume[list] %} tls-ticket-keys {{ files.put("ticket-keys", "https", routing.tls.ticketKeys) }}{% else %} no-tls-tickets{% endif %}
 
   gateway-https-options:
     requires: [gateways]

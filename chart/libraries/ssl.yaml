@@ -35,6 +35,8 @@ settings:
     sharedSecret: ''
     # Whether clients get session tickets, which all pods accept. It needs the shared Secret.
     tickets: true
+    # While a host checks clients: true lets the others resume sessions, and costs every TLS connection a hop inside HAProxy.
+    separateClientChecks: true
 
 maps:
   # Hosts with a certificate of their own.
@@ -58,8 +60,11 @@ templateSnippets:
       {% endfor %}
       {% for name, listener in settings.ssl.listeners %}
       {% bind listener.bind %}
-          {% if routing.tls.passesThrough %}
+          {% if routing.tls.passesThrough || routing.tls.separatesChecks %}
           bind unix@{{ (haproxy.paths.workerSocket + "." + loop.index) | raw }} mode 600 accept-proxy name {{ name | word }} {% include "ssl-bind-options" %}
+          {% if routing.tls.separatesChecks %}
+          bind unix@{{ (haproxy.paths.workerSocket + ".c" + loop.index) | raw }} mode 600 accept-proxy name {{ name | word }}-checked {% include "ssl-bind-options" %} no-tls-tickets
+          {% endif %}
           {% else %}
           bind {{ listener.bind }} name {{ name | word }} {% include "ssl-bind-options" %}
           {% endif %}
@@ -85,7 +90,7 @@ templateSnippets:
   ssl-bind-options:
     template: |-
       ssl crt-list {{ path("crt-list", "https") }} alpn {{ settings.ssl.alpn }} ssl-min-ver {{ settings.ssl.minVersion }} curves {{ settings.ssl.curves }} ciphers {{ settings.ssl.ciphers }} ciphersuites {{ settings.ssl.cipherSuites }} prefer-client-ciphers
-      {%- if routing.tls.ticketKeys %} tls-ticket-keys {{ files.put("ticket-keys", "https", routing.tls.ticketKeys) }}{% else %} no-tls-tickets{% endif %}
+      {%- if routing.tls.ticketKeys %} tls-ticket-keys {{ files.put("ticket-keys", "https", routing.tls.ticketKeys) }}{% elif !routing.tls.separatesChecks %} no-tls-tickets{% endif %}
       {%- if routing.tls.checksClients %} crt-ignore-err all ca-ignore-err all{% endif %}
 
   global-ssl:
@@ -93,7 +98,9 @@ templateSnippets:
       {% if routing.tls.checksClients %}
           # A resumed session keeps the result of its client check, also for another host or after the authorities have changed.
           tune.ssl.cachesize 0
+          {% if !routing.tls.separatesChecks %}
           ssl-default-bind-options no-tls-tickets
+          {% endif %}
           lua-load-per-thread {{ path("file", "subject.lua") }}
       {% endif %}
       {% if settings.ssl.http3.enabled %}
@@ -108,7 +115,7 @@ templateSnippets:
       .if feature(QUIC)
           {% for name, listener in settings.ssl.listeners %}
           {% set family = matches(listener.bind, ":.*:|^ipv6@") ? "quic6" : "quic4" %}
-          bind {{ family + "@" + listener.bind.split("@").at(-1) }} name {{ name | word }}-quic {% include "ssl-bind-options" %} alpn h3
+          bind {{ family + "@" + listener.bind.split("@").at(-1) }} name {{ name | word }}-quic {% include "ssl-bind-options" %} alpn h3{% if routing.tls.separatesChecks %} no-tls-tickets{% endif %}
           {% endfor %}
           {# QUIC has no PROXY protocol. #}
           {% for address in settings.proxyProtocol %}
@@ -267,7 +274,7 @@ templateSnippets:
 
   section-defaults-ssl:
     template: |
-      {% if routing.tls.passesThrough %}
+      {% if routing.tls.passesThrough || routing.tls.separatesChecks %}
       {% section "named defaults passthrough" %}
       defaults passthrough
           mode tcp
@@ -282,10 +289,10 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
-  # While a host is passed through, this frontend holds the ports. It hands all other hosts to the frontend "http" over a socket.
+  # While a host is passed through or checks clients, this frontend holds the ports. It hands all other hosts to the frontend "http" over a socket.
   section-ssl-passthrough:
     template: |
-      {% if routing.tls.passesThrough %}
+      {% if routing.tls.passesThrough || routing.tls.separatesChecks %}
       {% section "frontend _tls" %}
       frontend _tls from passthrough
           {% for name, listener in settings.ssl.listeners %}
@@ -302,6 +309,9 @@ templateSnippets:
           {% include "ssl-host-lookup" with {rule: "tcp-request content"} %}
           tcp-request content set-var(txn.t) var(txn.tls),field(2,|) if { var(txn.tls) -m beg passthrough| }
           {% include "ssl-passthrough-*" %}
+          {% if routing.tls.separatesChecks %}
+          use_backend _tls.checked_%[so_name] if { var(txn.tls) -m beg required| optional| any| closed| }
+          {% endif %}
           use_backend _tls_%[so_name] if !{ var(txn.t) -m found }
           {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
@@ -312,6 +322,11 @@ templateSnippets:
           {# The frontend "http" ends idle connections. A route there may have longer timeouts than those of the settings. #}
           timeout tunnel 12d
           server http unix@{{ (haproxy.paths.workerSocket + "." + loop.index) | raw }} send-proxy-v2
+      {% if routing.tls.separatesChecks %}
+      backend _tls.checked_{{ name | word }} from passthrough
+          timeout tunnel 12d
+          server http unix@{{ (haproxy.paths.workerSocket + ".c" + loop.index) | raw }} send-proxy-v2
+      {% endif %}
       {% endfor %}
       {% endsection %}
       {% for backend in routing.passthrough %}

@@ -59,6 +59,26 @@ function forwarded({ body }: SecureAnswer): Readonly<Record<string, string>> {
 }
 
 forEachVersion((haproxy) => {
+  const ownListener = { 'frontend-bind-own': { template: '{# include "ssl-bind-options" #}' } };
+  test.each([
+    ['are resumed by default', {}, true],
+    ['are not resumed without the separation', { ssl: { separateClientChecks: false } }, false],
+    ["are not resumed with an operator's TLS listener", { config: { templateSnippets: ownListener } }, false],
+  ])('beside a host that checks clients, sessions of others %s', async (_, options, resumes) => {
+    const rules = { shop: { host: 'a.shop.test', secretName: 'shop' }, pay: { host: '*.pay.test', ...clients() } };
+    const { port } = await startWith(haproxy, rules, options);
+    for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+      const again = async (first: string, second: string): Promise<unknown> => {
+        const { session } = await secureGet(port, first, { ...alice, maxVersion });
+        const { status, resumed } = await secureGet(port, second, { ...alice, session, maxVersion });
+        return [status, resumed];
+      };
+      expect(await again('a.shop.test', 'a.shop.test')).toEqual([200, resumes]);
+      expect(await again('a.shop.test', 'a.pay.test')).toEqual([200, false]);
+      expect(await again('a.pay.test', 'a.pay.test')).toEqual([200, false]);
+    }
+  });
+
   test('faults 32, 33: a route is reached only with the client certificate that its object asks for', async () => {
     const other = clients({ ca: stranger.pair.cert });
     const { port, site, warnings } = await startWith(haproxy, {

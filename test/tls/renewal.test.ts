@@ -1,7 +1,8 @@
-import { rm } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { httpsChanges } from '../../plugins/certificates/src/https-secret.ts';
+import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { secureGet } from '../routing/tls-client.ts';
@@ -117,3 +118,27 @@ forNewestAnd('3.0', ({ binary }) => {
     expect(reloads()).toEqual([]);
   });
 });
+
+forEachVersion(({ binary }) => {
+  test('the last valid certificate survives a restart, and is kept only while its Secret is invalid', async () => {
+    const folder = await tempDir();
+    const host = join(await tempDir(), 'host.yaml');
+    await writeFile(host, JSON.stringify({ plugins: [{ use: '@haptic/state-file', options: { folder } }] }));
+    const args = [`--host-config=${host}`];
+    const good = await issue('good', ['shop.test']);
+    const broken = secret('shop', { ...good, key: 'garbage' });
+    const isKept = async (): Promise<boolean> =>
+      (await readFile(join(folder, 'last-good-certificates'), 'utf8')).includes(btoa(good.key));
+
+    const first = await secureUp(binary, { objects: [secureIngress('shop'), secret('shop', good)], args });
+    await first.put(broken);
+    await until(isKept, { ...soon, what: 'the certificate is kept' });
+    process.kill(-first.run.pid, 'SIGKILL');
+    await first.run.ended;
+
+    const second = await secureUp(binary, { objects: [secureIngress('shop'), broken], args });
+    expect(await second.certificateOf('shop.test')).toBe('good');
+    await second.put(secret('shop', await issue('next', ['shop.test'])));
+    await until(async () => !(await isKept()), { ...soon, what: 'the key is removed' });
+  });
+}, versionsOfOwnLogic);

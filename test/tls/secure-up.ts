@@ -29,10 +29,11 @@ interface SecureUpOptions {
   readonly objects?: readonly KubeObject[];
   readonly ssl?: object;
   readonly env?: NodeJS.ProcessEnv;
+  readonly args?: readonly string[];
 }
 
 /** Starts `haptic up` with https on a folder that has the Service `app`. */
-export async function secureUp(haproxy: string, { objects = [], ssl = {}, env }: SecureUpOptions = {}) {
+export async function secureUp(haproxy: string, { objects = [], ssl = {}, env, args: more = [] }: SecureUpOptions = {}) {
   const [{ dir }, config, port, at] = await Promise.all([site(), tempDir(), freePort(), place()]);
   const put = async (...changed: readonly KubeObject[]): Promise<void> => {
     for (const object of changed) {
@@ -46,7 +47,7 @@ export async function secureUp(haproxy: string, { objects = [], ssl = {}, env }:
     metadata: { name: 'tls' },
   };
   await renameIntoPlace(config, 'config.yaml', JSON.stringify({ ...head, spec: { settings: { ssl } } }));
-  const args = [`--https-port=${port}`, `--config=${config}`];
+  const args = [`--https-port=${port}`, `--config=${config}`, ...more];
   const run = await up({ haproxy, resources: [dir], args, at: { ...at, env: { ...at.env, ...env } } });
   const certificateOf = async (host: string): Promise<string> => (await handshake(port, host)).certificate;
   return {

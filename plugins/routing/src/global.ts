@@ -1,21 +1,16 @@
-import type { StoreView, TemplateGlobal } from '@haptic/core/contract';
+import type { TemplateGlobal } from '@haptic/core/contract';
 import { standIns } from './certificates/tls-resolver.ts';
 import { Compilations } from './compilations.ts';
 import { perStore } from './incremental/index.ts';
 import { RoutingBuilder } from './routing.ts';
 import type { RouteSource } from './service.ts';
 
-/**
- * Compiles the routes of all sources for templates.
- *
- * @param accepted The objects of the last accepted render.
- */
+/** Compiles the routes of all sources for templates. */
 export function routingGlobal(
   sources: ReadonlyMap<string, RouteSource>,
   compilations = new Compilations(),
-  accepted: () => StoreView | undefined = () => undefined,
+  certificates = standIns(() => undefined),
 ): TemplateGlobal {
-  const certificates = standIns(accepted);
   const builderOf = perStore(() => new RoutingBuilder(compilations, certificates));
   return {
     name: 'routing',
@@ -45,7 +40,7 @@ export function routingGlobal(
       { name: 'secureHosts', doc: 'Entries of secure-hosts.map: hosts with a certificate of their own.' },
       {
         name: 'tls',
-        doc: 'For the library `ssl`: `{hosts, checksClients, passesThrough, defaults, ticketKeys}`.',
+        doc: 'For the library `ssl`: `{hosts, checksClients, passesThrough, separatesChecks, defaults, ticketKeys}`.',
       },
       { name: 'passthrough', doc: 'Backends of hosts whose TLS is passed through, as in `backends`.' },
       { name: 'defaultBackend', doc: 'The name of the backend for requests without a route, or undefined.' },

@@ -1,5 +1,6 @@
-import { CONTROLLER, definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
+import { definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
 import { z } from 'zod';
+import { keptStandIns } from './certificates/kept-stand-ins.ts';
 import { Compilations, COMPILATIONS } from './compilations.ts';
 import { registerFeature } from './features/registry.ts';
 import { FEATURES } from './features/service.ts';
@@ -109,6 +110,6 @@ export default definePlugin({
     for (const check of objectChecks) checks?.add(check);
     context
       .use(TEMPLATE_NAMES)
-      .global(routingGlobal(sources, compilations, () => context.tryUse(CONTROLLER)?.status().input?.view));
+      .global(routingGlobal(sources, compilations, keptStandIns(context)));
   },
 });

@@ -9,6 +9,7 @@ const members = [
     name: 'ports',
     doc: 'Ports for HTTPS, TLS and TCP: `{key, binds, isStream, isTls, https, terminated, clients, objects}` each.',
   },
+  { name: 'mayResume', doc: 'By key, whether a port may have session tickets: it checks no clients.' },
   { name: 'streams', doc: 'Entries of gateway-streams.map.' },
   {
     name: 'backends',
@@ -33,9 +34,11 @@ function build({ topology, streams }: Model): object {
   const { udp = [], tcp = [] } = Object.groupBy(winners(streams), ({ port }) =>
     port.transport === 'udp' ? 'udp' : 'tcp',
   );
+  const ports = connectionPorts(topology);
   return {
     plainPorts: plainPorts(topology),
-    ports: connectionPorts(topology),
+    ports,
+    mayResume: Object.fromEntries(ports.map(({ key, clients }) => [key, !clients])),
     streams: streamEntries(tcp, topology),
     backends: streamBackends(tcp, topology),
     udp: udpForwards(udp, topology),

@@ -28,6 +28,7 @@ const schema = z.object({
   ocsp: z.enum(['trusted', 'all', 'none'], 'expected trusted, all or none').default('none'),
   passthrough: flag.default(false),
   tickets: flag.default(false),
+  separateClientChecks: flag.default(false),
   http3: z
     .object(
       { enabled: flag, port: z.int('expected a port').min(0).max(65_535) },

@@ -11,11 +11,12 @@ import type { CertificateClaim } from './claim.ts';
 import { DEFAULT } from './crt-lines.ts';
 import type { HostPolicies } from './host-policies.ts';
 import { readKeyPair } from './key-pair.ts';
-import { lastGoodIn, type LastGood } from './last-good.ts';
+import { LastGoodCertificates } from './last-good.ts';
 import { isStapled } from './ocsp.ts';
 import { defaultSecret, sharedSecret } from './own-secrets.ts';
 import { RuleHosts, sharedPorts } from './rule-hosts.ts';
 import { selfSignedCertificate } from './self-signed.ts';
+import { canSeparateChecks } from './separate-checks.ts';
 import { servedPolicies } from './served-policies.ts';
 import { tlsSettings } from './settings.ts';
 
@@ -37,6 +38,8 @@ export interface Tls {
     readonly ports: readonly string[];
     readonly checksClients: boolean;
     readonly passesThrough: boolean;
+    /** Whether hosts that check clients have listeners of their own, so that the others can resume sessions. */
+    readonly separatesChecks: boolean;
     /** The crt-list lines for hosts that have TLS options but use the default certificate. */
     readonly defaults?: Omit<ServedCertificate, 'secret'>;
     readonly ticketKeys?: string | undefined;
@@ -63,7 +66,7 @@ const NOTHING: ResolvedTls = {
     certificates: [],
     defaultCertificate: undefined,
     secureHosts: [],
-    tls: { hosts: [], ports: [], checksClients: false, passesThrough: false },
+    tls: { hosts: [], ports: [], checksClients: false, passesThrough: false, separatesChecks: false },
   },
   passthrough: [],
   warnings: [],
@@ -71,7 +74,7 @@ const NOTHING: ResolvedTls = {
 
 /** What is served in place of an invalid or missing certificate. All renders of a process share it. */
 export interface StandIns {
-  readonly lastGood: LastGood;
+  readonly lastGood: LastGoodCertificates;
   readonly selfSigned: () => string;
 }
 
@@ -81,7 +84,7 @@ export interface StandIns {
  */
 export function standIns(accepted: () => StoreView | undefined): StandIns {
   return {
-    lastGood: lastGoodIn(() => {
+    lastGood: new LastGoodCertificates(() => {
       const view = accepted();
       return view && optionalWatch(view, WATCH);
     }),
@@ -95,6 +98,7 @@ export class TlsResolver {
   readonly #table = new CertificateTable();
   readonly #ruleHosts = new RuleHosts();
   readonly #settings = lastResult(tlsSettings);
+  readonly #canSeparate = lastResult(canSeparateChecks);
   readonly #policies = lastResult(servedPolicies);
   readonly #policyHosts = new ListInput<string>();
   // Ignore TLS policies of hosts without served routes: their requests fall through to a wildcard, whose policy must apply.
@@ -117,7 +121,8 @@ export class TlsResolver {
     if (!options.isOn) return { ...NOTHING, warnings: this.#offWarnings.toArray() };
     this.#ruleHosts.tables.set(tables);
     this.#policyHosts.set([...policies.keys()]);
-    const { lastGood, selfSigned } = this.#standIns;
+    const { selfSigned } = this.#standIns;
+    const lastGood = this.#standIns.lastGood.lookup;
     const secrets = view.watch(WATCH);
     const hosts = this.#policies(policies, this.#servedHosts.toArray(), options.minVersion);
     const { certificates, secureHosts, ...served } = this.#table.serve({
@@ -141,13 +146,16 @@ export class TlsResolver {
     const chosen = defaultSecret(options.defaultCertificate, secrets, lastGood, warnings);
     const pair = chosen && readKeyPair(chosen);
     const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
+    const hasTickets = options.tickets && (shared.ticketKeys !== undefined || options.sharedSecret === undefined);
+    const separatesChecks = hosts.checksClients && hasTickets && options.separateClientChecks && this.#canSeparate(config);
     const tls = {
       hosts: hosts.entries,
       ports: sharedPorts(listeners, Object.keys(options.listeners)),
       checksClients: hosts.checksClients,
       passesThrough: hosts.passthrough !== undefined,
+      separatesChecks,
       defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
-      ticketKeys: options.tickets && !hosts.checksClients ? shared.ticketKeys : undefined,
+      ticketKeys: options.tickets && (separatesChecks || !hosts.checksClients) ? shared.ticketKeys : undefined,
     };
     const own = (this.#own = orEqual({ tls, warnings }, this.#own));
     const defaultCertificate = chosen ?? shared.certificate ?? selfSigned();
