@@ -8,6 +8,7 @@ import { helmBinary, kubeMinors, kubePrograms, ToolUnavailable } from './kube/in
 import { nginxBinary } from './nginx/index.ts';
 import { nodePrograms, NodesUnavailable } from './nodes/index.ts';
 import { installLeftOut } from './platform-packages.ts';
+import { releaseProgram } from './release/programs.ts';
 
 const log = (line: string): void => console.error(line);
 
@@ -22,6 +23,7 @@ async function prepare(): Promise<number> {
     ...(await prepareKubernetes()),
     ...(await prepareProgram('Chromium', chromiumBinary)),
     ...(await prepareProgram('nginx', nginxBinary)),
+    ...(await prepareProgram('actionlint', () => releaseProgram('actionlint', log))),
     ...(await prepareImage()),
   ];
   for (const reason of missing) console.error(reason);

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+
 export const KEEP_RUNNING = '--keep-running';
 
 /**
@@ -25,7 +27,7 @@ done`;
  * containers restarts, although HAProxy serves on. A shell takes 1 MiB, where a second Node.js would take 40.
  */
 export function keepRunning(args: readonly string[]): void {
-  if (args[0] !== 'agent' || !args.includes(KEEP_RUNNING)) return;
+  if (args[0] !== 'agent' || !args.includes(KEEP_RUNNING) || !existsSync('/bin/sh')) return;
   const program = [process.execPath, ...process.execArgv, process.argv[1]!];
   const rest = args.filter((arg) => arg !== KEEP_RUNNING);
   process.execve?.('/bin/sh', ['sh', '-c', LOOP, 'haptic', ...program, ...rest], process.env);

@@ -33,6 +33,8 @@ const shownBy: Readonly<Record<string, string>> = {
   'kubectl patch validatingwebhookconfiguration haptic-default --type=merge -p \'{"webhooks": []}\'':
     'test/kube/certificates/installation.test.ts holds that the leader writes them again',
   'node --conditions=source test/cluster/up.ts --nodes 1 --image FILE.tar': 'test/install/nodes.test.ts',
+  'npm run release -- --repository ghcr.io/you/haptic --source https://github.com/you/haptic':
+    'test/release/release.soak.test.ts',
   'npm run docs': 'tools/docs/pages.test.ts',
   'npm test': 'this is part of it',
   'npm test -- test/routing': 'this is part of it',

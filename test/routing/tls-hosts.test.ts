@@ -65,7 +65,10 @@ forEachVersion((haproxy) => {
     ['are not resumed without the separation', { ssl: { separateClientChecks: false } }, false],
     ["are not resumed with an operator's TLS listener", { config: { templateSnippets: ownListener } }, false],
   ])('beside a host that checks clients, sessions of others %s', async (_, options, resumes) => {
-    const rules = { shop: { host: 'a.shop.test', secretName: 'shop' }, pay: { host: '*.pay.test', ...clients() } };
+    const rules = {
+      shop: { host: 'a.shop.test', secretName: 'shop' },
+      pay: { host: '*.pay.test', ...clients() },
+    };
     const { port } = await startWith(haproxy, rules, options);
     for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
       const again = async (first: string, second: string): Promise<unknown> => {

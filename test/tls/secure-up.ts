@@ -33,7 +33,10 @@ interface SecureUpOptions {
 }
 
 /** Starts `haptic up` with https on a folder that has the Service `app`. */
-export async function secureUp(haproxy: string, { objects = [], ssl = {}, env, args: more = [] }: SecureUpOptions = {}) {
+export async function secureUp(
+  haproxy: string,
+  { objects = [], ssl = {}, env, args: more = [] }: SecureUpOptions = {},
+) {
   const [{ dir }, config, port, at] = await Promise.all([site(), tempDir(), freePort(), place()]);
   const put = async (...changed: readonly KubeObject[]): Promise<void> => {
     for (const object of changed) {

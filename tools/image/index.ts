@@ -18,6 +18,8 @@ const KEPT = 6;
 export interface ImageOptions {
   /** The release branch of HAProxy. */
   readonly haproxy?: string;
+  /** The format of the archive. Only that of OCI has the digest that a registry will report. */
+  readonly format?: 'docker' | 'oci';
   /** Receives progress lines. */
   readonly log?: (line: string) => void;
   readonly signal?: AbortSignal;
@@ -34,7 +36,12 @@ export async function imageName(haproxy = '3.4'): Promise<string> {
  * An archive of the same files is used again. Processes that build at the same time wait for each other.
  * @throws ImageUnavailable if this machine cannot build images.
  */
-export async function testImage({ haproxy = '3.4', log, signal }: ImageOptions = {}): Promise<string> {
+export async function testImage({
+  haproxy = '3.4',
+  format = 'docker',
+  log,
+  signal,
+}: ImageOptions = {}): Promise<string> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     throw new ImageUnavailable('only root on Linux can build images without a Docker engine');
   const run: Run = { log: log ?? (() => undefined), signal };
@@ -45,7 +52,7 @@ export async function testImage({ haproxy = '3.4', log, signal }: ImageOptions =
     .digest('hex')
     .slice(0, 16);
   const folder = join(cacheDirectory(), 'images');
-  const archive = join(folder, `haptic-${digest}.tar`);
+  const archive = join(folder, `haptic-${digest}${format === 'oci' ? '.oci' : ''}.tar`);
   if (await use(archive)) return archive;
 
   await mkdir(folder, { recursive: true });
@@ -67,7 +74,7 @@ export async function testImage({ haproxy = '3.4', log, signal }: ImageOptions =
       throw isOffline(error) ? new ImageUnavailable(error.message, { cause: error }) : error;
     });
     const partial = join(store.temporary, 'image.tar');
-    await store.export(name, partial);
+    await store.export(name, partial, format);
     await rename(partial, archive);
     await rm(sources, { recursive: true });
     await removeOld(folder);

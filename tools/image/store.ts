@@ -130,9 +130,9 @@ export class ImageStore {
     if (layers.length > MOST_LAYERS[this.#driver]) await this.#clear();
   }
 
-  /** Writes an image as a Docker archive. */
-  async export(image: string, archive: string): Promise<void> {
-    await this.#buildahRun(['push', this.#policy, '--quiet', image, `docker-archive:${archive}:${image}`]);
+  /** Writes an image as an archive. */
+  async export(image: string, archive: string, format: 'docker' | 'oci'): Promise<void> {
+    await this.#buildahRun(['push', this.#policy, '--quiet', image, `${format}-archive:${archive}:${image}`]);
   }
 
   async #buildahRun(args: readonly string[]): Promise<string> {

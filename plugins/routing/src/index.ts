@@ -108,8 +108,6 @@ export default definePlugin({
     });
     const checks = context.tryUse(OBJECT_CHECKS);
     for (const check of objectChecks) checks?.add(check);
-    context
-      .use(TEMPLATE_NAMES)
-      .global(routingGlobal(sources, compilations, keptStandIns(context)));
+    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations, keptStandIns(context)));
   },
 });

@@ -1,4 +1,10 @@
-import { parseDocument, type KubeObject, type Log, type StateStore, type WatchView } from '@haptic/core/contract';
+import {
+  parseDocument,
+  type KubeObject,
+  type Log,
+  type StateStore,
+  type WatchView,
+} from '@haptic/core/contract';
 import { z } from 'zod';
 import { readKeyPair } from './key-pair.ts';
 
@@ -58,23 +64,28 @@ export class LastGoodCertificates {
       if (secrets.length > 0) this.lookup = (invalid) => this.#find(invalid);
     } catch (error) {
       // The text of a parser's error may quote a key.
-      log.warn({ document: DOCUMENT, error: (error as Error).name }, 'cannot read the last valid certificates');
+      log.warn(
+        { document: DOCUMENT, error: (error as Error).name },
+        'cannot read the last valid certificates',
+      );
     }
   }
 
   /** Stores the revisions that are served in place of invalid ones. A failed write is repeated at the next call. Never rejects. */
   keep(store: StateStore, log: Log): Promise<void> {
-    this.#busy = this.#busy.then(async () => {
-      if (this.#stored === undefined) await this.restore(store, log);
-      const served = this.#served();
-      if (this.#stored === undefined || served === undefined) return;
-      const secrets = withinBudget(this.#inUse(served));
-      this.#kept = new Map(secrets.map((one) => [keyOf(one), one]));
-      const text = JSON.stringify({ version: 1, secrets });
-      if (text === this.#stored) return;
-      await store.write(DOCUMENT, text);
-      this.#stored = text;
-    }).catch((err: unknown) => log.warn({ err }, 'cannot keep the last valid certificates'));
+    this.#busy = this.#busy
+      .then(async () => {
+        if (this.#stored === undefined) await this.restore(store, log);
+        const served = this.#served();
+        if (this.#stored === undefined || served === undefined) return;
+        const secrets = withinBudget(this.#inUse(served));
+        this.#kept = new Map(secrets.map((one) => [keyOf(one), one]));
+        const text = JSON.stringify({ version: 1, secrets });
+        if (text === this.#stored) return;
+        await store.write(DOCUMENT, text);
+        this.#stored = text;
+      })
+      .catch((err: unknown) => log.warn({ err }, 'cannot keep the last valid certificates'));
     return this.#busy;
   }
 
@@ -100,7 +111,10 @@ export class LastGoodCertificates {
   #fromKept(invalid: KubeObject): KubeObject | undefined {
     const kept = this.#kept.get(keyOf(invalid.metadata));
     if (kept === undefined || kept.uid !== invalid.metadata.uid) return undefined;
-    const former = Object.freeze({ ...invalid, data: Object.freeze({ 'tls.crt': kept.cert, 'tls.key': kept.key }) });
+    const former = Object.freeze({
+      ...invalid,
+      data: Object.freeze({ 'tls.crt': kept.cert, 'tls.key': kept.key }),
+    });
     return isValid(former) ? former : undefined;
   }
 

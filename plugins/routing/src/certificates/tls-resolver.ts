@@ -146,8 +146,10 @@ export class TlsResolver {
     const chosen = defaultSecret(options.defaultCertificate, secrets, lastGood, warnings);
     const pair = chosen && readKeyPair(chosen);
     const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
-    const hasTickets = options.tickets && (shared.ticketKeys !== undefined || options.sharedSecret === undefined);
-    const separatesChecks = hosts.checksClients && hasTickets && options.separateClientChecks && this.#canSeparate(config);
+    const hasTickets =
+      options.tickets && (shared.ticketKeys !== undefined || options.sharedSecret === undefined);
+    const separatesChecks =
+      hosts.checksClients && hasTickets && options.separateClientChecks && this.#canSeparate(config);
     const tls = {
       hosts: hosts.entries,
       ports: sharedPorts(listeners, Object.keys(options.listeners)),
@@ -155,7 +157,8 @@ export class TlsResolver {
       passesThrough: hosts.passthrough !== undefined,
       separatesChecks,
       defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
-      ticketKeys: options.tickets && (separatesChecks || !hosts.checksClients) ? shared.ticketKeys : undefined,
+      ticketKeys:
+        options.tickets && (separatesChecks || !hosts.checksClients) ? shared.ticketKeys : undefined,
     };
     const own = (this.#own = orEqual({ tls, warnings }, this.#own));
     const defaultCertificate = chosen ?? shared.certificate ?? selfSigned();
