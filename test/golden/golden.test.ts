@@ -30,10 +30,14 @@ async function rendered(name: string): Promise<string> {
     annotations: DIALECTS.filter((dialect) => name.endsWith(`.${dialect}`)),
   };
   const haproxyVersion = `${/\d\.\d$/.exec(name)?.[0] ?? '3.4'}.0`;
-  const fleet = fleetPlugin(() => ({ haproxyVersion, paths: { base: '/etc/haproxy', workerSocket: '/run/worker.sock' } }));
+  const fleet = fleetPlugin(() => ({
+    haproxyVersion,
+    paths: { base: '/etc/haproxy', workerSocket: '/run/worker.sock' },
+  }));
   const plugins = await enabledPlugins(onceOnlyPreset({ haproxyOptional: true }, choice), undefined);
   await using controller = await startController({ plugins: [...plugins, fleet], log: memoryLog() });
-  const { files, plan } = (await controller.renderOnce(new AbortController().signal, { judge: false })).rendered;
+  const { files, plan } = (await controller.renderOnce(new AbortController().signal, { judge: false }))
+    .rendered;
   const stamp = plan.sections[0]?.kind === 'stamp' ? plan.sections[0].length : 0;
   const texts = files.entries.map(({ path }) => {
     const text = /\.(?:lua|pem)$/.test(path) ? '' : new TextDecoder().decode(files.read(path));

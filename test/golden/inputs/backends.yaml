@@ -12,4 +12,7 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }

@@ -6,7 +6,10 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -20,4 +23,7 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }],
+        }

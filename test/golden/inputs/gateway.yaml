@@ -14,10 +14,17 @@ spec:
   rules:
     - backendRefs: [{ name: web, port: 80, weight: 9 }, { name: api, port: 80, weight: 1 }]
     - matches: [{ path: { value: /api }, headers: [{ name: x-version, value: '2' }] }]
-      filters: [{ type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: x-edge, value: one }] } }]
+      filters:
+        [{ type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: x-edge, value: one }] } }]
       backendRefs: [{ name: api, port: 80 }]
     - matches: [{ path: { value: /old } }]
-      filters: [{ type: RequestRedirect, requestRedirect: { path: { type: ReplacePrefixMatch, replacePrefixMatch: /new } } }]
+      filters:
+        [
+          {
+            type: RequestRedirect,
+            requestRedirect: { path: { type: ReplacePrefixMatch, replacePrefixMatch: /new } },
+          },
+        ]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: TCPRoute

@@ -11,4 +11,8 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/api', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths:
+            [{ path: '/api', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }],
+        }

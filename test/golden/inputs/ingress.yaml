@@ -6,9 +6,23 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }
     - host: 'shop.test'
-      http: { paths: [{ path: '/status', pathType: Exact, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths:
+            [{ path: '/status', pathType: Exact, backend: { service: { name: api, port: { number: 80 } } } }],
+        }
     - host: '*.shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
-    - http: { paths: [{ path: '/help', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }
+    - http:
+        {
+          paths:
+            [{ path: '/help', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }],
+        }

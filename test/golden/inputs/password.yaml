@@ -13,4 +13,7 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }

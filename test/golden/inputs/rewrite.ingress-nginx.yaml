@@ -10,4 +10,14 @@ metadata:
 spec:
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/api(/|$)(.*)', pathType: ImplementationSpecific, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths:
+            [
+              {
+                path: '/api(/|$)(.*)',
+                pathType: ImplementationSpecific,
+                backend: { service: { name: api, port: { number: 80 } } },
+              },
+            ],
+        }

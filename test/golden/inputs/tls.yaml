@@ -14,7 +14,10 @@ spec:
   tls: [{ hosts: [shop.test] }]
   rules:
     - host: 'shop.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }],
+        }
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -26,4 +29,7 @@ metadata:
 spec:
   rules:
     - host: 'bank.test'
-      http: { paths: [{ path: '/', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }] }
+      http:
+        {
+          paths: [{ path: '/', pathType: Prefix, backend: { service: { name: api, port: { number: 80 } } } }],
+        }
