@@ -7,11 +7,7 @@ if (major < 24) {
   );
   process.exit(2);
 }
-if (process.env.HAPTIC_HAPROXY === undefined) {
-  // All commands use the HAProxy that `npm start` installed.
-  const { anyPresentHaproxy } = await import('../../tools/haproxy/index.ts');
-  const haproxy = await anyPresentHaproxy();
-  if (haproxy !== undefined) process.env.HAPTIC_HAPROXY = haproxy;
-}
+const { chooseHaproxy } = await import('../../tools/haproxy/choose.ts');
+await chooseHaproxy(process.argv.slice(2));
 const { main } = await import('../src/main.ts');
 await main(process.argv.slice(2));

@@ -6,6 +6,7 @@ import { packageVersion } from './version.ts';
 /** Commands are imported on demand, so that an agent does not load the controller's dependencies. */
 const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>>> = {
   up: async (terminal) => (await import('./commands/up.ts')).upCommand(terminal),
+  'get-haproxy': async () => (await import('./commands/get-haproxy.ts')).getHaproxyCommand(),
   run: async () => (await import('./commands/run.ts')).runCommand(),
   render: async (terminal) => (await import('./commands/render.ts')).renderCommand(terminal),
   validate: async (terminal) => (await import('./commands/validate.ts')).validateCommand(terminal),

@@ -31,6 +31,7 @@ afterEach(() => {
 const commands = [
   '',
   'up',
+  'get-haproxy',
   'run',
   'render',
   'validate',

@@ -16,6 +16,8 @@ const shownBy: Readonly<Record<string, string>> = {
   'curl http://hello.localhost:8080/': 'test/e2e/quickstart.test.ts',
   'curl http://shop.localhost:8080/cart': 'test/e2e/quickstart.test.ts',
   'npx haptic up --resources DIR': 'test/e2e/up.test.ts',
+  'npm install node@24 git+URL': 'test/e2e/package.test.ts',
+  'npx haptic get-haproxy': 'test/e2e/package.test.ts',
   'npm pack': 'test/e2e/package.test.ts',
   'npm install ./haptic-0.3.2.tgz': 'test/e2e/package.test.ts',
   'npx haptic agent --base-dir BASE --socket-dir RUN --listen 127.0.0.1:5555 --tls-cert tls.crt --tls-key tls.key --tls-ca ca.crt':

@@ -32,16 +32,16 @@ export default definePlugin({
 });
 `;
 
-/** Sources of the package: the checkout, or the repository, which npm clones. */
-const ways: Readonly<Record<string, string>> = {
-  'npm pack': root,
+/** What is given to `npm install`. */
+const ways: Readonly<Record<string, () => Promise<string>>> = {
+  'npm pack': pack,
   // npm installs all development dependencies of the clone.
-  ...(process.env['HAPTIC_SOAK'] === '1' && { 'npm pack git+file://…': `git+file://${root}` }),
+  ...(process.env['HAPTIC_SOAK'] === '1' && { 'a git URL': async () => `git+file://${root}` }),
 };
 
-async function pack(source: string): Promise<string> {
+async function pack(): Promise<string> {
   const target = await tempDir();
-  await execa('npm', ['pack', source, '--pack-destination', target], { cwd: target });
+  await execa('npm', ['pack', root, '--pack-destination', target], { cwd: target });
   const [file] = await readdir(target);
   return join(target, file!);
 }
@@ -80,7 +80,7 @@ forEachVersion(
       { timeout: 600_000 },
       async (_, source) => {
         const folder = await tempDir();
-        await execa('npm', ['install', '--prefix', folder, await pack(source)], { cwd: folder });
+        await execa('npm', ['install', '--prefix', folder, await source()], { cwd: folder });
         const installed = await readdir(join(folder, 'node_modules'));
         expect(installed.filter((name) => !name.startsWith('.'))).toEqual(['haptic']);
 
@@ -94,9 +94,12 @@ forEachVersion(
 
         const port = await freePort();
         const program = join(folder, 'node_modules/.bin/haptic');
-        const args = ['up', `--haproxy=${binary}`, `--http-port=${port}`, `--resources=${dir}`];
+        const at = await place();
+        const got = await execa(program, ['get-haproxy', '3.4'], { env: at.env, extendEnv: false });
+        expect(got.stdout).toBe(binary);
+        const args = ['up', `--http-port=${port}`, `--resources=${dir}`];
         const hostConfig = `--host-config=${join(folder, 'haptic.config.yaml')}`;
-        const running = start(program, [...args, hostConfig], await place());
+        const running = start(program, [...args, hostConfig], at);
         await untilServing(running, () => running.stdout().includes('serving http://'));
         expect(await answer(port)).toBe('app');
         expect(await answer(port, 'shop.example')).toBe('other');

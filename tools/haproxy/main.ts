@@ -1,8 +1,8 @@
-import { haproxyBinary, HaproxyUnavailable, isSupported, supportedVersions } from './index.ts';
+import { anyHaproxy, haproxyBinary, HaproxyUnavailable, isSupported, supportedVersions } from './index.ts';
 
-/** `main.ts [3.4 …]` gets these branches, or all without arguments, and prints their paths. */
+/** `main.ts [3.4 …]` gets these branches, or all without arguments, and prints their paths. `any` is the best one to be had. */
 async function main(minors: readonly string[]): Promise<number> {
-  const unsupported = minors.filter((minor) => !isSupported(minor));
+  const unsupported = minors.filter((minor) => minor !== 'any' && !isSupported(minor));
   if (unsupported.length > 0) {
     console.error(`not supported: ${unsupported.join(', ')} (there are ${supportedVersions.join(', ')})`);
     return 2;
@@ -10,7 +10,8 @@ async function main(minors: readonly string[]): Promise<number> {
   let status = 0;
   for (const minor of minors) {
     try {
-      console.log(await haproxyBinary(minor, { log: (line) => console.error(line) }));
+      const options = { log: console.error };
+      console.log(await (minor === 'any' ? anyHaproxy(options) : haproxyBinary(minor, options)));
     } catch (error) {
       if (!(error instanceof HaproxyUnavailable)) throw error;
       console.error(error.message);

@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rolldown, type RolldownOutput } from 'rolldown';
 import { dts } from 'rolldown-plugin-dts';
@@ -36,29 +36,10 @@ async function licenceOf(folder: string): Promise<string> {
   return [`${name} ${version} (${license})\n`, ...texts].join('\n');
 }
 
-/**
- * Writes the commands of the package. They exist only while npm packs: `npx haptic` in a checkout would else install the checkout into
- * npm's cache instead of running the sources.
- */
-async function writeCommand(): Promise<void> {
-  await mkdir(join(root, 'dist/bin'));
-  const program = 'node "$(dirname "$(readlink -f "$0")")/../../bin/haptic.mjs"';
-  const commands = {
-    haptic: `exec ${program} "$@"`,
-    'kubectl-haptic': `exec ${program} "$@"`,
-    // kubectl completes the arguments of a plugin by this program. The last line lets the shell offer files.
-    'kubectl_complete-haptic': `${program} completion bash --words -- "$@"\necho :0`,
-  };
-  for (const [name, text] of Object.entries(commands)) {
-    await writeFile(join(root, 'dist/bin', name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  }
-}
-
 /** Writes what `npm pack` ships: the program as one folder without dependencies, and the types for plugins. */
 async function main(): Promise<void> {
   await rm(join(root, 'dist'), { recursive: true, force: true });
   await Promise.all([writeProgram(join(root, 'dist/program')).then(writeLicences), writeTypes()]);
-  if (process.argv.includes('--with-command')) await writeCommand();
 }
 
 await main();

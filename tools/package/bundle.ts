@@ -20,10 +20,12 @@ export const forPlugins = Object.fromEntries(
   ]),
 );
 
-/** Programs that HAPTIC starts as processes, by the names under which it looks for them. */
+/** Programs that HAPTIC starts as processes or imports by path, by the names under which it looks for them. */
 const programs = {
   main: join(root, 'cli/src/main.ts'),
   'launcher-program': join(root, 'plugins/validator-haproxy/src/process/launcher-program.ts'),
+  'get-haproxy': join(root, 'tools/haproxy/main.ts'),
+  'choose-haproxy': join(root, 'tools/haproxy/choose.ts'),
 };
 
 /** Plugins get all of zod, with sixty translations. In a file of their own, these modules are not loaded by the program. */

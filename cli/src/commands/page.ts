@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { Command } from 'commander';
 import { stopSignal } from '@haptic/core/host';
 import { examples, portNumber, shared } from '../flags.ts';
+import { findUp } from '../inspect/ask.ts';
 import { inCluster } from '../inspect/cluster.ts';
 import { addInstallationFlags, type TargetFlags } from '../inspect/target.ts';
 import type { Terminal } from '../terminal.ts';
@@ -21,7 +22,10 @@ export function pageCommand(terminal: Terminal): Command {
     .action((flags: PageFlags) => servePage(flags, terminal));
 }
 
-async function servePage(flags: PageFlags, { out, err }: Terminal): Promise<void> {
+async function servePage(flags: PageFlags, terminal: Terminal): Promise<void> {
+  const { out, err } = terminal;
+  const page = findUp(flags, terminal);
+  if (page !== undefined) return out(flags.output === 'json' ? JSON.stringify({ url: page }) : page);
   using stop = stopSignal();
   const { signal } = stop;
   await using first = await inCluster(flags, signal);

@@ -33,7 +33,7 @@ export async function diffObjects(
       );
     return found;
   };
-  await using remote = await openRemote(flags, signal);
+  await using remote = await openRemote(flags, terminal, signal);
   const { watches } = await remote.ask<RemoteStatus>('status', {}, signal);
   const objects = await read(watches);
   const [config] = Object.values(await read(CONFIG_KINDS)).flat();

@@ -13,6 +13,7 @@ export function jsonReporter({ out }: Pick<Terminal, 'out'>): Reporter {
     refused: (refused) => event('refused', refused),
     held: (held) => event('held', held),
     released: (released) => event('released', released),
+    request: (line) => event('request', { line }),
     stopping: () => event('stopping', {}),
   };
 }

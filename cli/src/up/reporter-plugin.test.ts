@@ -58,6 +58,7 @@ async function onlooker() {
   const told: string[] = [];
   const reporter: Reporter = {
     starting: () => {},
+    request: () => {},
     serving: ({ haproxyVersion }) => void told.push(`serving ${haproxyVersion}`),
     applied: (change) => void told.push(`applied ${change.plan.id} ${change.outcome.result}`),
     secured: () => {},

@@ -12,9 +12,12 @@ import {
   type RenderPlan,
 } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/controller';
+import { LOCAL_RUN } from '@haptic/deploy-agent';
 import { PAGE_URL } from '@haptic/inspect';
 import { SERVED_ROUTES, type ServedRoutes } from '@haptic/routing';
+import { isFalseAlarm, isRequest } from './haproxy-lines.ts';
 import type { Reporter } from './reporter.ts';
+import { announceUp } from './running.ts';
 
 export interface Reporting {
   readonly plugin: PluginDefinition;
@@ -93,6 +96,17 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
     setup({ name, hooks, use, tryUse, log }) {
       const fleet = use(FLEET);
       const routes = use(SERVED_ROUTES);
+      const local = tryUse(LOCAL_RUN);
+      let deploying: RenderPlan | undefined;
+      hooks.rendered.tap(name, (plan, { caller }) => {
+        if (caller === 'reconcile') deploying = plan;
+      });
+      local?.takeLines((line, stream) => {
+        if (isFalseAlarm(line, deploying)) return true;
+        if (stream !== 'stdout' || !isRequest(line)) return false;
+        reporter.request(line);
+        return true;
+      });
       hooks.quarantined.tap(name, ({ added, changed, released }) => {
         for (const held of [...added, ...changed]) reporter.held(held);
         for (const object of released) reporter.released(object);
@@ -102,7 +116,9 @@ export function reporterPlugin(reporter: Reporter, url: string, httpsPort?: numb
         (plan: RenderPlan, outcomes: readonly Outcome[], { changes, sinceChangeMs }) => {
           const took = outcomes.filter(({ result }) => result !== 'rejected' && result !== 'unreachable');
           if (!serving && took.length > 0) {
-            announce(fleet, routes, tryUse(PAGE_URL));
+            const page = tryUse(PAGE_URL);
+            if (local !== undefined && page !== undefined) announceUp(local.dir, page);
+            announce(fleet, routes, page);
             return reportSecured(plan);
           }
           for (const outcome of outcomes) {

@@ -43,5 +43,7 @@ export interface Reporter {
   /** Called when an object is quarantined, and when the reason changes. */
   held(object: QuarantinedObject): void;
   released(object: QuarantineChange['released'][number]): void;
+  /** Called with each line of the access log. */
+  request(line: string): void;
   stopping(): void;
 }

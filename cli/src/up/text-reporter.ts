@@ -36,6 +36,7 @@ export function textReporter(terminal: Terminal): Reporter {
     held: (held) => heldLines(held, terminal).forEach((line) => out(line)),
     released: ({ object, because }) =>
       out(`${style('good', 'released'.padEnd(COLUMN))} ${describeRef(object)}, ${RELEASES[because]}`),
+    request: (line) => out(line),
     stopping: () => out('stopping …'),
   };
 }
@@ -57,9 +58,10 @@ function hints(url: string, routes: readonly ServedRoute[]): string[] {
   if (first === undefined) return [];
   const { port } = new URL(url);
   const path = first.path.replace(/^~ .*|\*$/, '');
-  const curl = first.host.endsWith('.localhost')
-    ? `curl http://${first.host}:${port}${path}`
-    : `curl -H 'Host: ${first.host}' ${url}${path}`;
+  const host = first.host.replace(/^\*\./, 'www.');
+  const curl = host.endsWith('.localhost')
+    ? `curl http://${host}:${port}${path}`
+    : `curl -H 'Host: ${host}' ${url}${path}`;
   return [`try:  ${curl}`, 'Edit the files and watch the changes arrive. Ctrl-C stops everything.'];
 }
 

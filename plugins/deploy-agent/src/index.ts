@@ -14,13 +14,15 @@ import { DiscoveredPods } from './discovered-pods.ts';
 import { staticEndpoints } from './endpoints.ts';
 import { Epoch } from './epoch.ts';
 import { KnownPlans } from './known-plans.ts';
-import { startLocalPod } from './local/local-pod.ts';
+import { LOCAL_RUN, startLocalPod } from './local/local-pod.ts';
 import { optionsSchema } from './options.ts';
 import { PlanChunks } from './plan-chunks.ts';
 import { PodRegistry } from './pod-registry.ts';
 import { PodSession } from './pod-session.ts';
 import { fleetProblem, measurePods } from './pod-states.ts';
 import { Rollout, type RolloutTerm } from './waves/rollout.ts';
+
+export { LOCAL_RUN };
 
 /** Deploys plans to the HAProxy pods through their agents, and reports the state of the pods to the core. */
 const deployAgent = definePlugin({
@@ -32,6 +34,7 @@ const deployAgent = definePlugin({
     const { log, clock, signal, meter } = context;
     const local = options.mode === 'local' ? await startLocalPod(options, { log, clock }) : undefined;
     if (local !== undefined) context.onDispose(() => local.stop());
+    if (local !== undefined) context.provide(LOCAL_RUN, local);
     if (options.mode === 'local' && options.dir !== undefined) context.provide(KEPT_FOLDER, options.dir);
 
     let settings = agentSettings(options, undefined);

@@ -14,11 +14,13 @@ import { namedServices } from './named-services.ts';
 const DEFAULT_CLASS = 'ingressclass.kubernetes.io/is-default-class';
 const LEGACY_CLASS = 'kubernetes.io/ingress.class';
 const HAPROXYTECH_CLASS = 'haproxy.org/ingress.class';
+/** The class that the chart creates. */
+const USUAL_CLASS = 'haptic';
 
 export interface ClassOptions {
   /** `spec.controller` of the IngressClasses whose Ingresses are served. */
   readonly controllerName: string;
-  /** Serve Ingresses without a class where there is no IngressClass at all. */
+  /** Serve Ingresses without a class where there is no IngressClass at all, and those of the class `haptic` where none is ours. */
   readonly serveWithoutClasses: boolean;
   readonly shadowClasses?: readonly string[];
   readonly adoptClasses?: readonly string[];
@@ -47,7 +49,10 @@ export class IngressClasses {
     const { controllerName, serveWithoutClasses, shadowClasses = [], adoptClasses = [] } = options;
     const isDefault = ({ metadata }: KubeObject): boolean => metadata.annotations?.[DEFAULT_CLASS] === 'true';
     this.#controllerName = controllerName;
-    this.#controllers = new Map(objects.map((object) => [object.metadata.name, controllerOf(object)]));
+    const controllers = new Map(objects.map((object) => [object.metadata.name, controllerOf(object)]));
+    const isImplied = serveWithoutClasses && ![...controllers.values()].includes(controllerName);
+    if (isImplied && !controllers.has(USUAL_CLASS)) controllers.set(USUAL_CLASS, controllerName);
+    this.#controllers = controllers;
     this.#defaults =
       objects.length === 0 && serveWithoutClasses
         ? [controllerName]

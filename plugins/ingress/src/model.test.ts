@@ -262,6 +262,19 @@ describe('an Ingress that is not served', () => {
     expect(served([], { ingressClassName: 'nginx' })).toBe(0);
     expect(served([ourClass], {})).toBe(0);
   });
+
+  test.each([
+    ['no class', true, [], 1],
+    ['only a foreign class', true, [['nginx', 'other']], 1],
+    ['a foreign class of that name', true, [['haptic', 'other']], 0],
+    ['an own class of another name', true, [['internal', controller]], 0],
+    ['no class, in a cluster', false, [], 0],
+  ] as const)('of the class haptic, with %s', (_, serveWithoutClasses, named, count) => {
+    const classes = named.map(([name, controller]) => object('IngressClass', name, { spec: { controller } }));
+    const reader = new IngressReader({ ...options, serveWithoutClasses });
+    const ingresses = [plain({ ingressClassName: 'haptic' })];
+    expect(reader.read(input({ ingresses, classes })).ingresses).toHaveLength(count);
+  });
 });
 
 test.each([

@@ -13,6 +13,7 @@ import {
   type PluginContext,
 } from '@haptic/core/contract';
 import { FileConfig } from './config/assemble.ts';
+import { emptyFileWarner } from './config/empty-files.ts';
 import { readConfigFile, type ConfigDocument } from './config/read-config-file.ts';
 import { FileTree } from './files/file-tree.ts';
 import type { Root } from './files/list-files.ts';
@@ -69,13 +70,16 @@ async function provideConfig(
   });
   await tree.start(signal);
   const set = new FileConfig({ tree, libraries, settings, log });
+  const warnOfEmpty = emptyFileWarner(tree, { config, libraries }, log);
   set.update();
+  warnOfEmpty();
   context.hooks.load.tapPromise(context.name, (collector) => {
     collector.provide(set.sources());
     return Promise.resolve();
   });
   if (!watch) return;
   follow(context, tree, () => {
+    warnOfEmpty();
     if (set.update()) context.tryUse(CONFIG_CHANGES)?.changed();
   });
 }

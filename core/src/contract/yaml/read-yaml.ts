@@ -4,6 +4,7 @@ import { Refused, type Problem } from '../errors.ts';
 import { excerpt } from './excerpt.ts';
 import { kubernetesSchema } from './kubernetes-schema.ts';
 import { locate, type Path, type Place } from './locate.ts';
+import { parseLoosely } from './loose-parser.ts';
 import { documentFaults } from './faults.ts';
 
 /** One document of a file of YAML or JSON, as plain data. */
@@ -81,23 +82,32 @@ function cut(text: string): readonly string[] {
   });
 }
 
+const isRefused = (read: YamlDocument | Refused): boolean => read instanceof Refused;
+
+function* readPart(file: string, above: number, text: string, isLoose: boolean): Generator<YamlDocument | Refused> {
+  const part: Part = { file, above, lines: text.split('\n'), counter: new LineCounter() };
+  const composer = new Composer({ prettyErrors: false, logLevel: 'silent', schema: kubernetesSchema, strict: !isLoose });
+  const tokens = isLoose ? parseLoosely(text, part.counter) : new Parser(part.counter.addNewLine).parse(text);
+  for (const document of composer.compose(tokens, false, text.length)) {
+    try {
+      const read = readDocument(part, document);
+      if (read !== undefined) yield read;
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      yield error;
+    }
+  }
+}
+
 /** Reads a file document by document. Callers can pause between documents, and use the valid ones of a broken file. */
 export function* readDocuments(file: string, text: string): Generator<YamlDocument | Refused> {
   let above = 0;
   for (const cutText of cut(text)) {
-    const part: Part = { file, above, lines: cutText.split('\n'), counter: new LineCounter() };
-    const composer = new Composer({ prettyErrors: false, logLevel: 'silent', schema: kubernetesSchema });
-    const tokens = new Parser(part.counter.addNewLine).parse(cutText);
-    for (const document of composer.compose(tokens, false, cutText.length)) {
-      try {
-        const read = readDocument(part, document);
-        if (read !== undefined) yield read;
-      } catch (error) {
-        if (!(error instanceof Refused)) throw error;
-        yield error;
-      }
-    }
-    above += part.lines.length - 1;
+    const strict = [...readPart(file, above, cutText, false)];
+    // The standard's stricter rules place an unclosed bracket or quote better, so their errors are reported.
+    const loose = strict.some(isRefused) ? [...readPart(file, above, cutText, true)] : undefined;
+    yield* loose === undefined || loose.some(isRefused) ? strict : loose;
+    above += cutText.split('\n').length - 1;
   }
 }
 

@@ -5,10 +5,14 @@ import type { Readable } from 'node:stream';
 import type { Log, PluginContext } from '@haptic/core/contract';
 import { backoff } from '@haptic/core/tools';
 
+/** Gets each line that HAProxy prints. Returns true to keep it out of the log. */
+export type LineTaker = (line: string, stream: 'stdout' | 'stderr') => boolean;
+
 export interface KeptOptions extends Pick<PluginContext, 'clock' | 'log'> {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
+  readonly take?: LineTaker;
 }
 
 const STEADY_MS = 10_000;
@@ -58,12 +62,13 @@ export class KeptChild {
   }
 
   async #runOnce(): Promise<string> {
-    const { command, args, log } = this.#options;
+    const { command, args, log, take } = this.#options;
     const stdio: StdioOptions = ['pipe', 'pipe', 'pipe'];
     // A new session: Ctrl-C in a terminal reaches only this process, which stops the children in order.
     const child = spawn(command, args, { stdio, detached: true });
     this.#child = child;
-    for (const stream of [child.stdout, child.stderr]) if (stream !== null) forwardLines(stream, log);
+    for (const name of ['stdout', 'stderr'] as const)
+      if (child[name] !== null) forwardLines(child[name], log, (line) => take?.(line, name) === true);
     child.stdin?.on('error', () => {});
     try {
       const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
@@ -98,20 +103,30 @@ const levels: ReadonlyMap<string, Level> = new Map<string, Level>(
 );
 
 /** Logs the output of a child process: JSON lines of `haptic` with their fields, lines of HAProxy with their level. */
-export function forwardLines(stream: Readable, log: Log): void {
+export function forwardLines(stream: Readable, log: Log, take?: (line: string) => boolean): void {
   createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (line) => {
     if (line.trim() === '') return;
     const entry = jsonEntry(line);
+    if (entry?.isOwn !== true && take?.(line) === true) return;
     if (entry === undefined) log[levelOf(/^\[(\w+)\]/.exec(line)?.[1])]({ line }, 'HAProxy');
     else log[entry.level](entry.fields, entry.message);
   });
 }
 
-function jsonEntry(line: string): { level: Level; fields: object; message: string } | undefined {
+interface Entry {
+  readonly level: Level;
+  readonly fields: object;
+  readonly message: string;
+  /** False for a line of HAProxy's access log. */
+  readonly isOwn: boolean;
+}
+
+function jsonEntry(line: string): Entry | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
     const { level, msg, message, time: _time, pid: _pid, hostname: _host, ...fields } = JSON.parse(line);
-    return { level: levelOf(String(level)), fields, message: String(msg ?? message ?? '') };
+    const isOwn = level !== undefined && (msg ?? message) !== undefined;
+    return { level: levelOf(String(level)), fields, message: String(msg ?? message ?? ''), isOwn };
   } catch {
     return undefined;
   }

@@ -1,13 +1,22 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock, FleetFacts, Log } from '@haptic/core/contract';
+import { serviceKey, type Clock, type FleetFacts, type Log } from '@haptic/core/contract';
 import type { LocalOptions } from '../options.ts';
 import type { PodEndpoint } from '../endpoints.ts';
 import { GUARD_SCRIPT, guardArguments, makePrivateFolder, type PrivateFolder } from './private-folder.ts';
-import { KeptChild } from './kept-child.ts';
+import { KeptChild, type LineTaker } from './kept-child.ts';
+
+export interface LocalRun {
+  /** The private folder, which is removed at the end. */
+  readonly dir: string;
+  takeLines(taker: LineTaker): void;
+}
+
+/** The files and the output of the HAProxy that `haptic up` started. */
+export const LOCAL_RUN = serviceKey<LocalRun>('local-run');
 
 /** An agent and an HAProxy as child processes. */
-export interface LocalPod {
+export interface LocalPod extends LocalRun {
   readonly endpoint: PodEndpoint;
   readonly paths: FleetFacts['paths'];
   /** Stops both processes and removes the private folder. */
@@ -20,8 +29,10 @@ export async function startLocalPod(
 ): Promise<LocalPod> {
   if (options.dir !== undefined) mkdirSync(options.dir, { recursive: true, mode: 0o700 });
   const folder = makePrivateFolder(options.dir);
+  const takers: LineTaker[] = [];
+  const take: LineTaker = (...line) => takers.some((taker) => taker(...line));
   const keep = (name: string, command: string, args: readonly string[]): KeptChild =>
-    new KeptChild({ name, command, args, clock, log: log.child({ program: name }) });
+    new KeptChild({ name, command, args, clock, log: log.child({ program: name }), ...(name === 'haproxy' && { take }) });
   const haptic = (name: string, args: readonly string[]): KeptChild =>
     keep(name, options.spawn.command, [...options.spawn.args, name, ...args]);
   const guard = keep('guard', 'sh', ['-c', GUARD_SCRIPT, ...guardArguments(folder, folder.dir)]);
@@ -32,6 +43,8 @@ export async function startLocalPod(
   ]);
   const agent = haptic('agent', agentArguments(options, folder));
   return {
+    dir: folder.dir,
+    takeLines: (taker) => void takers.push(taker),
     endpoint: { id: 'local', name: 'local', socketPath: folder.apiSocket, tokenFile: folder.tokenFile },
     paths: { base: join(folder.baseDir, 'current'), workerSocket: folder.workerSocket },
     stop: async () => {

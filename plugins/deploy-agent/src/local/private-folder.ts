@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,8 +47,7 @@ const PREFIX = 'haptic-up-';
  * @throws Refused when another run uses `keptDir`.
  */
 export function makePrivateFolder(keptDir: string | undefined): PrivateFolder {
-  // A short path: sockets allow 107 bytes, and TMPDIR of macOS is long.
-  const parent = process.env['XDG_RUNTIME_DIR'] ?? tmpdir();
+  const parent = parentFolder();
   sweep(parent);
   const dir =
     keptDir === undefined
@@ -67,6 +66,18 @@ export function makePrivateFolder(keptDir: string | undefined): PrivateFolder {
     tokenFile,
     remove: () => rmSync(dir, { recursive: true, force: true }),
   };
+}
+
+/** The private folders of this user's runs. */
+export function runningFolders(): readonly string[] {
+  const parent = parentFolder();
+  const names = existsSync(parent) ? readdirSync(parent).filter((name) => name.startsWith(PREFIX)) : [];
+  return names.map((name) => join(parent, name)).filter((dir) => isOurs(dir) && isOwned(dir));
+}
+
+/** A short path: sockets allow 107 bytes, and TMPDIR of macOS is long. */
+function parentFolder(): string {
+  return process.env['XDG_RUNTIME_DIR'] ?? tmpdir();
 }
 
 function makeFolderOf(keptDir: string, parent: string): string {
@@ -103,7 +114,7 @@ function isOwned(dir: string): boolean {
   try {
     return isRunning(Number(readFileSync(ownerFile(dir), 'utf8')));
   } catch {
-    return Date.now() - lstatSync(dir).mtimeMs < 10_000;
+    return Date.now() - (lstatSync(dir, { throwIfNoEntry: false })?.mtimeMs ?? 0) < 10_000;
   }
 }
 
