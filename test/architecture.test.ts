@@ -117,6 +117,22 @@ describe('packages', () => {
     expect(disallowed).toEqual([]);
   });
 
+  it('that are plugins import only what the package exports to all plugins', () => {
+    const { exports } = readJson('package.json') as { exports: Record<string, { source: string }> };
+    const exported = Object.values(exports).map(({ source }) => source.slice('./'.length));
+    // `haptic/tls` passes on all of this package.
+    const isExported = (name: string): boolean =>
+      name === '@haptic/tls' || exported.includes(entries.get(name)!);
+    const hidden = offences(
+      (module, name) =>
+        module.folder.startsWith('plugins/') &&
+        !isTestHelper(module) &&
+        name.startsWith('@haptic/') &&
+        !isExported(name),
+    );
+    expect(hidden).toEqual([]);
+  });
+
   it('do not reach into each other by path', () => {
     const outside = offences(
       (module, specifier) => target(module, specifier)?.startsWith(`${module.folder}/src/`) === false,

@@ -12,6 +12,7 @@ import { TreeStore } from './files/tree-store.ts';
 import { ReadyConnection } from './haproxy/ready-connection.ts';
 import type { AgentHooks } from './hooks.ts';
 import { DEFERRED_DELETES } from './metrics/definitions.ts';
+import { Pod } from './plugins/pod.ts';
 import { layout } from './protocol/index.ts';
 import { DeferredDeletes } from './runtime/deferred-deletes.ts';
 
@@ -54,6 +55,7 @@ export function agentModules(options: ModuleOptions, { hooks, clock, meter, sign
   const deferred = new DeferredDeletes({ socket: paths.workerSocket, clock, log, signal, changed });
   const measureDeletes = (): void => meter.gauge(DEFERRED_DELETES, deferred.names.length);
   const common = { layout: paths, trees, plans, record, ready, deferred, clock, log, meter, onStep, signal };
+  const pod = new Pod(common);
   const applier = new Applier({
     ...common,
     fence,
@@ -69,8 +71,9 @@ export function agentModules(options: ModuleOptions, { hooks, clock, meter, sign
     hasVerifiers: () => hooks.verify.taps.length > 0,
     applied: (answer, mode) => {
       measureDeletes();
+      pod.applied();
       hooks.applied.call(answer, mode);
     },
   });
-  return { ...common, fence, watch, waiters, applier };
+  return { ...common, fence, watch, waiters, applier, pod };
 }

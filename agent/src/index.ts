@@ -3,6 +3,7 @@ export type { ListenAddress } from './api/listen.ts';
 export { AGENT_NAME, CONTROLLER_NAME, type ServerTls } from './api/tls-options.ts';
 export { readToken, type TokenSource } from './api/token.ts';
 export type { AgentHooks } from './hooks.ts';
+export { defineAgentPlugin, POD, type PodService } from './plugins/contract.ts';
 export { runAgent, type RunAgentOptions } from './run-agent.ts';
 export type { AgentOptions } from './agent-options.ts';
 export { AGENT, type AgentService } from './services.ts';

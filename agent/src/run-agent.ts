@@ -22,7 +22,7 @@ export interface RunAgentOptions extends Omit<AgentOptions, 'plugins'> {
     readonly port: number;
     readonly onListening?: (address: ListenAddress) => void;
   };
-  /** Further plugins, set up after the built-in ones. */
+  /** Further plugins. */
   readonly plugins?: readonly EnabledPlugin<AgentHooks>[];
   readonly signal: AbortSignal;
   readonly onListening?: (address: ListenAddress) => void;
@@ -31,16 +31,18 @@ export interface RunAgentOptions extends Omit<AgentOptions, 'plugins'> {
 /** Runs the agent until the signal aborts. */
 export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { listen, token, tls, health: probes, plugins = [], signal, onListening, ...rest } = options;
-  const builtIn: EnabledPlugin<AgentHooks>[] = [
+  const all: EnabledPlugin<AgentHooks>[] = [
     // The metrics plugin comes first, so that no measurement is lost.
     ...(probes === undefined ? [] : [{ plugin: metrics, options: { version: rest.version } }]),
     { plugin: udp, options: { baseDir: rest.baseDir } },
+    // Before the API, so that no apply misses their taps.
+    ...plugins,
     { plugin: api, options: { listen, token, tls, onListening } },
     ...(probes === undefined ? [] : [{ plugin: health, options: probes }]),
   ];
   const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
   signal.addEventListener('abort', () => stop(), { once: true });
-  await using _agent = await startAgent({ ...rest, plugins: [...builtIn, ...plugins] });
+  await using _agent = await startAgent({ ...rest, plugins: all });
   rest.log.info({ baseDir: rest.baseDir }, 'the agent runs');
   if (!signal.aborted) await stopped;
 }

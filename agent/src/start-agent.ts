@@ -6,6 +6,7 @@ import type { WorkerWatch } from './apply/worker-watch.ts';
 import { lockFolder } from './files/folder-lock.ts';
 import { createAgentHooks } from './hooks.ts';
 import { CONFLICTS, DEFERRED_DELETES, GENERATION, INVARIANT_VIOLATIONS } from './metrics/definitions.ts';
+import { POD } from './plugins/contract.ts';
 import { LIMITS, type StateQuery } from './protocol/index.ts';
 import { readWorker } from './runtime/read-worker.ts';
 import { AGENT, type AgentService } from './services.ts';
@@ -58,7 +59,7 @@ async function startLocked(options: AgentOptions): Promise<Started> {
   };
   const service = agentService(options.version, modules);
   try {
-    const services = [offer(AGENT, service)];
+    const services = [offer(AGENT, service), offer(POD, modules.pod)];
     const host = await Host.start({ hooks, observers: ['applied'], plugins, services, log, clock, meter });
     meter.gauge(GENERATION, fence.generation);
     meter.gauge(DEFERRED_DELETES, deferred.names.length);

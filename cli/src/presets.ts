@@ -195,7 +195,7 @@ export function foldersPreset(judge: JudgeChoice, annotations?: readonly string[
 }
 
 /** `haptic up`: folders, one agent and one HAProxy. */
-export function localPreset(judge: JudgeChoice, choice: FolderChoice): Preset<Hooks> {
+export function localPreset(judge: JudgeChoice, choice: FolderChoice, agentConfig?: string): Preset<Hooks> {
   const haproxy = judge.haproxy === undefined ? {} : { haproxy: judge.haproxy };
   return {
     version: packageVersion,
@@ -206,7 +206,12 @@ export function localPreset(judge: JudgeChoice, choice: FolderChoice): Preset<Ho
       {
         use: '@haptic/deploy-agent',
         plugin: deployAgent,
-        options: { mode: 'local', spawn: ownCommand(), ...haproxy },
+        options: {
+          mode: 'local',
+          spawn: ownCommand(),
+          ...haproxy,
+          ...(agentConfig !== undefined && { agentConfig }),
+        },
       },
       // Must follow `deploy-agent`, which provides the persistent folder if there is one.
       { use: '@haptic/state-file', plugin: stateFile },

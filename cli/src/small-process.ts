@@ -37,15 +37,22 @@ const COMMANDS: ReadonlyMap<string, Memory> = new Map([
   ['run', CONTROLLER],
 ]);
 
+interface Given {
+  readonly execArgv: readonly string[];
+  readonly nodeOptions: string;
+  readonly hasPlugins?: boolean;
+}
+
 /** The command's Node.js memory flags that the operator has not set. */
 export function missingFlags(
   command: string | undefined,
   main: string,
-  { execArgv, nodeOptions }: { readonly execArgv: readonly string[]; readonly nodeOptions: string },
+  { execArgv, nodeOptions, hasPlugins = false }: Given,
 ): readonly string[] {
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
   // Skip `--lite-mode` when running from source: it disables WebAssembly, which Node.js needs to strip types.
-  if (main.endsWith('.ts')) given.add('--lite-mode');
+  // Plugins may need WebAssembly too, for example for `fetch`.
+  if (main.endsWith('.ts') || hasPlugins) given.add('--lite-mode');
   // Omit our old-generation flags if the operator sets a heap size: on the command line they would win over the operator's NODE_OPTIONS.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   if (given.has('--max-semi-space-size')) given.add('--min-semi-space-size');
@@ -68,6 +75,8 @@ export function becomeSmall(main: string, args: readonly string[]): void {
   const flags = missingFlags(command, main, {
     execArgv: process.execArgv,
     nodeOptions: process.env['NODE_OPTIONS'] ?? '',
+    hasPlugins:
+      'HAPTIC_AGENT_HOST_CONFIG' in process.env || args.some((arg) => arg.startsWith('--host-config')),
   });
   if (process.execve === undefined || flags.length === 0) return;
   const env = { ...COMMANDS.get(command!)!.env, ...process.env };

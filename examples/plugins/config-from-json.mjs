@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { definePlugin, readYaml, z } from '@haptic/core/contract';
+import { definePlugin, readYaml, z } from 'haptic/contract';
 
 /** Takes the configuration from a JSON file that another program writes. */
 export default definePlugin({

@@ -1,4 +1,4 @@
-import { definePlugin, refOf, z } from '@haptic/core/contract';
+import { definePlugin, refOf, z } from 'haptic/contract';
 
 /** Refuses Ingresses that ask for a wildcard host, other than those that are allowed. */
 export default definePlugin({

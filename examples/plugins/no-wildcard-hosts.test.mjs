@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { askJudge, candidateOf, pluginContract } from '@haptic/core/testing';
+import { askJudge, candidateOf, pluginContract } from 'haptic/testing';
 import plugin from './no-wildcard-hosts.mjs';
 
 for (const { name, run } of pluginContract(plugin, { options: {} })) test(name, run);

@@ -1,4 +1,4 @@
-import { definePlugin, TEMPLATE_NAMES, z } from '@haptic/core/contract';
+import { definePlugin, TEMPLATE_NAMES, z } from 'haptic/contract';
 
 /** Adds `networksOf(office)` to the functions that templates may call. */
 export default definePlugin({

@@ -27,6 +27,7 @@ const notRun: Readonly<Record<string, string>> = {
   'docs/agent.md': 'names an agent on another machine: test/agent/tls.test.ts starts one with these options',
   'docs/cases.md': 'the form of the tables that test/annotations/cases.test.ts runs',
   'docs/certificates.md': 'needs an API server: test/kube/certificates',
+  'docs/services.md': 'declarations, generated from the source',
   'docs/settings.md': 'one line of a template',
   'docs/testing.md': 'shows how tests of this project begin',
 };

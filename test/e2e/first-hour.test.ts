@@ -22,7 +22,8 @@ forEachVersion(
       const config = await tempDir();
       await writeFile(join(config, 'own.yaml'), 'settings: { accessLog: json }');
       const run = await up({ haproxy: binary, resources: [dir], args: [`--config=${config}`] });
-      const requests = () => run.events().flatMap(({ event, line }) => (event === 'request' ? String(line) : []));
+      const requests = () =>
+        run.events().flatMap(({ event, line }) => (event === 'request' ? String(line) : []));
 
       expect(await answer(run.port, HOST, '/seen')).toBe('app');
       await until(() => requests().length > 0, soon);
@@ -52,7 +53,10 @@ forEachVersion(
       expect(requests().filter((line) => !line.startsWith('{'))).toEqual([]);
 
       // A backend that is still wanted and loses its servers is a true alarm.
-      await write('backend.yaml', documents(service('app'), endpoints('app', origin.port).replace('ready: true', 'ready: false')));
+      await write(
+        'backend.yaml',
+        documents(service('app'), endpoints('app', origin.port).replace('ready: true', 'ready: false')),
+      );
       await until(() => run.errors().some(({ line }) => String(line).includes('no server available')), soon);
     });
   },

@@ -1,7 +1,8 @@
 import { execa } from 'execa';
-import { readdir, writeFile } from 'node:fs/promises';
+import { cp, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { kubeMinors, kubePrograms, ToolUnavailable } from '../../tools/kube/index.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { origin } from '../haproxy/origin.ts';
@@ -58,6 +59,26 @@ async function typeErrors(folder: string, plugin: string): Promise<readonly stri
   return stdout.split('\n').filter((line) => line.includes('error TS'));
 }
 
+/** The examples work as they are copied, and each export of the package has its code and its types. */
+async function expectExamples(folder: string): Promise<void> {
+  await cp(join(root, 'examples/plugins'), join(folder, 'examples'), { recursive: true });
+  const run = execa({ cwd: folder, extendEnv: false });
+  expect((await run(process.execPath, ['--test', 'examples/no-wildcard-hosts.test.mjs'])).stdout).toMatch(
+    /^ℹ pass 6$/m,
+  );
+  const all = Object.keys(manifest.exports).map(
+    (entry, at) => `export * as e${at} from '${join('haptic', entry)}';`,
+  );
+  await run(process.execPath, ['--input-type=module', '--eval', all.join('\n')]);
+  const misuse = [
+    `import { ROUTES } from 'haptic/routing'; import { KUBE } from 'haptic/kube'; import { POD } from 'haptic/agent';`,
+    'ROUTES._type?.misspelt; KUBE._type?.misspelt; POD._type?.misspelt;',
+  ];
+  expect(await typeErrors(folder, [...all, ...misuse].join('\n'))).toEqual(
+    Array<unknown>(3).fill(expect.stringContaining("Property 'misspelt' does not exist")),
+  );
+}
+
 /** kubectl finds the plugin and its completion in the PATH. */
 async function expectKubectlPlugin(folder: string, page: string): Promise<void> {
   const programs = await kubePrograms(kubeMinors.at(-1)!).catch((error: unknown) => {
@@ -105,6 +126,7 @@ forEachVersion(
         expect(await answer(port, 'shop.example')).toBe('other');
         expect(await answer(port, 'admin.example')).toBe(503);
         expect(running.stdout()).toContain('no admin pages');
+        await expectExamples(folder);
         await expectKubectlPlugin(folder, /page: (\S+)/.exec(running.stdout())![1]!);
         expect(await typeErrors(folder, PLUGIN.replace("'error'", "'eror'"))).toEqual([
           expect.stringContaining(`Type '"eror"' is not assignable to type '"error" | "warning"'`) as string,

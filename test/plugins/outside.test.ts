@@ -1,4 +1,4 @@
-import { cp, mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
@@ -15,8 +15,6 @@ async function authorsFolder(): Promise<string> {
   await symlink(join(root, 'core'), join(folder, 'node_modules/@haptic/core'));
   await mkdir(join(folder, 'node_modules/@types'));
   await symlink(join(modules, '@types/node'), join(folder, 'node_modules/@types/node'));
-  for (const name of await readdir(join(root, 'examples/plugins')))
-    await cp(join(root, 'examples/plugins', name), join(folder, name));
   return folder;
 }
 
@@ -26,17 +24,6 @@ beforeAll(async () => {
     timeout: BUILD_MS,
   });
 }, BUILD_MS);
-
-test('the test of the example runs with the built packages', async () => {
-  const { all, exitCode } = await execa(process.execPath, ['--test', 'no-wildcard-hosts.test.mjs'], {
-    cwd: await authorsFolder(),
-    extendEnv: false,
-    all: true,
-    reject: false,
-  });
-  expect(all).toMatch(/^ℹ pass 6$/m);
-  expect(exitCode).toBe(0);
-});
 
 const PLUGIN = `import { definePlugin, refOf, TEMPLATE_NAMES, z } from '@haptic/core/contract';
 import { askJudge, candidateOf, renderBody, templateNamesOf } from '@haptic/core/testing';

@@ -43,6 +43,9 @@ test('positions are right in and after a loose document', () => {
   ]);
 });
 
-test.each(['a: [\n1\nb: 2', 'a: "x\nb: 2', 'a: {\nb: [1}\n', 'a: [\n- x\n- y\n]'])('%j stays an error', (text) => {
-  expect(() => readYaml('f.yaml', text)).toThrow(/^f\.yaml:\d/);
-});
+test.each(['a: [\n1\nb: 2', 'a: "x\nb: 2', 'a: {\nb: [1}\n', 'a: [\n- x\n- y\n]'])(
+  '%j stays an error',
+  (text) => {
+    expect(() => readYaml('f.yaml', text)).toThrow(/^f\.yaml:\d/);
+  },
+);

@@ -3,6 +3,7 @@ import { format, resolveConfig } from 'prettier';
 import { annotationPages } from './annotations.ts';
 import { configurationPage } from './configuration.ts';
 import { featureReferencePage } from './features.ts';
+import { servicesPage } from './services.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
@@ -14,6 +15,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
     ...(await annotationPages()),
     'configuration.md': configurationPage(),
     'feature-reference.md': featureReferencePage(),
+    'services.md': await servicesPage(),
     'values.md': valuesPage(),
     'template-reference.md': await templateReferencePage(),
   };

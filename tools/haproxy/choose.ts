@@ -6,7 +6,8 @@ import { versionOf } from './probe.ts';
 
 /** Sets `HAPTIC_HAPROXY` for a command line that names no HAProxy. `haptic up` in a terminal offers a download if there is none. */
 export async function chooseHaproxy(args: readonly string[]): Promise<void> {
-  const isNamed = process.env['HAPTIC_HAPROXY'] !== undefined || args.some((arg) => /^--haproxy(=|$)/.test(arg));
+  const isNamed =
+    process.env['HAPTIC_HAPROXY'] !== undefined || args.some((arg) => /^--haproxy(=|$)/.test(arg));
   if (isNamed || args[0] === 'agent' || (await isUsableInPath())) return;
   try {
     const binary = (await anyPresentHaproxy()) ?? (await offerDownload(args));

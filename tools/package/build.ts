@@ -10,6 +10,9 @@ async function writeTypes(): Promise<void> {
   await using types = await rolldown({
     ...common,
     input: forPlugins,
+    // No exported type needs these, but its neighbours in the same file do.
+    external: ['fastify', 'undici', 'prom-client'],
+    treeshake: { moduleSideEffects: false },
     plugins: [dts({ dtsOnly: true, tsconfig: join(import.meta.dirname, 'tsconfig.json') })],
     onLog(level, log, print) {
       // Declarations of zod's translations cannot be bundled; plugins do not need them.

@@ -5,19 +5,13 @@ import { substitutes } from './substitutes.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-interface Manifest {
-  readonly exports: Readonly<Record<string, { readonly source: string }>>;
-}
+const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  readonly exports: Readonly<Record<string, { readonly source: string; readonly default: string }>>;
+};
 
-const manifest = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as Manifest;
-
-/** Source files of the modules that plugins can import, by export name. `@haptic/core` exports the same names. */
+/** Source files of the modules that plugins can import, by the name of the built file. */
 export const forPlugins = Object.fromEntries(
-  Object.keys(manifest('.').exports).map((name) => [
-    basename(name),
-    join(root, 'core', manifest('core').exports[name]!.source),
-  ]),
+  Object.values(exports).map((entry) => [basename(entry.default, '.js'), join(root, entry.source)]),
 );
 
 /** Programs that HAPTIC starts as processes or imports by path, by the names under which it looks for them. */

@@ -40,9 +40,7 @@ function refuse(where: string, message: string): never {
 /** Starts to listen. Returns the address, with the actual port for port 0. */
 export async function listen(server: FastifyInstance, address: ListenAddress): Promise<ListenAddress> {
   if ('socketPath' in address) {
-    // The agent and the supervisor share this folder; the first one to start creates it.
-    makeFolder(dirname(address.socketPath), 0o777);
-    await removeStaleSocket(address.socketPath);
+    await prepareSocket(address.socketPath);
     await server.listen({ path: address.socketPath });
     chmodSync(address.socketPath, 0o600);
     return address;
@@ -51,8 +49,10 @@ export async function listen(server: FastifyInstance, address: ListenAddress): P
   return { host: address.host, port: (server.server.address() as AddressInfo).port };
 }
 
-/** Removes the socket of a killed process. @throws Refused when a running process listens on it. */
-async function removeStaleSocket(path: string): Promise<void> {
+/** Makes the folder of a socket, and removes the socket of a killed process. @throws Refused when a running process listens on it. */
+export async function prepareSocket(path: string): Promise<void> {
+  // The agent and the supervisor share this folder; the first one to start creates it.
+  makeFolder(dirname(path), 0o777);
   const answered = await new Promise<boolean>((resolve) => {
     const socket = connect({ path });
     socket.once('connect', () => {

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Refused } from '@haptic/core/contract';
+import { recordsForHaproxy } from '../haproxy/records.ts';
 import type { Layout } from '../protocol/index.ts';
 import { gone, isAlive, send } from './processes.ts';
 
@@ -21,13 +23,15 @@ export function startHaproxy(
   files: readonly string[],
 ): Promise<HaproxyProcess> {
   const args = ['-W', '-dr', '-C', workingDirectory, '-S', `${layout.masterSocket},mode,600,level,admin`];
+  const records = recordsForHaproxy(layout);
   const child = spawn(binary, [...args, ...files], {
     // A new process group: one signal reaches all workers, and Ctrl-C in a terminal reaches only the supervisor.
     detached: true,
     // Inherit the output, so that HAProxy can still log after the supervisor was killed.
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', 'inherit', 'inherit', records],
     env: haproxyEnvironment(),
   });
+  closeSync(records);
   const exited = new Promise<string>((resolve) => {
     child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
   });

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import {
   AGENT_NAME,
@@ -6,10 +7,18 @@ import {
   parentGone,
   readToken,
   runAgent,
+  type AgentHooks,
   type AskSecrets,
 } from '@haptic/agent';
 import type { AgentState } from '@haptic/agent/protocol';
-import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
+import {
+  createLogger,
+  enabledPlugins,
+  readHostConfig,
+  stopSignal,
+  type EnabledPlugin,
+  type LogLevel,
+} from '@haptic/core/host';
 import {
   agentFolders,
   agentTransport,
@@ -33,6 +42,7 @@ interface AgentFlags extends FolderFlags, TransportFlags {
   readonly reloadTimeout: number;
   readonly longestResponse: number;
   readonly fsync: boolean;
+  readonly hostConfig?: string;
   readonly exitWithParent: boolean;
   readonly logLevel: LogLevel;
 }
@@ -94,6 +104,10 @@ function ownOptions(): Option[] {
       .default(false)
       .env('HAPTIC_FSYNC'),
     new Option(KEEP_RUNNING, 'start the agent again when it crashes, so that its container stays'),
+    // Not HAPTIC_HOST_CONFIG: the agent of `haptic up` inherits the controller's environment.
+    new Option('--host-config <file>', "the agent's plugins and their options").env(
+      'HAPTIC_AGENT_HOST_CONFIG',
+    ),
     exitWithParent(),
     shared.logLevel('info'),
   ];
@@ -161,6 +175,14 @@ function askSecrets({ agentName, ...flags }: Omit<AskFlags, 'output'>, command: 
   };
 }
 
+async function pluginsOf(file: string | undefined): Promise<EnabledPlugin<AgentHooks>[]> {
+  if (file === undefined) return [];
+  return await enabledPlugins(
+    { version: packageVersion, plugins: [] },
+    await readHostConfig({ file: resolve(file) }),
+  );
+}
+
 async function run(flags: AgentFlags, command: Command): Promise<void> {
   const { tokenFile, files } = transportSecrets(flags, command);
   using stop = stopSignal();
@@ -173,6 +195,7 @@ async function run(flags: AgentFlags, command: Command): Promise<void> {
     ...(tokenFile !== undefined && { token: { file: tokenFile } }),
     ...(files !== undefined && { tls: { ...files, controllerName: flags.controllerName } }),
     version: packageVersion,
+    plugins: await pluginsOf(flags.hostConfig),
     reloadIntervalMin: flags.reloadIntervalMin,
     reloadTimeout: flags.reloadTimeout,
     longestResponse: flags.longestResponse,

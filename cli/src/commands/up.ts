@@ -21,6 +21,7 @@ interface UpFlags {
   readonly httpPort: number;
   readonly httpsPort?: number;
   readonly hostConfig?: string;
+  readonly agentConfig?: string;
   readonly haproxy?: string;
   readonly output: 'text' | 'json';
   readonly logLevel: LogLevel;
@@ -58,6 +59,11 @@ export function upCommand(terminal: Terminal): Command {
     )
     .addOption(shared.haproxy())
     .addOption(shared.hostConfig())
+    .addOption(
+      new Option('--agent-config <file>', "the agent's plugins and their options").env(
+        'HAPTIC_AGENT_HOST_CONFIG',
+      ),
+    )
     .addOption(shared.output())
     .addOption(shared.logLevel('warn'))
     .addHelpText(
@@ -92,7 +98,7 @@ async function up(flags: UpFlags, terminal: Terminal): Promise<void> {
       redirect: { port: httpsPort ?? 443 },
     },
   };
-  const preset = localPreset(flags, { ...flags, settings, watch: true });
+  const preset = localPreset(flags, { ...flags, settings, watch: true }, flags.agentConfig);
   const reporting = reporterPlugin(reporter, `http://localhost:${flags.httpPort}`, httpsPort);
   const controller = await compose({
     preset,

@@ -8,7 +8,11 @@ import { inCluster } from './cluster.ts';
 import { atUrl, type Remote } from './remote.ts';
 import type { TargetFlags } from './target.ts';
 
-export async function openRemote(flags: TargetFlags, terminal: Terminal, signal: AbortSignal): Promise<Remote> {
+export async function openRemote(
+  flags: TargetFlags,
+  terminal: Terminal,
+  signal: AbortSignal,
+): Promise<Remote> {
   const url = flags.controller ?? findUp(flags, terminal);
   return url === undefined ? await inCluster(flags, signal) : atUrl(url);
 }
@@ -18,7 +22,8 @@ export async function openRemote(flags: TargetFlags, terminal: Terminal, signal:
  * kubeconfig, any. @throws Refused if there are several.
  */
 export function findUp(flags: TargetFlags, { err }: Terminal): string | undefined {
-  if ((flags.namespace ?? flags.configName ?? flags.context ?? flags.kubeconfig) !== undefined) return undefined;
+  if ((flags.namespace ?? flags.configName ?? flags.context ?? flags.kubeconfig) !== undefined)
+    return undefined;
   const all = runningUps();
   const here = all.filter(isStartedHere);
   const ups = here.length > 0 || all.length === 0 || hasKubeconfig() ? here : all;
@@ -26,7 +31,8 @@ export function findUp(flags: TargetFlags, { err }: Terminal): string | undefine
     const choices = ups.map(({ page, cwd }) => `\n  --controller ${page}  (started in ${cwd})`);
     throw new Refused(`"haptic up" runs ${ups.length} times; choose one:${choices.join('')}`);
   }
-  if (ups[0] !== undefined) err(`asking "haptic up" at ${ups[0].page}; --context or --namespace asks a cluster`);
+  if (ups[0] !== undefined)
+    err(`asking "haptic up" at ${ups[0].page}; --context or --namespace asks a cluster`);
   return ups[0]?.page;
 }
 

@@ -52,7 +52,9 @@ export function addTargetFlags(command: Command, ofFolders: Option = shared.reso
     .optionsGroup('Of a cluster (the default):');
   return addInstallationFlags(command)
     .optionsGroup('Of a running "haptic up":')
-    .addOption(new Option('--controller <url>', 'the URL of its page (default: it is found)').env('HAPTIC_CONTROLLER'))
+    .addOption(
+      new Option('--controller <url>', 'the URL of its page (default: it is found)').env('HAPTIC_CONTROLLER'),
+    )
     .optionsGroup('Of folders:')
     .addOption(ofFolders)
     .addOption(shared.config())

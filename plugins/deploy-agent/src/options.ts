@@ -80,6 +80,8 @@ const localSchema = z.strictObject({
   haproxy: z.string().min(1).default('haproxy'),
   /** The `haptic` program. `agent …` or `haproxy …` is appended to `args`. */
   spawn: z.strictObject({ command: z.string().min(1), args: z.array(z.string()).default([]) }),
+  /** The host configuration of the agent. */
+  agentConfig: z.string().min(1).optional(),
   reloadIntervalMin: milliseconds.default(0),
   /** How long running requests may take to finish at shutdown. */
   drain: milliseconds.default(1_000),

@@ -84,9 +84,19 @@ function cut(text: string): readonly string[] {
 
 const isRefused = (read: YamlDocument | Refused): boolean => read instanceof Refused;
 
-function* readPart(file: string, above: number, text: string, isLoose: boolean): Generator<YamlDocument | Refused> {
+function* readPart(
+  file: string,
+  above: number,
+  text: string,
+  isLoose: boolean,
+): Generator<YamlDocument | Refused> {
   const part: Part = { file, above, lines: text.split('\n'), counter: new LineCounter() };
-  const composer = new Composer({ prettyErrors: false, logLevel: 'silent', schema: kubernetesSchema, strict: !isLoose });
+  const composer = new Composer({
+    prettyErrors: false,
+    logLevel: 'silent',
+    schema: kubernetesSchema,
+    strict: !isLoose,
+  });
   const tokens = isLoose ? parseLoosely(text, part.counter) : new Parser(part.counter.addNewLine).parse(text);
   for (const document of composer.compose(tokens, false, text.length)) {
     try {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire, findPackageJSON, registerHooks } from 'node:module';
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { z } from 'zod';
 import { PluginError } from '../../contract/errors.ts';
@@ -82,15 +82,33 @@ let registered = false;
 function shareOwnModules(): void {
   if (registered) return;
   registered = true;
-  // Find the host's package name, so that it can import itself: `@haptic/core` in a checkout, `haptic` when installed.
-  const { name } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as {
-    readonly name: string;
-  };
+  const { file, exports } = hapticManifest(import.meta.filename);
+  const condition = import.meta.filename.endsWith('.ts') ? 'source' : 'default';
   registerHooks({
     resolve(specifier, context, nextResolve) {
-      const [, entry] = /^(?:@haptic\/core|haptic)\/(.+)$/.exec(specifier) ?? [];
+      const [, from, entry] = /^(@haptic\/core|haptic)\/(.+)$/.exec(specifier) ?? [];
       if (entry === undefined) return nextResolve(specifier, context);
-      return nextResolve(`${name}/${entry}`, { ...context, parentURL: import.meta.url });
+      const target = exports[`./${entry}`]?.[condition];
+      if (target !== undefined) return nextResolve(pathToFileURL(resolve(file, '..', target)).href, context);
+      // In a checkout the core has further entries, which its own packages import.
+      if (from !== 'haptic' && condition === 'source')
+        return nextResolve(specifier, { ...context, parentURL: import.meta.url });
+      const known = Object.keys(exports).map((name) => `haptic${name.slice(1)}`);
+      throw new Error(
+        `there is no ${specifier}${didYouMean(specifier, known)}; there are ${known.join(', ')}`,
+      );
     },
   });
+}
+
+interface Manifest {
+  readonly file: string;
+  readonly exports: Readonly<Record<string, { readonly source: string; readonly default: string }>>;
+}
+
+/** The package.json of `haptic`. In a checkout it is above that of the core. */
+function hapticManifest(below: string): Manifest {
+  const file = findPackageJSON(pathToFileURL(below))!;
+  const { name, exports } = JSON.parse(readFileSync(file, 'utf8')) as Manifest & { readonly name: string };
+  return name === '@haptic/core' ? hapticManifest(resolve(file, '../../package.json')) : { file, exports };
 }

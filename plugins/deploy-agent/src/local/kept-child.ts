@@ -108,9 +108,15 @@ export function forwardLines(stream: Readable, log: Log, take?: (line: string) =
     if (line.trim() === '') return;
     const entry = jsonEntry(line);
     if (entry?.isOwn !== true && take?.(line) === true) return;
-    if (entry === undefined) log[levelOf(/^\[(\w+)\]/.exec(line)?.[1])]({ line }, 'HAProxy');
+    if (entry === undefined) logText(line, log);
     else log[entry.level](entry.fields, entry.message);
   });
+}
+
+function logText(line: string, log: Log): void {
+  const [, failure] = /^error: (.*)/.exec(line) ?? [];
+  if (failure === undefined) log[levelOf(/^\[(\w+)\]/.exec(line)?.[1])]({ line }, 'HAProxy');
+  else log.error({ problem: failure }, 'a child process cannot start');
 }
 
 interface Entry {

@@ -32,7 +32,14 @@ export async function startLocalPod(
   const takers: LineTaker[] = [];
   const take: LineTaker = (...line) => takers.some((taker) => taker(...line));
   const keep = (name: string, command: string, args: readonly string[]): KeptChild =>
-    new KeptChild({ name, command, args, clock, log: log.child({ program: name }), ...(name === 'haproxy' && { take }) });
+    new KeptChild({
+      name,
+      command,
+      args,
+      clock,
+      log: log.child({ program: name }),
+      ...(name === 'haproxy' && { take }),
+    });
   const haptic = (name: string, args: readonly string[]): KeptChild =>
     keep(name, options.spawn.command, [...options.spawn.args, name, ...args]);
   const guard = keep('guard', 'sh', ['-c', GUARD_SCRIPT, ...guardArguments(folder, folder.dir)]);
@@ -64,6 +71,7 @@ function agentArguments(options: LocalOptions, folder: PrivateFolder): string[] 
     `--token-file=${folder.tokenFile}`,
     `--reload-interval-min=${options.reloadIntervalMin}ms`,
     `--reload-timeout=${options.applyTimeout}ms`,
+    ...(options.agentConfig === undefined ? [] : [`--host-config=${options.agentConfig}`]),
   ];
 }
 

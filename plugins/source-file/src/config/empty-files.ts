@@ -18,7 +18,9 @@ export function emptyFileWarner(
     const messages =
       own.length === 0
         ? [`${config} has no .yaml, .yml or .json file, so the defaults apply`]
-        : own.flatMap(([path, { value }]) => (value.length > 0 ? [] : `${path} is empty, so it sets nothing`));
+        : own.flatMap(([path, { value }]) =>
+            value.length > 0 ? [] : `${path} is empty, so it sets nothing`,
+          );
     for (const message of messages) if (!warned.includes(message)) log.warn({}, message);
     warned = messages;
   };

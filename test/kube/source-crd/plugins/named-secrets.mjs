@@ -1,4 +1,4 @@
-import { definePlugin, OBJECT_INTERESTS, z } from '@haptic/core/contract';
+import { definePlugin, OBJECT_INTERESTS, z } from 'haptic/contract';
 
 /** Lets Ingresses name a Secret of their namespace by an annotation. */
 export default definePlugin({

@@ -4,7 +4,11 @@ import { membersBelow } from '../names/known.ts';
 import type { Scope } from './scope.ts';
 import type { UnitContext } from './unit-context.ts';
 
-const paths: ReadonlySet<string> = new Set(['haproxy.paths.base', 'haproxy.paths.workerSocket']);
+const paths: ReadonlySet<string> = new Set([
+  'haproxy.paths.base',
+  'haproxy.paths.workerSocket',
+  'haproxy.paths.socketDir',
+]);
 
 /** Whether the expression, such as `haproxy.paths.base`, yields a trusted path that templates may use as a file name. */
 export function isKnownPath({ name }: GlobalPath): boolean {

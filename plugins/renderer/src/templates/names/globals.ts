@@ -53,6 +53,7 @@ const haproxy: KnownGlobal = {
     { name: 'version', doc: 'lowest version of the fleet, such as 3.4.7' },
     { name: 'paths.base', doc: "base directory of a pod's files" },
     { name: 'paths.workerSocket', doc: "path of the worker's stats socket" },
+    { name: 'paths.socketDir', doc: "folder of the sockets, also of those of the agent's plugins" },
     ...Object.entries(features).map(([name, { since, doc }]) => ({
       name: `supports.${name}`,
       doc: `${doc} (since ${since})`,
@@ -65,7 +66,7 @@ const haproxy: KnownGlobal = {
     ]);
     return Object.freeze({
       version: fleet.haproxyVersion,
-      paths: Object.freeze({ ...fleet.paths }),
+      paths: Object.freeze({ ...fleet.paths, socketDir: fleet.paths.workerSocket.replace(/\/[^/]*$/, '') }),
       supports: Object.freeze(Object.fromEntries(supports)),
     });
   },

@@ -1,0 +1,2 @@
+plugins:
+  - use: ./host-counts.mjs
