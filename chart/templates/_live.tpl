@@ -25,23 +25,18 @@ The only templates that read the cluster. They keep an upgrade from changes that
     {{- if and (eq $live.spec.type "LoadBalancer") (eq $wanted.spec.type "LoadBalancer") (or $class $hadClass) (ne $class ($live.spec.loadBalancerClass | default "")) }}
       {{- fail (printf "loadBalancerClass: Kubernetes cannot change the class of the Service %s. Another class is another load balancer, with another address. To get it: %s delete service %s" $name $kubectl $name) }}
     {{- end }}
-    {{- if and (not $.Values.service.http3) (include "haptic.isPatched" (list $ $live)) }}
-      {{- range $index, $port := $live.spec.ports }}
-        {{- if and (eq $port.protocol "UDP") (eq ($port.name | default "") "http3") (or (ne $index 1) (eq (toString $port.targetPort) "http3")) }}
-          {{- fail (printf "service.http3: Helm would remove HTTPS together with HTTP/3 from the Service %s. Upgrade once with service.http3=true and with hooks, which mend its ports. Then switch it off" $name) }}
-        {{- end }}
-      {{- end }}
-    {{- end }}
   {{- end }}
 {{- end }}
 
-{{/* Refuses another controller for a live class: (root, API version, kind, name, field, controller, name of the value). */}}
+{{/* Refuses another controller for a live class of the release: (root, API version, kind, name, field, controller, name of the value). */}}
 {{- define "haptic.checkClass" }}
   {{- $kind := index . 2 }}
   {{- $name := index . 3 }}
-  {{- if (index . 0).Release.IsUpgrade }}
+  {{- $release := (index . 0).Release }}
+  {{- if $release.IsUpgrade }}
     {{- with lookup (index $ 1) $kind "" $name }}
-      {{- if ne (get .spec (index $ 4)) (index $ 5) }}
+      {{- $owner := list (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" .) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}
+      {{- if and (deepEqual $owner (list $release.Namespace $release.Name)) (ne (get .spec (index $ 4)) (index $ 5)) }}
         {{- fail (printf "%s: Kubernetes cannot change the controller of the %s %s. Give the class another name, or delete it first: kubectl delete %s %s" (index $ 6) $kind $name (lower $kind) $name) }}
       {{- end }}
     {{- end }}
@@ -58,7 +53,7 @@ The only templates that read the cluster. They keep an upgrade from changes that
         {{- range $live.spec.ports }}
           {{- $isSame := and (eq (int .port) (int $port.port)) (eq .protocol ($port.protocol | default "TCP")) }}
           {{- $hasNodePort := or (not $port.nodePort) (eq (int .nodePort) (int $port.nodePort)) }}
-          {{- $hasTarget := has (toString .targetPort) (list (toString $port.targetPort) $port.name) }}
+          {{- $hasTarget := eq (toString .targetPort) (toString $port.targetPort) }}
           {{- if and $isSame $hasNodePort $hasTarget }}{{ $found = add1 $found }}{{ end }}
         {{- end }}
       {{- end }}
@@ -69,7 +64,7 @@ The only templates that read the cluster. They keep an upgrade from changes that
   {{- end }}
 {{- end }}
 
-{{/* Releases up to 0.3 gave HAProxy's container the port 8443 twice. A patch that removes one removes both, so the one for UDP is kept. */}}
+{{/* Releases up to 0.3 gave HAProxy's container the port 8443 twice. Patches cannot go from two to one and back, so the one for UDP is kept. */}}
 {{- define "haptic.keptUdpPort" }}
   {{- $values := .Values.haproxy }}
   {{- $name := print (include "haptic.name" .) "-haproxy" }}

@@ -56,16 +56,13 @@ one number (docs/decisions/0047-two-ports-with-one-number.md).
 {{- if $isExternal }}{{ $_ := set $spec "externalTrafficPolicy" ($values.externalTrafficPolicy | default "Cluster") }}{{ end }}
 {{- with $values.loadBalancerClass }}{{ $_ := set $spec "loadBalancerClass" . }}{{ end }}
 {{- $https := dict "name" "https" "port" 443 "targetPort" "https" }}
-{{- $ports := list (dict "name" "http" "port" 80 "targetPort" "http") }}
+{{- $ports := list (dict "name" "http" "port" 80 "targetPort" "http") $https }}
 {{- if $.Values.service.http3 }}
-  {{- /*
-  Client-side patches merge ports by their number. They keep TCP because UDP stands first, and because `protocol` is written only here
-  (docs/decisions/0047-two-ports-with-one-number.md).
-  */}}
-  {{- $ports = append $ports (dict "name" "http3" "protocol" "UDP" "port" 443 "targetPort" (include "haptic.ports" $ | fromJson).https) }}
+  {{- /* Without its protocol, a client-side patch would turn this port into UDP (docs/decisions/0047-two-ports-with-one-number.md). */}}
   {{- $_ := set $https "protocol" "TCP" }}
+  {{- $target := include "haptic.keptUdpPort" $ | empty | ternary (include "haptic.ports" $ | fromJson).https "http3" }}
+  {{- $ports = append $ports (dict "name" "http3" "protocol" "UDP" "port" 443 "targetPort" $target) }}
 {{- end }}
-{{- $ports = append $ports $https }}
 {{- range $port := $ports }}
   {{- with get $nodePorts (eq $port.port 80 | ternary "http" "https") }}{{ $_ := set $port "nodePort" . }}{{ end }}
 {{- end }}

@@ -52,12 +52,16 @@ forEachCluster((cluster, programs) => {
       await kubectl(['wait', '--for=condition=Established', '--timeout=60s', ...files]);
     });
 
-    test.each(profiles)('with the profile $name', async ({ file }) => {
+    test.each(profiles)('with the profile $name', async ({ name, file }) => {
       await using namespace = await cluster().namespace();
       const text = await renderText({ namespace: namespace.name, args: [`--values=${file}`] });
+      // Libraries are large and alike in all profiles, and one profile has them all.
+      const documents = text
+        .split(/^(?=---\n)/m)
+        .filter((document) => name === 'everything' || !/^kind: HAProxyTemplateLibrary$/m.test(document));
       await kubectl(
         ['apply', '--server-side', '--dry-run=server', '--validate=strict', '--filename=-'],
-        text,
+        documents.join(''),
       );
     });
   });

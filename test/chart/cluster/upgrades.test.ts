@@ -8,7 +8,7 @@ import { helms, LiveRelease, slimChart } from './live-release.ts';
 
 const ON = '--set=service.http3=true';
 const TCP = ['80/TCP', '443/TCP'];
-const BOTH = ['80/TCP', '443/UDP', '443/TCP'];
+const BOTH = [...TCP, '443/UDP'];
 /** The last chart that had the port 8443 twice. */
 const former = join(import.meta.dirname, '../../releases/0.3.2/chart');
 
@@ -68,6 +68,10 @@ forEachCluster(
         await release.apply([profile('eks')]);
         const installed = await release.objects();
         await expect(release.apply([])).rejects.toThrow('Another class is another load balancer');
+        const controller = '--set=ingressClass.controllerName=example.com/other';
+        await expect(release.apply([profile('eks'), controller])).rejects.toThrow(
+          'kubectl delete ingressclass',
+        );
         await release.apply([profile('host-network')]);
         await release.apply([profile('eks')]);
         expect(await release.objects()).toEqual(installed);
@@ -81,6 +85,10 @@ forEachCluster(
           const refusal = await release.apply([ON, '--no-hooks']).then(String, String);
           expect(refusal).toContain('service.http3 needs the hooks for this upgrade');
           expect(await listed(release)).toEqual(TCP);
+          // As after `--atomic`. The API server refuses the patch of the first rollback, which would leave no TCP.
+          await expect(release.helm('rollback', '1')).rejects.toThrow('name: Required value');
+          expect(await listed(release)).toEqual(TCP);
+          await release.helm('rollback', '1');
           const patch = /--patch '(.*?)'/.exec(refusal)![1]!.replaceAll('\\', '');
           const contentType = 'application/merge-patch+json';
           const body = JSON.parse(patch) as object;
@@ -93,11 +101,10 @@ forEachCluster(
       test.runIf(version === 3)('keeps HTTPS of a release that 0.3 installed with HTTP/3', async () => {
         const release = await newRelease();
         await release.apply([ON], await slimChart(former));
-        await expect(release.apply([])).rejects.toThrow('Upgrade once with service.http3=true');
         await expect(release.apply([ON, '--set=haproxy.hostPorts.https=443'])).rejects.toThrow(
           '--cascade=orphan',
         );
-        await release.apply([ON]);
+        await release.apply([ON, '--no-hooks']);
         expect(await listed(release)).toEqual(BOTH);
         await release.apply([]);
         expect(await listed(release)).toEqual(TCP);
