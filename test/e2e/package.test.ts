@@ -8,6 +8,7 @@ import { freePort } from '../haproxy/free-port.ts';
 import { origin } from '../haproxy/origin.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { exampleFlags, guarded, secret } from '../plugins/bearer-token.ts';
 import { place, root, start, untilServing } from './haptic-process.ts';
 import { documents, endpoints, ingress, service } from './objects.ts';
 import { answer, site } from './site.ts';
@@ -106,11 +107,13 @@ forEachVersion(
         expect(installed.filter((name) => !name.startsWith('.'))).toEqual(['haptic']);
 
         await writeFile(join(folder, 'no-admin.mjs'), PLUGIN);
-        await writeFile(join(folder, 'haptic.config.yaml'), 'plugins: [{ use: ./no-admin.mjs }]\n');
+        const flags = await exampleFlags(folder, './no-admin.mjs');
         const { dir, write } = await site();
         const other = await origin('other');
         await write('other.yaml', documents(service('other'), endpoints('other', other.port)));
         await write('shop.yaml', ingress('shop', 'shop.example', { '/': 'other' }));
+        await write('guarded.yaml', guarded('guarded', 'shop.example'));
+        await write('secret.yaml', secret('a-token-0123456789'));
         await write('admin.yaml', ingress('admin', 'admin.example', { '/': 'other' }));
 
         const port = await freePort();
@@ -119,11 +122,11 @@ forEachVersion(
         const got = await execa(program, ['get-haproxy', '3.4'], { env: at.env, extendEnv: false });
         expect(got.stdout).toBe(binary);
         const args = ['up', `--http-port=${port}`, `--resources=${dir}`];
-        const hostConfig = `--host-config=${join(folder, 'haptic.config.yaml')}`;
-        const running = start(program, [...args, hostConfig], at);
+        const running = start(program, [...args, ...flags], at);
         await untilServing(running, () => running.stdout().includes('serving http://'));
         expect(await answer(port)).toBe('app');
         expect(await answer(port, 'shop.example')).toBe('other');
+        expect(await answer(port, 'shop.example', '/admin')).toBe(401);
         expect(await answer(port, 'admin.example')).toBe(503);
         expect(running.stdout()).toContain('no admin pages');
         await expectExamples(folder);
