@@ -91,6 +91,18 @@ test('why takes the https listener of a Gateway that also has port 80', async ()
   );
 });
 
+test('diff tells the old and the new value of a feature', async () => {
+  const folders = ['10.1.0.0/16', '10.2.0.0/16'].map(async (network) => {
+    const own = await site();
+    const annotations = `  annotations: { haproxy-haptic.org/allow-list: ${network} }\nspec:`;
+    await own.write('app.yaml', ingress('app', 'app.example', { '/': 'app' }).replace('spec:', annotations));
+    return own.dir;
+  });
+  expect((await command('diff', ...(await Promise.all(folders)))).out).toContain(
+    'allow is changed: clients outside 10.1.0.0/16 get 403 → clients outside 10.2.0.0/16 get 403',
+  );
+});
+
 test('diff gives the reason of a reload, and the lines', async () => {
   const { out } = await command(
     'diff',
