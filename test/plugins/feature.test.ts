@@ -55,7 +55,7 @@ forEachVersion(
         `--haproxy=${binary}`,
         ...flags,
       );
-      expect(printed).toContain('no plugin adds the feature "bearerTokn" (did you mean "bearerToken"?)');
+      expect(printed).toContain('no plugin adds the feature "bearerTokn", did you mean "bearerToken"?');
       expect(printed).toContain('no plugin adds the feature "mirrors"');
       expect(await readFile(join(out, 'maps/features.map'), 'utf8')).toMatch(
         /^\w+ \{"bearerToken":\{\}\}\n$/,
