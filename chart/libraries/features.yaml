@@ -31,6 +31,9 @@ settings:
 maps:
   features: { match: str, value: str, layer: leaf }
 
+  # The value of a route with features -> "<backend>|" and the values for their fast rules
+  fast-features: { match: str, value: str, layer: leaf, internal: true }
+
   # Route id -> "*", or the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
   rewrites: { match: str, value: str, layer: leaf, internal: true }
 
@@ -47,6 +50,51 @@ templateSnippets:
           lua-load-per-thread {{ path("file", "features-passwords.lua") }}
           lua-load-per-thread {{ path("file", "features-access.lua") }}
           lua-load-per-thread {{ path("file", "features-http.lua") }}
+
+  # The rules of plugins/routing/src/features/fast. A request without txn.fast has no entry or has failed a check, and goes on to Lua.
+  frontend-routed-050-fast:
+    internal: true
+    template: |
+      {% if routing.fastTier.features %}
+      {% entries "fast-features", routing.fastFeatures %}
+          # --- features without Lua
+          http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
+          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
+          {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
+          {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
+          acl fast-served var(txn.fast),field(1,|),nbsrv gt 0
+          {% if !haproxy.supports.runtimeBackends %}
+          acl fast-served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
+          {% endif %}
+          acl fast-fits internal.htx.free gt 4000
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast-served,fast-fits) } or { var(txn.secure) -m str yes }
+          {% if $byteCount(settings.limits.body) > 0 %}
+          http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
+          {% endif %}
+          {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
+          {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
+          {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
+          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found }
+      {% endif %}
+
+  frontend-routed-999-fast-responses:
+    internal: true
+    template: |
+      {% if routing.fastTier.features %}
+          http-after-response allow if !{ var(txn.fast),param(_responses,|) -m found }
+          {# As in Lua, a header that does not fit is left out. #}
+          http-after-response strict-mode off
+          {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
+      {% endif %}
+
+  features-fast-lines:
+    internal: true
+    template: |
+      {% memo rules %}
+      {% for line in rules %}
+          {{ line | raw }}
+      {% endfor %}
+      {% endmemo %}
 
   # txn.r has the fields of plugins/routing/src/features/route-value.ts.
   frontend-routed-100-features:
@@ -170,13 +218,16 @@ templateSnippets:
   features-nginx-headers:
     internal: true
     template: |
-      {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9-] -m reg if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
-          http-request del-header Proxy if {{ when | raw }}
+      {# One search of the names spares most requests the removals. #}
+          http-request set-var(txn.odd_names) bool(true) if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-[fh] }
+          {% set removes = "{ var(txn.odd_names) -m found }" %}
+          {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
+          http-request del-header [^a-z0-9-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
+          http-request del-header Proxy if {{ removes | raw }}
           {% if settings.trustedProxies === "any" %}
-          {% include "base-original-headers" with {when: when + " { req.hdr_names -m sub forwarded }"} %}
+          {% include "base-original-headers" with {when: removes} %}
           {% else %}
-          http-request del-header X-Forwarded-For if {{ when | raw }}
+          http-request del-header X-Forwarded-For if {{ removes | raw }}
           {% endif %}
           http-request set-header X-Real-IP %[src] if {{ when | raw }}
           http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }

@@ -12,16 +12,15 @@ import type { Served } from './served.ts';
 export const HIDDEN = '[secret]';
 /** Minimum length of a Secret's word to redact. Shorter ones would match unrelated text. */
 const SHORTEST_WORD = 8;
+const OF_FEATURES = [filePath('map', 'features'), filePath('map', 'fast-features')];
 const decoder = new TextDecoder();
 
 /**
  * Whether a file may be printed: only haproxy.cfg, maps and crt-lists that are not marked as secret. Other files may hold secrets without
- * that mark, and so may `features.map`, e.g. tokens.
+ * that mark, and so may the maps of features, e.g. tokens.
  */
 export function isShown({ path, kind, secret }: FileEntry): boolean {
-  return (
-    secret !== true && path !== filePath('map', 'features') && ['config', 'map', 'crt-list'].includes(kind)
-  );
+  return secret !== true && !OF_FEATURES.includes(path) && ['config', 'map', 'crt-list'].includes(kind);
 }
 
 /** The text of a printable file, with the lines of secret sections masked. Callers must still apply `redactor` before printing. */

@@ -23,12 +23,17 @@ export function fastTier(config: MergedConfig, setting: JsonObject[string] | und
   const hasOwnRoutedRules = Object.entries(config.templateSnippets).some(
     ([name, { internal }]) => ROUTED.test(name) && internal !== true,
   );
+  // The fast rules set neither variable.
+  const readsVariables = Object.entries(config.templateSnippets).some(
+    ([name, { internal, template }]) =>
+      !internal && !OF_FEATURES.test(name) && /txn\.(?:flags|target)\b/.test(template),
+  );
   const isOn = setting && !hasOwnRoutedRules;
   const names = config.overrides.map(({ name }) => name);
   const replaces = (pattern: RegExp): boolean =>
     isReplaced(config, ...names.filter((name) => pattern.test(name)));
   return {
     routes: isOn && !replaces(/^(?:router\.lua$|route-maps$|frontend-routed-)/),
-    features: isOn && !replaces(OF_FEATURES),
+    features: isOn && !readsVariables && !replaces(OF_FEATURES),
   };
 }

@@ -53,6 +53,8 @@ export function routingGlobal(
         name: 'featureCode',
         doc: 'The steps of all features in order, and the Lua code of those from plugins.',
       },
+      { name: 'fastFeatures', doc: 'Entries of fast-features.map.' },
+      { name: 'fastRules', doc: 'The rules of features that read this map, as lines.' },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },
     ],

@@ -25,6 +25,7 @@ export { readAuthorities, readRevocations } from './certificates/authorities.ts'
 export type { UsedBackend } from './used-backend.ts';
 export type { RoutedBackend } from './backends.ts';
 export type * from './features/backend-model.ts';
+export type { FastRules } from './features/fast/contract.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
 export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
 export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';

@@ -9,6 +9,7 @@ import { defaultBackend, type DefaultBackend } from './default-backend.ts';
 import { fastTier, type FastTier } from './fast-tier.ts';
 import { featureCode, type FeatureCode } from './features/order.ts';
 import { registeredFeatures } from './features/registry.ts';
+import { FastFeatures, type FastFeatureMembers } from './features/fast/index.ts';
 import { FeatureResolver, type RoutingFeatures } from './features/resolver.ts';
 import { ScopedRoutes } from './features/scoped-routes.ts';
 import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from './incremental/index.ts';
@@ -23,6 +24,7 @@ export interface Routing
       CompiledRoutes,
       'hosts' | 'wildcards' | 'paths' | 'lists' | 'fastLists' | 'weights' | 'redirects' | 'rewrites' | 'ids'
     >,
+    FastFeatureMembers,
     Tls {
   readonly passthrough: readonly RoutedBackend[];
   readonly backends: readonly RoutedBackend[];
@@ -45,6 +47,7 @@ export class RoutingBuilder {
   readonly #passthrough = new BackendResolver();
   readonly #features = new FeatureResolver();
   readonly #tenancy = lastResult((setting: unknown) => tenancySchema.parse(setting).hosts);
+  readonly #fastFeatures = new FastFeatures();
   readonly #fastTier = lastResult(fastTier);
   readonly #conflicts = lastResult(conflictWarnings);
   readonly #warnings = new ListInput<RouteWarning>();
@@ -102,11 +105,13 @@ export class RoutingBuilder {
     const conflicts = { warnings: this.#conflicts(compiled.shadowed) };
     const steps = [...sets, conflicts, fallback, resolved, guarded, featured, secure];
     this.#warnings.set(joined(steps.map(({ warnings }) => warnings)));
+    const tier = this.#fastTier(config, settings['fastTier']);
     return this.#withCopies({
       ...compiled,
       backends: featured.backends,
       features: featured.features,
-      fastTier: this.#fastTier(config, settings['fastTier']),
+      fastTier: tier,
+      ...this.#fastFeatures.resolve(tier.features ? routes : NONE, input.fleet.haproxyVersion),
       featureCode: featureCode(registeredFeatures().all),
       defaultBackend: fallback.backend?.name,
       ...secure.members,

@@ -7,13 +7,16 @@ templateSnippets:
   features-nginx-headers:
     internal: true
     template: |
-      {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9-] -m reg if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
-          http-request del-header Proxy if {{ when | raw }}
+      {# One search of the names spares most requests the removals. #}
+          http-request set-var(txn.odd_names) bool(true) if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-[fh] }
+          {% set removes = "{ var(txn.odd_names) -m found }" %}
+          {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
+          http-request del-header [^a-z0-9-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
+          http-request del-header Proxy if {{ removes | raw }}
           {% if settings.trustedProxies === "any" %}
-          {% include "base-original-headers" with {when: when + " { req.hdr_names -m sub forwarded }"} %}
+          {% include "base-original-headers" with {when: removes} %}
           {% else %}
-          http-request del-header X-Forwarded-For if {{ when | raw }}
+          http-request del-header X-Forwarded-For if {{ removes | raw }}
           {% endif %}
           http-request set-header X-Real-IP %[src] if {{ when | raw }}
           http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }

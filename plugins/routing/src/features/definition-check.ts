@@ -1,6 +1,7 @@
 import { didYouMean } from '@haptic/core/contract';
 import { z } from 'zod';
 import type { FeatureDefinition } from './definition.ts';
+import { fastRulesSchema } from './fast/contract.ts';
 import { FLAGS } from './flags.ts';
 import { STAGES } from './stages.ts';
 
@@ -17,6 +18,7 @@ const schema = z
     always: z.boolean(),
     passive: z.boolean(),
     lua: z.string(),
+    rules: fastRulesSchema,
     needs: z.union(
       [z.array(z.enum(Object.keys(FLAGS))), method],
       `expected some of ${Object.keys(FLAGS).join(', ')}`,
@@ -57,6 +59,8 @@ export function definitionProblem(
   if (stranger !== undefined)
     return `after: the stage ${stage} has no feature "${stranger}"${didYouMean(stranger, peers)}`;
   if (guards !== false && (step === undefined || passive)) return 'a guard needs a step that is not passive';
+  if (guards !== false && definition.rules && Object.keys(definition.rules.checks ?? {}).length === 0)
+    return 'rules: a guard needs a check';
   if (step !== undefined && STAGES[stage].calls.length === 0) return `the stage ${stage} runs no steps`;
   if ((step ?? prepare) !== undefined && lua === undefined) return 'lua: expected the code of its steps';
   return undefined;

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import type { FastRules } from './fast/contract.ts';
 import type { Need } from './flags.ts';
 import type { Callee, Features } from './model.ts';
 import type { Stage } from './stages.ts';
@@ -34,6 +35,8 @@ export interface FeatureDefinition<Value = unknown> {
   readonly passive?: boolean;
   /** The Lua code that defines the steps. Shipped features have theirs in the libraries. */
   readonly lua?: string;
+  /** The feature as rules of HAProxy. A route whose features all have them passes its requests without Lua. */
+  readonly rules?: FastRules<Value>;
   /** Rules of the frontend that the feature needs. */
   readonly needs?: readonly Need[] | ((value: Value) => readonly Need[]);
   /** The value as Lua gets it. Undefined leaves it out, and the step does not run. Default: the value itself. */

@@ -10,5 +10,9 @@ export default defineFeature({
   stage: 'prepare',
   needs: (isOn) => (isOn ? [] : ['quiet']),
   enforce: enforcedWins,
+  rules: {
+    values: (isOn) => ({ off: isOn ? undefined : '' }),
+    edits: ['http-request set-log-level silent if { {{off}} -m found }'],
+  },
   explain: (isOn) => `requests are ${isOn ? '' : 'not '}logged`,
 });

@@ -1,4 +1,5 @@
 import { defineFeature } from '../../definition.ts';
+import { sourceRules } from '../../fast/sources.ts';
 import { rangesText } from '../../networks.ts';
 import { networks } from '../../value-schemas.ts';
 import { some } from '../../wording.ts';
@@ -11,6 +12,7 @@ export default defineFeature({
   stage: 'access',
   needs: ['editsRequest'],
   encode: rangesText,
+  rules: sourceRules('inside'),
   explain: (allowed) => `clients outside ${some(allowed)} get 403`,
   doubt: 'clients outside the networks in "allow" get 403',
 });

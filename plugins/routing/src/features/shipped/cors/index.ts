@@ -4,6 +4,7 @@ import { enforcedWins } from '../../encodings.ts';
 import type { Cors } from '../../model.ts';
 import { flag, line, list, regex, token } from '../../value-schemas.ts';
 import { some } from '../../wording.ts';
+import { rules } from './rules.ts';
 
 const schema = z
   .strictObject({
@@ -31,6 +32,7 @@ export default defineFeature({
   needs: ['editsResponse'],
   encode,
   enforce: enforcedWins,
+  rules,
   explain: ({ origins, originRegexes = [], credentials }) =>
     `allows the origins ${some([...origins, ...originRegexes])}${credentials ? ', with credentials' : ''}`,
 });

@@ -10,5 +10,9 @@ export default defineFeature({
   stage: 'response',
   encode: notInProgram,
   enforce: enforcedWins,
+  rules: {
+    values: (_, { hsts }) => ({ hsts }),
+    edits: ['http-request set-var(txn.hsts) {{hsts}},url_dec if { ssl_fc }'],
+  },
   explain: (value) => (value === '' ? 'no header' : value),
 });

@@ -3,6 +3,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { redirect } from '../../shared-schemas.ts';
 import { flag, port } from '../../value-schemas.ts';
+import { rules } from './rules.ts';
 
 const SENTENCES = {
   always: 'redirects to HTTPS',
@@ -25,5 +26,6 @@ export default defineFeature({
   passive: true,
   needs: ({ when }) => (when === 'always' ? ['ownHttps', 'forcesHttps'] : ['ownHttps']),
   enforce: enforcedWins,
+  rules,
   explain: ({ when }) => SENTENCES[when],
 });

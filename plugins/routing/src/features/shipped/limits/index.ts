@@ -3,6 +3,7 @@ import { defineFeature } from '../../definition.ts';
 import { rangesText } from '../../networks.ts';
 import { list, networks, status, whole } from '../../value-schemas.ts';
 import { shownTime, some } from '../../wording.ts';
+import { rules } from './rules.ts';
 
 const rate = z.strictObject({
   requests: whole(1, 10_000_000),
@@ -20,6 +21,7 @@ export default defineFeature({
   stage: 'limits',
   step: 'check_limits',
   encode: (limits) => (limits.exempt ? { ...limits, exempt: rangesText(limits.exempt) } : limits),
+  rules,
   explain({ rates = [], concurrent }) {
     const limits = rates.map(({ requests, period }) => `${requests} requests in ${shownTime(period)}`);
     return `a client may send ${some(concurrent ? [...limits, `${concurrent} requests at once`] : limits)}`;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { defineFeature } from '../../definition.ts';
 import { notInProgram } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
+import { rules } from './rules.ts';
 
 export default defineFeature({
   name: 'maxBody',
@@ -16,5 +17,6 @@ export default defineFeature({
   encode: notInProgram,
   enforce: (enforced, own) =>
     own.bytes > 0 && own.bytes < (enforced.bytes || Infinity) ? { ...enforced, bytes: own.bytes } : enforced,
+  rules,
   explain: ({ bytes }) => (bytes === 0 ? 'bodies have no limit' : `bodies above ${bytes} bytes get 413`),
 });

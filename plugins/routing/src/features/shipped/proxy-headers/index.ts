@@ -10,5 +10,10 @@ export default defineFeature({
   stage: 'edit',
   needs: (isOn) => (isOn ? ['proxyHeaders'] : []),
   enforce: enforcedWins,
+  // The rules that both tiers share follow this edit.
+  rules: {
+    values: (isOn) => ({ on: isOn ? '' : undefined }),
+    edits: ['http-request set-var(txn.fast_proxied) bool(true) if { {{on}} -m found }'],
+  },
   explain: (isOn) => (isOn ? 'sets X-Real-IP, X-Request-ID and X-Forwarded-*' : 'off'),
 });

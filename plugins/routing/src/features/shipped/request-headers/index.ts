@@ -1,6 +1,7 @@
 import { defineFeature } from '../../definition.ts';
 import { headerEdits } from '../../shared-schemas.ts';
 import { shownEdits } from '../../wording.ts';
+import { rules } from './rules.ts';
 
 export default defineFeature({
   name: 'requestHeaders',
@@ -11,5 +12,6 @@ export default defineFeature({
   // Also applies what other steps have planned.
   step: 'edit_request',
   always: true,
+  rules,
   explain: shownEdits,
 });

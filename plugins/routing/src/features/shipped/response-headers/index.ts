@@ -1,6 +1,7 @@
 import { defineFeature } from '../../definition.ts';
 import { headerEdits } from '../../shared-schemas.ts';
 import { shownEdits } from '../../wording.ts';
+import { rules } from './rules.ts';
 
 export default defineFeature({
   name: 'responseHeaders',
@@ -10,5 +11,6 @@ export default defineFeature({
   stage: 'response',
   prepare: 'plan_response',
   needs: ['editsResponse'],
+  rules,
   explain: shownEdits,
 });

@@ -3,6 +3,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { line, list, regex, text } from '../../value-schemas.ts';
 import { shown, some } from '../../wording.ts';
+import { rules } from './rules.ts';
 
 const rewrite = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('full'), path: text }),
@@ -20,6 +21,7 @@ export default defineFeature({
   stage: 'edit',
   step: 'plan_rewrites',
   enforce: enforcedWins,
+  rules,
   explain: (rewrites) =>
     some(
       rewrites.map(

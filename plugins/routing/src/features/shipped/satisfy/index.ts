@@ -12,6 +12,8 @@ export default defineFeature({
   step: 'check_access',
   always: true,
   passive: true,
+  // Without an auth service or passwords, both modes mean the same.
+  rules: { values: () => ({}) },
   explain: (mode) =>
     `a client has to pass ${mode === 'any' ? 'one' : 'all'} of allow, externalAuth and basicAuth`,
 });

@@ -12,6 +12,13 @@ export default defineFeature({
   stage: 'forward',
   encode: notInProgram,
   enforce: (enforced, own) => ({ ...own, ...enforced }),
+  rules: {
+    values: (_, { serverTimeout, tunnelTimeout }) => ({ server: serverTimeout, tunnel: tunnelTimeout }),
+    edits: [
+      'http-request set-var(txn.server_timeout) {{server}}',
+      'http-request set-var(txn.tunnel_timeout) {{tunnel}}',
+    ],
+  },
   explain: (timeouts) =>
     some(
       Object.entries(timeouts).map(

@@ -1,0 +1,49 @@
+maps:
+  # The value of a route with features -> "<backend>|" and the values for their fast rules
+  fast-features: { match: str, value: str, layer: leaf, internal: true }
+
+templateSnippets:
+  # The rules of plugins/routing/src/features/fast. A request without txn.fast has no entry or has failed a check, and goes on to Lua.
+  frontend-routed-050-fast:
+    internal: true
+    template: |
+      {% if routing.fastTier.features %}
+      {% entries "fast-features", routing.fastFeatures %}
+          # --- features without Lua
+          http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
+          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
+          {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
+          {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
+          acl fast-served var(txn.fast),field(1,|),nbsrv gt 0
+          {% if !haproxy.supports.runtimeBackends %}
+          acl fast-served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
+          {% endif %}
+          acl fast-fits internal.htx.free gt 4000
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast-served,fast-fits) } or { var(txn.secure) -m str yes }
+          {% if $byteCount(settings.limits.body) > 0 %}
+          http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
+          {% endif %}
+          {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
+          {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
+          {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
+          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found }
+      {% endif %}
+
+  frontend-routed-999-fast-responses:
+    internal: true
+    template: |
+      {% if routing.fastTier.features %}
+          http-after-response allow if !{ var(txn.fast),param(_responses,|) -m found }
+          {# As in Lua, a header that does not fit is left out. #}
+          http-after-response strict-mode off
+          {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
+      {% endif %}
+
+  features-fast-lines:
+    internal: true
+    template: |
+      {% memo rules %}
+      {% for line in rules %}
+          {{ line | raw }}
+      {% endfor %}
+      {% endmemo %}

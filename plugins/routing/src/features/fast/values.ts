@@ -1,0 +1,48 @@
+import type { CompiledFeatures } from '../compile.ts';
+import type { FeatureDefinition } from '../definition.ts';
+import type { RouteFields } from '../route-value.ts';
+import type { FastRules } from './contract.ts';
+
+const VALUE = /^[^\x00-\x1f|^\\;#"'\x7f-\uffff]*$/;
+/** Each rule copies the entry, and a line of a map has to fit into HAProxy's buffer. */
+const LONGEST = 8000;
+
+type Pairs = readonly (readonly [string, string | number | undefined])[];
+
+/**
+ * The values of a target's features as `FEATURE=NAME=value^NAME=value|`, and after them a mark for each part of the rules that they need.
+ * Undefined if a feature needs Lua. All values of a route stand in one entry, so no check can miss its own.
+ * @param usable The features whose rules the frontend has.
+ */
+export function valuesText(
+  { features, enforced, secrets, needs }: CompiledFeatures,
+  fields: RouteFields,
+  usable: readonly FeatureDefinition[],
+): string | undefined {
+  if (enforced.length + secrets.length > 0) return undefined;
+  let text = '';
+  // In Lua, these routes answer by themselves while they have no server.
+  const marks = new Set(needs.includes('editsRequest') || needs.includes('limited') ? ['_server'] : []);
+  for (const [name, value] of Object.entries(features)) {
+    if (value === undefined || name === 'enforced') continue;
+    const rules = usable.find((one) => one.name === name)?.rules;
+    const pairs = rules && pairsOf(rules, value, fields);
+    if (!rules || !pairs) return undefined;
+    if (pairs.length === 0) continue;
+    text += `${name}=${pairs.map((pair) => pair.join('=')).join('^')}|`;
+    if (pairs.some(([key]) => rules.checks?.[key])) marks.add('_checks');
+    if (rules.responses) marks.add('_responses');
+  }
+  return text.length > LONGEST ? undefined : text + [...marks].sort().join('|');
+}
+
+function pairsOf({ values }: FastRules, value: unknown, fields: RouteFields): Pairs | undefined {
+  try {
+    const all = values(value, fields);
+    const pairs = all && Object.entries(all).filter(([, text]) => text !== undefined);
+    return pairs?.every(([key, text]) => /^\w+$/.test(key) && VALUE.test(String(text))) ? pairs : undefined;
+  } catch {
+    // The step in Lua does not depend on this function.
+    return undefined;
+  }
+}

@@ -1,0 +1,156 @@
+import { join } from 'node:path';
+import { defineFeature, registeredFeatures, type Features, type Route } from '@haptic/routing';
+import * as fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { z } from 'zod';
+import { registerFeature } from '../../plugins/routing/src/features/registry.ts';
+import { runtimeCommand } from '../haproxy/runtime-command.ts';
+import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
+import { seed } from '../random.ts';
+import { render } from '../routing/site.ts';
+import { fastFeatures, featuresFrom, question, routePath } from './random-features.ts';
+import { from, set } from './row.ts';
+import { echoPort, featureSite, route, siteOptions, to, type Answer, type FeatureSite } from './site.ts';
+
+const ROUTES = process.env['HAPTIC_SOAK'] === '1' ? 2000 : 120;
+const ASKS = 5;
+
+/** A plugin's guard with both forms. */
+const token = defineFeature({
+  name: 'token',
+  doc: 'Requests without the token get 401.',
+  schema: z.string(),
+  guards: 'identity',
+  stage: 'access',
+  step: 'check_token',
+  lua: 'function features.check_token(r, token) return features.header(r, "x-token") ~= token and features.refusal(401) end',
+  rules: {
+    values: (text) => ({ text }),
+    checks: {
+      text: [
+        'req.fhdr_cnt(x-token) eq 1',
+        'req.fhdr(x-token),set-var(txn.token) -m found',
+        '{{text}},strcmp(txn.token) eq 0',
+      ],
+    },
+  },
+  explain: () => 'needs a token',
+});
+afterAll(registerFeature(token));
+
+const arbitraries = { ...fastFeatures, token: fc.constant('right') };
+
+function randomRoutes(count: number, own: number): readonly Route[] {
+  const service = fc.constantFrom(...Array<string>(19).fill('app'), 'empty');
+  return fc
+    .sample(fc.tuple(featuresFrom(arbitraries), routePath, service), { seed: own, numRuns: count })
+    .map(([features, path, name], index) => route(`r${index}`, features, { path, ...to(name) }));
+}
+
+/** Shows what rules leave for the backend, and whether the request has stayed in the fast tier. */
+const SHOWS = `
+http-after-response set-header x-limits %[var(txn.server_timeout)]/%[var(txn.tunnel_timeout)]/%[var(txn.rid)] if { be_name -m end _80 }
+http-after-response set-header x-fast 1 if { var(txn.fast) -m found }
+`;
+
+async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, templateSnippets = {}) {
+  const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
+  const config = { templateSnippets: { 'profile-shows': { template: SHOWS }, ...templateSnippets } };
+  return featureSite(haproxy, { ...options, config }, settings);
+}
+
+const isFast = ({ headers }: Answer): boolean => headers['x-fast'] === '1';
+
+function comparable({ status, headers, body, seen }: Answer): unknown {
+  const own = { date: undefined, 'x-fast': undefined };
+  const got = seen && {
+    ...seen,
+    headers: { ...seen.headers, 'x-request-id': 'x-request-id' in seen.headers },
+  };
+  return { status, headers: { ...headers, ...own }, got: got ?? body };
+}
+
+test('the random features are all that have fast rules', () => {
+  const names = registeredFeatures().all.flatMap(({ name, rules }) => (rules ? name : []));
+  expect(Object.keys(arbitraries).toSorted()).toEqual(names.toSorted());
+});
+
+test('no value of a feature changes haproxy.cfg', async () => {
+  const configOf = async (routes: readonly Route[]): Promise<string> => {
+    const options = siteOptions([route('plain', {}), route('none', {}, to('empty')), ...routes], {
+      app: [1],
+    });
+    const target = { listeners: { i80: { bind: ':80' } }, version: '3.4.0', dir: '/srv' };
+    return String((await render(options, target)).files.read('haproxy.cfg'));
+  };
+  expect(await configOf(randomRoutes(100, seed))).toBe(await configOf([]));
+});
+
+const usual: Features = {
+  rewrites: [{ kind: 'regex', regex: '^(?:(?i)/api(/|$)(.*))', path: ['/', { from: 'group', index: 2 }] }],
+  allow: ['10.0.0.0/8'],
+  deny: ['10.6.6.6'],
+  limits: { rates: [{ requests: 100, period: 1000, burst: 500 }], concurrent: 5 },
+  proxyHeaders: true,
+  maxBody: { bytes: 1e6 },
+};
+const headerEdits: Features = {
+  cors: { origins: ['https://a.test'] },
+  requestHeaders: [set('x-a', '1')],
+  responseHeaders: [set('x-b', '2')],
+};
+const askUsual = (site: FeatureSite, address: string) =>
+  site.ask('usual', { path: '/api/a', ...from(address) });
+
+forEachVersion((haproxy) => {
+  const isNewest = versionsOfOwnLogic.includes(haproxy.minor);
+  const variants = [{}, ...(isNewest ? [{ trustedProxies: 'any', limits: { body: 100 } }] : [])];
+
+  test.each(variants)(
+    'both tiers give equal answers and equal requests, with the settings %j',
+    async (settings) => {
+      const own = seed + Object.keys(settings).length;
+      const routes = randomRoutes(isNewest ? ROUTES : ROUTES / 3, own);
+      const fast = await start(haproxy, routes, settings);
+      const lua = await start(haproxy, routes, { ...settings, fastTier: false });
+      const questions = fc.sample(question, { seed: own, numRuns: ASKS * routes.length });
+      let fastAnswers = 0;
+      for (const [index, asked] of questions.entries()) {
+        const at = index % routes.length;
+        const answers = await Promise.all([fast.ask(`r${at}`, asked), lua.ask(`r${at}`, asked)]);
+        const what = `HAPTIC_SEED=${seed} ${JSON.stringify([routes[at]!.features, routes[at]!.path, asked])}`;
+        expect(comparable(answers[0]), what).toEqual(comparable(answers[1]));
+        expect(isFast(answers[1])).toBe(false);
+        fastAnswers += Number(isFast(answers[0]));
+      }
+      expect(fastAnswers).toBeGreaterThan(questions.length / 10);
+    },
+  );
+
+  test('common features need no Lua, and hold without their entry in the map', async () => {
+    const site = await start(haproxy, [route('usual', usual), route('edits', headerEdits)]);
+    const outcomes = async (): Promise<unknown[]> => {
+      const answers = await Promise.all(
+        ['10.0.0.1', '10.6.6.6', '11.0.0.1'].map((one) => askUsual(site, one)),
+      );
+      return answers.map((answer) => [answer.seen?.url ?? answer.status, isFast(answer)]);
+    };
+    const refused = [403, false];
+    expect(await outcomes()).toEqual([['/a', true], refused, refused]);
+    expect(isFast(await site.ask('edits'))).toBe(haproxy.minor === '3.4');
+    await runtimeCommand(join(site.dir, 'worker.sock'), 'clear map maps/fast-features.map');
+    expect(await outcomes()).toEqual([['/a', false], refused, refused]);
+  });
+
+  test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(
+    "an operator's snippet %s sees the requests of all features",
+    async (name) => {
+      const snippets = { [name]: { template: 'http-request set-header x-own 1\n' } };
+      const { seen } = await askUsual(
+        await start(haproxy, [route('usual', usual)], {}, snippets),
+        '10.0.0.1',
+      );
+      expect(seen).toMatchObject({ url: '/a', headers: { 'x-own': '1' } });
+    },
+  );
+});
