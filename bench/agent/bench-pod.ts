@@ -90,6 +90,12 @@ export class BenchPod {
     return Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1]) / 1_024;
   }
 
+  /** The highest resident memory of the agent so far, MiB. */
+  peak(): number {
+    const status = readFileSync(`/proc/${this.#children[1]!.pid}/status`, 'utf8');
+    return Number(/^VmHWM:\s+(\d+)/m.exec(status)?.[1]) / 1_024;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#http.destroy();
     for (const child of this.#children.toReversed()) {

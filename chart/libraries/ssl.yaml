@@ -295,6 +295,10 @@ templateSnippets:
       {% if routing.tls.passesThrough || routing.tls.separatesChecks %}
       {% section "frontend _tls" %}
       frontend _tls from passthrough
+      {% if !routing.tls.hasOwnMaxconn %}
+      {# Each connection needs a second one. If this frontend could take all, none of them would be served. #}
+          maxconn "${HAPTIC_HALF_MAXCONN-0}"
+      {% endif %}
           {% for name, listener in settings.ssl.listeners %}
           bind {{ listener.bind }} name {{ name | word }}
           {% endfor %}

@@ -1,9 +1,13 @@
+import { readFile } from 'node:fs/promises';
+import { LIMITS } from '@haptic/agent/protocol';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { BenchPod } from '../../bench/agent/bench-pod.ts';
 import { benchWorld, pemOf } from '../../bench/agent/bench-world.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { pemFor } from './certificates.ts';
 import { Deployer } from './deployer.ts';
+import { applyOf, siteFiles } from './plan.ts';
 
 const COUNT = 3_000;
 const MOST_MIB = 80;
@@ -35,5 +39,27 @@ test.runIf(process.env['HAPTIC_SOAK'] === '1')(
     const later = await pod.memory();
     console.info(`agent at rest: ${first.toFixed(1)} MiB after the first apply, ${later.toFixed(1)} later`);
     expect(Math.max(first, later)).toBeLessThanOrEqual(MOST_MIB);
+  },
+);
+
+test.runIf(process.env['HAPTIC_SOAK'] === '1')(
+  "the largest message and its files in memory fit the chart's limit",
+  async () => {
+    const pod = await BenchPod.start('3.4');
+    onCleanup(() => pod[Symbol.asyncDispose]());
+    const keys = Array.from({ length: 12_000 }, (_, index) => [
+      `files/${index}.pem`,
+      `${index}`.padEnd(3_975, '.'),
+    ]);
+    const site = siteFiles({ port: pod.port, workerSocket: pod.workerSocket, text: 'large' });
+    const message = JSON.stringify(applyOf({ ...site, ...(Object.fromEntries(keys) as typeof site) }));
+    expect(message.length / LIMITS.body).toBeGreaterThan(0.95);
+    expect((await pod.apply(message)).body).toMatchObject({ outcome: 'reload' });
+    const values = parse(await readFile(new URL('../../chart/values.yaml', import.meta.url), 'utf8')) as {
+      haproxy: { agent: { resources: { limits: { memory: string } } } };
+    };
+    // A volume in memory has each file in whole pages.
+    const filesMib = (keys.length * 8) / 1_024;
+    expect(pod.peak() + filesMib).toBeLessThan(Number.parseInt(values.haproxy.agent.resources.limits.memory));
   },
 );

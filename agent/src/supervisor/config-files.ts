@@ -9,13 +9,17 @@ import type { Size } from './container-size.ts';
  * HAProxy takes the last `nbthread`, and the first `maxconn`.
  */
 export function configFiles({ threads, connections }: Size, folder: string): readonly string[] {
-  const file = (name: string, keyword: string, value: number | undefined): string[] => {
-    if (!value) return [];
+  const file = (name: string, lines: readonly (string | 0 | undefined)[]): string[] => {
+    if (!lines.some(Boolean)) return [];
     const path = resolve(folder, name);
-    writeFileSync(path, `global\n    ${keyword} ${value}\n`);
+    writeFileSync(path, `${['global', ...lines.filter(Boolean)].join('\n    ')}\n`);
     return [path];
   };
-  const before = file('default-threads.cfg', 'nbthread', threads);
-  const after = file(CONNECTIONS_FILE, 'maxconn', connections);
+  const before = file('defaults.cfg', [
+    threads && `nbthread ${threads}`,
+    // For frontends that hand their connections to another one.
+    connections && `setenv HAPTIC_HALF_MAXCONN ${Math.ceil(connections / 2)}`,
+  ]);
+  const after = file(CONNECTIONS_FILE, [connections && `maxconn ${connections}`]);
   return [...before, MAIN_CONFIG, ...after].flatMap((path) => ['-f', path]);
 }

@@ -126,6 +126,7 @@ withOwnClusters((startCluster) => {
     await sharedDefinitions(cluster.access.api);
     await cluster.restartControllerManager();
     await expectWorkingRelease(cluster.access, () => ({}));
+    await expectWorkingRelease(cluster.access, () => ({ watchNamespaceSelector: 'ingress=public' }));
   });
 });
 

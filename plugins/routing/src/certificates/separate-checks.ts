@@ -28,3 +28,11 @@ export function canSeparateChecks(config: MergedConfig): boolean {
     passthroughObstacle(config) === undefined
   );
 }
+
+/** Whether the operator sets the connections of the whole process, in place of the default of its container. */
+export function hasOwnMaxconn({ haproxyConfig, templateSnippets }: MergedConfig): boolean {
+  const globals = Object.entries(templateSnippets).filter(([name]) => /^global(?:-|$)/.test(name));
+  return [haproxyConfig, ...globals.map(([, one]) => one)].some(({ template }) =>
+    /^[ \t]*maxconn\s/m.test(template),
+  );
+}

@@ -16,7 +16,7 @@ import { isStapled } from './ocsp.ts';
 import { defaultSecret, sharedSecret } from './own-secrets.ts';
 import { RuleHosts, sharedPorts } from './rule-hosts.ts';
 import { selfSignedCertificate } from './self-signed.ts';
-import { canSeparateChecks } from './separate-checks.ts';
+import { canSeparateChecks, hasOwnMaxconn } from './separate-checks.ts';
 import { servedPolicies } from './served-policies.ts';
 import { tlsSettings } from './settings.ts';
 
@@ -40,6 +40,7 @@ export interface Tls {
     readonly passesThrough: boolean;
     /** Whether hosts that check clients have listeners of their own, so that the others can resume sessions. */
     readonly separatesChecks: boolean;
+    readonly hasOwnMaxconn?: boolean;
     /** The crt-list lines for hosts that have TLS options but use the default certificate. */
     readonly defaults?: Omit<ServedCertificate, 'secret'>;
     readonly ticketKeys?: string | undefined;
@@ -99,6 +100,7 @@ export class TlsResolver {
   readonly #ruleHosts = new RuleHosts();
   readonly #settings = lastResult(tlsSettings);
   readonly #canSeparate = lastResult(canSeparateChecks);
+  readonly #hasOwnMaxconn = lastResult(hasOwnMaxconn);
   readonly #policies = lastResult(servedPolicies);
   readonly #policyHosts = new ListInput<string>();
   // Ignore TLS policies of hosts without served routes: their requests fall through to a wildcard, whose policy must apply.
@@ -156,6 +158,7 @@ export class TlsResolver {
       checksClients: hosts.checksClients,
       passesThrough: hosts.passthrough !== undefined,
       separatesChecks,
+      hasOwnMaxconn: this.#hasOwnMaxconn(config),
       defaults: { name: DEFAULT, ocsp, ...served.defaultLines },
       ticketKeys:
         options.tickets && (separatesChecks || !hosts.checksClients) ? shared.ticketKeys : undefined,
