@@ -40,6 +40,6 @@ forEachVersion(({ binary }) => {
     );
     const text = await readFile(join(dir, 'out/haproxy.cfg'), 'utf8').catch(() => stderr);
     expect(text).toContain('# mine mine');
-    expect(text).toContain('tune.bufsize 34816');
+    expect(text).toContain('tune.bufsize 40960');
   });
 }, versionsOfOwnLogic);

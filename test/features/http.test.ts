@@ -194,8 +194,8 @@ const rows: Rows = {
     ],
   },
   'header-without-room': {
-    features: { requestHeaders: [set('X-Long', 'x'.repeat(4000))] },
-    asks: [[{ headers: { 'x-filler': 'x'.repeat(14_000) } }, { status: 431 }]],
+    features: { requestHeaders: ['X-Long', 'X-Longer'].map((name) => set(name, 'x'.repeat(4500))) },
+    asks: [[{ headers: { 'x-filler': 'x'.repeat(33_000) } }, { status: 431, body: 'error 431\n' }]],
   },
   'proxy-headers': {
     features: { proxyHeaders: true },

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { connect } from 'node:http2';
 import { beforeAll, expect, test } from 'vitest';
 import type { Text } from '@haptic/routing';
 import { routesOf, set, testRows, type Rows } from '../features/row.ts';
@@ -11,13 +14,17 @@ import {
   type FeatureSite,
   type Seen,
 } from '../features/site.ts';
+import { onCleanup } from '../haproxy/cleanup.ts';
+import { listen } from '../haproxy/listen.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { echoWebSockets } from '../routing/web-socket.ts';
 import { converse, mirroringServer } from './exchange.ts';
 
 const QUERY = '?SAMLRequest=fZ%2bx%2f&RelayState=%7Ea';
 const TARGET = `/%7ejane/a%2fb//c${QUERY}`;
+const TOKEN = 't'.repeat(3000);
 const header = (name: string): Text => [{ from: 'header', name }];
 const ID: Text = [{ from: 'requestId' }];
 const forwarded = {
@@ -109,6 +116,15 @@ const rows: Rows = {
       [{ path: TARGET, headers: forwarded }, { got: { 'x-chain': '192.0.2.4', 'x-uri': TARGET } }],
     ],
   },
+  token: {
+    features: {
+      externalAuth: {
+        to: { backend: backend('app'), uri: `/?sleep=50&h.x-token=${TOKEN}` },
+        copyHeaders: ['x-token'],
+      },
+    },
+    asks: [[{ method: 'POST', body: 'x'.repeat(200_000) }, { got: { 'x-token': TOKEN } }]],
+  },
   dialect: {
     features: { proxyHeaders: true },
     asks: [
@@ -133,6 +149,7 @@ const options = siteOptions(
       responseHeaders: [set('request-id', ID)],
       requestHeaders: [set('x-id', ID)],
     }),
+    route('socket', { maxBody: { bytes: 500 } }, to('socket')),
     ...[0, 500, 100_000].flatMap((bytes) => [
       route(`http1-${bytes}`, { maxBody: { bytes } }, to('http1')),
       route(`http2-${bytes}`, { maxBody: { bytes } }, to('http2', { protocol: 'http2' })),
@@ -141,6 +158,7 @@ const options = siteOptions(
   {
     app: [await echoPort('app')],
     called: [await echoPort('called', calls)],
+    socket: [await listen(echoWebSockets(createServer()))],
     http1: [await mirroringServer('HTTP/1.1')],
     http2: [await mirroringServer('HTTP/2')],
   },
@@ -220,6 +238,29 @@ forEachVersion((haproxy) => {
       308,
       expect.toBeOneOf([400, 431]),
     ]);
+  });
+
+  test('a WebSocket over HTTP/2 has no body', async () => {
+    for (const { port } of [site, other]) {
+      const session = connect(`http://127.0.0.1:${port}`);
+      onCleanup(() => session.destroy());
+      await once(session, 'remoteSettings');
+      const stream = session.request({
+        ':method': 'CONNECT',
+        ':protocol': 'websocket',
+        ':scheme': 'http',
+        ':path': '/',
+        ':authority': 'socket.test',
+        'sec-websocket-version': '13',
+      });
+      expect(await once(stream, 'response')).toContainEqual(expect.objectContaining({ ':status': 200 }));
+      let echoed = 0;
+      // A binary frame of 2,048 bytes, masked with zeros.
+      stream
+        .on('data', ({ length }: Buffer) => (echoed += length))
+        .write(Buffer.concat([Buffer.from([0x82, 0xfe, 8, 0]), Buffer.alloc(4 + 2048)]));
+      await until(() => echoed > 2048, { deadlineMs: 5000 });
+    }
   });
 
   // One site counts bodies in its frontend, because it has own rules in profiles. The other counts in a second pass.

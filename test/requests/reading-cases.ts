@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Features, Route, Rule, Text } from '@haptic/routing';
 import { from, type Rows } from '../features/row.ts';
-import { route, to } from '../features/site.ts';
+import { backend, route, to } from '../features/site.ts';
 
 const OFFICE: Features = { allow: ['10.0.0.0/8'] };
 const HERE: Features = { allow: ['127.0.0.1'] };
@@ -120,6 +120,12 @@ export const hosts: Readonly<Record<string, Rows[string] & { readonly further?: 
       ),
       ...ORDINARY.map(served),
     ],
+  },
+  excepted: {
+    features: {
+      externalAuth: { to: { backend: backend('app'), uri: '/?status=401' }, exceptPaths: ['/public'] },
+    },
+    asks: [served('/public/a%2Fb;c'), ['/%70ublic/a', { status: 401 }], refused('/public/..;/a')],
   },
   allowing: {
     features: { ambiguousPaths: 'allow', rules: [denying('^/metrics$')] },

@@ -52,6 +52,14 @@ export function hasOwnErrorFiles({ templateSnippets }: MergedConfig): boolean {
   );
 }
 
+/** Whether operators size HAProxy's buffers by a directive. A larger reserve in them would then leave less room for headers. */
+export function hasOwnBufferSize({ haproxyConfig, templateSnippets }: MergedConfig): boolean {
+  return Object.entries({ ...templateSnippets, haproxyConfig }).some(
+    ([name, { template }]) =>
+      name !== 'base-header-limits' && /tune\.(?:bufsize|maxrewrite)\s/.test(template),
+  );
+}
+
 const CONNECTION_RULE = /^[ \t]*tcp-request\s+connection\s+(?:reject|silent-drop|track-sc)/m;
 
 /**

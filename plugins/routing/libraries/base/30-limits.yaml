@@ -6,7 +6,10 @@ templateSnippets:
       {% if size < 15360 || size > 524288 %}
       {% do fail("settings.limits.headerBytes must be between 15k and 512k") %}
       {% endif %}
-          tune.bufsize {{ size + 1024 }}
+      {# A body fills the buffer up to this reserve, so it must hold the headers that rules add, such as a token from an auth service. #}
+      {% set reserve = routing.features.hasOwnBufferSize ? 1024 : 7168 %}
+          tune.bufsize {{ size + reserve }}
+          tune.maxrewrite {{ reserve }}
           tune.http.maxhdr {{ settings.limits.headers }}
 
   base-connection-limit:

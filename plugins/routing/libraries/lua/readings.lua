@@ -3,7 +3,7 @@
 -- luacheck: read globals tables MODE
 -- luacheck: globals readings
 readings = {}
-local MOST_READINGS, MOST_BYTES = 64, 256 * 1024
+local MOST_READINGS, MOST_BYTES = 64, 128 * 1024
 
 local unreserved = {}
 for code = 0x21, 0x7e do

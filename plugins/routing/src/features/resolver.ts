@@ -21,6 +21,7 @@ import { compareText } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
 import {
   hasFirstRouter,
+  hasOwnBufferSize,
   hasOwnErrorFiles,
   hasOwnProfileRules,
   hasText,
@@ -49,6 +50,7 @@ export interface RoutingFeatures extends CredentialEntries {
    * requests to itself and counts in that extra hop.
    */
   readonly countsInFrontend: boolean;
+  readonly hasOwnBufferSize: boolean;
   readonly hasOwnErrorFiles: boolean;
   readonly hasFirstRouter: boolean;
 }
@@ -98,6 +100,7 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
       listedServices,
       httpsPort: data.ssl.redirect.port,
       countsInFrontend: data.features?.snippets === true || hasOwnProfileRules(config),
+      hasOwnBufferSize: hasOwnBufferSize(config),
       hasOwnErrorFiles: hasOwnErrorFiles(config),
       hasFirstRouter: hasFirstRouter(config),
     },

@@ -1,7 +1,7 @@
 // The readings of a path, as readings.lua makes them. Tests compare the answers of both.
 
 const MOST_READINGS = 64;
-const MOST_BYTES = 256 * 1024;
+const MOST_BYTES = 128 * 1024;
 
 /** Mirrors the ACL `ambiguous-path` of the base library: paths that applications may read in several ways. */
 export const PATTERN = /[;\\]|%(?:00|2[35DEF]|3[\dBF]|4[1-9A-F]|5[\dACF]|6[1-9A-F]|7[\dAE]|(?![\dA-F]{2}))/i;

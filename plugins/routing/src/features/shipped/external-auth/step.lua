@@ -92,10 +92,22 @@ local function copy_headers(r, auth, answer)
   end
 end
 
-local function check(r, auth)
+local function is_excepted(auth, path)
   for _, prefix in each(auth.exceptPaths) do
-    if F.starts(r.path .. "/", prefix:gsub("/$", "") .. "/") then return end
+    if F.starts(path .. "/", prefix:gsub("/$", "") .. "/") then return true end
   end
+end
+
+local function needs_no_check(r, auth)
+  if not auth.exceptPaths or not is_excepted(auth, r.path) then return false end
+  for reading in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
+    if not is_excepted(auth, reading) then return false end
+  end
+  return true
+end
+
+local function check(r, auth)
+  if needs_no_check(r, auth) then return end
   local body = (auth.maxBody or 0) > 0 and F.whole_body(r)
   if body == nil or body and #body > auth.maxBody then return F.refusal(413) end
   if auth.protocol == "grpc" then return F.check_by_grpc(r, auth, body) end
