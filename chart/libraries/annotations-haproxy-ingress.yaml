@@ -191,6 +191,7 @@ annotations:
 validationTests:
   annotations-haproxy-ingress-guards:
     description: Source lists and passwords in the annotations of haproxy-ingress refuse and admit requests.
+    buildsOn: ingress-routes
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }

@@ -81,6 +81,7 @@ annotations:
 validationTests:
   annotations-haproxytech-guards:
     description: Source lists and passwords in the annotations of haproxytech refuse and admit requests.
+    buildsOn: ingress-routes
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }

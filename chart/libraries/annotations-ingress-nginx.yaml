@@ -197,6 +197,7 @@ annotations:
 validationTests:
   annotations-ingress-nginx-guards:
     description: Source lists and passwords in the annotations of ingress-nginx refuse and admit requests.
+    buildsOn: ingress-routes
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }

@@ -341,6 +341,7 @@ validationTests:
   # What a guard refuses must never be served. What it admits is served if the frontend runs features, as all but its first texts do.
   annotations-features:
     description: The guards of routes refuse and admit requests, and their other features take effect.
+    buildsOn: ingress-routes
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }
@@ -348,7 +349,7 @@ validationTests:
       ssl: { listeners: { i80-tls: { bind: ':443' } }, defaultCertificate: '' }
       # The address of the firewall leads to the test's own HAProxy, which gives no verdict.
       readiness: { bind: '127.0.0.1:8404' }
-      features: { waf: { agent: '127.0.0.1:8404', timeout: 20ms } }
+      features: { callTimeout: 10s, waf: { agent: '127.0.0.1:8404', timeout: 20ms } }
     fixtures:
       services:
         - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }

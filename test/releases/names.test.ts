@@ -81,6 +81,20 @@ forEachVersion((haproxy) => {
     expect(await trial.answers(folder, ALL_PARTS)).toEqual(rightAnswers(ALL_PARTS));
   });
 
+  test('a config with a main template of its own loads if it leaves out the released tests', async () => {
+    const { _global, ...tests } = entriesOf(last, 'validationTests');
+    const template = '{% section "global" %}\nglobal\n{% endsection %}\n';
+    const config = { haproxyConfig: { template }, controller: { skipTests: Object.keys(tests) } };
+    const { failures } = await trial.validate({ config });
+    expect(failures.filter((line) => !line.startsWith('skipped '))).toEqual([]);
+  });
+
+  test('the test of features passes without the library ssl', async () => {
+    const names = ['base', 'features', 'features-access', 'features-backends', 'features-http', 'ingress', 'annotations'];
+    const config = { libraryRefs: names.map((name) => ({ name, revision: 'any' })) };
+    expect(await trial.validate({ config }, ['annotations-features'])).toMatchObject({ failures: [], notes: [] });
+  });
+
   test('times without a unit are milliseconds', async () => {
     const config = { settings: { timeouts: { connect: 250, server: '30100' }, hardStopAfter: 90_100 } };
     expect(await trial.answers({ config }, ['routing'])).toEqual(rightAnswers(['routing']));

@@ -104,6 +104,10 @@ export const validationTest = z.strictObject({
     .regex(/^\d+\.\d+(?:\.\d+)?$/, 'expected a version such as "3.2", in quotes')
     .exactOptional()
     .describe('The test is skipped with an older HAProxy. A version such as `"3.2"`, in quotes.'),
+  buildsOn: z
+    .string()
+    .exactOptional()
+    .describe('Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.'),
   needs,
   assertions: z.array(assertion).min(1).describe('What must hold for the rendered files.'),
 });

@@ -230,6 +230,8 @@ export interface ValidationTest {
   readonly currentFiles?: Readonly<Record<string, string>>;
   /** Skips the test with an older HAProxy. `3.2` or `3.2.1`. */
   readonly minHAProxyVersion?: string;
+  /** The test is skipped if `controller.skipTests` names this one. */
+  readonly buildsOn?: string;
   /** What all its assertions need. */
   readonly needs?: Needs;
   readonly assertions: readonly Assertion[];

@@ -31,9 +31,11 @@ function statusOf(reason: string | undefined, assertions: readonly AssertionResu
 
 function skipReason(
   { config: { controller }, haproxyVersion: version }: TestStage,
-  { name, test: { minHAProxyVersion: least } }: PreparedTest,
+  { name, test: { minHAProxyVersion: least, buildsOn } }: PreparedTest,
 ): string | undefined {
   if (controller.skipTests.includes(name)) return 'the configuration leaves it out (controller.skipTests)';
+  if (buildsOn !== undefined && controller.skipTests.includes(buildsOn))
+    return `the configuration leaves out ${buildsOn} (controller.skipTests), on which it builds`;
   if (least === undefined || version === undefined || compareVersions(version, least) >= 0) return undefined;
   return `needs HAProxy ${least}, this is ${version}`;
 }
