@@ -468,6 +468,9 @@ spec:
                         type: string
                         description: The test is skipped with an older HAProxy. A version such as `"3.2"`, in quotes.
                         pattern: ^\d+\.\d+(?:\.\d+)?$
+                      buildsOn:
+                        type: string
+                        description: Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.
                       needs:
                         type: object
                         description: Texts by the name of a snippet or file. If an operator's copy of it lacks the text, a failure is only a note. With an empty text, a failure counts only where that snippet exists.

@@ -90,9 +90,20 @@ forEachVersion((haproxy) => {
   });
 
   test('the test of features passes without the library ssl', async () => {
-    const names = ['base', 'features', 'features-access', 'features-backends', 'features-http', 'ingress', 'annotations'];
+    const names = [
+      'base',
+      'features',
+      'features-access',
+      'features-backends',
+      'features-http',
+      'ingress',
+      'annotations',
+    ];
     const config = { libraryRefs: names.map((name) => ({ name, revision: 'any' })) };
-    expect(await trial.validate({ config }, ['annotations-features'])).toMatchObject({ failures: [], notes: [] });
+    expect(await trial.validate({ config }, ['annotations-features'])).toMatchObject({
+      failures: [],
+      notes: [],
+    });
   });
 
   test('times without a unit are milliseconds', async () => {

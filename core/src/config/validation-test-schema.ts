@@ -107,7 +107,9 @@ export const validationTest = z.strictObject({
   buildsOn: z
     .string()
     .exactOptional()
-    .describe('Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.'),
+    .describe(
+      'Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.',
+    ),
   needs,
   assertions: z.array(assertion).min(1).describe('What must hold for the rendered files.'),
 });
