@@ -36,6 +36,22 @@ test.each<[Annotations, string, RegExp, boolean]>([
   });
 });
 
+test.each(
+  `allowlist-source-range denylist-source-range sso-auth oauth jwt-secret jwt-jwks-url api-key-secret hmac-secret auth-tls-secret
+  auth-tls-match-subject allowed-consumer-groups allowed-methods require-headers require-content-type request-schema-configmap fixed-response
+  mock-response waf-policy rate-limit-rps rate-limit-connections backend-verify config-backend`.split(/\s+/),
+)('the protection %s of the Go project closes the route', (name) => {
+  const { closed, outcomes } = read(own({ [name]: 'true' }));
+  expect([closed, outcomes[0]!.message]).toEqual([true, expect.stringContaining('Go project')]);
+  const advised = /see "(.+)"/.exec(outcomes[0]!.message)?.[1] ?? 'allow-list';
+  expect(tables.rows.has(`haproxy-haptic.org/${advised}`)).toBe(true);
+});
+
+test.each([{ 'fixed-response': 'false' }, { 'load-balance': 'leastconn' }, { 'cache-enable': 'true' }])(
+  '%o of the Go project protects nothing, and the route is served',
+  (annotations) => expect(read(own(annotations)).closed).toBe(false),
+);
+
 test('a wrong annotation leaves the others in effect', () => {
   const { model } = read(nginx({ 'proxy-body-size': 'unlimited', 'proxy-read-timeout': '5' }));
   expect(model.route).toMatchObject({ maxBody: { bytes: 1024 * 1024 }, timeouts: { server: 5000 } });

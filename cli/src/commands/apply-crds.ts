@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { addClusterFlags, connect, withTimeout, type ClusterFlags } from '../cluster-command.ts';
-import { applyDefinition, shippedDefinitions, type AppliedDefinition } from '../crds/apply.ts';
+import { applyDefinition, refuseForeign, shippedDefinitions, type AppliedDefinition } from '../crds/apply.ts';
 import { examples } from '../flags.ts';
 import { checkChartVersion, expectChartVersion } from '../preflight/version-guard.ts';
 import type { Terminal } from '../terminal.ts';
@@ -27,7 +27,9 @@ async function applyCrds(flags: ApplyFlags, { out }: Terminal): Promise<void> {
   await using api = connect(flags);
   const definitions: AppliedDefinition[] = [];
   await withTimeout(flags.timeout, async (signal) => {
-    for (const definition of await shippedDefinitions()) {
+    const shipped = await shippedDefinitions();
+    await refuseForeign(api, shipped, signal);
+    for (const definition of shipped) {
       const applied = await applyDefinition(api, definition, signal);
       definitions.push(applied);
       const why = applied.outcome === 'kept' ? `: it is of the newer release ${applied.version}` : '';

@@ -1,9 +1,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readYaml, type KubeObject } from '@haptic/core/contract';
+import { readYaml, Refused, type KubeObject } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
 import { compareVersions } from '@haptic/core/tools';
 import { applyObject, FIELD_MANAGER, getObject, isApiError, type KubeApi, type Resource } from '@haptic/kube';
+import { foreignDefinition } from './foreign.ts';
 import { shippedChart } from '../shipped-chart.ts';
 import { packageVersion } from '../version.ts';
 
@@ -33,6 +34,22 @@ export async function shippedDefinitions(): Promise<readonly KubeObject[]> {
   return await Promise.all(files.map(read));
 }
 
+/** @throws Refused if the cluster has another program's definition under one of these names. Call it before any is applied. */
+export async function refuseForeign(api: KubeApi, definitions: readonly KubeObject[], signal: AbortSignal): Promise<void> {
+  const problems = [];
+  for (const definition of definitions) {
+    const live = await getObject(api, { resource: definitionResource, name: definition.metadata.name }, { signal });
+    const problem = live && newerVersion(live) === undefined && foreignDefinition(live, definition);
+    if (problem) problems.push(problem);
+  }
+  if (problems.length > 0) throw new Refused(problems);
+}
+
+function newerVersion({ metadata }: KubeObject): string | undefined {
+  const version = metadata.annotations?.[APPLIED_BY] ?? '';
+  return /^\d/.test(version) && compareVersions(version, packageVersion) > 0 ? version : undefined;
+}
+
 /**
  * Applies a CRD and waits until it is served. Never downgrades a CRD: all installations of a cluster share it, and the API server would
  * drop the newer fields from their configurations.
@@ -44,10 +61,12 @@ export async function applyDefinition(
 ): Promise<AppliedDefinition> {
   const { name } = definition.metadata;
   const key = { resource: definitionResource, name };
-  const before = (await getObject(api, key, { signal }))?.metadata;
-  const version = before?.annotations?.[APPLIED_BY] ?? '';
-  if (/^\d/.test(version) && compareVersions(version, packageVersion) > 0)
-    return { name, outcome: 'kept', version };
+  const found = await getObject(api, key, { signal });
+  const version = found && newerVersion(found);
+  if (version !== undefined) return { name, outcome: 'kept', version };
+  const problem = found && foreignDefinition(found, definition);
+  if (problem !== undefined) throw new Refused([problem]);
+  const before = found?.metadata;
 
   const metadata = {
     annotations: { [APPLIED_BY]: packageVersion },

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { ConfigSource, ControllerSettings, Origin } from '../contract/config.ts';
 import { Refused, type Problem } from '../contract/errors.ts';
+import { goFormProblem } from '../contract/go-project.ts';
 import { formatPosition, withNote } from '../contract/yaml/read-yaml.ts';
 import { jsonProblems, schemaProblems, type PathProblem } from './schema-problems.ts';
 import {
@@ -22,6 +23,9 @@ export interface ParsedSource {
 }
 
 type Path = readonly (string | number)[];
+
+/** Fields of the spec that only the Go project has. */
+const GO_FIELDS = ['dataplane', 'templatingSettings', 'credentialsSecretRef'];
 
 export function sourceName(source: ConfigSource): string {
   return `${source.kind} ${source.name}`;
@@ -72,6 +76,9 @@ function misplaced(source: ConfigSource, problem: PathProblem, configKeys: reado
 export function parseSource(source: ConfigSource, owned: readonly OwnedKey[]): ParsedSource {
   const configSchema = configSchemaWith(owned);
   const schema: z.ZodType = source.kind === 'config' ? configSchema : librarySchema;
+  const foreign = GO_FIELDS.filter((field) => !Object.hasOwn(configSchema.shape, field));
+  const ofGo = goFormProblem(source.spec, foreign);
+  if (ofGo !== undefined) throw new Refused([problemAt(source, [], ofGo)]);
   const unclean = jsonProblems(source.spec);
   // A copy, because the merged configuration is frozen and the source may still change its data.
   const result = schema.safeParse(unclean.length === 0 ? structuredClone(source.spec) : source.spec);

@@ -44,3 +44,4 @@ export { yamlMessage } from './yaml/faults.ts';
 export * from './yaml/read-yaml.ts';
 /** Exported so that external plugins declare their options with the host's copy of zod. */
 export { z } from 'zod';
+export { GO_PROJECT, goFormProblem } from './go-project.ts';

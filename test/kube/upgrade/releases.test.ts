@@ -40,6 +40,16 @@ withOwnClusters((startCluster) => {
       const renamed = { spec: { names: { shortNames: ['other'] } } };
       await mergeObject(api, old, renamed, how);
       const before = await getObject(api, config);
+
+      // Another program's definition stops the command before it writes anything.
+      const libraries = definition('haproxytemplatelibraries');
+      const { versions } = (await getObject(api, libraries))!['spec'] as { versions: object[] };
+      const foreign = [...versions, { ...versions[0], name: 'v9', storage: false }];
+      await mergeObject(api, libraries, { spec: { versions: foreign } }, how);
+      expect(await haptic('apply-crds', asJob)).toMatch(/^2: .*would lose the version v9.*Go project/s);
+      expect(await getObject(api, missing)).toBeUndefined();
+      await mergeObject(api, libraries, { spec: { versions } }, how);
+
       expect(await haptic('apply-crds', asJob)).toMatch(/^0: haproxycfgs\S+ created.*configs\S+ updated/s);
       expect(await getObject(api, old)).toMatchObject(
         shipped.find(({ metadata }) => metadata.name === old.name)!,

@@ -1,7 +1,7 @@
 import { objectCheck } from '@haptic/routing';
 import { z } from 'zod';
 import { backendTlsSpec } from '../policies/backend-tls.ts';
-import { POLICY_KIND, routePolicySpec } from '../policies/route-policy.ts';
+import { POLICY_KIND, checkedPolicySpec } from '../policies/route-policy.ts';
 import { GROUP, withoutNulls } from './common.ts';
 import { classSpec, gatewaySpec, grantSpec, listenerSetSpec } from './gateway.ts';
 import { ROUTE_WATCHES, routeSpec } from './route.ts';
@@ -23,5 +23,5 @@ export const objectChecks = [
     const schema = z.object({ spec: z.preprocess(withoutNulls, spec) });
     return API_VERSIONS.map((apiVersion) => objectCheck(apiVersion, kind, schema));
   }),
-  objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, z.object({ spec: routePolicySpec })),
+  objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, z.object({ spec: checkedPolicySpec })),
 ];

@@ -1,4 +1,4 @@
-import { didYouMean, duration, type KubeObject, type ObjectInterest } from '@haptic/core/contract';
+import { didYouMean, duration, goFormProblem, type KubeObject, type ObjectInterest } from '@haptic/core/contract';
 import {
   isFromPlugin,
   registeredFeatures,
@@ -78,7 +78,20 @@ export const routePolicySpec = z.strictObject({
   ),
   backend: optional(backend, 'How HAProxy uses the servers.'),
 });
-const readPolicy = specReader(routePolicySpec);
+
+/** Fields of the Go project's kind of the same name. One that this schema takes over is no longer a sign of it. */
+const GO_FIELDS = ['authentication', 'upstreamAuthorization', 'rateLimit', 'waf', 'cache'].filter(
+  (field) => !Object.hasOwn(routePolicySpec.shape, field),
+);
+
+export const checkedPolicySpec = z
+  .unknown()
+  .superRefine((spec, context) => {
+    const message = goFormProblem(spec, GO_FIELDS);
+    if (message !== undefined) context.addIssue({ code: 'custom', message });
+  })
+  .pipe(routePolicySpec);
+const readPolicy = specReader(checkedPolicySpec);
 
 export const policyInterest: ObjectInterest = {
   apiVersion: POLICY_KIND.apiVersion,

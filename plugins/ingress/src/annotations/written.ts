@@ -1,4 +1,5 @@
 import { nearest, type KubeObject } from '@haptic/core/contract';
+import { goProtection } from './go-protections.ts';
 import type { Outcome } from './outcome.ts';
 import { OWN_PREFIX, prefixOf, type Row } from './row.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
@@ -81,6 +82,8 @@ function unknown(tables: AnnotationTables, written: Written, suggests: boolean):
       message: 'it belongs to another dialect than this Ingress; write it with the first prefix of its own',
     };
   }
+  const ofGo = goProtection(written.name, written.value);
+  if (ofGo !== undefined) return { ...outcome, closes: true, message: ofGo };
   const prefix = prefixOf(written.name);
   const names = tables.rows
     .keys()
