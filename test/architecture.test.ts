@@ -19,7 +19,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/renderer': ['@haptic/core/fakes'],
   'plugins/metrics': ['@haptic/prometheus'],
   'plugins/deploy-agent': ['@haptic/tls', '@haptic/agent/protocol'],
-  'plugins/gateway': ['@haptic/routing', '@haptic/publish'],
+  'plugins/gateway': ['@haptic/kube', '@haptic/routing', '@haptic/publish'],
   'plugins/ingress': ['@haptic/routing'],
   'plugins/inspect': ['@haptic/routing'],
   'plugins/kube-connection': ['@haptic/kube'],
@@ -167,6 +167,13 @@ describe('packages', () => {
     expect(
       offences((module, specifier) => specifier.startsWith('@kubernetes/') && module.folder !== 'kube'),
     ).toEqual([]);
+  });
+
+  it('load the Kubernetes client library only when a plugin asks', () => {
+    const loads = /^(?:import|export) (?!type )[^;]*'(?:@kubernetes\/client-node|\.\/library-client\.ts)';/m;
+    expect(all.filter(({ code }) => loads.test(code)).map(({ path }) => path)).toEqual([
+      'kube/src/library-client.ts',
+    ]);
   });
 
   it('do not depend on a parser of HAProxy configuration: HAProxy is its only judge', () => {

@@ -8,6 +8,7 @@ import { patiently } from './patiently.ts';
 import { remedyOf } from './refusal.ts';
 import { CredentialSource } from './kubeconfig/credentials.ts';
 import type { KubeConfig } from './kubeconfig/load.ts';
+import type { LibraryClient } from './library-client.ts';
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -114,6 +115,17 @@ export class KubeApi {
       }
       throw error;
     }
+  }
+
+  /** The clients of `@kubernetes/client-node` on this connection. The first call imports the library. */
+  async client(): Promise<LibraryClient> {
+    const { libraryClient } = await import('./library-client.ts');
+    const { signal } = this.#closed;
+    const credentials = async () => {
+      if (signal.aborted) throw new Cancelled('the connection is closed');
+      return await unlessAborted(this.#credentials.current(), signal);
+    };
+    return libraryClient({ server: this.server, namespace: this.namespace, credentials });
   }
 
   /** Ends all running requests and watches, and refuses new ones. */

@@ -2,6 +2,7 @@ import { serviceKey, type ServiceKey } from '@haptic/core/contract';
 import type { KubeApi } from './api.ts';
 import type { Discovery } from './discovery.ts';
 import type { KindGroup } from './crd/definition.ts';
+import type { LibraryClient } from './library-client.ts';
 import type { Resource } from './resource.ts';
 
 /** The connection to the API server that all plugins share. */
@@ -11,6 +12,8 @@ export interface KubeConnection {
   readonly namespace: string;
   /** The kinds that the API server serves, kept up to date. Incomplete until `discovery.known` resolves. */
   readonly discovery: Discovery;
+  /** `@kubernetes/client-node` on the same connection and identity. The first call imports it, which takes about 40 MiB. */
+  client(): Promise<LibraryClient>;
   /** Calls the listener when the served kinds change. Returns a function that removes it. */
   onKindsChanged(listener: () => void): () => void;
   /** Reads the served kinds at once. @throws ApiError if the server refuses, Retry without an answer */

@@ -52,6 +52,8 @@ export {
   type ObjectKey,
   type Preconditions,
 } from './objects.ts';
+export type { LibraryClient } from './library-client.ts';
+export { PatchStrategy, type Manifest, type Wire } from './manifests.ts';
 export { listAll } from './reflector/list.ts';
 export type { Changes, ObjectName } from './reflector/known-objects.ts';
 export {

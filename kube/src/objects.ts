@@ -2,6 +2,7 @@ import type { KubeObject } from '@haptic/core/contract';
 import { z } from 'zod';
 import type { KubeApi } from './api.ts';
 import { isApiError } from './api-error.ts';
+import { PatchStrategy } from './manifests.ts';
 import { collectionPath, objectPath, type Resource } from './resource.ts';
 
 /** The fields that every object must have. */
@@ -105,7 +106,7 @@ export async function applyObject(
       method: 'PATCH',
       path: subresource === undefined ? pathOf(key) : `${pathOf(key)}/${subresource}`,
       query: { fieldManager, force: String(force) },
-      contentType: 'application/apply-patch+yaml',
+      contentType: PatchStrategy.ServerSideApply,
       body: {
         ...fields,
         apiVersion: resource.apiVersion,
@@ -138,7 +139,7 @@ export async function mergeObject(
       method: 'PATCH',
       path: subresource === undefined ? pathOf(key) : `${pathOf(key)}/${subresource}`,
       query: { fieldManager },
-      contentType: 'application/merge-patch+json',
+      contentType: PatchStrategy.MergePatch,
       body: fields,
     }),
   );

@@ -71,6 +71,19 @@ async function expectExamples(folder: string): Promise<void> {
     (entry, at) => `export * as e${at} from '${join('haptic', entry)}';`,
   );
   await run(process.execPath, ['--input-type=module', '--eval', all.join('\n')]);
+  const server = await origin('api');
+  const [cluster, context] = [{ server: `http://127.0.0.1:${server.port}` }, { cluster: 'c' }];
+  const text = JSON.stringify({
+    clusters: [{ name: 'c', cluster }],
+    contexts: [{ name: 'c', context }],
+    'current-context': 'c',
+  });
+  const asking = `import { KubeApi, loadKubeConfig } from 'haptic/kube';
+    const api = new KubeApi(loadKubeConfig({ text: process.argv[1] }));
+    const { kubeConfig, library } = await api.client();
+    console.log((await kubeConfig.makeApiClient(library.VersionApi).getCodeWithHttpInfo()).httpStatusCode);
+    await api.close();`;
+  expect((await run(process.execPath, ['--input-type=module', '--eval', asking, text])).stdout).toBe('200');
   const misuse = [
     `import { ROUTES } from 'haptic/routing'; import { KUBE } from 'haptic/kube'; import { POD } from 'haptic/agent';`,
     'ROUTES._type?.misspelt; KUBE._type?.misspelt; POD._type?.misspelt;',

@@ -45,6 +45,28 @@ forEachCluster((cluster) => {
     });
   });
 
+  test("the library's clients write, watch and are refused as the host's user", async () => {
+    await using namespace = await cluster().namespace();
+    const rules = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['create', 'watch'] }];
+    const api = new KubeApi(
+      loadKubeConfig({ text: await cluster().user({ namespaces: { [namespace.name]: rules } }) }),
+    );
+    onTestFinished(() => api.close());
+    const { kubeConfig, objects, library } = await api.client();
+    await objects.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'made' } });
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const [path, query] = [
+      `/api/v1/namespaces/${namespace.name}/configmaps`,
+      { fieldSelector: 'metadata.name=made' },
+    ];
+    await new library.Watch(kubeConfig).watch(path, query, (_, object) => resolve(object), reject);
+    expect(await promise).toMatchObject({ metadata: { namespace: namespace.name, name: 'made' } });
+    const core = kubeConfig.makeApiClient(library.CoreV1Api);
+    await expect(core.listNamespace()).rejects.toMatchObject({ code: 403 });
+    await api.close();
+    await expect(core.listNamespace()).rejects.toThrow('closed');
+  });
+
   describe('objects', () => {
     test('are created, read, replaced with a version check, and deleted with a uid check', async () => {
       const { api } = cluster();

@@ -1,19 +1,34 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { rolldown, type RolldownOutput } from 'rolldown';
+import { rolldown, type Plugin, type RolldownOutput } from 'rolldown';
 import { dts } from 'rolldown-plugin-dts';
 import { common, forPlugins, writeProgram } from './bundle.ts';
 
 const root = join(import.meta.dirname, '../..');
+
+/** Its declarations cannot be bundled. An author who wants them installs the library; for all others its types are `any`. */
+const OPTIONAL_TYPES = /^@kubernetes\/client-node/;
+
+const optionalTypes: Plugin = {
+  name: 'optional-types',
+  generateBundle(_, files) {
+    for (const file of Object.values(files))
+      if (file.type === 'chunk')
+        file.code = file.code.replaceAll(
+          /^(?=(?:import|export) .*"@kubernetes\/client-node)/gm,
+          '// @ts-ignore\n',
+        );
+  },
+};
 
 async function writeTypes(): Promise<void> {
   await using types = await rolldown({
     ...common,
     input: forPlugins,
     // No exported type needs these, but its neighbours in the same file do.
-    external: ['fastify', 'undici', 'prom-client'],
+    external: ['fastify', 'undici', 'prom-client', OPTIONAL_TYPES],
     treeshake: { moduleSideEffects: false },
-    plugins: [dts({ dtsOnly: true, tsconfig: join(import.meta.dirname, 'tsconfig.json') })],
+    plugins: [dts({ dtsOnly: true, tsconfig: join(import.meta.dirname, 'tsconfig.json') }), optionalTypes],
     onLog(level, log, print) {
       // Declarations of zod's translations cannot be bundled; plugins do not need them.
       if (!log.message.includes('/zod/v4/locales/')) print(level, log);

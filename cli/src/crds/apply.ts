@@ -35,10 +35,18 @@ export async function shippedDefinitions(): Promise<readonly KubeObject[]> {
 }
 
 /** @throws Refused if the cluster has another program's definition under one of these names. Call it before any is applied. */
-export async function refuseForeign(api: KubeApi, definitions: readonly KubeObject[], signal: AbortSignal): Promise<void> {
+export async function refuseForeign(
+  api: KubeApi,
+  definitions: readonly KubeObject[],
+  signal: AbortSignal,
+): Promise<void> {
   const problems = [];
   for (const definition of definitions) {
-    const live = await getObject(api, { resource: definitionResource, name: definition.metadata.name }, { signal });
+    const live = await getObject(
+      api,
+      { resource: definitionResource, name: definition.metadata.name },
+      { signal },
+    );
     const problem = live && newerVersion(live) === undefined && foreignDefinition(live, definition);
     if (problem) problems.push(problem);
   }

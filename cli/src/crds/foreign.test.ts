@@ -20,7 +20,10 @@ const open = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
 test.each([
   ['spec.authentication', object({ spec: object({ authentication: object({ jwt: open }) }) })],
-  ['spec.limits.rates.*.key', object({ spec: object({ limits: object({ rates: { items: object({ key: text }) } }) }) })],
+  [
+    'spec.limits.rates.*.key',
+    object({ spec: object({ limits: object({ rates: { items: object({ key: text }) } }) }) }),
+  ],
   ['spec.*', object({ spec: open })],
   ['spec.*', open],
   ['status', object({ spec: object({}), status: object({ ready: text }) })],

@@ -9,7 +9,10 @@ interface Schema {
 }
 
 interface Spec {
-  readonly versions: readonly { readonly name: string; readonly schema?: { readonly openAPIV3Schema?: Schema } }[];
+  readonly versions: readonly {
+    readonly name: string;
+    readonly schema?: { readonly openAPIV3Schema?: Schema };
+  }[];
 }
 
 const MOST_NAMED = 5;
@@ -24,8 +27,11 @@ export function foreignDefinition(live: KubeObject, ours: KubeObject): Problem |
   const { versions } = ours['spec'] as unknown as Spec;
   const lost = (live['spec'] as unknown as Spec).versions.flatMap(({ name, schema }) => {
     const own = versions.find((version) => version.name === name)?.schema?.openAPIV3Schema;
-    const { spec = { [OPEN]: schema?.openAPIV3Schema?.[OPEN] ?? false }, status = {} } = schema?.openAPIV3Schema?.properties ?? {};
-    return own === undefined ? [`the version ${name}`] : lostFields({ properties: { spec, status } }, own, '');
+    const { spec = { [OPEN]: schema?.openAPIV3Schema?.[OPEN] ?? false }, status = {} } =
+      schema?.openAPIV3Schema?.properties ?? {};
+    return own === undefined
+      ? [`the version ${name}`]
+      : lostFields({ properties: { spec, status } }, own, '');
   });
   if (lost.length === 0) return undefined;
   const named = lost.slice(0, MOST_NAMED).join(', ') + (lost.length > MOST_NAMED ? ' and more' : '');
@@ -39,9 +45,14 @@ export function foreignDefinition(live: KubeObject, ours: KubeObject): Problem |
 function lostFields(live: Schema, own: Schema, path: string): readonly string[] {
   const below = (name: string): string => (path === '' ? name : `${path}.${name}`);
   const values = (schema: Schema): Schema | undefined =>
-    schema.items ?? (typeof schema.additionalProperties === 'object' ? schema.additionalProperties : undefined);
+    schema.items ??
+    (typeof schema.additionalProperties === 'object' ? schema.additionalProperties : undefined);
   const compare = (name: string, theirs: Schema, mine: Schema | undefined): readonly string[] =>
-    mine !== undefined ? lostFields(theirs, mine, below(name)) : own[OPEN] || isEmpty(theirs) ? [] : [below(name)];
+    mine !== undefined
+      ? lostFields(theirs, mine, below(name))
+      : own[OPEN] || isEmpty(theirs)
+        ? []
+        : [below(name)];
   if (live[OPEN] && !own[OPEN]) return [below('*')];
   const each = values(live);
   return [

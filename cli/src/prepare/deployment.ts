@@ -1,6 +1,14 @@
 import { Retry } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
-import { getObject, objectPath, type KubeApi, type ObjectKey, type Resource } from '@haptic/kube';
+import {
+  getObject,
+  objectPath,
+  type KubeApi,
+  type ObjectKey,
+  type Resource,
+  PatchStrategy,
+  type Manifest,
+} from '@haptic/kube';
 import type { Container, Workload } from '../preflight/installation.ts';
 import { controllerPods, type ControllerPod } from './controller-pods.ts';
 import { fieldManager, releaseFields } from './field-owner.ts';
@@ -58,8 +66,11 @@ export async function setImage(
     method: 'PATCH',
     path: objectPath(resource, known.metadata.namespace, known.metadata.name),
     query: { fieldManager },
-    contentType: 'application/strategic-merge-patch+json',
-    body: { metadata: { uid, resourceVersion }, spec: { template: { spec: { containers } } } },
+    contentType: PatchStrategy.StrategicMergePatch,
+    body: {
+      metadata: { uid, resourceVersion },
+      spec: { template: { spec: { containers } } },
+    } satisfies Manifest['Deployment'],
     signal,
   })) as Workload;
   await releaseFields(keyOf(patched), patched, { ...options, signal });

@@ -1,5 +1,12 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { getObject, isApiError, mergeObject, type KubeApi, type ObjectKey } from '@haptic/kube';
+import {
+  getObject,
+  isApiError,
+  mergeObject,
+  type KubeApi,
+  type ObjectKey,
+  type Manifest,
+} from '@haptic/kube';
 
 /** The name under which hooks change objects of the release. */
 export const fieldManager = 'haptic-prepare';
@@ -24,7 +31,7 @@ export async function releaseFields(
   if (others.length === ownersOf(object).length) return;
   try {
     const metadata = { resourceVersion: object.metadata.resourceVersion, managedFields: others };
-    await mergeObject(api, key, { metadata }, { fieldManager, signal });
+    await mergeObject(api, key, { metadata } satisfies Manifest['Any'], { fieldManager, signal });
   } catch (error) {
     if (!isApiError(error, 409)) throw error;
     const live = await getObject(api, key, { signal });

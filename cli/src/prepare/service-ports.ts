@@ -1,5 +1,5 @@
 import { z } from '@haptic/core/contract';
-import { getObject, mergeObject, type KubeApi, type Resource } from '@haptic/kube';
+import { getObject, mergeObject, type KubeApi, type Resource, type Manifest } from '@haptic/kube';
 import { fieldManager, ownersOf, releaseFields } from './field-owner.ts';
 
 const Port = z.looseObject({
@@ -51,7 +51,7 @@ export async function mendPorts(
   const patched = await mergeObject(
     api,
     key,
-    { metadata: { annotations }, spec: { ...spec, ports } },
+    { metadata: { annotations }, spec: { ...spec, ports } } satisfies Manifest['Service'],
     { fieldManager: owner?.operation === 'Update' ? owner.manager : fieldManager, signal },
   );
   await releaseFields(key, patched, { api, signal });

@@ -29,7 +29,9 @@ function problemsOf(candidate: ConfigSource): readonly string[] {
 
 it.each(['config', 'library'] as const)('a %s of the Go project gets one message that says so', (kind) => {
   const spec = { templatingSettings: { extraContext: {} }, logging: {}, maps: { 'a.map': { template: '' } } };
-  expect(problemsOf(source(kind, spec))).toEqual([expect.stringMatching(/Go project.*has templatingSettings/)]);
+  expect(problemsOf(source(kind, spec))).toEqual([
+    expect.stringMatching(/Go project.*has templatingSettings/),
+  ]);
 });
 
 const test = (assertion: object, rest: object = {}) => ({

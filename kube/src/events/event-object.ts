@@ -1,5 +1,6 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
+import type { Manifest } from '../manifests.ts';
 import type { Resource } from '../resource.ts';
 
 export const eventResource: Resource = {
@@ -63,7 +64,10 @@ export function eventName(series: Series, reporter: Reporter): string {
   return `${name}.${hash}`;
 }
 
-export function eventFields({ occurrence, eventTime, lastTime, count }: Series, reporter: Reporter): object {
+export function eventFields(
+  { occurrence, eventTime, lastTime, count }: Series,
+  reporter: Reporter,
+): Manifest['Event'] {
   const { regarding, type, reason, action, note } = occurrence;
   const { apiVersion, kind, name, namespace, uid } = regarding;
   const scope = namespace === '' ? {} : { namespace };

@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { z } from 'zod';
+import type { Manifest } from '../manifests.ts';
 import type { NewObject } from '../objects.ts';
 import type { Resource } from '../resource.ts';
 
@@ -119,5 +120,5 @@ export function writeLease(
       leaseTransitions: (before?.transitions ?? 0) + (taken ? 1 : 0),
       ...(taken ? { acquireTime: renewTime } : {}),
     },
-  };
+  } satisfies Manifest['Lease'];
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { WatchContent } from '@haptic/core/contract';
+import type { Manifest } from '@haptic/kube';
 import { celText, fieldCondition, namespaceSelector, objectSelector } from './selection.ts';
 
 export interface WebhookTarget {
@@ -75,7 +76,7 @@ export function webhookConfiguration(
       ...selectors(watch),
       matchConditions: conditions(watch, target),
     })),
-  };
+  } satisfies Manifest['ValidatingWebhookConfiguration'];
 }
 
 /** The webhook's selectors, so that the API server sends only objects that the watch selects. */

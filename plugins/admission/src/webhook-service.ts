@@ -6,6 +6,7 @@ import {
   type CallOptions,
   type KubeApi,
   type Resource,
+  type Manifest,
 } from '@haptic/kube';
 
 const services: Resource = { apiVersion: 'v1', resource: 'services', kind: 'Service', namespaced: true };
@@ -28,7 +29,7 @@ export async function askUnready(
   }
   const { publishNotReadyAddresses = false } = service['spec'] as { publishNotReadyAddresses?: boolean };
   if (publishNotReadyAddresses === isWanted) return false;
-  const fields = { spec: { publishNotReadyAddresses: isWanted } };
+  const fields = { spec: { publishNotReadyAddresses: isWanted } } satisfies Manifest['Service'];
   await mergeObject(api, key, fields, { ...options, fieldManager: FIELD_MANAGER });
   return true;
 }

@@ -8,6 +8,7 @@ import {
   replaceObject,
   type KubeApi,
   type Resource,
+  type Manifest,
 } from '@haptic/kube';
 import type { Renewal, SideSecret, Situation } from './next-renewal.ts';
 import type { Texts } from './side-certificate.ts';
@@ -152,8 +153,9 @@ export class InstallationSecrets {
     // Internal certificates use the type `Opaque`, which hides them from templates that watch `kubernetes.io/tls` Secrets.
     const type = use === 'https' ? 'kubernetes.io/tls' : 'Opaque';
     const options = { signal, timeout: TIMEOUT_MS };
+    const secret = { type, metadata, data } satisfies Manifest['Secret'];
     try {
-      if (before === undefined) await createObject(api, secrets, { type, metadata, data }, options);
+      if (before === undefined) await createObject(api, secrets, secret, options);
       else await replaceObject(api, this.#key(use), { ...before, metadata, data }, options);
       return true;
     } catch (error) {

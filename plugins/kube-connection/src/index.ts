@@ -52,6 +52,7 @@ export default definePlugin({
       api,
       namespace: home,
       discovery,
+      client: () => api.client(),
       onKindsChanged(listener) {
         listeners.add(listener);
         return () => void listeners.delete(listener);

@@ -8,6 +8,7 @@ import {
   refusalOf,
   type KubeApi,
   type Resource,
+  type Manifest,
 } from '@haptic/kube';
 import { checkSum, documentOf, replacingData, type DocumentData } from './document-data.ts';
 import { FormerConfigMap, isNewer, secretData, TERM } from './former-config-map.ts';
@@ -151,11 +152,15 @@ export class SecretStore implements StateStore {
     const { api, namespace, name } = this.#options;
     const options = { timeout: TIMEOUT_MS, signal };
     if (found === undefined) {
-      const object = { type: 'Opaque', metadata: { namespace, name, annotations }, data: present(data) };
+      const object = {
+        type: 'Opaque',
+        metadata: { namespace, name, annotations },
+        data: present(data),
+      } satisfies Manifest['Secret'];
       return createObject(api, secrets, object, options);
     }
     const { uid, resourceVersion } = found.metadata;
-    const fields = { metadata: { uid, resourceVersion, annotations }, data };
+    const fields = { metadata: { uid, resourceVersion, annotations }, data } satisfies Manifest['Secret'];
     return mergeObject(api, this.#key, fields, { fieldManager: FIELD_MANAGER, ...options });
   }
 

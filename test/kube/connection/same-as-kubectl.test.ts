@@ -37,17 +37,23 @@ describe('the API server and the credentials are those of kubectl', () => {
     };
 
     const expected = await observed(() => runKubectl(kubectl, kase, environment, file));
+    const { context } = kase;
+    const config = {
+      environment,
+      ...(file !== undefined && { file }),
+      ...(context !== undefined && { context }),
+    };
     const answered = await observed(async () => {
-      const { context } = kase;
-      const config = {
-        environment,
-        ...(file !== undefined && { file }),
-        ...(context !== undefined && { context }),
-      };
       await using api = disposable(new KubeApi(loadKubeConfig(config)));
       await api.client.json({ path: '/version', timeout: 20_000 });
     });
     expect(answered).toEqual(expected);
+    const ofLibrary = await observed(async () => {
+      await using api = disposable(new KubeApi(loadKubeConfig(config)));
+      const { kubeConfig, library } = await api.client.client();
+      await kubeConfig.makeApiClient(library.VersionApi).getCode();
+    });
+    expect(JSON.parse(JSON.stringify(ofLibrary).replaceAll('/version/', '/version'))).toEqual(expected);
   });
 });
 

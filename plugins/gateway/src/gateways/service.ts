@@ -1,5 +1,6 @@
 import type { JsonObject, KubeObject } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
+import type { Manifest } from '@haptic/kube';
 import type { PluginResource } from '@haptic/publish';
 import { GROUP, isFault, namespaceOf } from '../api/common.ts';
 import { watchOf, type Cluster } from '../reading/cluster.ts';
@@ -8,6 +9,9 @@ import { wantedAddresses, type Gateway } from './gateway.ts';
 import type { Sockets } from './sockets.ts';
 
 const LONGEST_LABEL = 63;
+
+type Port = { name: string; protocol: string; port: number; targetPort?: number };
+type Endpoint = { addresses: string[]; conditions?: { ready?: boolean }; nodeName?: string; zone?: string };
 
 export function serviceName({ metadata: { name } }: KubeObject, { gateway }: Settings): string {
   const digest = sha256(`${gateway.controllerName} ${name}`).slice(0, 8);
@@ -39,8 +43,7 @@ export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster
   });
   const live = liveService(gateway, cluster);
   // If no port of the Gateway is valid, its Service keeps the last ports, without endpoints, so that the address is not lost.
-  const servicePorts =
-    ports.length > 0 ? ports : (live?.['spec'] as { ports?: JsonObject[] } | undefined)?.ports;
+  const servicePorts = ports.length > 0 ? ports : (live?.['spec'] as { ports?: Port[] } | undefined)?.ports;
   if (servicePorts === undefined) return [];
   const slicePorts = ports.map(({ targetPort, ...port }) => ({ ...port, port: targetPort }));
   const families = cluster.settings.gateway.addresses.includes('::') ? ['IPv4', 'IPv6'] : ['IPv4'];
@@ -50,7 +53,7 @@ export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster
   ];
 }
 
-function serviceOf(gateway: Gateway, ports: readonly JsonObject[], settings: Settings): JsonObject {
+function serviceOf(gateway: Gateway, ports: readonly Port[], settings: Settings): JsonObject {
   const { object, spec } = gateway;
   const { services } = settings.gateway;
   const { name } = object.metadata;
@@ -69,13 +72,13 @@ function serviceOf(gateway: Gateway, ports: readonly JsonObject[], settings: Set
       annotations: { ...spec.infrastructure.annotations, ...services.annotations },
     },
     spec: { loadBalancerIP, ...services.spec, ports },
-  };
+  } satisfies Manifest['Service'];
 }
 
 function sliceOf(
   { object: gateway }: Gateway,
   addressType: string,
-  ports: readonly JsonObject[],
+  ports: readonly Port[],
   cluster: Cluster,
 ): PluginResource {
   const service = serviceName(gateway, cluster.settings);
@@ -87,7 +90,7 @@ function sliceOf(
   const endpoints = watchOf(cluster, 'gatewayPods')
     .list()
     .filter((slice) => slice['addressType'] === addressType)
-    .flatMap((slice) => (slice['endpoints'] ?? []) as readonly JsonObject[])
+    .flatMap((slice) => (slice['endpoints'] ?? []) as readonly Endpoint[])
     .map(({ addresses, conditions, nodeName, zone }) => ({ addresses, conditions, nodeName, zone }));
   const metadata = { ...ownedBy(gateway), name, labels };
   return {
@@ -98,11 +101,11 @@ function sliceOf(
       addressType,
       ports,
       endpoints,
-    },
+    } satisfies Manifest['EndpointSlice'],
     live: watchOf(cluster, 'gatewaySlices').get(namespaceOf(gateway), name),
   };
 }
 
-function ownedBy({ apiVersion, kind, metadata: { namespace, name, uid } }: KubeObject): JsonObject {
+function ownedBy({ apiVersion, kind, metadata: { namespace, name, uid } }: KubeObject) {
   return { namespace, ownerReferences: [{ apiVersion, kind, name, uid }] };
 }

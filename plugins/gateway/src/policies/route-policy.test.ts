@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { checkedPolicySpec } from './route-policy.ts';
 
-const messagesOf = (spec: object) => checkedPolicySpec.safeParse(spec).error?.issues.map(({ message }) => message);
+const messagesOf = (spec: object) =>
+  checkedPolicySpec.safeParse(spec).error?.issues.map(({ message }) => message);
 
 test('a policy of the Go project gets one message that says so', () => {
   expect(messagesOf({ authentication: { jwt: {} }, rateLimit: {}, other: 1 })).toEqual([

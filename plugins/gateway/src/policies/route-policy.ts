@@ -1,4 +1,10 @@
-import { didYouMean, duration, goFormProblem, type KubeObject, type ObjectInterest } from '@haptic/core/contract';
+import {
+  didYouMean,
+  duration,
+  goFormProblem,
+  type KubeObject,
+  type ObjectInterest,
+} from '@haptic/core/contract';
 import {
   isFromPlugin,
   registeredFeatures,
