@@ -125,7 +125,7 @@ export class InstallationSecrets {
   async own({ owner, objects }: FoundSecrets, signal: AbortSignal): Promise<void> {
     for (const [use, object] of Object.entries(objects) as [SecretUse, KubeObject][]) {
       if (ownersOf(object).some(({ uid }) => uid === owner.uid)) continue;
-      await this.#put(use, object, { data: object['data'], annotations: {}, owner }, signal);
+      await this.#put(use, object, { data: object['data'] as Texts | undefined, annotations: {}, owner }, signal);
     }
   }
 
@@ -137,7 +137,7 @@ export class InstallationSecrets {
   async #put(
     use: SecretUse,
     before: KubeObject | undefined,
-    { data, annotations, owner }: { data: unknown; annotations: Texts; owner: OwnerReference },
+    { data, annotations, owner }: { data: Texts | undefined; annotations: Texts; owner: OwnerReference },
     signal: AbortSignal,
   ): Promise<boolean> {
     const { api } = this.#options;

@@ -8,7 +8,7 @@ import { chart, render } from '../../chart/helm.ts';
 import { podSpec } from '../../chart/manifests.ts';
 import { currentMinor, forEachCluster } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
-import { fileWith, preflight } from './command.ts';
+import { fileWith, measuredPreflight, preflight } from './command.ts';
 import { faultyApi, relayKubeconfig } from './faulty-api.ts';
 
 /** Fewer libraries have fewer tests. */
@@ -101,6 +101,17 @@ forEachCluster(
           ({ name }) => name,
         ),
       });
+    });
+
+    test('with every library, its processes together stay below half of the memory limit of the Job', async () => {
+      const values = { libraries: { annotations: ['ingress-nginx', 'haproxy-ingress', 'haproxytech'] } };
+      const job = (await render({ values })).hooks.find(({ kind, metadata }) => kind === 'Job' && metadata.name === 'haptic-preflight')!;
+      const [, gibibytes] = /"limits":\{[^}]*"memory":"(\d+)Gi"/.exec(JSON.stringify(job))!;
+      const { output, peakMiB } = await measuredPreflight(values, await asAnyone());
+      console.log(`haptic preflight with every library: ${peakMiB} MiB`);
+      expect(output).toMatch(/^0: /);
+      expect(peakMiB).toBeGreaterThan(50);
+      expect(peakMiB).toBeLessThan((Number(gibibytes) * 1024) / 2);
     });
 
     test.each([
