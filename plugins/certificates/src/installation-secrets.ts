@@ -125,7 +125,12 @@ export class InstallationSecrets {
   async own({ owner, objects }: FoundSecrets, signal: AbortSignal): Promise<void> {
     for (const [use, object] of Object.entries(objects) as [SecretUse, KubeObject][]) {
       if (ownersOf(object).some(({ uid }) => uid === owner.uid)) continue;
-      await this.#put(use, object, { data: object['data'] as Texts | undefined, annotations: {}, owner }, signal);
+      await this.#put(
+        use,
+        object,
+        { data: object['data'] as Texts | undefined, annotations: {}, owner },
+        signal,
+      );
     }
   }
 

@@ -43,8 +43,15 @@ export async function measuredPreflight(values: object, ...args: readonly string
       const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
       return Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? 0);
     });
-    peakKiB = Math.max(peakKiB, (await Promise.all(peaks)).reduce((sum, one) => sum + one, 0));
+    peakKiB = Math.max(
+      peakKiB,
+      (await Promise.all(peaks)).reduce((sum, one) => sum + one, 0),
+    );
     const code = await Promise.race([running.ended, sleep(100)]);
-    if (code !== undefined) return { output: `${code}: ${running.stdout()}${running.stderr()}`, peakMiB: Math.round(peakKiB / 1024) };
+    if (code !== undefined)
+      return {
+        output: `${code}: ${running.stdout()}${running.stderr()}`,
+        peakMiB: Math.round(peakKiB / 1024),
+      };
   }
 }

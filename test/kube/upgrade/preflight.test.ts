@@ -105,7 +105,9 @@ forEachCluster(
 
     test('with every library, its processes together stay below half of the memory limit of the Job', async () => {
       const values = { libraries: { annotations: ['ingress-nginx', 'haproxy-ingress', 'haproxytech'] } };
-      const job = (await render({ values })).hooks.find(({ kind, metadata }) => kind === 'Job' && metadata.name === 'haptic-preflight')!;
+      const job = (await render({ values })).hooks.find(
+        ({ kind, metadata }) => kind === 'Job' && metadata.name === 'haptic-preflight',
+      )!;
       const [, gibibytes] = /"limits":\{[^}]*"memory":"(\d+)Gi"/.exec(JSON.stringify(job))!;
       const { output, peakMiB } = await measuredPreflight(values, await asAnyone());
       console.log(`haptic preflight with every library: ${peakMiB} MiB`);
