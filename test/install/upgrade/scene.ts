@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { mergeJson, type JsonObject, type KubeObject } from '@haptic/core/contract';
 import { chart } from '../../chart/helm.ts';
@@ -97,7 +99,12 @@ export class Scene {
   }
 
   async applyFormer(values: JsonObject): Promise<void> {
-    await this.apply({ ...values, image: this.#former.image }, this.#former.chart);
+    const { chart: released, image } = this.#former;
+    // The Jobs of a released chart work only with its own program, which has that chart.
+    const lacksProgram =
+      existsSync(join(released, 'templates/hooks')) && !process.env['HAPTIC_RELEASE_IMAGES'];
+    const noJobs = lacksProgram && { crds: { apply: false }, preRolloutValidation: { enabled: false } };
+    await this.apply({ ...values, ...noJobs, image }, released);
   }
 
   /** Waits until only the pods of the last release are left and answer with its mark. */
