@@ -14,8 +14,8 @@ const NAMESPACE = 'sites';
 const PORT = 8080;
 const SERVED_WITHIN_MS = 120_000;
 
-/** After a start, controllers write the address of each Ingress, 200 a second. */
-const restMs = (sites: number): number => 5_000 + sites * 10;
+/** After a start, the leader reads and writes the address of each Ingress, 200 a second. */
+const restMs = (sites: number): number => 2_000 + sites * 5;
 
 /** Runs in the container of HAProxy, which has no shell. Prints the milliseconds of each check. */
 const BARE_CHECKS = `

@@ -37,11 +37,6 @@ function note(column: string, measured: readonly BenchResult[]): void {
   results.push(...measured.map((result) => ({ ...result, column })));
 }
 
-if (flags.only !== 'certificates') {
-  await using _cleanup = { [Symbol.asyncDispose]: cleanUp };
-  const installation = await Installation.open({ sites: flags.routes, certificates: false }, log);
-  note('no certificates', await measureWrites(installation, flags));
-}
 if (flags.only !== 'plain') {
   await using _cleanup = { [Symbol.asyncDispose]: cleanUp };
   const installation = await Installation.open({ sites: flags.routes, certificates: true }, log);
@@ -50,6 +45,11 @@ if (flags.only !== 'plain') {
   note('a certificate each', await measureMistakes(installation, flags));
   await installation.helm('upgrade', { webhook: { skipUnchangedCertificates: true } });
   note('with `skipUnchangedCertificates`', await measureWrites(installation, flags));
+}
+if (flags.only !== 'certificates') {
+  await using _cleanup = { [Symbol.asyncDispose]: cleanUp };
+  const installation = await Installation.open({ sites: flags.routes, certificates: false }, log);
+  note('no certificates', await measureWrites(installation, flags));
 }
 
 if (flags.output === 'json') for (const result of results) console.log(JSON.stringify(result));

@@ -15,7 +15,7 @@ const MISTAKES = [
 ];
 
 /** Lets the render gate's check of one change end before the next change. */
-const restAfter = (checkMs: number): Promise<void> => pause(1_000 + 3 * checkMs);
+const restAfter = (checkMs: number): Promise<void> => pause(500 + 1.5 * checkMs);
 
 const ms = (name: string, value: number): BenchResult => ({ name, value, unit: 'ms' });
 
@@ -40,7 +40,7 @@ export async function measureWrites(
     served.push(performance.now() - start);
     if (index % 5 !== 4) continue;
     await restAfter(middleOf(checks));
-    checks.push(...(await installation.bareChecks(3)));
+    checks.push(...(await installation.bareChecks(2)));
   }
   const checkMs = middleOf(checks);
   const { denied, servedMs } = await writeAtOnce(installation, burst, checkMs, new Map());
