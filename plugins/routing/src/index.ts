@@ -32,7 +32,6 @@ export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
 export { describeFeatures, explainFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
 export { featuresProblem, isFromPlugin, registeredFeatures } from './features/registry.ts';
-export type { Scope } from './features/scopes.ts';
 export { FEATURES, type FeatureRegistry } from './features/service.ts';
 export { STAGES, type Stage } from './features/stages.ts';
 export { tlsKeywords } from './features/server-keywords.ts';

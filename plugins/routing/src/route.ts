@@ -1,7 +1,6 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import type { BackendRef } from './backend-ref.ts';
-import type { Features } from './features/model.ts';
-import type { Scope } from './features/scopes.ts';
+import type { Features, Scope } from './features/model.ts';
 import type { HostPattern } from './host.ts';
 
 /** The object, rule and position in the rule that define a route. They order routes that are otherwise equal. */

@@ -81,6 +81,14 @@ export interface Features {
   readonly capture?: { readonly texts: readonly Text[]; readonly length?: number };
 }
 
+/** Features for many routes: the operator's, or those of a listener. */
+export interface Scope {
+  /** They always run, and no narrower scope can replace them. */
+  readonly enforced?: Features | undefined;
+  /** A narrower scope replaces them feature by feature. Default `rules` stay, and run first. */
+  readonly defaults?: Features | undefined;
+}
+
 /** Addresses and CIDRs of both families. A leading `!` excludes a network from the others. */
 export type Networks = readonly string[];
 

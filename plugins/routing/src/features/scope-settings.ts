@@ -1,8 +1,7 @@
 import { isJsonObject, Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
 import { hasText, isIncluded } from '../replaced-snippets.ts';
-import type { Features } from './model.ts';
+import type { Features, Scope } from './model.ts';
 import { featuresProblem, registeredFeatures } from './registry.ts';
-import type { Scope } from './scopes.ts';
 
 /** The text by which each snippet or file shows that it can run enforced features. Copies from release 0.3 lack it. */
 const SUPPORT = { 'features-http.lua': 'function F.run_rules' };

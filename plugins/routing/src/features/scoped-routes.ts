@@ -1,11 +1,11 @@
 import type { GlobalInput, MergedConfig } from '@haptic/core/contract';
 import { Input, lastResult, ListInput, orEqual, perObject } from '../incremental/index.ts';
 import type { Listener, Route } from '../route.ts';
-import type { Features } from './model.ts';
+import type { Features, Scope } from './model.ts';
 import { featuresProblem } from './registry.ts';
 import { featuresOf } from './route-features.ts';
 import { enforcementObstacle, operatorsScope } from './scope-settings.ts';
-import { withinScopes, type Scope } from './scopes.ts';
+import { withinScopes } from './scopes.ts';
 
 const NO_FEATURES: Features = {};
 

@@ -1,15 +1,7 @@
 import { perObject } from '../incremental/index.ts';
 import { guardsOf, protects } from './guards.ts';
-import type { Features } from './model.ts';
+import type { Features, Scope } from './model.ts';
 import { registeredFeatures } from './registry.ts';
-
-/** Features for many routes: the operator's, or those of a listener. */
-export interface Scope {
-  /** They always run, and no narrower scope can replace them. */
-  readonly enforced?: Features | undefined;
-  /** A narrower scope replaces them feature by feature. Default `rules` stay, and run first. */
-  readonly defaults?: Features | undefined;
-}
 
 type Values = Record<string, unknown>;
 

@@ -1,79 +1,79 @@
 import type { FeatureDefinition } from '../definition.ts';
-import accessLog from './access-log/index.ts';
-import allow from './allow/index.ts';
-import ambiguousPaths from './ambiguous-paths/index.ts';
-import appRoot from './app-root/index.ts';
-import backoff from './backoff/index.ts';
-import bandwidth from './bandwidth/index.ts';
-import basicAuth from './basic-auth/index.ts';
-import bufferRequest from './buffer-request/index.ts';
-import capture from './capture/index.ts';
-import closed from './closed/index.ts';
-import cookieDomain from './cookie-domain/index.ts';
-import cookiePath from './cookie-path/index.ts';
-import cors from './cors/index.ts';
-import deny from './deny/index.ts';
-import errorPages from './error-pages/index.ts';
-import errorService from './error-service/index.ts';
-import externalAuth from './external-auth/index.ts';
-import fallback from './fallback/index.ts';
-import hsts from './hsts/index.ts';
-import httpsRedirect from './https-redirect/index.ts';
-import limits from './limits/index.ts';
-import locationRewrite from './location-rewrite/index.ts';
-import maxBody from './max-body/index.ts';
-import mirrors from './mirrors/index.ts';
-import plainBackend from './plain-backend/index.ts';
-import plainOnly from './plain-only/index.ts';
-import proxyHeaders from './proxy-headers/index.ts';
-import redirect from './redirect/index.ts';
-import requestHeaders from './request-headers/index.ts';
-import responseHeaders from './response-headers/index.ts';
-import rewrites from './rewrites/index.ts';
-import rules from './rules/index.ts';
-import satisfy from './satisfy/index.ts';
-import sourceHeader from './source-header/index.ts';
-import timeouts from './timeouts/index.ts';
-import waf from './waf/index.ts';
-import wafApplication from './waf-application/index.ts';
+import { accessLogFeature } from './access-log/index.ts';
+import { allowFeature } from './allow/index.ts';
+import { ambiguousPathsFeature } from './ambiguous-paths/index.ts';
+import { appRootFeature } from './app-root/index.ts';
+import { backoffFeature } from './backoff/index.ts';
+import { bandwidthFeature } from './bandwidth/index.ts';
+import { basicAuthFeature } from './basic-auth/index.ts';
+import { bufferRequestFeature } from './buffer-request/index.ts';
+import { captureFeature } from './capture/index.ts';
+import { closedFeature } from './closed/index.ts';
+import { cookieDomainFeature } from './cookie-domain/index.ts';
+import { cookiePathFeature } from './cookie-path/index.ts';
+import { corsFeature } from './cors/index.ts';
+import { denyFeature } from './deny/index.ts';
+import { errorPagesFeature } from './error-pages/index.ts';
+import { errorServiceFeature } from './error-service/index.ts';
+import { externalAuthFeature } from './external-auth/index.ts';
+import { fallbackFeature } from './fallback/index.ts';
+import { hstsFeature } from './hsts/index.ts';
+import { httpsRedirectFeature } from './https-redirect/index.ts';
+import { limitsFeature } from './limits/index.ts';
+import { locationRewriteFeature } from './location-rewrite/index.ts';
+import { maxBodyFeature } from './max-body/index.ts';
+import { mirrorsFeature } from './mirrors/index.ts';
+import { plainBackendFeature } from './plain-backend/index.ts';
+import { plainOnlyFeature } from './plain-only/index.ts';
+import { proxyHeadersFeature } from './proxy-headers/index.ts';
+import { redirectFeature } from './redirect/index.ts';
+import { requestHeadersFeature } from './request-headers/index.ts';
+import { responseHeadersFeature } from './response-headers/index.ts';
+import { rewritesFeature } from './rewrites/index.ts';
+import { rulesFeature } from './rules/index.ts';
+import { satisfyFeature } from './satisfy/index.ts';
+import { sourceHeaderFeature } from './source-header/index.ts';
+import { timeoutsFeature } from './timeouts/index.ts';
+import { wafFeature } from './waf/index.ts';
+import { wafApplicationFeature } from './waf-application/index.ts';
 
 /** Features of one stage run in this order. */
 export const shippedFeatures: readonly FeatureDefinition[] = [
-  ambiguousPaths,
-  closed,
-  plainOnly,
-  sourceHeader,
-  capture,
-  accessLog,
-  appRoot,
-  maxBody,
-  cors,
-  rules,
-  redirect,
-  httpsRedirect,
-  plainBackend,
-  fallback,
-  limits,
-  waf,
-  wafApplication,
-  deny,
-  allow,
-  externalAuth,
-  basicAuth,
-  satisfy,
-  proxyHeaders,
-  rewrites,
-  requestHeaders,
-  mirrors,
-  bufferRequest,
-  timeouts,
-  backoff,
-  bandwidth,
-  errorService,
-  errorPages,
-  locationRewrite,
-  cookieDomain,
-  cookiePath,
-  responseHeaders,
-  hsts,
+  ambiguousPathsFeature,
+  closedFeature,
+  plainOnlyFeature,
+  sourceHeaderFeature,
+  captureFeature,
+  accessLogFeature,
+  appRootFeature,
+  maxBodyFeature,
+  corsFeature,
+  rulesFeature,
+  redirectFeature,
+  httpsRedirectFeature,
+  plainBackendFeature,
+  fallbackFeature,
+  limitsFeature,
+  wafFeature,
+  wafApplicationFeature,
+  denyFeature,
+  allowFeature,
+  externalAuthFeature,
+  basicAuthFeature,
+  satisfyFeature,
+  proxyHeadersFeature,
+  rewritesFeature,
+  requestHeadersFeature,
+  mirrorsFeature,
+  bufferRequestFeature,
+  timeoutsFeature,
+  backoffFeature,
+  bandwidthFeature,
+  errorServiceFeature,
+  errorPagesFeature,
+  locationRewriteFeature,
+  cookieDomainFeature,
+  cookiePathFeature,
+  responseHeadersFeature,
+  hstsFeature,
 ];

@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const accessLogFeature = defineFeature({
   name: 'accessLog',
   doc: 'False keeps the requests out of the access log.',
   schema: flag,

@@ -4,7 +4,7 @@ import { rangesText } from '../../networks.ts';
 import { networks } from '../../value-schemas.ts';
 import { some } from '../../wording.ts';
 
-export default defineFeature({
+export const allowFeature = defineFeature({
   name: 'allow',
   doc: 'Clients outside these networks get 403.',
   schema: networks,

@@ -8,7 +8,7 @@ const EFFECTS = {
   allow: 'are forwarded',
 };
 
-export default defineFeature({
+export const ambiguousPathsFeature = defineFeature({
   name: 'ambiguousPaths',
   doc: 'Which paths with `%2F`, `;` or a backslash get 400. Replaces `settings.ambiguousPaths`.',
   schema: z.enum(['compare', 'refuse', 'allow']),

@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { text } from '../../value-schemas.ts';
 import { shown } from '../../wording.ts';
 
-export default defineFeature({
+export const appRootFeature = defineFeature({
   name: 'appRoot',
   doc: 'Redirects the path `/` with 302.',
   schema: text,

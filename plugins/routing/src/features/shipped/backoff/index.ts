@@ -4,7 +4,7 @@ import { enforcedWins, setOf } from '../../encodings.ts';
 import { flag, list, status, whole } from '../../value-schemas.ts';
 import { shownTime } from '../../wording.ts';
 
-export default defineFeature({
+export const backoffFeature = defineFeature({
   name: 'backoff',
   doc: 'Repeats a failed request after a pause.',
   schema: z.strictObject({

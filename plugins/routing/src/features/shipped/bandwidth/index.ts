@@ -1,7 +1,7 @@
 import { defineFeature } from '../../definition.ts';
 import { whole } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const bandwidthFeature = defineFeature({
   name: 'bandwidth',
   doc: 'Limits the bytes per second of each response.',
   schema: whole(1, 2 ** 31 - 1),

@@ -3,7 +3,7 @@ import { defineFeature } from '../../definition.ts';
 import { usersId, usersProblem } from '../../passwords.ts';
 import { flag, line, list, without } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const basicAuthFeature = defineFeature({
   name: 'basicAuth',
   doc: 'Asks for a password with 401.',
   schema: z.strictObject({

@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const bufferRequestFeature = defineFeature({
   name: 'bufferRequest',
   doc: 'Waits for the body, up to one buffer.',
   schema: flag,

@@ -4,7 +4,7 @@ import { enforcedWins } from '../../encodings.ts';
 import { list, text, whole } from '../../value-schemas.ts';
 import { shown, some } from '../../wording.ts';
 
-export default defineFeature({
+export const captureFeature = defineFeature({
   name: 'capture',
   doc: 'Puts parts of the request into the JSON access log.',
   schema: z.strictObject({ texts: list(text, 16), length: whole(1, 1024).optional() }),

@@ -3,7 +3,7 @@ import { enforcedWins } from '../../encodings.ts';
 import { replacement } from '../../shared-schemas.ts';
 import { shown } from '../../wording.ts';
 
-export default defineFeature({
+export const cookieDomainFeature = defineFeature({
   name: 'cookieDomain',
   doc: 'Replaces the Domain of cookies.',
   schema: replacement,

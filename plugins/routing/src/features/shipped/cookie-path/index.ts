@@ -3,7 +3,7 @@ import { enforcedWins } from '../../encodings.ts';
 import { replacement } from '../../shared-schemas.ts';
 import { shown } from '../../wording.ts';
 
-export default defineFeature({
+export const cookiePathFeature = defineFeature({
   name: 'cookiePath',
   doc: 'Replaces the start of the Path of cookies.',
   schema: replacement,

@@ -21,7 +21,7 @@ const schema = z
   .partial()
   .extend({ origins: list(line.min(1).max(300), 256) });
 
-export default defineFeature({
+export const corsFeature = defineFeature({
   name: 'cors',
   doc: 'Answers preflights with 204, and adds the headers of CORS.',
   schema,

@@ -4,7 +4,7 @@ import { byStatus, headerEdits } from '../../shared-schemas.ts';
 import { page, status } from '../../value-schemas.ts';
 import { some } from '../../wording.ts';
 
-export default defineFeature({
+export const errorPagesFeature = defineFeature({
   name: 'errorPages',
   doc: "Replaces HAProxy's own errors by pages.",
   schema: byStatus(

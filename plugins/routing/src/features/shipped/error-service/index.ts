@@ -5,7 +5,7 @@ import { backend, headerEdits } from '../../shared-schemas.ts';
 import { list, status } from '../../value-schemas.ts';
 import { shownCallee, some } from '../../wording.ts';
 
-export default defineFeature({
+export const errorServiceFeature = defineFeature({
   name: 'errorService',
   doc: 'Replaces errors by the answer of a Service.',
   schema: z.strictObject({

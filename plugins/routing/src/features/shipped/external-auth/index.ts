@@ -24,7 +24,7 @@ const schema = z
   .partial()
   .extend({ to: callee });
 
-export default defineFeature({
+export const externalAuthFeature = defineFeature({
   name: 'externalAuth',
   doc: 'Asks an auth service.',
   schema,

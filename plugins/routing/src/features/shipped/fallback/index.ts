@@ -4,7 +4,7 @@ import { enforcedWins } from '../../encodings.ts';
 import { backend } from '../../shared-schemas.ts';
 import { shownCallee } from '../../wording.ts';
 
-export default defineFeature({
+export const fallbackFeature = defineFeature({
   name: 'fallback',
   doc: 'Another Service while the target has no server.',
   schema: backend,

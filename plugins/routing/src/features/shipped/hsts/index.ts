@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins, notInProgram } from '../../encodings.ts';
 import { line } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const hstsFeature = defineFeature({
   name: 'hsts',
   doc: 'The header Strict-Transport-Security over TLS, in place of `settings.ssl.hsts`.',
   schema: line.max(256),

@@ -11,7 +11,7 @@ const SENTENCES = {
   never: 'does not redirect to HTTPS',
 };
 
-export default defineFeature({
+export const httpsRedirectFeature = defineFeature({
   name: 'httpsRedirect',
   doc: 'Redirects to HTTPS, in place of `settings.ssl.redirect`.',
   schema: z.strictObject({

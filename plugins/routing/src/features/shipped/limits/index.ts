@@ -11,7 +11,7 @@ const rate = z.strictObject({
   burst: whole(0, 10_000_000),
 });
 
-export default defineFeature({
+export const limitsFeature = defineFeature({
   name: 'limits',
   doc: 'Clients above a rate or a number of concurrent requests get 429.',
   schema: z

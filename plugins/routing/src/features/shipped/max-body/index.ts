@@ -4,7 +4,7 @@ import { notInProgram } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 import { rules } from './rules.ts';
 
-export default defineFeature({
+export const maxBodyFeature = defineFeature({
   name: 'maxBody',
   doc: 'Larger bodies get 413.',
   schema: z.strictObject({ bytes: z.int().min(0), declaredOnly: flag }),

@@ -5,7 +5,7 @@ import { callee } from '../../shared-schemas.ts';
 import { flag, list } from '../../value-schemas.ts';
 import { shownCallee, some } from '../../wording.ts';
 
-export default defineFeature({
+export const mirrorsFeature = defineFeature({
   name: 'mirrors',
   doc: 'Sends copies of requests to other servers.',
   schema: list(z.strictObject({ to: callee, share: z.number().min(0).max(1).optional(), body: flag }), 16),

@@ -4,7 +4,7 @@ import { enforcedWins } from '../../encodings.ts';
 import { backend } from '../../shared-schemas.ts';
 import { shownCallee } from '../../wording.ts';
 
-export default defineFeature({
+export const plainBackendFeature = defineFeature({
   name: 'plainBackend',
   doc: 'Another Service for plain HTTP.',
   schema: backend,

@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const plainOnlyFeature = defineFeature({
   name: 'plainOnly',
   doc: 'Requests over TLS get 404.',
   schema: flag,

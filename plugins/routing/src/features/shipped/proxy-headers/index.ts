@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { flag } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const proxyHeadersFeature = defineFeature({
   name: 'proxyHeaders',
   doc: 'Sets the headers that applications behind nginx expect.',
   schema: flag,

@@ -3,7 +3,7 @@ import { defineFeature } from '../../definition.ts';
 import { redirect } from '../../shared-schemas.ts';
 import { shown } from '../../wording.ts';
 
-export default defineFeature({
+export const redirectFeature = defineFeature({
   name: 'redirect',
   doc: 'Redirects every request.',
   schema: z.strictObject(redirect),

@@ -3,7 +3,7 @@ import { headerEdits } from '../../shared-schemas.ts';
 import { shownEdits } from '../../wording.ts';
 import { rules } from './rules.ts';
 
-export default defineFeature({
+export const requestHeadersFeature = defineFeature({
   name: 'requestHeaders',
   doc: 'Changes headers of the request.',
   schema: headerEdits,

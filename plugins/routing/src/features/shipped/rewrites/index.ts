@@ -13,7 +13,7 @@ const rewrite = z.discriminatedUnion('kind', [
 
 const PARTS = { full: 'the path', prefix: 'the prefix' };
 
-export default defineFeature({
+export const rewritesFeature = defineFeature({
   name: 'rewrites',
   doc: 'Changes the path.',
   schema: list(rewrite),

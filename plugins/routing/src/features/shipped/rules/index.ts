@@ -32,7 +32,7 @@ const rule = z.strictObject({
   ]),
 });
 
-export default defineFeature({
+export const rulesFeature = defineFeature({
   name: 'rules',
   doc: 'Conditional answers, redirects, rewrites and headers. A rule that answers with 400 or more is a guard.',
   schema: list(rule, 128),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defineFeature } from '../../definition.ts';
 
-export default defineFeature({
+export const satisfyFeature = defineFeature({
   name: 'satisfy',
   doc: 'With `any`, one of `allow`, `externalAuth` and `basicAuth` is enough.',
   schema: z.enum(['all', 'any']),

@@ -1,7 +1,7 @@
 import { defineFeature } from '../../definition.ts';
 import { token } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const sourceHeaderFeature = defineFeature({
   name: 'sourceHeader',
   doc: "Takes the client's address from a header of trusted proxies.",
   schema: token,

@@ -4,7 +4,7 @@ import { notInProgram } from '../../encodings.ts';
 import { duration } from '../../value-schemas.ts';
 import { shownTime, some } from '../../wording.ts';
 
-export default defineFeature({
+export const timeoutsFeature = defineFeature({
   name: 'timeouts',
   doc: 'Time-outs for the server, for all attempts, and for WebSockets.',
   schema: z.strictObject({ server: duration, request: duration, tunnel: duration }).partial(),

@@ -2,7 +2,7 @@ import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { token } from '../../value-schemas.ts';
 
-export default defineFeature({
+export const wafApplicationFeature = defineFeature({
   name: 'wafApplication',
   doc: 'The rule set of the firewall.',
   schema: token,

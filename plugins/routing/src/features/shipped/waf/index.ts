@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defineFeature } from '../../definition.ts';
 
-export default defineFeature({
+export const wafFeature = defineFeature({
   name: 'waf',
   doc: 'Asks the firewall. With `deny`, a request that it blocks gets 403.',
   schema: z.enum(['deny', 'detect']),
