@@ -918,7 +918,8 @@ files:
       function F.check_password(r, password, hash)
         if #password > LONGEST_PASSWORD then return "wrong" end
         local txn = r.txn
-        local key = txn.c:digest(hash .. "\0" .. password, "sha256")
+        -- bcrypt reads 72 bytes, so longer variants of a password need no check of their own.
+        local key = txn.c:digest(hash .. "\0" .. (F.starts(hash, "@") and password:sub(1, 72) or password), "sha256")
         if verified.values[key] then return "right" end
         if F.shared_text(txn, "password", key) then return verified.put(key, "right", 100) end
         -- For a hash of the userlist, the map has its bcrypt cost. For one that did not fit there, it has the hash.

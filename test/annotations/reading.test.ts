@@ -83,6 +83,21 @@ test('no annotation looks at an object of another namespace, whose presence its 
   expect([...asked]).toEqual(['shop']);
 });
 
+test.each([
+  [{}, true],
+  [nginx({ 'auth-url': 'http://other.sso.svc/' }), undefined],
+  [own({ 'auth-url': 'http://other.sso.svc/' }), undefined],
+])("only the URL of the defaults is the operator's own: %o", (annotations, byOperator) => {
+  const defaults = own({ 'auth-url': 'http://login.sso.svc/' });
+  const { model } = read(
+    { ...annotations, ...own({ mirror: 'http://login.sso.svc/' }) },
+    {},
+    withSettings({ defaults }),
+  );
+  expect(model.route?.externalAuth?.to.byOperator).toBe(byOperator);
+  expect(model.route?.mirrors?.[0]?.to.byOperator).toBeUndefined();
+});
+
 describe('precedence', () => {
   const tech = (text: string): Annotations => ({ 'haproxy.org/timeout-server': text });
   test.each<[string, Annotations, Annotations]>([

@@ -9,7 +9,7 @@ import { rsaPair } from '../routing/tls-secrets.ts';
 export type Annotations = Readonly<Record<string, string>>;
 
 const names = ['annotations', ...DIALECTS.map((name) => `annotations-${name}`)];
-const libraries = await Promise.all(['base', ...names].map((name) => library(name)));
+const libraries = await Promise.all(['base', 'ingress', ...names].map((name) => library(name)));
 const settings = {
   externalNames: true,
   trustedProxies: ['127.0.0.1'],

@@ -31,6 +31,8 @@ interface Case {
   readonly beside?: (own: string, login: string) => readonly Route[];
   /** The Service and URL that get the call, or the status for the client, or a part of the warning of a route that answers 503. */
   readonly expected: string | number | { readonly warning: string };
+  /** A part of the warning of a route that is served. */
+  readonly warning?: string;
 }
 
 const notListed = { warning: 'otherNamespaces' };
@@ -71,6 +73,7 @@ const cases: Readonly<Record<string, Case>> = {
       serving(`${login}/a(.*)`, 'evil/login'),
     ],
     expected: 'shop/login /a/b',
+    warning: 'clients reach a route of another namespace',
   },
   'shadowed-by-another': {
     url: 'http://HOST/a',
@@ -165,13 +168,15 @@ forEachVersion((haproxy) => {
     site = await featureSite(haproxy, { ...siteOptions(routes, {}), objects }, { features });
   });
 
-  test.each(Object.entries(cases))('%s', async (name, { expected }) => {
+  test.each(Object.entries(cases))('%s', async (name, { expected, warning }) => {
     const { status, seen } = await site.ask(name);
     const warnings = site.rendered.plan.events
       .filter(({ object }) => object.name === name)
       .map(({ message }) => message);
     expect([seen ? `${seen.server} ${seen.url.replace(/.status=402/, '')}` : status, ...warnings]).toEqual(
-      typeof expected === 'object' ? [503, expect.stringContaining(expected.warning)] : [expected],
+      typeof expected === 'object'
+        ? [503, expect.stringContaining(expected.warning)]
+        : [expected, ...(warning ? [expect.stringContaining(warning)] : [])],
     );
   });
 });

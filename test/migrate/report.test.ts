@@ -169,3 +169,22 @@ forEachVersion(
   },
   ['3.4'],
 );
+
+test.each([
+  ['default', [], 'differs'],
+  ['sso', [], 'blocked'],
+  ['sso', ['sso/oauth2'], 'differs'],
+])(
+  'an auth-url to a route of the namespace %s, with the listed Services %j, is %s',
+  async (namespace, listed, verdict) => {
+    const login = {
+      ...ingress('login', {}, { host: 'app.test', services: ['oauth2'] }),
+      metadata: { name: 'login', namespace },
+    };
+    const app = ingress('app', { [`${NGINX}auth-url`]: 'https://$host/oauth2/auth' });
+    const { report } = await plan([app, login], { set: { features: { otherNamespaces: listed } } });
+    const found = report.ingresses.find(({ name }) => name === 'app');
+    expect(found?.verdict).toBe(verdict);
+    expect(JSON.stringify(found).includes('leads to the Service sso/oauth2')).toBe(verdict === 'blocked');
+  },
+);

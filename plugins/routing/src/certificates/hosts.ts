@@ -29,8 +29,9 @@ export interface Assignment {
 export type MayServe = (host: string, namespace: string) => boolean;
 
 /**
- * Gives each host one certificate of each key type. If several objects name different Secrets for a host, the oldest object decides.
- * Only its namespace may add further key types: HAProxy prefers ECDSA, so a younger ECDSA certificate displaces an older RSA one.
+ * Gives each host one certificate of each key type. If several objects name different Secrets for a host, the oldest object decides;
+ * namespaces with routes for the host come first. Only its namespace may add further key types: HAProxy prefers ECDSA, so a younger
+ * ECDSA certificate displaces an older RSA one.
  */
 export function assignHosts(
   candidates: List<Candidate>,
@@ -41,19 +42,20 @@ export function assignHosts(
     .flatMap((candidate) => offersOf(candidate, candidate.hosts))
     .filter(({ host, candidate }) => mayServe.value?.(host, namespaceOf(candidate)) !== false);
   // A grouping of its own: a reducer sees one chunk at a time, so it cannot know which namespace has the oldest offer.
-  const oldest = offers.groupBy(
-    ({ host }) => host,
-    (rivals) => [oldestOf(rivals)!],
-  );
+  const rivals = offers.groupBy(({ host }) => host, oldestOfEachNamespace);
+  const supplierOf = (host: string): string | undefined => {
+    const namespaces = rivals.get(host).map(({ candidate }) => namespaceOf(candidate));
+    const users = namespaces.length > 1 ? namespacesOn.value(host) : NONE;
+    return namespaces.find((namespace) => users.includes(namespace)) ?? namespaces[0];
+  };
   const stranded = (candidate: Candidate): readonly SecureHost[] =>
-    candidate.hosts.some(({ name }) => isWildcard(name)) && mayServe.value
-      ? strandedHosts(candidate, oldest, namespacesOn.value)
+    candidate.hosts.some(({ name }) => isWildcard(name))
+      ? strandedHosts(candidate, supplierOf, namespacesOn.value)
       : NONE;
-  const fallbacks = candidates
-    .when(() => mayServe.value !== undefined)
-    .flatMap((candidate) => offersOf(candidate, stranded(candidate)));
+  const fallbacks = candidates.flatMap((candidate) => offersOf(candidate, stranded(candidate)));
+  const rescued = fallbacks.groupBy(({ host }) => host);
   const winners = offers
-    .filter(({ host, candidate }) => namespaceOf(oldest.get(host)[0]!.candidate) === namespaceOf(candidate))
+    .filter(({ host, candidate }) => supplierOf(host) === namespaceOf(candidate) && !rescued.has(host))
     .concat(fallbacks)
     .groupBy(({ host }) => host, oldestByKeyType);
   const assigned = candidates.map((candidate) =>
@@ -63,21 +65,32 @@ export function assignHosts(
 }
 
 /**
- * With strict tenancy, the certificate of a wildcard is not served for hosts of other namespaces. Finds the rule hosts that this leaves
- * without a certificate, so that the candidate's own wildcard certificate is served for them by name. Hosts that a claim names are left out.
+ * The rule hosts below the candidate's wildcards that would get no certificate, or that of a namespace without routes for them. The
+ * candidate is served for them by name.
  */
 function strandedHosts(
   candidate: Candidate,
-  oldest: Groups<string, Offer>,
+  supplierOf: (host: string) => string | undefined,
   namespacesOn: NamespacesOn,
 ): readonly SecureHost[] {
   const namespace = namespaceOf(candidate);
-  const isLost = (wildcard: string): boolean =>
-    !oldest.get(wildcard).some((offer) => namespaceOf(offer.candidate) === namespace);
+  const isStranded = (host: string, wildcard: string): boolean => {
+    const supplier = supplierOf(host) ?? supplierOf(wildcard);
+    if (supplier === namespace) return false;
+    const users = namespacesOn(host);
+    return users.includes(namespace) && (supplier === undefined || !users.includes(supplier));
+  };
   return candidate.hosts
-    .flatMap(({ name, rules }) => (isWildcard(name) && isLost(name) ? rules : NONE))
-    .filter((host) => !isWildcard(host) && !oldest.has(host) && namespacesOn(host).includes(namespace))
+    .filter(({ name }) => isWildcard(name))
+    .flatMap(({ name, rules }) => rules.filter((host) => !isWildcard(host) && isStranded(host, name)))
     .map((name) => ({ name, rules: [name] }));
+}
+
+function oldestOfEachNamespace(offers: readonly Offer[]): readonly Offer[] {
+  const byAge = offers.toSorted((a, b) => compareClaims(a.candidate, b.candidate));
+  return [...Map.groupBy(byAge, ({ candidate }) => namespaceOf(candidate)).values()].map(
+    ([oldest]) => oldest!,
+  );
 }
 
 function offersOf(candidate: Candidate, hosts: readonly SecureHost[]): readonly Offer[] {

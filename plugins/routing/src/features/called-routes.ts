@@ -26,7 +26,8 @@ export interface HostCall {
 
 /** The route that answers a call, and its value for Lua; or why the host's routes do not. */
 export type CalledRoute = { readonly key: string } & (
-  { readonly route: PreparedRoute; readonly value: string } | { readonly problem: string }
+  | { readonly route: PreparedRoute; readonly value: string; readonly doubt?: string }
+  | { readonly problem: string }
 );
 
 const namespaceOf = ({ route }: PreparedRoute): string => route.origin.object.namespace;
@@ -79,12 +80,13 @@ export function calledRoute(
   if (route === undefined || (route !== first && !isListed(route) && isMeantInstead(first, route, calls)))
     return {
       key,
-      problem: `settings.features.otherNamespaces does not list the Service behind ${host}${path}`,
+      problem: `${host}${path} leads to the Service ${serviceOf(first)}, which settings.features.otherNamespaces does not list`,
     };
   if (callsItself(route, key, path)) return { key, problem: `the route of ${host}${path} would call itself` };
   const value = valueOf(route);
   if (value === undefined) return { key, problem: `the route of ${host}${path} is closed or has no Service` };
-  return { key, route, value };
+  if (route === first || isListed(route) || route.pathKey === first.pathKey) return { key, route, value };
+  return { key, route, value, doubt: `clients reach a route of another namespace at ${host}${path}` };
 }
 
 /** A tenant must not escape the operator's auth service by a route of its own for that service's host. */

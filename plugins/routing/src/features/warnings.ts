@@ -54,7 +54,12 @@ export function warningsOf(
     ...calls.flatMap((call) => {
       const key = hostCallOf(prepared, call)?.key;
       const [own] = key === undefined ? [] : called.get(key);
-      if (own && 'route' in own) return [];
+      if (own && 'route' in own)
+        return warning(
+          'CallContested',
+          `takes ${describeRoute(own.route.route)} for its ${call.role}`,
+          own.doubt,
+        );
       const why = whyUnreachable(call, object.namespace, permissions, services);
       return warning('FeatureUnavailable', `cannot reach its ${call.role}`, why && (own?.problem ?? why));
     }),
@@ -94,7 +99,7 @@ function whyUnreachable(
   if (backend === undefined || (service && isExternalName(service))) {
     return permissions.externalNames
       ? undefined
-      : 'a server outside the cluster needs settings.externalNames; a Service is NAME.NAMESPACE.svc';
+      : 'no route serves its URL, and a server outside the cluster needs settings.externalNames; a Service is NAME.NAMESPACE.svc';
   }
   if (service && servicePort(service, { number: backend.port }) !== undefined) return undefined;
   return `there is no Service ${backend.namespace}/${backend.service} with port ${backend.port}`;

@@ -1,0 +1,3 @@
+import { testIsolation } from './isolation-suite.ts';
+
+testIsolation(100);
