@@ -202,7 +202,7 @@ templateSnippets:
           acl samesni var(txn.sni),strcmp(txn.host) eq 0
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
-          http-request allow if plain !special samesni
+          http-request allow if samesni plain !special
           {% include "base-fast-lists" %}
           # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
@@ -371,7 +371,7 @@ templateSnippets:
       {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
       {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method,\\n),concat(,txn.fast_head)" %}
       {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
-          http-request set-var(txn.fast_head) req.hdrs if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { method,set-var(txn.fast_method) -m found }
+          http-request set-var(txn.fast_method) method if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
           http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
       {% endif %}
 

@@ -232,10 +232,10 @@ templateSnippets:
           http-request set-header X-Real-IP %[src] if {{ when | raw }}
           http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
           http-request set-header X-Request-ID %[uuid] if {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
-          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto)] if {{ when | raw }}
-          http-request set-header X-Scheme %[req.hdr(X-Forwarded-Proto)] if {{ when | raw }}
-          http-request set-header X-Forwarded-Host %[req.fhdr(host)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Host) -m found }
-          acl over-https req.hdr(X-Forwarded-Proto) -m str https
+          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto),set-var(txn.forwarded_scheme)] if {{ when | raw }}
+          http-request set-header X-Scheme %[var(txn.forwarded_scheme)] if {{ when | raw }}
+          http-request set-header X-Forwarded-Host %[req.fhdr(host,1)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Host) -m found }
+          acl over-https var(txn.forwarded_scheme) -m str https
           http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Port) -m found }
 
   features-timeouts:

@@ -136,6 +136,7 @@ forEachVersion((haproxy) => {
       return answers.map((answer) => [answer.seen?.url ?? answer.status, isFast(answer)]);
     };
     const refused = [403, false];
+    expect(site.haproxy.output()).not.toMatch(/WARNING.* parsing /);
     expect(await outcomes()).toEqual([['/a', true], refused, refused]);
     expect(isFast(await site.ask('edits'))).toBe(haproxy.minor === '3.4');
     await runtimeCommand(join(site.dir, 'worker.sock'), 'clear map maps/fast-features.map');

@@ -37,7 +37,7 @@ templateSnippets:
           acl samesni var(txn.sni),strcmp(txn.host) eq 0
           http-request allow if plain !special !tls
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
-          http-request allow if plain !special samesni
+          http-request allow if samesni plain !special
           {% include "base-fast-lists" %}
           # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni

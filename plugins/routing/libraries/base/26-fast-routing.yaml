@@ -49,6 +49,6 @@ templateSnippets:
       {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
       {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method,\\n),concat(,txn.fast_head)" %}
       {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
-          http-request set-var(txn.fast_head) req.hdrs if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { method,set-var(txn.fast_method) -m found }
+          http-request set-var(txn.fast_method) method if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
           http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
       {% endif %}
