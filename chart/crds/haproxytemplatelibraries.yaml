@@ -459,7 +459,7 @@ spec:
                         pattern: ^\d+\.\d+(?:\.\d+)?$
                       buildsOn:
                         type: string
-                        description: Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.
+                        description: Another test. This one is left out if `controller.skipTests` names it, or no library has it.
                       needs:
                         type: object
                         description: Texts by the name of a snippet or file. If an operator's copy of it lacks the text, a failure is only a note. With an empty text, a failure counts only where that snippet exists.

@@ -57,7 +57,7 @@ function together(release: string, libraries: Libraries): readonly Copy[] {
   const [templateSnippets, files] = [entriesOf(libraries, 'templateSnippets'), entriesOf(libraries, 'files')];
   const haproxyConfig = libraries['base']!.haproxyConfig!;
   const libraryRefs = Object.keys(libraries)
-    .filter((name) => !/^annotations-haproxy/.test(name))
+    .filter((name) => !name.startsWith('annotations-haproxy'))
     .toSorted((a, b) => ORDER.indexOf(a.split('-')[0]!) - ORDER.indexOf(b.split('-')[0]!) || (a < b ? -1 : 1))
     .map((name) => ({ name, revision: 'any' }));
   return [

@@ -17,7 +17,7 @@ import { completeCopy } from './copied-library.ts';
 import { checkReplacing } from './replacing.ts';
 import { givesWay, yieldNames } from './yield-names.ts';
 import { mergeNamed, overrideOf, type MergeReport, twice, nullRecord } from './merge-named.ts';
-import { mergeTests } from './merge-tests.ts';
+import { mergeTests, withoutBaselessTests } from './merge-tests.ts';
 import { parseSource, problemAt, type ParsedSource, originAt } from './parse-source.ts';
 import type { OwnedKey } from './source-schema.ts';
 import { canonicalJson } from '../tools/canonical-json.ts';
@@ -73,7 +73,7 @@ export function mergeSources(set: ConfigSet, owned: readonly OwnedKey[], hash: H
     const { original } = parsed.source;
     return original === undefined ? parsed : completeCopy(parsed, parseSource(original, owned), hash, report);
   });
-  const { sources, yielded } = yieldNames(written, hash);
+  const { sources, yielded } = yieldNames(withoutBaselessTests(written), hash);
   const config = sources.at(-1)!;
   const isOwn = (kind: string, name: string) => yielded.some((one) => one.kind === kind && one.name === name);
   checkReplacing(config, written.slice(0, -1), { hash, isOwn }, report.problems);

@@ -3,6 +3,7 @@ import type { KubeObject, Json, JsonObject } from '../contract/object.ts';
 import { contentKey, fixtureIdentity, fixtureName } from './fixtures.ts';
 import { definedIn, nullRecord, twice, type MergeReport } from './merge-named.ts';
 import { originAt, problemAt, type ParsedSource } from './parse-source.ts';
+import type { ParsedContent } from './source-schema.ts';
 import { isJsonObject, mergeJson } from '../contract/merge-json.ts';
 import { canonicalJson } from '../tools/canonical-json.ts';
 
@@ -100,6 +101,24 @@ function refuseTwinContents(parsed: ParsedSource, test: string, { problems }: Me
       problems.push(problemAt(parsed.source, path, `${url} stands twice in this list`));
     seen.add(contentKey(url));
   }
+}
+
+/** Removes the tests of libraries that build on a test which no source has: its library, with its watches, is not in use. */
+export function withoutBaselessTests(sources: readonly ParsedSource[]): readonly ParsedSource[] {
+  const names = new Set(sources.flatMap(({ content }) => Object.keys(content.validationTests)));
+  return sources.map((parsed) => {
+    if (parsed.source.kind === 'config') return parsed;
+    const tests = Object.entries(parsed.content.validationTests).filter(
+      ([, test]) => !('buildsOn' in test) || names.has(test.buildsOn),
+    );
+    return {
+      ...parsed,
+      content: {
+        ...parsed.content,
+        validationTests: Object.fromEntries(tests) as ParsedContent['validationTests'],
+      },
+    };
+  });
 }
 
 /** Collects the tests of all sources. The same test name in two sources is an error, except for the shared test `_global`. */

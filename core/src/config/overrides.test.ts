@@ -167,3 +167,9 @@ describe('a copy of a whole library', () => {
     expect(Object.keys(merge([copyWith(own)]).templateSnippets)).toEqual(['a']);
   });
 });
+
+it('a test is left out without the library of the test that it builds on', () => {
+  const later = { buildsOn: 'routes', fixtures: { routes: [] }, assertions: [{ type: 'haproxy_valid' }] };
+  const { validationTests } = merge([base, library('later', { validationTests: { later } })]);
+  expect(Object.keys(validationTests)).toEqual(['marks']);
+});

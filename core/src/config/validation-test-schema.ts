@@ -107,9 +107,7 @@ export const validationTest = z.strictObject({
   buildsOn: z
     .string()
     .exactOptional()
-    .describe(
-      'Another test. A config that leaves it out by `controller.skipTests` also leaves out this one.',
-    ),
+    .describe('Another test. This one is left out if `controller.skipTests` names it, or no library has it.'),
   needs,
   assertions: z.array(assertion).min(1).describe('What must hold for the rendered files.'),
 });
