@@ -276,8 +276,9 @@ templateSnippets:
           {% if settings.forwardedTarget === "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
-          http-request normalize-uri percent-decode-unreserved if unusual
-          http-request normalize-uri percent-to-uppercase if unusual
+          {# Never with a condition: many releases of HAProxy then merge slashes instead, without an error. #}
+          http-request normalize-uri percent-decode-unreserved
+          http-request normalize-uri percent-to-uppercase
           {% if settings.forwardedTarget !== "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}

@@ -115,6 +115,7 @@ export function conversations(host: string, limit: number): fc.Arbitrary<Convers
     protocol: fc.constant('HTTP/2'),
     host: fc.constant(host),
     type: fc.constant('application/grpc'),
-    messages,
+    // If a refused first message arrives in parts, the server's answer races with the 413.
+    messages: messages.filter(([first]) => first! <= Math.max(limit || Infinity, 10_000)),
   });
 }
