@@ -43,7 +43,7 @@ withOwnClusters((start) => {
       await prepare(access);
       const options = { binary: await binary(), chart: await slimChart() };
       const release = new LiveRelease(access, { ...options, name: (await access.namespace()).name });
-      const names = profiles.map(({ name }) => name);
+      const names = process.env['HAPTIC_PROFILES']?.split(',') ?? profiles.map(({ name }) => name);
       const installed = new Map<string, object>();
       for (const name of names.toReversed()) {
         await release.helm('uninstall', '--ignore-not-found');
