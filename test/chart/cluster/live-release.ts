@@ -31,11 +31,8 @@ const KINDS = [
 ].map((parts) => parts.join('/'));
 
 /** Fields that the cluster chooses or counts. */
-const CHOSEN = new Set([
-  ...['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields', 'status'],
-  ...['clusterIP', 'clusterIPs', 'healthCheckNodePort'],
-  ...['deployment.kubernetes.io/revision', 'deprecated.daemonset.template.generation'],
-]);
+const CHOSEN =
+  /^(?:uid|resourceVersion|creationTimestamp|managedFields|status|clusterIPs?|healthCheckNodePort|(?:.*\.)?generation|.*\/revision)$/;
 /** Kubernetes chooses ports of the nodes from here on, and leaves the lower ones to users. */
 const FIRST_CHOSEN_PORT = 30_086;
 
@@ -110,7 +107,7 @@ export class LiveRelease {
       .filter(([, { metadata }]) => metadata.annotations?.['helm.sh/hook'] === undefined);
     return JSON.parse(JSON.stringify(Object.fromEntries(found)), (key, value: unknown) => {
       if (key === 'nodePort' && Number(value) >= FIRST_CHOSEN_PORT) return 'chosen';
-      return CHOSEN.has(key) ? undefined : value;
+      return CHOSEN.test(key) ? undefined : value;
     }) as Record<string, unknown>;
   }
 
