@@ -1,12 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import type { Writable } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { ENVIRONMENT, killGroup } from '../process/run-process.ts';
 import { CappedText } from '../process/capped-text.ts';
 
-/** A shell wrapper that kills HAProxy when this process exits or crashes, which closes the pipe on descriptor 3. */
-const GUARDED = '(read -r _ <&3; kill -9 "$$") >/dev/null 2>&1 & exec "$@" 3<&-';
+/** A shell wrapper that kills HAProxy when this process exits or crashes, which closes the pipe on descriptor 3. HAProxy discards `log fd@3`. */
+const GUARDED = '(read -r _ <&3; kill -9 "$$") >/dev/null 2>&1 & exec "$@" 3>/dev/null';
 
 const SHELL = '/bin/sh';
 
@@ -45,7 +45,7 @@ export class HaproxyProcess {
     await this.#ended;
     this.#child.stdout?.destroy();
     this.#child.stderr?.destroy();
-    (this.#child.stdio[3] as Writable | null)?.destroy();
+    (this.#child.stdio[3] as Duplex | null)?.destroy();
   }
 }
 
@@ -72,6 +72,8 @@ export async function startProcess({ binary, args, maxOutput }: HaproxyCommand):
   child.stderr?.on('data', (chunk: Buffer) => output.add(chunk));
   // Ignore pipe errors: HAProxy may exit before this end is closed.
   child.stdio[3]?.on('error', () => undefined);
+  // Without the wrapper the pipe gets the records of `log fd@3`.
+  (child.stdio[3] as Duplex | null)?.resume();
   await once(child, 'spawn');
   return new HaproxyProcess(child, output);
 }
