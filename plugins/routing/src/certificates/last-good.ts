@@ -74,19 +74,21 @@ export class LastGoodCertificates {
   /** Stores the revisions that are served in place of invalid ones. A failed write is repeated at the next call. Never rejects. */
   keep(store: StateStore, log: Log): Promise<void> {
     this.#busy = this.#busy
-      .then(async () => {
-        if (this.#stored === undefined) await this.restore(store, log);
-        const served = this.#served();
-        if (this.#stored === undefined || served === undefined) return;
-        const secrets = withinBudget(this.#inUse(served));
-        this.#kept = new Map(secrets.map((one) => [keyOf(one), one]));
-        const text = JSON.stringify({ version: 1, secrets });
-        if (text === this.#stored) return;
-        await store.write(DOCUMENT, text);
-        this.#stored = text;
-      })
+      .then(() => this.#write(store, log))
       .catch((err: unknown) => log.warn({ err }, 'cannot keep the last valid certificates'));
     return this.#busy;
+  }
+
+  async #write(store: StateStore, log: Log): Promise<void> {
+    if (this.#stored === undefined) await this.restore(store, log);
+    const served = this.#served();
+    if (this.#stored === undefined || served === undefined) return;
+    const secrets = withinBudget(this.#inUse(served));
+    this.#kept = new Map(secrets.map((one) => [keyOf(one), one]));
+    const text = JSON.stringify({ version: 1, secrets });
+    if (text === this.#stored) return;
+    await store.write(DOCUMENT, text);
+    this.#stored = text;
   }
 
   #inUse(served: WatchView): readonly Revision[] {

@@ -53,12 +53,11 @@ export class WatchPool {
     const filter = { key, keep: ({ metadata }: KubeObject) => isWanted(objectKey(metadata)) };
     const watch = this.#watches.get(key) ?? this.#start(key, { ...selection, pageSize: SIFTED_PAGE }, filter);
     let unsubscribe: (() => void) | undefined;
-    watch
-      .reconsider(added.map(nameOfKey))
-      .then(() => {
-        if (sets.has(own)) unsubscribe = watch.subscribe(onlyNamed(own, subscriber));
-      })
-      .catch((err: unknown) => this.#options.log.error({ err }, 'the handler of a watch failed'));
+    const begin = async (): Promise<void> => {
+      await watch.reconsider(added.map(nameOfKey));
+      if (sets.has(own)) unsubscribe = watch.subscribe(onlyNamed(own, subscriber));
+    };
+    begin().catch((err: unknown) => this.#options.log.error({ err }, 'the handler of a watch failed'));
     return () => {
       unsubscribe?.();
       if (!sets.delete(own) || sets.size > 0) return;
