@@ -296,24 +296,37 @@ files:
         return answer
       end
 
+      -- What the service learns about the request, in the order of the values below. The frontend _internal adds X-Forwarded-For.
+      local TOLD = {
+        "x-original-url",
+        "x-original-uri",
+        "x-original-method",
+        "x-forwarded-proto",
+        "x-forwarded-host",
+        "x-forwarded-uri",
+        "x-forwarded-method",
+        "x-auth-request-redirect",
+        "x-real-ip",
+      }
+      local TOLD_LINES = table.concat(TOLD, ": %s\r\n") .. ": %s\r\n"
+      -- An operator's copy of features-calls.lua may lack the filter.
+      local passed_on = F.header_filter and F.header_filter({ "x-forwarded-for", table.unpack(TOLD) })
+
       local function question(r, auth, body)
-        local edits = F.edits_of(r.headers)
-        if auth.sendHeaders then edits = F.only(edits, auth.sendHeaders) end
-        local host = F.header(r, "host") or ""
-        F.plan_edits(r, {
-          set("x-original-url", r.scheme .. "://" .. host .. r.uri),
-          set("x-original-uri", r.uri),
-          set("x-original-method", r.method),
-          set("x-forwarded-proto", r.scheme),
-          set("x-forwarded-host", host),
-          set("x-forwarded-uri", r.uri),
-          set("x-forwarded-method", r.method),
-          set("x-auth-request-redirect", r.uri),
-          set("x-real-ip", r.source),
-          set("x-forwarded-for", nil),
-        }, edits)
+        local host, scheme, uri = r.txn.f:req_fhdr("host") or "", r.scheme, r.uri
+        local values = { scheme .. "://" .. host .. uri, uri, r.method, scheme, host, uri, r.method, uri, r.source }
+        local edits, lines = {}, nil
+        if passed_on and not auth.sendHeaders and host ~= "" and r.source ~= "" then
+          lines = passed_on(r.header_lines) .. TOLD_LINES:format(table.unpack(values))
+        else
+          edits = F.only(F.edits_of(r.headers), auth.sendHeaders or { "*" })
+          for index, name in ipairs(TOLD) do
+            edits[#edits + 1] = set(name, values[index])
+          end
+          edits[#edits + 1] = set("x-forwarded-for", nil)
+        end
         local method = auth.method == "*" and r.method or auth.method or "GET"
-        return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body)
+        return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body, lines)
       end
 
       local function ask(r, auth, body)
@@ -336,6 +349,7 @@ files:
       -- A further proxy would drop the headers that Connection names.
       local OWN_OPTIONS = { close = true, ["keep-alive"] = true, upgrade = true, te = true, ["http2-settings"] = true }
       local function clean_connection(r)
+        if not r.header_lines:find("connection: ", 1, true) then return end
         local given, kept = F.header(r, "connection"), {}
         if not given or OWN_OPTIONS[given:lower()] then return end
         for option in given:gmatch("[^,%s]+") do
@@ -347,6 +361,8 @@ files:
 
       -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
       function F.remove_forged(r, auth)
+        -- The service still gets them: it may replace the client's Authorization by its own.
+        r.header_lines = r.txn.f:req_hdrs()
         local names = {}
         for _, name in each(auth.copyHeaders) do
           names[#names + 1] = name ~= "*" and as_read(name) or nil

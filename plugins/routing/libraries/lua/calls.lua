@@ -58,14 +58,16 @@ end
 -- A URL may lead back to its own route. Each call adds a mark to the header Haptic-Calls, which only this process can make. Marks
 -- count from the first one of the calling namespace on, so what a client or another namespace's service claims does not.
 local marks = F.cache(1 << 18)
-local function calls_header(r, namespace)
+local function calls_header(r, namespace, in_request)
   local txn, mark = r.txn, marks.values[namespace]
   if not mark then
     local key = txn:get_var("proc.call_key") or txn.f:uuid(4)
     txn:set_var("proc.call_key", key)
     mark = marks.put(namespace, txn.c:base64(txn.c:digest(key .. namespace, "sha256")):sub(1, MARK_BYTES), 150)
   end
-  local claimed = txn:get_var("txn.claimed_calls") or F.header(r, "haptic-calls")
+  local claimed = txn:get_var("txn.claimed_calls")
+  if not claimed and in_request then claimed = txn.f:req_fhdr("haptic-calls") end
+  if not claimed and not in_request then claimed = F.header(r, "haptic-calls") end
   if not claimed then return mark end
   local first = claimed:find(mark, 1, true)
   if first and #claimed - first + 1 >= DEEPEST_CALL * MARK_BYTES then return nil end
@@ -89,20 +91,40 @@ local function destination(r, to, namespace)
   end
 end
 
--- The bytes of a request for the frontend _internal, or nil if the route may not send it.
-function F.message(r, to, method, edits, body)
+local HEADER_LINE = "([^:]*):[^\n]*\n"
+
+-- A function that takes the headers of a request as HAProxy prints them, and returns the lines that a call may pass on, without those
+-- of `names`. That is far cheaper than an edit for each header.
+function F.header_filter(names)
+  local dropped = { ["haptic-calls"] = "" }
+  for name in pairs(OF_CONNECTION) do
+    dropped[name] = ""
+  end
+  for _, name in ipairs(names) do
+    dropped[name] = ""
+  end
+  local function without_steering(name) return F.starts(name, "x-haptic-") and "" end
+  return function(text)
+    local lines = text:sub(1, -3):gsub(HEADER_LINE, dropped)
+    return lines:find("x-haptic-", 1, true) and lines:gsub(HEADER_LINE, without_steering) or lines
+  end
+end
+
+-- The bytes of a request for the frontend _internal, or nil if the route may not send it. The edits apply to the header lines `given`.
+function F.message(r, to, method, edits, body, given)
   local namespace = r.object:match("^[^/]*")
-  local calls = calls_header(r, namespace)
+  local calls = calls_header(r, namespace, given)
   local steering = destination(r, to, namespace)
   if not calls or not steering then return nil end
   -- By the name of a header, its lines.
-  local headers, host, te = {}, nil, nil
+  local headers, replaced, host, te = {}, {}, nil, nil
   for index = 1, #edits do
     local edit = edits[index]
     local name, value = edit.name:lower(), edit.value
     local lines = edit.kind == "add" and headers[name] or nil
     if value == "" then value = nil end
     if value and (value:find("\n", 1, true) or value:find("\r", 1, true)) then value = F.header_value(value) end
+    if edit.kind ~= "add" then replaced[name] = "" end
     if name == "host" then
       host = value
     elseif name == "te" then
@@ -116,6 +138,7 @@ function F.message(r, to, method, edits, body)
   body = body or ""
   if body ~= "" or method ~= "GET" then headers["content-length"] = "content-length: " .. #body .. "\r\n" end
   local lines = { method, " ", F.uri(F.expand(r, to.uri)), " HTTP/1.1\r\nhost: ", F.header_value(host or F.expand(r, to.host)), "\r\n" }
+  lines[#lines + 1] = given and next(replaced) and given:gsub(HEADER_LINE, replaced) or given
   for _, text in pairs(headers) do
     lines[#lines + 1] = text
   end
