@@ -130,7 +130,7 @@ describe('an operator', () => {
       defaults: nginx({ 'auth-url': url, 'proxy-body-size': '' }),
     });
     const { externalAuth, maxBody } = read({}, {}, tables).model.route!;
-    expect([externalAuth?.to, maxBody]).toEqual([{ url }, undefined]);
+    expect([externalAuth?.to, maxBody]).toEqual([{ url, byOperator: true }, undefined]);
     const exempt = read(nginx({ 'enable-global-auth': 'false' }), {}, tables);
     expect([exempt.closed, exempt.model.route?.externalAuth]).toEqual([false, undefined]);
   });
