@@ -6,7 +6,7 @@ image:
   tag: ''
   # Pins the content of the image, such as sha256:4f3c….
   digest: ''
-  # The digests of a published chart, by branch of HAProxy. They apply while `tag` and `digest` are empty.
+  # The digests of a published chart, by tag. They apply while `tag` and `digest` are empty.
   digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent

@@ -40,7 +40,8 @@ app.kubernetes.io/component: {{ index . 1 }}
 {{- $tag := .Values.image.tag | default (printf "%s-haproxy%s" .Chart.AppVersion .Values.haproxyVersion) -}}
 {{- $digest := .Values.image.digest -}}
 {{- if not (or $digest .Values.image.tag) -}}
-{{- $digest = get (.Values.image.digests | default dict) .Values.haproxyVersion -}}
+{{- /* By tag, because `helm upgrade --reuse-values` keeps the digests of the former chart. */ -}}
+{{- $digest = get (.Values.image.digests | default dict) $tag -}}
 {{- end -}}
 {{- printf "%s:%s" .Values.image.repository $tag }}{{ with $digest }}@{{ . }}{{ end -}}
 {{- end -}}

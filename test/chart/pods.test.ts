@@ -1,6 +1,7 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { packageVersion } from '../../tools/release/release.ts';
 import { parse, stringify } from 'yaml';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { chart, helm, profile, render } from './helm.ts';
@@ -16,16 +17,25 @@ const pod = (objects: Rendered, component: string): PodSpec =>
       (one) => podSpec(one) && one.metadata.name === `haptic-${component}`,
     )!,
   )!;
+const version = await packageVersion();
 const digest = (digit: number): string => `sha256:${String(digit).repeat(64)}`;
 
 describe('the image', () => {
-  const published = { repository: 'example.com/haptic', digests: { '3.2': digest(2), '3.4': digest(4) } };
+  const published = {
+    repository: 'example.com/haptic',
+    digests: { [`${version}-haproxy3.2`]: digest(2), [`${version}-haproxy3.4`]: digest(4) },
+  };
   const own = 'ghcr.io/haproxy-haptic/haptic';
 
   test.each([
     [{}, new RegExp(`^${own}:[^@]*$`), 'Never'],
     [{ pullPolicy: 'Always', tag: 'latest' }, new RegExp(`^${own}:latest$`), 'Never'],
     [published, new RegExp(`^example.com/haptic:.*-haproxy3.4@${digest(4)}$`), 'IfNotPresent'],
+    [
+      { ...published, digests: { '0.0.1-haproxy3.4': digest(4) } },
+      /^example.com\/haptic:[^@]*$/,
+      'IfNotPresent',
+    ],
     [{ ...published, tag: 'own', pullPolicy: 'Always' }, /^example.com\/haptic:own$/, 'Always'],
     [{ ...published, tag: 'own', digest: digest(1) }, new RegExp(`:own@${digest(1)}$`), 'IfNotPresent'],
   ])('%j', async (image, name, imagePullPolicy) => {

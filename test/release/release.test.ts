@@ -33,7 +33,8 @@ test('actionlint accepts the workflows, and their actions are pinned to commits'
 test("every pod of a published chart has the publisher's image, by digest", async () => {
   const out = await tempDir();
   const digests = { '3.0': `sha256:${'0'.repeat(64)}`, '3.4': `sha256:${'4'.repeat(64)}` };
-  await packChart(publisher, digests, out);
+  const byTag = Object.entries(digests).map(([branch, sum]) => [`${version}-haproxy${branch}`, sum] as const);
+  await packChart(publisher, Object.fromEntries(byTag), out);
   const chart = join(out, `haptic-${version}.tgz`);
   for (const [haproxyVersion, digest] of Object.entries(digests)) {
     const text = await helm(['template', 'haptic', chart], { values: { haproxyVersion } });

@@ -12,7 +12,7 @@ export interface Publisher {
   readonly source: string;
 }
 
-/** Packs the chart into a folder, with the publisher's image pinned by a digest for each branch of HAProxy. */
+/** Packs the chart into a folder, with the publisher's image pinned by a digest for each tag. */
 export async function packChart(
   { repository, source }: Publisher,
   digests: Readonly<Record<string, string>>,

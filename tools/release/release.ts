@@ -53,7 +53,7 @@ export async function buildRelease(release: Release, log: (line: string) => void
     const tag = `${version}-haproxy${haproxy}`;
     const archive = `haptic-${tag}.oci.tar`;
     await buildImage({ ...release, version, haproxy }, join(out, archive), log);
-    digests[haproxy] = await readImage(join(out, archive), async (architecture, folder) => {
+    digests[tag] = await readImage(join(out, archive), async (architecture, folder) => {
       const sbom = join(out, `haptic-${tag}-${architecture}.cdx.json`);
       const flags = [
         `--source-name=${repository}`,
@@ -64,7 +64,7 @@ export async function buildRelease(release: Release, log: (line: string) => void
         env: { SYFT_CHECK_FOR_APP_UPDATE: 'false' },
       });
     });
-    images.push(`${archive} ${repository} ${tag} ${digests[haproxy]}\n`);
+    images.push(`${archive} ${repository} ${tag} ${digests[tag]}\n`);
   }
   await writeFile(join(out, 'images.txt'), images.join(''));
   // Helm and npm give their archives the same name.
