@@ -105,6 +105,16 @@ const cases: Readonly<Record<string, Case>> = {
     ],
     expected: 'shop/login /auth',
   },
+  'costly-regexes': {
+    url: 'http://HOST/sso/1/auth',
+    beside: (_, login) => [
+      ...Array.from({ length: 150 }, (_, index) =>
+        serving(`${login}/${'(.?){1000}'.repeat(15)}${index}`, 'shop/app'),
+      ),
+      serving(`${login}/sso/([0-9]{1,2})`, 'shop/login'),
+    ],
+    expected: 'shop/login /sso/1/auth',
+  },
   guarded: {
     url: 'http://HOST/',
     beside: (_, login) => [serving(`${login}/`, 'shop/login', { basicAuth: { realm: '', users } })],

@@ -1,7 +1,7 @@
 import { RE2JS } from 're2js';
 import { backendName } from '../backend.ts';
 import { coveringKeys } from '../host.ts';
-import { NONE } from '../incremental/index.ts';
+import { NONE, perObject } from '../incremental/index.ts';
 import { canonicalPath } from '../path.ts';
 import { compareAge, compareRegexes } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
@@ -163,18 +163,29 @@ function comparePaths(a: PreparedRoute, b: PreparedRoute): number {
     : b.pathKey.length - a.pathKey.length || compareAge(a, b);
 }
 
+/** Limits for matching in the controller, whose time all tenants share. */
+const LONGEST_REGEX = 200;
+const LONGEST_PATH = 200;
+
+/** The regular expression of a route. Undefined if it needs PCRE, or may take long: RE2 unrolls a counted repeat. */
+const regexOf = perObject(({ pathKey }: PreparedRoute): RE2JS | undefined => {
+  try {
+    return pathKey.length > LONGEST_REGEX || /\{\d/.test(pathKey) ? undefined : RE2JS.compile(pathKey);
+  } catch {
+    return undefined;
+  }
+});
+
 /**
- * Whether a route takes the path without conditions. A regular expression counts by its literal start if it needs PCRE, or if it is that
- * of another tenant, who must not make the controller work for this one.
+ * Whether a route takes the path without conditions. A regular expression counts by its literal start if the controller cannot run it, or
+ * if it is that of another tenant, who must not make the controller work for this one.
  */
-function matches({ route, pathKey }: PreparedRoute, path: string, isTrusted: boolean): boolean {
+function matches(one: PreparedRoute, path: string, isTrusted: boolean): boolean {
+  const { route, pathKey } = one;
   if (route.conditions.length > 0) return false;
   if (route.path.kind !== 'regex') return `${path}/?`.startsWith(pathKey);
-  try {
-    if (isTrusted) return RE2JS.compile(pathKey).matcher(path).lookingAt();
-  } catch {
-    // RE2 has no lookarounds.
-  }
-  const start = /^(?:\(\?!.*?\(\?:\/\|\$\)\)|\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(pathKey)?.[1] ?? '';
+  const regex = isTrusted && path.length <= LONGEST_PATH ? regexOf(one) : undefined;
+  if (regex) return regex.matcher(path).lookingAt();
+  const start = /^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(pathKey)?.[1] ?? '';
   return start.length > 1 && path.toLowerCase().startsWith(start.toLowerCase());
 }

@@ -34,6 +34,14 @@ test('namespaces share the total, and a modest one keeps its hashes', () => {
   });
 });
 
+test('bcrypt hashes of others leave those of DES alone', () => {
+  expect(listed(hashes('a', 16), hashes('b', 16), hashes('z', 4000, 'ab'))).toEqual({
+    a: 16,
+    b: 16,
+    z: 4000,
+  });
+});
+
 test('a hash that many routes and namespaces use counts once', () => {
   const shared = hashes('a', 16);
   expect(listed([...shared, ...shared], shared, shared, hashes('b', 16))).toEqual({ a: 16, b: 16 });

@@ -47,12 +47,14 @@ export function rankedHashes(entries: readonly MapEntry[]): readonly Ranked[] {
 export function withinHashBudget(ranked: readonly Ranked[], budget: HashBudget): BudgetedHashes {
   if (ranked.length === 0) return { userlist: NONE, entries: NONE, warnings: NONE };
   const listed = new Map<string, MapEntry>();
-  let total = 0;
+  // DES has a total of its own, so that bcrypt hashes of others cannot lock its users out.
+  const totals = { bcrypt: 0, des: 0 };
   for (const { entry, sum } of ranked.toSorted((a, b) => a.sum - b.sum || byKey(a.entry, b.entry))) {
-    if (listed.has(entry.key) || sum > budget.namespace || total + workOf(entry.value) > budget.total)
+    const kind = isBcrypt(entry.value) ? 'bcrypt' : 'des';
+    if (listed.has(entry.key) || sum > budget.namespace || totals[kind] + workOf(entry.value) > budget.total)
       continue;
     listed.set(entry.key, entry);
-    total += workOf(entry.value);
+    totals[kind] += workOf(entry.value);
   }
   const all = ranked.map(({ entry }) => entry);
   const entries = all
