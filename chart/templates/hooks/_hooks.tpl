@@ -50,7 +50,9 @@ metadata:
   {{- toYaml $role | nindent 2 }}
   {{- $hook | nindent 2 }}
 rules:
-  {{- toYaml . | nindent 2 }}
+  {{- range . }}
+  - {{ toJson . }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}Binding
