@@ -1,3 +1,4 @@
+import type { GlobalInput } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { compileFeatures, type CompiledFeatures } from './compile.ts';
@@ -6,6 +7,7 @@ import { explainFeatures } from './describe.ts';
 import { guardsOf } from './guards.ts';
 import type { Features } from './model.ts';
 import { featuresProblem, registeredFeatures, registerFeature } from './registry.ts';
+import { FeatureResolver } from './resolver.ts';
 
 const token = {
   name: 'token',
@@ -48,6 +50,17 @@ test('a feature is known from its registration to its removal', () => {
     expect(compileFeatures(value())).toMatchObject({ flags: 'R', protects: true });
   }
   expect(compileFeatures(value())).toEqual({ problem: 'there is no feature "token"' });
+});
+
+test('no shipped feature has a name that the manual leaves to plugins', () => {
+  expect(registeredFeatures().all.filter(({ name }) => /^my[A-Z]/.test(name))).toEqual([]);
+});
+
+test('libraries that cannot run the steps of a plugin refuse the configuration', () => {
+  using _ = registered({ lua: 'function features.check() end' });
+  const config = { templateSnippets: { 'features-stage': { template: '' } }, files: {} };
+  const input = { config, settings: {}, view: { watches: [] } } as unknown as GlobalInput;
+  expect(() => new FeatureResolver().resolve([], [], [], input)).toThrow('needs the library "features-http"');
 });
 
 test('`after` places a feature in its stage', () => {

@@ -31,7 +31,9 @@ import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';
 import { rankedHashes, withinHashBudget, type HashBudget } from './hash-budget.ts';
+import { featureCode } from './order.ts';
 import type { FastcgiApplication } from './profile.ts';
+import { registeredFeatures } from './registry.ts';
 import { credentialEntries, mayHaveCredentials, type CredentialEntries } from './route-entries.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
@@ -79,6 +81,12 @@ const settingsSchema = z.object({
 function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: boolean) {
   // Without the template library `features`, `settings.features` may belong to an operator's templates and is not parsed.
   const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
+  const [ofPlugin] = featureCode(registeredFeatures().all).plugins;
+  // Older libraries would serve a route without running the plugin's steps.
+  if (hasLibrary && ofPlugin && !Object.hasOwn(config.files, 'features-steps.lua')) {
+    const message = `the feature ${ofPlugin.name} of a plugin needs the library "features-http" of this release`;
+    throw new Refused([{ where: 'libraryRefs', message }]);
+  }
   const { data, error } = settingsSchema.safeParse(hasLibrary ? settings : {});
   if (error)
     throw new Refused(
