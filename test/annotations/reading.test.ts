@@ -39,7 +39,8 @@ test.each<[Annotations, string, RegExp, boolean]>([
 test.each(
   `allowlist-source-range denylist-source-range sso-auth oauth jwt-secret jwt-jwks-url api-key-secret hmac-secret auth-tls-secret
   auth-tls-match-subject allowed-consumer-groups allowed-methods require-headers require-content-type request-schema-configmap fixed-response
-  mock-response waf-policy rate-limit-rps rate-limit-connections backend-verify config-backend`.split(/\s+/),
+  mock-response waf-policy rate-limit-rps rate-limit-connections backend-verify config-backend
+  max-request-body-size auth-headers-request`.split(/\s+/),
 )('the protection %s of the Go project closes the route', (name) => {
   const { closed, outcomes } = read(own({ [name]: 'true' }));
   expect([closed, outcomes[0]!.message]).toEqual([true, expect.stringContaining('Go project')]);
@@ -47,10 +48,20 @@ test.each(
   expect(tables.rows.has(`haproxy-haptic.org/${advised}`)).toBe(true);
 });
 
-test.each([{ 'fixed-response': 'false' }, { 'load-balance': 'leastconn' }, { 'cache-enable': 'true' }])(
-  '%o of the Go project protects nothing, and the route is served',
-  (annotations) => expect(read(own(annotations)).closed).toBe(false),
-);
+test.each([
+  ['fixed-response', 'false', false],
+  ['mock-response', 'false', true],
+  ['mock-response', ' ', false],
+  ['jwt-secret', 'off', true],
+  ['max-request-body-size', '0', false],
+  ['backend-protocol', 'h2-ssl', true],
+  ['backend-protocol', 'https', true],
+  ['backend-protocol', 'h2', false],
+  ['load-balance', 'leastconn', false],
+  ['cache-enable', 'true', false],
+])('%s: %j of the Go project closes the route: %s', (name, value, closed) => {
+  expect(read(own({ [name]: value })).closed).toBe(closed);
+});
 
 test('a wrong annotation leaves the others in effect', () => {
   const { model } = read(nginx({ 'proxy-body-size': 'unlimited', 'proxy-read-timeout': '5' }));

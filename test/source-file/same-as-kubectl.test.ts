@@ -23,7 +23,7 @@ const LOOSE = [
 ].map((text) => `apiVersion: v1\nkind: X\nmetadata: { name: x }\n${text}\n`);
 
 test('loose YAML is read as kubectl reads it', async ({ skip }) => {
-  const { kubectl } = await kubePrograms(kubeMinors[0]!).catch((error: unknown) => {
+  const { kubectl } = await kubePrograms(kubeMinors[0]).catch((error: unknown) => {
     if (error instanceof ToolUnavailable) skip(error.message);
     throw error;
   });

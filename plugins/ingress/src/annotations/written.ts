@@ -1,5 +1,5 @@
 import { nearest, type KubeObject } from '@haptic/core/contract';
-import { goProtection } from './go-protections.ts';
+import { goProtection, hasGoValue } from './go-protections.ts';
 import type { Outcome } from './outcome.ts';
 import { OWN_PREFIX, prefixOf, type Row } from './row.ts';
 import type { AnnotationTables, Dialect } from './tables.ts';
@@ -36,7 +36,7 @@ export function choose(
   const chosen = new Map<Row, Written>();
   const others: Outcome[] = [];
   for (const one of written) {
-    const row = tables.find(one.name, dialect);
+    const row = hasGoValue(one.name, one.value) ? undefined : tables.find(one.name, dialect);
     if (row === undefined) others.push(unknown(tables, one, others.length < MOST_SUGGESTIONS));
     else if (!row.kinds.includes(one.on)) {
       const closes = row.content.security && row.content.feature !== undefined;
