@@ -67,7 +67,8 @@ const settingsSchema = z.object({
         [z.boolean(), z.array(z.string().regex(/^[a-z0-9-]+\/[a-z0-9-]+$/, SERVICES))],
         SERVICES,
       ),
-      passwordHashes: z.strictObject({ namespace: z.number().min(0), total: z.number().min(0) }),
+      // The libraries of release 0.3 lack it.
+      passwordHashes: z.strictObject({ namespace: z.number().min(0), total: z.number().min(0) }).optional(),
       callTimeout: positiveDuration,
       waf: z
         .object({ agent: z.string().regex(/^(?:[\w.:[\]-]+:\d+)?$/, 'expected HOST:PORT') })
