@@ -143,6 +143,13 @@ forEachVersion((haproxy) => {
     expect(await outcomes()).toEqual([['/a', false], refused, refused]);
   });
 
+  test.runIf(isNewest)("a prefix rewrite keeps an operator's change of the path", async () => {
+    const routes = [route('prefix', { rewrites: [{ kind: 'prefix', path: '/new' }] })];
+    const snippets = { 'frontend-before-own': { template: 'http-request set-path %[path]/own\n' } };
+    const site = await start(haproxy, routes, {}, snippets);
+    expect((await site.ask('prefix', { path: '/a' })).seen?.url).toBe('/new/a/own');
+  });
+
   test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(
     "an operator's snippet %s sees the requests of all features",
     async (name) => {

@@ -44,7 +44,8 @@ export const rules: FastRules<readonly Rewrite[]> = {
   },
   checks: {
     from: [
-      // A path that the client has spelt otherwise than rules see it is left to Lua.
+      // A path that the client has spelt otherwise than rules see it, or that a rule has changed, is left to Lua.
+      'path,strcmp(txn.path) eq 0',
       String.raw`var(txn.sent,/) -m reg '^(?:[^%;\\/?]|/(?![./]))*+(?:[?]|$)'`,
       String.raw`'{{from}},concat(>,txn.path),regsub("${CUT}",=\6),set-var(txn.fast_rest)' -m beg =`,
     ],
