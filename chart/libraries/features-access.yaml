@@ -42,10 +42,10 @@ templateSnippets:
           {# A frame for the agent holds one buffer. #}
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
           http-request send-spoe-group waf request if inspected
-          http-request deny status 503 if waf-denies { var(txn.waf.error) -m found }
+          {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
           http-request deny status 403 if waf-denies { var(txn.waf.action) -m str deny drop redirect }
       {% else %}
-          http-request deny status 503 if waf-denies
+          {% include "base-closed" with {when: "waf-denies"} %}
       {% endif %}
 
   section-defaults-features-waf:
@@ -346,19 +346,6 @@ files:
         end
       end
 
-      -- A further proxy would drop the headers that Connection names.
-      local OWN_OPTIONS = { close = true, ["keep-alive"] = true, upgrade = true, te = true, ["http2-settings"] = true }
-      local function clean_connection(r)
-        if not r.header_lines:find("connection: ", 1, true) then return end
-        local given, kept = F.header(r, "connection"), {}
-        if not given or OWN_OPTIONS[given:lower()] then return end
-        for option in given:gmatch("[^,%s]+") do
-          kept[#kept + 1] = OWN_OPTIONS[option:lower()] and option or nil
-        end
-        r.txn.http:req_del_header("connection")
-        if kept[1] then r.txn.http:req_add_header("connection", table.concat(kept, ", ")) end
-      end
-
       -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
       function F.remove_forged(r, auth)
         -- The service still gets them: it may replace the client's Authorization by its own.
@@ -371,7 +358,6 @@ files:
           names[#names + 1] = as_read(renamed.to)
         end
         if names[1] then remove_named(r, names) end
-        clean_connection(r)
       end
 
       -- For headers whose names only the answer tells: those of "*" and of gRPC.

@@ -195,7 +195,7 @@ templateSnippets:
     template: |
       {# The request has passed the features of its own route. #}
           http-request lua.guards-of-rewrite if { var(txn.enters_guard) -m found }
-          http-request deny status 503 if { var(txn.enters_guard) -m found }
+          {% include "base-closed" with {when: "{ var(txn.enters_guard) -m found }"} %}
 
   # A filter counts a body of unknown length that has not arrived completely. In the frontend it would cost every request time, and in
   # a backend a reload, so such a request passes _relay. Clients must not be able to hide their connection from operators' rules by that.

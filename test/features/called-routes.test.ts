@@ -115,6 +115,19 @@ const cases: Readonly<Record<string, Case>> = {
     ],
     expected: 'shop/login /sso/1/auth',
   },
+  'variable-path': {
+    url: 'http://HOST/sso$uri',
+    beside: (_, login) => [serving(`${login}/`, 'shop/app'), serving(`${login}/sso`, 'shop/login')],
+    expected: 'shop/login /sso/',
+  },
+  'variable-route': {
+    url: 'http://HOST$uri',
+    beside: (_, login) => [
+      serving(`${login}/`, 'shop/login'),
+      serving(`${login}/admin`, 'shop/login', { allow: [] }),
+    ],
+    expected: { warning: 'further routes below /' },
+  },
   guarded: {
     url: 'http://HOST/',
     beside: (_, login) => [serving(`${login}/`, 'shop/login', { basicAuth: { realm: '', users } })],
@@ -150,12 +163,10 @@ const cases: Readonly<Record<string, Case>> = {
 
 function routesOf(name: string, { url, byOperator, beside }: Case): readonly Route[] {
   // The service refuses, so that the client sees which one was asked.
-  const [start = '', rest] =
-    `${url.replace('HOST', `${name}-login.test`)}${url.includes('?') ? '&' : '?'}status=402`.split('$host');
-  const to: Callee = {
-    url: rest ? [start, { from: 'host' }, rest] : start,
-    ...(byOperator && { byOperator }),
-  };
+  const parts = `${url.replace('HOST', `${name}-login.test`)}${url.includes('?') ? '&' : '?'}status=402`
+    .split(/(\$host|\$uri)/)
+    .map((part) => (part.startsWith('$') ? ({ from: part === '$host' ? 'host' : 'path' } as const) : part));
+  const to: Callee = { url: parts, ...(byOperator && { byOperator }) };
   const guarded = route(name, { externalAuth: { to, refusalHeaders: ['*'] } });
   return [guarded, ...(beside?.(name, `${name}-login`) ?? [])];
 }

@@ -21,6 +21,8 @@ const routes = [
     rules: [{ when: [{ text: 'a', regex: '(?<=a+)b' }], action: { kind: 'respond', status: 403 } }],
   }),
   route('closed-by-undecided-path', everybody, { path: { kind: 'regex', value: '/(?<=a+)b' } }),
+  route('closed-without-firewall', { waf: 'deny' }),
+  route('closed-by-forbidden-snippet', {}, to('app', { snippet: 'http-request deny' })),
   route('quarantined-route', {}, status('quarantined')),
 ];
 

@@ -67,6 +67,14 @@ templateSnippets:
           {% endfor %}
           {% include "own-answer" with {status: "503", text: "no backend"} %}
 
+  # Closes a route whose guard cannot run, if the condition `when` holds.
+  base-closed:
+    internal: true
+    template: |
+      {# The stock page of "deny" would speak of endpoints. #}
+          http-request return status 503 hdr haptic-reason closed content-type text/html lf-string {% include "error-page" with {status: "503"} %} if {{ when | raw }} { str(503),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status 503 hdr haptic-reason closed content-type text/plain string "closed: a guard of this route is invalid or cannot run\n" if {{ when | raw }}
+
   error-page:
     template: |-
       "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"

@@ -9,10 +9,10 @@ templateSnippets:
           {# A frame for the agent holds one buffer. #}
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
           http-request send-spoe-group waf request if inspected
-          http-request deny status 503 if waf-denies { var(txn.waf.error) -m found }
+          {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
           http-request deny status 403 if waf-denies { var(txn.waf.action) -m str deny drop redirect }
       {% else %}
-          http-request deny status 503 if waf-denies
+          {% include "base-closed" with {when: "waf-denies"} %}
       {% endif %}
 
   section-defaults-features-waf:

@@ -13,7 +13,7 @@ templateSnippets:
       {% if backend.features %}
       {% set features = backend.features %}
           {% if features.snippet && !settings.features.snippets %}
-          http-request deny status 503
+          {% include "base-closed" with {when: "TRUE"} %}
           {% endif %}
           {% if features.hashFormat %}
           http-request set-var-fmt(txn.hash) {{ features.hashFormat | expr }}

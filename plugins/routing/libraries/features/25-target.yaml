@@ -21,7 +21,7 @@ templateSnippets:
     template: |
       {# The request has passed the features of its own route. #}
           http-request lua.guards-of-rewrite if { var(txn.enters_guard) -m found }
-          http-request deny status 503 if { var(txn.enters_guard) -m found }
+          {% include "base-closed" with {when: "{ var(txn.enters_guard) -m found }"} %}
 
 files:
   features-target.lua:

@@ -2,11 +2,11 @@ import { RE2JS } from 're2js';
 import { backendName } from '../backend.ts';
 import { coveringKeys } from '../host.ts';
 import { NONE, perObject } from '../incremental/index.ts';
-import { canonicalPath } from '../path.ts';
+import { canonicalPath, prefixKey } from '../path.ts';
 import { compareAge, compareRegexes } from '../precedence.ts';
 import type { PreparedRoute } from '../prepared-route.ts';
 import type { BackendRef, Target } from '../route.ts';
-import { fixedPath, type Call } from './callee.ts';
+import { fixedPath, hasVariablePath, type Call } from './callee.ts';
 import { featuredValue } from './route-features.ts';
 
 /** The settings that decide where calls may go. */
@@ -82,6 +82,11 @@ export function calledRoute(
       key,
       problem: `${host}${path} leads to the Service ${serviceOf(first)}, which settings.features.otherNamespaces does not list`,
     };
+  const isBelow = (one: PreparedRoute): boolean =>
+    namespaceOf(one) === namespaceOf(route) && one.pathKey !== route.pathKey && liesBelow(one, path);
+  // One route for all calls would lead them round the guards of the others.
+  if (hasVariablePath(call.uri) && tables.flat().some(isBelow))
+    return { key, problem: `its path has a variable, and ${host} has further routes below ${path}` };
   if (callsItself(route, key, path)) return { key, problem: `the route of ${host}${path} would call itself` };
   const value = valueOf(route);
   if (value === undefined) return { key, problem: `the route of ${host}${path} is closed or has no Service` };
@@ -186,6 +191,19 @@ function matches(one: PreparedRoute, path: string, isTrusted: boolean): boolean 
   if (route.path.kind !== 'regex') return `${path}/?`.startsWith(pathKey);
   const regex = isTrusted && path.length <= LONGEST_PATH ? regexOf(one) : undefined;
   if (regex) return regex.matcher(path).lookingAt();
-  const start = /^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(pathKey)?.[1] ?? '';
-  return start.length > 1 && path.toLowerCase().startsWith(start.toLowerCase());
+  const start = literalStart(pathKey);
+  return start.length > 1 && path.toLowerCase().startsWith(start);
+}
+
+function liesBelow({ route, pathKey }: PreparedRoute, path: string): boolean {
+  const prefix = prefixKey(path);
+  if (route.path.kind !== 'regex') return pathKey.startsWith(prefix);
+  const [start, folded] = [literalStart(pathKey), prefix.toLowerCase()];
+  return start.startsWith(folded) || folded.startsWith(start);
+}
+
+/** In lower case, and after the lookahead by which a path spares guarded prefixes. */
+function literalStart(regex: string): string {
+  const start = /^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(regex)?.[1] ?? '';
+  return start.toLowerCase();
 }

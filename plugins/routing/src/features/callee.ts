@@ -43,11 +43,17 @@ export function callOf(callee: Callee): Call | undefined {
   const mayBeServed = server.external && [undefined, '80', '443'].includes(port);
   return {
     ...server,
-    ...(mayBeServed && { served: digest(`${byOperator ?? false}${fixedPath(uri)}`) }),
+    ...(mayBeServed && {
+      served: digest(`${byOperator ?? false} ${hasVariablePath(uri)} ${fixedPath(uri)}`),
+    }),
     ...(byOperator && { byOperator }),
     host: callee.host ?? host,
     uri,
   };
+}
+
+export function hasVariablePath(uri: Text): boolean {
+  return /^[^?]*[\x01-\x04]/.test([uri].flat().map(marked).join(''));
 }
 
 /** The whole segments at the start of a URI that no client can change. */

@@ -57,19 +57,6 @@ local function remove_named(r, patterns)
   end
 end
 
--- A further proxy would drop the headers that Connection names.
-local OWN_OPTIONS = { close = true, ["keep-alive"] = true, upgrade = true, te = true, ["http2-settings"] = true }
-local function clean_connection(r)
-  if not r.header_lines:find("connection: ", 1, true) then return end
-  local given, kept = F.header(r, "connection"), {}
-  if not given or OWN_OPTIONS[given:lower()] then return end
-  for option in given:gmatch("[^,%s]+") do
-    kept[#kept + 1] = OWN_OPTIONS[option:lower()] and option or nil
-  end
-  r.txn.http:req_del_header("connection")
-  if kept[1] then r.txn.http:req_add_header("connection", table.concat(kept, ", ")) end
-end
-
 -- Servers trust these headers, so those of the client go, also when the auth service is not asked.
 function F.remove_forged(r, auth)
   -- The service still gets them: it may replace the client's Authorization by its own.
@@ -82,7 +69,6 @@ function F.remove_forged(r, auth)
     names[#names + 1] = as_read(renamed.to)
   end
   if names[1] then remove_named(r, names) end
-  clean_connection(r)
 end
 
 -- For headers whose names only the answer tells: those of "*" and of gRPC.
