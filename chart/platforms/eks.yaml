@@ -14,5 +14,8 @@ internalService:
   externalTrafficPolicy: Local
   annotations:
     service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+    service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: instance
+    service.beta.kubernetes.io/aws-load-balancer-attributes: load_balancing.cross_zone.enabled=true
+    service.beta.kubernetes.io/aws-load-balancer-target-group-attributes: target_health_state.unhealthy.connection_termination.enabled=false
 # The load balancer needs two checks, 10 s apart, and some time to spread their result.
 haproxy: { minReadySeconds: 60, shutdownDelaySeconds: 60 }

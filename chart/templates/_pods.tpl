@@ -3,10 +3,23 @@
 {{- .Values.ipv6 | ternary "[::]" "0.0.0.0" -}}
 {{- end -}}
 
+{{/*
+Labels of the pods of a component that get the configuration: (root, component). In the network of the nodes they name the ports. Old pods may be
+unable to bind those, and their refusal would keep the configuration from the new pods.
+*/}}
+{{- define "haptic.configuredPods" -}}
+{{- $ := index . 0 -}}
+{{ include "haptic.selector" . }}
+{{- if and (eq (index . 1) "haproxy") $.Values.haproxy.hostNetwork }}
+{{- $ports := include "haptic.ports" $ | fromJson }}
+haproxy-haptic.org/node-ports: {{ print $ports.http "-" $ports.https | quote }}
+{{- end }}
+{{- end -}}
+
 {{/* Labels of the pods of a component: (root, "controller" | "haproxy"). */}}
 {{- define "haptic.podLabels" -}}
 {{- $ := index . 0 -}}
-{{- mustMerge (include "haptic.selector" . | fromYaml) ((index $.Values (index . 1)).labels | default dict) ($.Values.commonLabels | default dict) | toYaml -}}
+{{- mustMerge (include "haptic.configuredPods" . | fromYaml) ((index $.Values (index . 1)).labels | default dict) ($.Values.commonLabels | default dict) | toYaml -}}
 {{- end -}}
 
 {{- define "haptic.isOpenShift" -}}

@@ -26,7 +26,7 @@
 {{- end }}
 {{- $spec := dict
   "libraryRefs" $refs
-  "podSelector" (dict "matchLabels" (include "haptic.selector" (list . "haproxy") | fromYaml))
+  "podSelector" (dict "matchLabels" (include "haptic.configuredPods" (list . "haproxy") | fromYaml))
   "settings" $settings
 }}
 {{- $limits := dict }}

@@ -12,6 +12,7 @@ export interface Container {
 export interface PodSpec {
   readonly initContainers?: readonly Container[];
   readonly containers: readonly Container[];
+  readonly volumes?: readonly { readonly name: string }[];
   readonly securityContext: object;
   readonly imagePullSecrets?: readonly object[];
   readonly terminationGracePeriodSeconds?: number;

@@ -96,6 +96,8 @@ test('init containers run first and sidecars stop last, also in the check of a r
     sidecars: [{ name: 'logs', image: 'logs' }],
   };
   const objects = await render({ values: { controller: more, haproxy: more } });
+  const volumesOf = (component: string): string[] => pod(objects, component).volumes!.map(({ name }) => name);
+  expect(volumesOf('preflight')).toEqual(expect.arrayContaining(volumesOf('controller')));
   for (const component of ['controller', 'haproxy', 'preflight']) {
     const [fetch, logs] = pod(objects, component).initContainers!;
     expect(fetch).not.toHaveProperty('restartPolicy');
@@ -117,6 +119,13 @@ test("in the network of the nodes, programs listen on the chosen ports and find 
     listeners: { i80: { bind: ':80' } },
     ssl: { listeners: { 'i80-tls': { bind: ':443' } } },
   });
+  const { matchLabels } = objects.one('HAProxyTemplateConfig').spec.podSelector;
+  expect(matchLabels, 'old pods keep their ports').toMatchObject({
+    'haproxy-haptic.org/node-ports': '80-443',
+  });
+  expect(objects.one('Deployment', 'haptic-haproxy').spec.template.metadata.labels).toMatchObject(
+    matchLabels,
+  );
   const numbers = [18_080, 19_090, 10_260];
   expect(pod(objects, 'controller').containers).toMatchObject([
     { ports: numbers.map((containerPort) => ({ containerPort })) },

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { testImage } from '../../tools/image/index.ts';
@@ -27,6 +28,17 @@ beforeAll(async () => {
   started = await startNodeCluster({ nodes: 2, images: [await testImage()] });
   const group = started.nodes!;
   nodes = [1, 2].map((number) => group.block.node(number));
+  // These nodes have no default route, by which pods in their network would reach Services.
+  for (const { pid } of group.nodes)
+    await execa('nsenter', [
+      `--net=/proc/${pid}/ns/net`,
+      'ip',
+      'route',
+      'add',
+      group.block.services,
+      'dev',
+      'lan',
+    ]);
   const runtimes = group.nodes.map(({ runtime }) => runtime.address);
   cluster = await openNodeCluster({ address: started.address, bin: group.bin, runtimes });
   release = new Release(cluster, 'ingress');
@@ -93,9 +105,11 @@ test('behind a load balancer that takes 30 s to notice a change, the values for 
     console.log(`${lost.length} of ${traffic.sent} requests failed with the values for GKE`);
     expect(lost).toEqual([]);
 
-    // The load balancer can tell: with the chart's default times, requests fail.
-    await roll([profile('gke')], { ...on(1), ...hasty });
-    await sendsTo(1);
+    // The load balancer can tell: with the chart's default times, requests fail. The first pod that stops still has the long pause.
+    for (const node of [1, 2]) {
+      await roll([profile('gke')], { ...on(node), ...hasty });
+      await sendsTo(node);
+    }
     const { length } = await traffic.takeFailures();
     console.log(`${length} requests failed with the default times`);
     expect(length).toBeGreaterThan(0);

@@ -38,6 +38,10 @@
   {{- $mounts = append $mounts (dict "name" "validators" "mountPath" "/var/run/haptic-validators") }}
   {{- $volumes = append $volumes (dict "name" "validators" "emptyDir" dict) }}
 {{- end }}
+{{- if or $own.validators $own.initContainers $own.sidecars }}
+  {{- /* These containers may mount the other volumes of the controllers, which the release has yet to fill. */}}
+  {{- range list "host" "tls" }}{{ $volumes = append $volumes (dict "name" . "emptyDir" dict) }}{{ end }}
+{{- end }}
 {{- $container := dict "env" ($own.env | default list) "volumeMounts" (concat $mounts ($own.volumeMounts | default list)) }}
 {{- $pod := dict
   "initContainers" (print (include "haptic.moreContainers" $own) (include "haptic.validators" $own.validators) | fromYamlArray)
