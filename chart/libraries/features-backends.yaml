@@ -389,9 +389,15 @@ files:
         return edits
       end
 
+      local lua_patterns = F.cache(1 << 18)
+      local function lua_pattern(pattern)
+        return lua_patterns.values[pattern]
+          or lua_patterns.put(pattern, "^" .. pattern:lower():gsub("[^%w*]", "%%%0"):gsub("%*", ".*") .. "$", 100 + 3 * #pattern)
+      end
+
       function F.is_named(name, patterns)
         for _, pattern in F.each(patterns) do
-          if pattern == "*" or name:find("^" .. pattern:lower():gsub("[^%w*]", "%%%0"):gsub("%*", ".*") .. "$") then return true end
+          if pattern == "*" or name:find(lua_pattern(pattern)) then return true end
         end
         return false
       end

@@ -333,6 +333,14 @@ files:
         return r.response_edits
       end
 
+      -- Spares the response its call of Lua if no step has planned anything for it, as when an auth service has set no cookie.
+      function F.after_request(r)
+        local flags = r.txn:get_var("txn.flags")
+        if not flags or not flags:find("Z", 1, true) or r.program.enforced or r.location or r.cookie_path or r.cookie_domain then return end
+        if r.response_edits[1] or r.auth_cookies and r.auth_cookies[1] then return end
+        r.txn:set_var("txn.flags", (flags:gsub("Z", "")))
+      end
+
       local function with_start(text, from, to) return F.starts(text, from) and to .. text:sub(#from + 1) or text end
       local function domain(text) return (text:lower():gsub("^%.", "")) end
 

@@ -21,9 +21,9 @@ test('tenancy, budgets and settings decide which certificates are served', async
     const [namespace = '', name = ''] = key.split('/');
     return tlsSecret(namespace, name, pair);
   });
-  const served = async (config: object, ssl: object = {}): Promise<object> => {
+  const served = async (config: object, ssl: object = {}, own = ingresses): Promise<object> => {
     const settings = { ssl: { listeners: { 'i80-tls': { bind: ':443' } }, ...ssl } };
-    const objects = { ingresses, ingressclasses: [ingressClass], certificates };
+    const objects = { ingresses: own, ingressclasses: [ingressClass], certificates };
     const { plan } = await render(
       { config: { ...config, settings }, objects },
       { listeners: {}, version: '3.4.0', dir: '/' },
@@ -37,20 +37,31 @@ test('tenancy, budgets and settings decide which certificates are served', async
       warnings: warnings.map(({ object, reason }) => `${object.name} ${reason}`),
     };
   };
-  expect(await served({})).toEqual({
+  const strict = { tenancy: { hosts: 'strict' } };
+  for (const config of [{}, strict]) {
+    expect(await served(config)).toEqual({
+      lines: ['blue_tls b.test', 'red_second c.test', 'red_tls a.test'],
+      warnings: ['guest CertificateShadowed'],
+    });
+  }
+  // Only with shared hosts may the guest supply the certificate that the owner lacks.
+  const lacking = ingresses.map((one) =>
+    one.metadata.name === 'owner' ? ingress('owner', ['a.test'], [], 2, 'red') : one,
+  );
+  expect(await served({}, {}, lacking)).toEqual({
     lines: ['blue_tls a.test b.test', 'red_second c.test'],
-    warnings: ['owner CertificateShadowed'],
+    warnings: [],
   });
-  expect(await served({ tenancy: { hosts: 'strict' } })).toEqual({
-    lines: ['blue_tls b.test', 'red_second c.test', 'red_tls a.test'],
-    warnings: ['guest CertificateShadowed'],
+  expect(await served(strict, {}, lacking)).toEqual({
+    lines: ['blue_tls b.test', 'red_second c.test'],
+    warnings: ['guest HostOwned'],
   });
   expect(await served({ controller: { budgets: { certificates: 1 } } })).toEqual({
-    lines: ['blue_tls a.test b.test'],
-    warnings: ['more BudgetExceeded', 'owner CertificateShadowed'],
+    lines: ['blue_tls b.test', 'red_tls a.test'],
+    warnings: ['more BudgetExceeded', 'guest CertificateShadowed'],
   });
   expect(await served({}, { defaultCertificate: 'red/none' })).toMatchObject({
-    warnings: ['owner CertificateShadowed', 'none DefaultCertificateInvalid'],
+    warnings: ['guest CertificateShadowed', 'none DefaultCertificateInvalid'],
   });
   expect(await served({}, { listeners: {} })).toEqual({
     lines: [],

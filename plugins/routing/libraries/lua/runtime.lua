@@ -218,11 +218,12 @@ core.register_action("features", { "http-req" }, function(txn)
     txn:set_priv(r)
   end
   r.txn = txn
-  local program = r.program
-  for _, step in ipairs(F.stages[txn:get_var("txn.stage")]) do
+  local program, stage = r.program, txn:get_var("txn.stage")
+  for _, step in ipairs(F.stages[stage]) do
     local feature = step[1] == true and program or program[step[1]]
     local answer = feature and step[2](r, feature)
     if answer then return F.send(r, answer) end
   end
+  if stage == "request" and F.after_request then F.after_request(r) end
   txn:unset_var("txn.stage")
 end)

@@ -117,8 +117,8 @@ local function check(r, auth)
   if not answer then return unanswered(auth.errorStatus or 503) end
   if auth.cookies then
     r.auth_cookies = {}
-    for index, edit in ipairs(F.only(answer.headers, { "set-cookie" })) do
-      r.auth_cookies[index] = F.add(edit.name, edit.value)
+    for _, edit in ipairs(answer.headers) do
+      if edit.name == "set-cookie" then table.insert(r.auth_cookies, F.add(edit.name, edit.value)) end
     end
   end
   local status = answer.status
