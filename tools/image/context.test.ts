@@ -29,7 +29,7 @@ test('has the sources of the package and nothing else, the same each time', asyn
     'tsconfig.base.json',
     'tsconfig.json',
   ]);
-  expect(await readdir(join(folder, 'tools'))).toEqual(['kube', 'package']);
+  expect(await readdir(join(folder, 'tools'))).toEqual(['cache', 'debian', 'haproxy', 'kube', 'package']);
   const files = await readdir(folder, { recursive: true });
   expect(files.filter((path) => /node_modules|\.test\.ts$/.test(path))).toEqual([]);
   expect((await stat(join(folder, 'package.json'))).mtimeMs).toBe(0);
