@@ -111,7 +111,7 @@ test('docs/commands.md names all commands and environment variables, and no othe
   const help: string[] = [];
   for await (const file of glob('test/data/help/*.txt', { cwd: root })) {
     help.push(await readFile(join(root, file), 'utf8'));
-    const command = basename(file, '.txt').replace(/(?<!^apply)-/, ' ');
+    const command = basename(file, '.txt').replace(/(?<=^(?:agent|docs))-/, ' ');
     expect(page).toContain(command === 'haptic' ? '`haptic help COMMAND`' : command);
   }
   expect(variables(page)).toEqual(variables(help.join('\n')));
