@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { createObject } from '@haptic/kube';
+import { collectionPath, createObject } from '@haptic/kube';
 import { startNodeCluster } from '../../test/cluster/nodes/start.ts';
 import { onCleanup } from '../../test/haproxy/cleanup.ts';
+import { until } from '../../test/haproxy/until.ts';
 import { get } from '../../test/install/answer.ts';
 import { openNodeCluster, type NodeCluster } from '../../test/install/node-cluster.ts';
 import { Release } from '../../test/install/release.ts';
@@ -90,6 +91,20 @@ export class Installation {
       ...ingress(name, `${name}.test`, name),
       metadata: { name, annotations },
     });
+  }
+
+  /** Waits until all controllers admit these annotations. It stores nothing, and asks many times at once to reach each controller. */
+  async untilAdmitted(annotations: object): Promise<void> {
+    const ask = (name: string): Promise<unknown> =>
+      this.#cluster.access.api.json({
+        method: 'POST',
+        path: collectionPath(resources.ingresses, NAMESPACE),
+        query: { dryRun: 'All' },
+        body: { ...ingress(name, `${name}.test`, name), metadata: { name, annotations } },
+      });
+    const askAll = (): Promise<unknown> =>
+      Promise.all(Array.from({ length: 20 }, (_, index) => ask(`dry-${index}`)));
+    await until(askAll, { deadlineMs: SERVED_WITHIN_MS, what: 'the controllers have the new configuration' });
   }
 
   async served(name: string): Promise<void> {

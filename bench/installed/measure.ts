@@ -58,6 +58,7 @@ export async function measureMistakes(
   installation: Installation,
   { burst }: Counts,
 ): Promise<readonly BenchResult[]> {
+  await installation.untilAdmitted({ 'haproxy-haptic.org/backend-snippet': 'timeout server 3s' });
   const checkMs = middleOf(await installation.bareChecks(3));
   const mistakes = new Map(
     MISTAKES.map((mistake, index) => [Math.floor(((index + 0.5) * burst) / MISTAKES.length), mistake]),
