@@ -64,7 +64,8 @@ async function models(plugins: readonly PluginDefinition[] = [routing, ingress, 
   });
   await host.close();
   return (view: StoreView, config: MergedConfig, published = view) => {
-    const input = { view, config, settings: config.settings } as GlobalInput & RenderInput;
+    const fleet = { haproxyVersion: '3.4.0' };
+    const input = { view, config, settings: config.settings, fleet } as GlobalInput & RenderInput;
     const build = (name: string) => names.globals.get(name)!.build(input, undefined);
     // Each process makes its own.
     const { defaultCertificate: _, ...tables } = build('routing') as Routing;
