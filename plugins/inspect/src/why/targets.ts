@@ -15,8 +15,15 @@ import { httpsRedirect } from './https-redirect.ts';
 import { serverPath } from './readings.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
+const CAUSES = {
+  closed: 'a guard is invalid or cannot run; the Events of its object have the reason',
+  quarantined: 'its object is in quarantine',
+};
+
 export function endingOf(trace: Trace, route: Route, target: Target): Ending {
-  const features = noteFeatures(trace, route, target);
+  const cause = target.to.kind === 'status' ? target.to.cause : undefined;
+  // HAProxy runs no feature of such a route.
+  const features: Features = cause ? { closed: CAUSES[cause] } : noteFeatures(trace, route, target);
   const ending =
     earlyAnswer(trace, features) ??
     httpsRedirect(trace, route.listener.portKey, features.httpsRedirect) ??
