@@ -45,12 +45,13 @@ const specs: readonly JsonObject[] = [
 const configs = specs.map((spec) => merged(libraries, mergeJson({ settings: { ssl } }, spec)));
 const { watchedResources } = configs[0]!;
 
-const asRendered = (input: RenderInput): RenderInput => ({ ...input, view: recordingView(input.view) });
-
 /** Starts the plugins. The result gives all that templates and the status writer get of them. */
 async function models(plugins: readonly PluginDefinition[] = [routing, ingress, gateway]) {
   const names = createNames(sha256);
   const publications: Publication[] = [];
+  // Statuses refer to the view that the templates got.
+  let rendered: StoreView;
+  const asRendered = (input: RenderInput): RenderInput => ({ ...input, view: rendered });
   const host = await Host.start({
     hooks: createHooks(),
     observers: [],
@@ -64,6 +65,7 @@ async function models(plugins: readonly PluginDefinition[] = [routing, ingress, 
   });
   await host.close();
   return (view: StoreView, config: MergedConfig, published = view) => {
+    rendered = view;
     const fleet = { haproxyVersion: '3.4.0' };
     const input = { view, config, settings: config.settings, fleet } as GlobalInput & RenderInput;
     const build = (name: string) => names.globals.get(name)!.build(input, undefined);
