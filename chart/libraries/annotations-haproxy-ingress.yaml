@@ -219,6 +219,7 @@ validationTests:
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: password.test, http: *web }] },
             metadata: { name: password, namespace: shop, annotations: { haproxy-ingress.github.io/auth-secret: 'users' } } }
     assertions:
+      - { type: haproxy_valid }
       - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
       - { type: routes, request: { host: outside.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: denied.test, path: / }, expect: { served: false } }

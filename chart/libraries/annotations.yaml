@@ -399,6 +399,7 @@ validationTests:
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: relayed.test, http: *web }] },
             metadata: { name: relayed, namespace: shop, annotations: { haproxy-haptic.org/bandwidth: '10M', haproxy-haptic.org/cookie: 'pod' } } }
     assertions:
+      - { type: haproxy_valid }
       - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
       - { type: routes, request: { host: inside.test, path: /admin }, expect: { served: false } }
       - { type: routes, request: { host: inside.test, path: '//%61dmin' }, expect: { served: false } }

@@ -1,7 +1,9 @@
-import { cp, glob, readFile, writeFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { shippedLibraries } from '../../cli/src/shipped-libraries.ts';
 import { haptic, root, type Result } from '../e2e/haptic-process.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
@@ -9,15 +11,15 @@ import { forEachVersion } from '../haproxy/versions.ts';
 interface Report {
   readonly passed: number;
   readonly failed: number;
-  readonly tests: readonly { readonly name: string; readonly notes?: readonly string[] }[];
+  readonly tests: readonly { readonly name: string; readonly status: string; readonly notes?: readonly string[] }[];
 }
 
-/** The number of tests in the shipped libraries. */
-let shipped = 0;
-for await (const path of glob('chart/libraries/*.yaml', { cwd: root })) {
-  const library = parse(await readFile(join(root, path), 'utf8')) as { readonly validationTests?: object };
-  shipped += Object.keys(library.validationTests ?? {}).filter((name) => name !== '_global').length;
-}
+/** The tests of the libraries that are on by default. */
+const shippedTests = shippedLibraries.flatMap((path) => {
+  const { validationTests } = parse(readFileSync(path, 'utf8')) as { readonly validationTests: Record<string, object> };
+  return Object.entries(validationTests).filter(([name]) => name !== '_global');
+});
+const shipped = shippedTests.length;
 
 const snippet = (name: string, template: string): string =>
   `    ${name}:\n      template: |\n${template.replaceAll(/^(?=.)/gm, '        ')}`;
@@ -68,7 +70,9 @@ forEachVersion(
     test('HAProxy judges every shipped fixture with a rule in place', async () => {
       const broken = snippet('profile-broken', 'http-request no-such-action\n');
       const { exitCode, report } = await validate(`  templateSnippets:\n${broken}`);
-      expect({ exitCode, report }).toMatchObject({ exitCode: 1, report: { passed: 0, failed: shipped } });
+      const failed = report.tests.filter(({ status }) => status === 'failed').map(({ name }) => name);
+      const withFixtures = shippedTests.filter(([, one]) => 'fixtures' in one).map(([name]) => name);
+      expect([exitCode, failed]).toEqual([1, [...withFixtures, 'base-without-routes'].toSorted()]);
     });
 
     test('a rule of a template that refuses objects is a note, a mistake in a template is a failure', async () => {
