@@ -965,4 +965,4 @@ validationTests:
     buildsOn: base-without-routes
     assertions:
       - { type: contains, target: haproxy.cfg, pattern: '^backend _limits\b' }
-      - { type: contains, target: haproxy.cfg, pattern: 'http-request deny .*\bwaf-denies\b', needs: { frontend: frontend-routed- } }
+      - { type: contains, target: haproxy.cfg, pattern: 'http-request (?:deny|return) .*\bwaf-denies\b', needs: { frontend: frontend-routed- } }

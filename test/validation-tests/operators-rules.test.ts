@@ -11,12 +11,18 @@ import { forEachVersion } from '../haproxy/versions.ts';
 interface Report {
   readonly passed: number;
   readonly failed: number;
-  readonly tests: readonly { readonly name: string; readonly status: string; readonly notes?: readonly string[] }[];
+  readonly tests: readonly {
+    readonly name: string;
+    readonly status: string;
+    readonly notes?: readonly string[];
+  }[];
 }
 
 /** The tests of the libraries that are on by default. */
 const shippedTests = shippedLibraries.flatMap((path) => {
-  const { validationTests } = parse(readFileSync(path, 'utf8')) as { readonly validationTests: Record<string, object> };
+  const { validationTests } = parse(readFileSync(path, 'utf8')) as {
+    readonly validationTests: Record<string, object>;
+  };
   return Object.entries(validationTests).filter(([name]) => name !== '_global');
 });
 const shipped = shippedTests.length;
