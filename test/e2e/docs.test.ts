@@ -37,6 +37,8 @@ const shownBy: Readonly<Record<string, string>> = {
   'node --conditions=source test/cluster/up.ts --nodes 1 --image FILE.tar': 'test/install/nodes.test.ts',
   'npm run release -- --repository ghcr.io/you/haptic --source https://github.com/you/haptic':
     'test/release/release.soak.test.ts',
+  'npm run libraries': 'tools/libraries/generate.test.ts',
+  'npm run golden': 'test/golden/golden.test.ts',
   'npm run docs': 'tools/docs/pages.test.ts',
   'npm test': 'this is part of it',
   'npm test -- test/routing': 'this is part of it',

@@ -114,7 +114,8 @@ function shapeOf(path: string, line: string): string {
   if (Buffer.byteLength(line) > 16_000 || /[\0\r]/.test(line)) return 'a line that HAProxy splits';
   if (path === 'haproxy.cfg') {
     if (!shapes.has(line)) {
-      const words = haproxyWords(line);
+      // The one variable that a library itself reads.
+      const words = haproxyWords(line.replace(/^ +maxconn "\$\{HAPTIC_HALF_MAXCONN-0\}"$/, 'maxconn 0'));
       shapes.set(
         line,
         `${words[0]} with ${words.length} words and ${line.replaceAll('%%', '').split('%[').length - 1} fetches`,

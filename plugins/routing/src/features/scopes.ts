@@ -15,6 +15,8 @@ export function withinScopes(own: Features, scopes: readonly Scope[]): Features 
   if (enforced.length === 1 && Object.keys(values).length === 0) return enforced[0]!;
   // A route must not admit the paths that a server may read as one which an enforced guard refuses.
   if (values['ambiguousPaths'] === 'allow' && enforced.some(protects)) delete values['ambiguousPaths'];
+  // Nor may it choose the rules of an enforced firewall.
+  if (enforced.some(({ waf }) => waf === 'deny')) delete values['wafApplication'];
   for (const features of enforced.toReversed()) {
     for (const [{ name, enforce }, value] of registeredFeatures().entriesOf(features))
       if (enforce) values[name] = values[name] === undefined ? value : enforce(value, values[name]);
