@@ -2,14 +2,15 @@ local F = features
 
 -- The statuses for requests at these milliseconds.
 local function statuses(limits, times, start)
-  local microseconds, stored, found = F.microseconds, {}, {}
+  local stored, found = {}, {}
   local txn = { f = { sc_get_gpt = function(_, index) return stored["txn.bucket" .. index] or 0 end } }
   function txn:set_var(name, value) stored[name] = value end
   for index, time in ipairs(times) do
-    F.microseconds = function() return (start or 1700000000000000) + time * 1000 end
+    local now = (start or 1700000000000000) + time * 1000
+    function txn.f.date() return now // 1000000 end
+    function txn.f.date_us() return now % 1000000 end
     found[index] = (F.check_limits(request({ txn = txn }), limits) or { status = 200 }).status
   end
-  F.microseconds = microseconds
   return found
 end
 
