@@ -370,9 +370,10 @@ templateSnippets:
       ] %}
       {# HAProxy cuts a text that exceeds its buffer, and a rule must not miss its header by that. #}
       {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
-      {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method,\\n),concat(,txn.fast_head)" %}
+      {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method),concat(,txn.fast_head)" %}
       {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
-          http-request set-var(txn.fast_method) method if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
+          {# As a text: HAProxy 3.0 reads a stored method that it has no constant for, such as PATCH, as OPTIONS. #}
+          http-request set-var(txn.fast_method) method,concat(\\n) if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
           http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
       {% endif %}
 
