@@ -45,7 +45,7 @@ The only templates that read the cluster. They keep an upgrade from changes that
 
 {{/* The commands that give live Services the ports which a patch of Helm cannot. Empty if Helm needs no help. */}}
 {{- define "haptic.portsToMend" }}
-  {{- range $wanted := .Values.service.http3 | ternary (include "haptic.services" . | fromJsonArray) list }}
+  {{- range $wanted := .Values.service.http3 | empty | ternary list (include "haptic.services" . | fromJsonArray) }}
     {{- $live := lookup "v1" "Service" $.Release.Namespace $wanted.metadata.name }}
     {{- if and $live (include "haptic.isPatched" (list $ $live)) }}
       {{- $found := 0 }}
@@ -78,7 +78,7 @@ The only templates that read the cluster. They keep an upgrade from changes that
     {{- end }}
     {{- with $ports.UDP }}
       {{- $hostPort := int ($values.hostPorts).https }}
-      {{- if or (not $ports.TCP) (ne (int $ports.TCP.hostPort) $hostPort) (ne (int .hostPort) ($.Values.service.http3 | ternary $hostPort 0)) }}
+      {{- if or (not $ports.TCP) (ne (int $ports.TCP.hostPort) $hostPort) (ne (int .hostPort) ($.Values.service.http3 | empty | ternary 0 $hostPort)) }}
         {{- fail (printf "Helm cannot change the ports of the %s %s, which has 8443 for UDP. Let Helm create it again; its pods stay: kubectl --namespace %s delete %s %s --cascade=orphan" $values.kind $name $.Release.Namespace (lower $values.kind) $name) }}
       {{- end }}
       {{- toYaml . }}
