@@ -117,7 +117,7 @@ export async function startPublishing(given: PublishingOptions): Promise<Publish
   let term = new AbortController();
   let leader = false;
   const parsed = publish.config!.schema.parse(settings);
-  const config = { owned: { publish: parsed }, watchedResources } as unknown as MergedConfig;
+  const config = { owned: { publish: parsed }, settings: {}, watchedResources } as unknown as MergedConfig;
   const clock = new SkippingClock();
   const publishing: Publishing = {
     log,
