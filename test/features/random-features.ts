@@ -88,7 +88,7 @@ export const fastFeatures = {
   maxBody: fc.record({ bytes: one(0, 10, 1e6), declaredOnly: fc.boolean() }),
   cors: fc
     .tuple(
-      rarely(some(one(...origins, '*'), 3), fc.constant(['https://*.test'])),
+      rarely(some(one(...origins, '*'), 3), fc.constant<string[]>(['https://*.test'])),
       partial({
         methods: one(['GET', 'PUT'], ['*'], []),
         headers: one(['X-A'], ['*']),
@@ -125,7 +125,8 @@ export const fastFeatures = {
 export function featuresFrom(all: Readonly<Record<string, fc.Arbitrary<unknown>>>): fc.Arbitrary<Features> {
   return fc
     .subarray(Object.entries(all), { minLength: 1, maxLength: 4 })
-    .chain((chosen) => fc.record(Object.fromEntries(chosen), { noNullPrototype: true }));
+    .chain((chosen) => fc.record(Object.fromEntries(chosen), { noNullPrototype: true }))
+    .map((features) => features as Features);
 }
 
 export const routePath = one<PathPattern[]>(

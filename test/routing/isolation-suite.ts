@@ -183,7 +183,7 @@ function objectsWith(evil: readonly Sketch[]): Fixtures {
       // The Service `sso` has no pods.
       ...ofEvil.slice(0, 1).map((one) => sliceObject(one, evilPort)),
     ],
-    certificates: secrets.filter(({ type }) => type !== undefined),
+    certificates: secrets.filter((secret) => 'type' in secret),
     annotationSecrets: secrets,
   };
 }

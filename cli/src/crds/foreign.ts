@@ -24,8 +24,8 @@ const OPEN = 'x-kubernetes-preserve-unknown-fields';
  * none, and another program leaves it in place.
  */
 export function foreignDefinition(live: KubeObject, ours: KubeObject): Problem | undefined {
-  const { versions } = ours['spec'] as unknown as Spec;
-  const lost = (live['spec'] as unknown as Spec).versions.flatMap(({ name, schema }) => {
+  const { versions } = ours['spec'] as Spec;
+  const lost = (live['spec'] as Spec).versions.flatMap(({ name, schema }) => {
     const own = versions.find((version) => version.name === name)?.schema?.openAPIV3Schema;
     const { spec = { [OPEN]: schema?.openAPIV3Schema?.[OPEN] ?? false }, status = {} } =
       schema?.openAPIV3Schema?.properties ?? {};

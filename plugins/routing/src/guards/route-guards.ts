@@ -32,10 +32,8 @@ const ofGuarded = perObject(({ id, pathKey, features }: PreparedRoute): RouteGua
   return { has: own, needs: own };
 });
 
-function keysOf(
-  { features: { enforced: _, ...own }, enforced, secrets }: CompiledFeatures,
-  id: string,
-): readonly string[] {
+function keysOf({ features, enforced, secrets }: CompiledFeatures, id: string): readonly string[] {
+  const { enforced: _, ...own } = features;
   // No file may hold the digest of a secret, so a guard beside one equals only itself.
   const hasSecrets = secrets.length > enforced.flatMap((scope) => scope.secrets).length;
   return [
