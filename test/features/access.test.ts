@@ -118,6 +118,21 @@ const rows: Rows = {
       [steer('status=403', as('des').headers), { got: as('des').headers }],
     ],
   },
+  'rewritten-from-an-excepted-path': {
+    features: {
+      externalAuth: { to: { backend: backend('auth'), uri: '/?status=401' }, exceptPaths: ['/open'] },
+      rules: [
+        {
+          when: [{ text: [{ from: 'path' }], equals: '/open/admin' }],
+          action: { kind: 'rewrite', path: '/admin' },
+        },
+      ],
+    },
+    asks: [
+      ['/open/x', {}],
+      ['/open/admin', { status: 401 }],
+    ],
+  },
   external: {
     features: auth({
       copyHeaders: ['X-User', 'X-Group-*'],

@@ -102,6 +102,8 @@ end
 
 local function needs_no_check(r, auth)
   if not auth.exceptPaths or not is_excepted(auth, r.path) then return false end
+  -- A rule may have rewritten the path to one that is not excepted.
+  if r.new_path and not is_excepted(auth, r.new_path) then return false end
   for reading in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
     if not is_excepted(auth, reading) then return false end
   end
