@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import type { BenchResult } from './bench.ts';
 
-const PAGE = join(import.meta.dirname, '../docs/performance.md');
+const PAGE = join(import.meta.dirname, '../docs/project/performance.md');
 
 const round = (value: number): string => value.toFixed(value < 100 ? 1 : 0);
 
@@ -33,7 +33,7 @@ function cell(result: BenchResult | undefined): string {
   return `${round(value)} ${unit}${remark ? ` (${remark})` : ''}`;
 }
 
-/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->` in docs/performance.md. */
+/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->` in docs/project/performance.md. */
 export async function writeResults(
   bench: string,
   results: readonly BenchResult[],

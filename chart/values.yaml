@@ -10,7 +10,7 @@ image:
   digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-  # The user of HAProxy. An image with HAProxy Enterprise has another one (docs/image.md). null: the cluster chooses, as OpenShift does.
+  # The user of HAProxy. An image with HAProxy Enterprise has another one (docs/operate/image.md). null: the cluster chooses, as OpenShift does.
   uid: 99
 
 # Branch of HAProxy: 3.0, 3.2 or 3.4. From 3.4 on, new routes need no reload.
@@ -26,21 +26,21 @@ commonLabels: {}
 libraries:
   # Serves Ingresses.
   ingress: true
-  # Serves https with the certificates that Ingresses name, and redirects to it (docs/tls.md).
+  # Serves https with the certificates that Ingresses name, and redirects to it (docs/concepts/tls.md).
   ssl: true
-  # Whose annotations are read: haptic, ingress-nginx, haproxy-ingress, haproxytech. Each includes haptic (docs/annotations.md).
+  # Whose annotations are read: haptic, ingress-nginx, haproxy-ingress, haproxytech. Each includes haptic (docs/concepts/annotations.md).
   annotations: [haptic]
-  # Serves Gateway API, whose definitions must be installed. The controller may then create Services (docs/gateway.md).
+  # Serves Gateway API, whose definitions must be installed. The controller may then create Services (docs/reference/gateway.md).
   gateway: false
 
-# Merged into the spec of the HAProxyTemplateConfig: settings, templateSnippets, maps, controller and others (docs/settings.md).
+# Merged into the spec of the HAProxyTemplateConfig: settings, templateSnippets, maps, controller and others (docs/reference/settings.md).
 # Changes take effect without a restart.
 config: {}
 
 # Namespaces whose Ingresses and Services are read, and in which the controller gets rights. Empty: all.
 watchNamespaces: []
 
-# Serve only namespaces with these labels, written as for `kubectl get -l`, such as ingress=public (docs/kubernetes.md).
+# Serve only namespaces with these labels, written as for `kubectl get -l`, such as ingress=public (docs/operate/kubernetes.md).
 watchNamespaceSelector: ''
 
 # Listen on IPv6 as well, which a cluster with only IPv6 needs. For both families, set `service.spec.ipFamilyPolicy`, too.
@@ -56,7 +56,7 @@ ingressClass:
   default: false
   # Ties classes to this installation. A second installation in the cluster needs another one.
   controllerName: haproxy-haptic.org/ingress-controller
-  # Classes of other controllers to serve beside them, such as [nginx]. Their status and admission are left alone (docs/migrate.md).
+  # Classes of other controllers to serve beside them, such as [nginx]. Their status and admission are left alone (docs/move/migrate.md).
   shadow: []
   # Classes of other controllers to serve in their place, with status and admission.
   adopt: []
@@ -111,30 +111,30 @@ webhook:
   # The port of the controllers that API servers call. The firewall of a private GKE cluster allows 10250.
   port: 9443
   # Lets admission load only the certificates that a change touches; the render gate still checks all. `haptic doctor` says when you need it
-  # (docs/admission.md).
+  # (docs/operate/admission.md).
   skipUnchangedCertificates: false
   # More annotations of the ValidatingWebhookConfiguration.
   annotations: {}
 
 # The controller issues and renews all certificates, unless cert-manager does.
 certificates:
-  # An Issuer of cert-manager in this namespace, such as { name: haptic }. Other kinds are not used (docs/certificates.md).
+  # An Issuer of cert-manager in this namespace, such as { name: haptic }. Other kinds are not used (docs/operate/certificates.md).
   issuerRef: {}
 
 # Reads Ingresses, renders the configuration, and deploys it to the HAProxy pods.
 controller:
   # One leads, the others are ready to take over.
   replicas: 2
-  # The request covers 3,000 sites and their checks, the limit 30,000 (docs/performance.md).
+  # The request covers 3,000 sites and their checks, the limit 30,000 (docs/project/performance.md).
   resources:
     requests: { cpu: 100m, memory: 320Mi }
     limits: { memory: 2Gi }
-  # Plugins of your own, and options of shipped ones (docs/plugins.md):
+  # Plugins of your own, and options of shipped ones (docs/extend/plugins.md):
   # [{ use: ./no-wildcard-hosts.mjs }, { use: '@haptic/health', options: { debug: { memory: true } } }].
   plugins: []
   # Files of your own plugins by name. `--set-file` reads them from disk.
   pluginFiles: {}
-  # Programs of your own that judge each configuration (docs/validators.md). Each runs as a sidecar and listens on
+  # Programs of your own that judge each configuration (docs/extend/validators.md). Each runs as a sidecar and listens on
   # /var/run/haptic-validators/<name>.sock:
   # [{ name: policy, files: [haproxy.cfg], container: { image: example.com/policy:1 } }].
   validators: []
@@ -195,28 +195,28 @@ haproxy:
     cpuPercent: 80
   # Ports of the node that lead to HAProxy, such as { http: 80, https: 443 }. Pod Security "restricted" and "baseline" forbid them.
   hostPorts: {}
-  # Use the network of the nodes. HAProxy then listens on `hostPorts`, or on 8080 and 8443 (docs/platforms.md).
+  # Use the network of the nodes. HAProxy then listens on `hostPorts`, or on 8080 and 8443 (docs/operate/platforms.md).
   hostNetwork: false
-  # How long a new pod must be ready before the next old one stops: until every load balancer sends to it (docs/install.md).
+  # How long a new pod must be ready before the next old one stops: until every load balancer sends to it (docs/operate/install.md).
   minReadySeconds: 0
   # How pods are replaced, as `strategy` of a Deployment. Empty: a new pod is ready before an old one stops, unless they use ports of the node.
   updateStrategy: {}
-  # How long a pod that stops still accepts connections: until every load balancer has noticed (docs/install.md).
+  # How long a pod that stops still accepts connections: until every load balancer has noticed (docs/operate/install.md).
   shutdownDelaySeconds: 10
   # How long open connections may last after that.
   drainSeconds: 300
-  # Limits also set the threads and connections of HAProxy (docs/agent.md).
+  # Limits also set the threads and connections of HAProxy (docs/project/agent.md).
   resources:
     requests: { cpu: 250m, memory: 256Mi }
   # The sidecar that changes and reloads HAProxy.
   agent:
-    # The limit covers the largest message and its files (docs/agent.md).
+    # The limit covers the largest message and its files (docs/project/agent.md).
     resources:
       requests: { cpu: 10m, memory: 96Mi }
       limits: { memory: 512Mi }
     # More arguments of `haptic agent`, such as [--reload-interval-min=5s].
     args: []
-    # Plugins of the agent (docs/plugins.md): [{ use: ./audit.mjs }].
+    # Plugins of the agent (docs/extend/plugins.md): [{ use: ./audit.mjs }].
     plugins: []
     # Files of these plugins by name. `--set-file` reads them from disk.
     pluginFiles: {}
@@ -251,7 +251,7 @@ haproxy:
   # Pods of a higher PriorityClass displace others.
   priorityClassName: ''
 
-# For Prometheus and Grafana (docs/metrics.md). All but the dashboard needs the kinds of the Prometheus Operator.
+# For Prometheus and Grafana (docs/reference/metrics.md). All but the dashboard needs the kinds of the Prometheus Operator.
 monitoring:
   # PodMonitor or ServiceMonitor: scrapes controllers and agents. Empty: neither.
   monitor: ''
@@ -288,7 +288,7 @@ crds:
   # A Job updates them before each release, which Helm itself does not.
   apply: true
 
-# A Job checks each release before any of its objects is applied (docs/upgrades.md).
+# A Job checks each release before any of its objects is applied (docs/operate/upgrades.md).
 preRolloutValidation:
   # Switches the Job on. The image must belong to this chart.
   enabled: true

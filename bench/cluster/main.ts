@@ -29,7 +29,7 @@ const command = new Command('npm run bench --')
   .addOption(new Option('--haproxy <version>', 'branch of HAProxy').choices(supportedVersions).default('3.4'))
   .option('--certificates', 'give each site a certificate')
   .option('--compare', 'measure Traefik, too')
-  .option('--write', 'write the table of docs/performance.md')
+  .option('--write', 'write the table of docs/project/performance.md')
   .addOption(
     new Option('--output <format>', 'json: one object a line').choices(['text', 'json']).default('text'),
   )

@@ -16,7 +16,7 @@ import type { Started, Subject } from './subjects.ts';
 export const SCENARIOS = ['start', 'propagation', 'churn', 'endpoints', 'killed', 'corpus'] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 
-/** docs/performance.md explains the fields. Null: the figure does not apply. */
+/** docs/project/performance.md explains the fields. Null: the figure does not apply. */
 export interface Result {
   readonly scenario: Scenario;
   readonly controller: string;

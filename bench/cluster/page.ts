@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { SCENARIOS, type Result, type Scenario } from './measure.ts';
 
-const PAGE = join(import.meta.dirname, '../../docs/performance.md');
+const PAGE = join(import.meta.dirname, '../../docs/project/performance.md');
 const TABLE = /(?<=<!-- bench -->)[^]*(?=<!-- \/bench -->)/;
 
-/** Writes the table of docs/performance.md. Rows of other scenarios, controllers or sizes stay if they are from the same hardware. */
+/** Writes the table of docs/project/performance.md. Rows of other scenarios, controllers or sizes stay if they are from the same hardware. */
 export async function writeTable(results: readonly Result[]): Promise<void> {
   const page = await readFile(PAGE, 'utf8');
   const source = `Written by \`npm run bench -- SCENARIO --write\` on ${availableParallelism()} cores of ${cpus()[0]?.model}.`;

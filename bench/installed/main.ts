@@ -19,7 +19,7 @@ const flags = new Command('npm run bench -- installed')
   .option('--samples <number>', 'single writes', count, 15)
   .option('--burst <number>', 'writes at once', count, 100)
   .addOption(new Option('--only <sites>', 'one kind of sites').choices(['plain', 'certificates']))
-  .option('--write', 'write the table of docs/performance.md')
+  .option('--write', 'write the table of docs/project/performance.md')
   .addOption(
     new Option('--output <format>', 'json: one object a line').choices(['text', 'json']).default('text'),
   )

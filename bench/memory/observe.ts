@@ -18,7 +18,7 @@ export interface ObserveOptions {
   readonly healthChecks: boolean;
 }
 
-/** docs/performance.md explains the fields. */
+/** docs/project/performance.md explains the fields. */
 export type Row = Readonly<Record<string, number>>;
 
 const ROWS = 6;

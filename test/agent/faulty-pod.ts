@@ -108,7 +108,7 @@ export class FaultyPod {
 
   /**
    * Every request was answered. Resets are allowed after a refused reload: from 3.1 on HAProxy then opens new sockets, and connections that
-   * wait to be accepted are reset (docs/agent.md).
+   * wait to be accepted are reset (docs/project/agent.md).
    */
   expectServed({ failures, failed }: TrafficReport, words: string): void {
     const mayReset = this.#refusals.includes(true);

@@ -129,7 +129,7 @@ forEachVersion(
         join(import.meta.dirname, '../data/agent-metrics.txt'),
       );
       expect(text).not.toContain(expected);
-      const page = await readFile(join(import.meta.dirname, '../../docs/agent.md'), 'utf8');
+      const page = await readFile(join(import.meta.dirname, '../../docs/project/agent.md'), 'utf8');
       const documented = new Set(page.match(/\bhaptic_(?:agent|plugin)_\w+/g));
       expect(documented).toEqual(new Set([...series.map(({ name }) => name), 'haptic_plugin_errors_total']));
     });

@@ -13,7 +13,7 @@ async function listeningSocket(port: number): Promise<string> {
 }
 
 forEachVersion(({ binary, minor }) => {
-  test('a reload keeps the listening sockets, except after a refused reload (docs/agent.md)', async () => {
+  test('a reload keeps the listening sockets, except after a refused reload (docs/project/agent.md)', async () => {
     const pod = await Pod.create(binary);
     await pod.startHaproxy();
     await pod.startAgent();
@@ -35,7 +35,7 @@ forEachVersion(({ binary, minor }) => {
     expect(await listeningSocket(pod.port)).toBe(first);
     expect(await load('four')).toBe('reload');
     const next = await listeningSocket(pod.port);
-    // If a release keeps them here as well, change docs/agent.md and `expectServed` in faulty-pod.ts.
+    // If a release keeps them here as well, change docs/project/agent.md and `expectServed` in faulty-pod.ts.
     expect(next === first).toBe(minor === '3.0');
     expect(await load('five')).toBe('reload');
     expect(await listeningSocket(pod.port)).toBe(next);

@@ -21,7 +21,7 @@ interface Block {
 
 async function documented(): Promise<readonly Block[]> {
   const found: Block[] = [];
-  for await (const page of glob(['README.md', 'docs/*.md'], { cwd: root })) {
+  for await (const page of glob(['README.md', 'docs/**/*.md'], { cwd: root })) {
     const text = await readFile(join(root, page), 'utf8');
     for (const [, language = '', block = ''] of text.matchAll(/^```(\w+).*\n([\s\S]*?)^```/gm))
       found.push({ page, language, text: block });
@@ -41,7 +41,9 @@ const commands = blocks
   .filter(({ line }) => line.startsWith('helm ') && !NEEDS_A_RELEASE.test(line));
 
 test('the pages show how to install the chart', () => {
-  expect(commands.map(({ page }) => page)).toEqual(expect.arrayContaining(['README.md', 'docs/install.md']));
+  expect(commands.map(({ page }) => page)).toEqual(
+    expect.arrayContaining(['README.md', 'docs/operate/install.md']),
+  );
   expect(files.length).toBeGreaterThan(3);
 });
 
@@ -78,7 +80,9 @@ interface Delivered {
 
 test('the objects for Argo CD and Flux name the chart and give it values that it takes', async () => {
   const objects = blocks
-    .filter((block) => block.page === 'docs/install.md' && block.language === 'yaml' && !isValues(block))
+    .filter(
+      (block) => block.page === 'docs/operate/install.md' && block.language === 'yaml' && !isValues(block),
+    )
     .flatMap(({ text }) => parseAllDocuments(text).map((document) => document.toJS() as Delivered));
   const spec = (kind: string): Delivered['spec'] => objects.find((object) => object.kind === kind)!.spec;
   const application = spec('Application').source!;
@@ -90,7 +94,7 @@ test('the objects for Argo CD and Flux name the chart and give it values that it
 test('the Ingress of the page is served', async () => {
   const folder = await tempDir();
   const ingress = blocks.find(
-    ({ page, text }) => page === 'docs/install.md' && /^kind: Ingress$/m.test(text),
+    ({ page, text }) => page === 'docs/operate/install.md' && /^kind: Ingress$/m.test(text),
   )!;
   const ingressClass = (await render()).one('IngressClass');
   await writeFile(join(folder, 'ingress.yaml'), `${ingress.text}---\n${stringify(ingressClass)}`);

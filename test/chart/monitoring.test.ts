@@ -154,8 +154,8 @@ describe('promtool', () => {
   });
 });
 
-test('docs/metrics.md says for each alert what to do', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/metrics.md'), 'utf8');
+test('docs/reference/metrics.md says for each alert what to do', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
   const documented = [...page.matchAll(/^\| `(Haptic\w+)`/gm)].map(([, alert]) => alert!);
   expect(documented).toEqual(rules().map(({ alert }) => alert));
 });

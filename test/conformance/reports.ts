@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { supportedVersions } from '../../tools/haproxy/versions.ts';
 
 const DOCS = join(import.meta.dirname, '../../docs');
-export const PAGE = join(DOCS, 'gateway.md');
+export const PAGE = join(DOCS, 'reference/gateway.md');
 const PROFILES = ['HTTP', 'GRPC', 'TLS', 'TCP', 'UDP'];
 
 interface Result {
@@ -34,7 +34,7 @@ async function rowOf(haproxy: string): Promise<readonly string[]> {
   return [`[${haproxy}](${link(haproxy)})`, ...passed, named('failedTests'), named('skippedTests')];
 }
 
-/** docs/gateway.md with the table of the stored reports. */
+/** docs/reference/gateway.md with the table of the stored reports. */
 export async function pageWithReports(): Promise<string> {
   const head = ['HAProxy', ...PROFILES, 'failed', 'skipped'];
   const rows = await Promise.all(

@@ -11,25 +11,26 @@ import { place, root } from './haptic-process.ts';
 
 /** Pages whose blocks are not run here, by the test that runs them. */
 const runBy: Readonly<Record<string, string>> = {
-  'docs/deploy.md': 'test/agent/deploy-docs.test.ts',
-  'docs/image.md': 'test/image/image.test.ts',
-  'docs/install.md': 'test/chart/docs.test.ts',
-  'docs/kubernetes.md': 'plugins/publish/src/documentation.test.ts',
-  'docs/own-features.md': 'test/plugins/feature.test.ts',
-  'docs/templates.md': 'test/templates/documentation.test.ts',
-  'docs/validation-tests.md': 'test/validation-tests/docs.test.ts',
-  'docs/validators.md': 'test/validators/docs.test.ts',
+  'docs/concepts/deploy.md': 'test/agent/deploy-docs.test.ts',
+  'docs/operate/image.md': 'test/image/image.test.ts',
+  'docs/operate/install.md': 'test/chart/docs.test.ts',
+  'docs/operate/kubernetes.md': 'plugins/publish/src/documentation.test.ts',
+  'docs/extend/own-features.md': 'test/plugins/feature.test.ts',
+  'docs/extend/templates.md': 'test/templates/documentation.test.ts',
+  'docs/extend/validation-tests.md': 'test/validation-tests/docs.test.ts',
+  'docs/extend/validators.md': 'test/validators/docs.test.ts',
 };
 
 /** Blocks that need more than one machine, by their first line or key. */
 const notRun: Readonly<Record<string, string>> = {
-  'docs/admission.md': 'needs an API server that calls the webhook: test/kube/admission',
-  'docs/agent.md': 'names an agent on another machine: test/agent/tls.test.ts starts one with these options',
-  'docs/cases.md': 'the form of the tables that test/annotations/cases.test.ts runs',
-  'docs/certificates.md': 'needs an API server: test/kube/certificates',
-  'docs/services.md': 'declarations, generated from the source',
-  'docs/settings.md': 'one line of a template',
-  'docs/testing.md': 'shows how tests of this project begin',
+  'docs/operate/admission.md': 'needs an API server that calls the webhook: test/kube/admission',
+  'docs/project/agent.md':
+    'names an agent on another machine: test/agent/tls.test.ts starts one with these options',
+  'docs/extend/cases.md': 'the form of the tables that test/annotations/cases.test.ts runs',
+  'docs/operate/certificates.md': 'needs an API server: test/kube/certificates',
+  'docs/reference/services.md': 'declarations, generated from the source',
+  'docs/reference/settings.md': 'one line of a template',
+  'docs/project/testing.md': 'shows how tests of this project begin',
 };
 
 interface Example {
@@ -43,7 +44,9 @@ const LANGUAGES = ['yaml', 'json', 'js', 'ts', 'jinja', 'haproxy'];
 
 async function documented(): Promise<readonly Example[]> {
   const found: Example[] = [];
-  for await (const page of glob('docs/*.md', { cwd: root })) {
+  for await (const page of glob('docs/{move,operate,extend,concepts,reference,project}/*.md', {
+    cwd: root,
+  })) {
     const text = await readFile(join(root, page), 'utf8');
     for (const [, language = '', block = ''] of text.matchAll(/^```(\w+).*\n([\s\S]*?)^```/gm))
       if (LANGUAGES.includes(language) && !block.startsWith('# values.yaml\n'))
@@ -69,7 +72,7 @@ test('every code block of the documentation is run by a test', async () => {
   expect([...Object.keys(runBy), ...Object.keys(notRun)].filter((page) => !pages.has(page))).toEqual([]);
   const others = here.filter(({ language }) => language !== 'yaml');
   // test/plugins/examples.test.ts holds that these are the files that it runs.
-  expect([...new Set(others.map(({ page }) => page))]).toEqual(['docs/plugins.md']);
+  expect([...new Set(others.map(({ page }) => page))]).toEqual(['docs/extend/plugins.md']);
 });
 
 forEachVersion(

@@ -55,8 +55,8 @@ const shownBy: Readonly<Record<string, string>> = {
 
 /** Pages whose commands depend on one another, and the test that runs the whole page. */
 const runAsAWhole: Readonly<Record<string, string>> = {
-  'docs/image.md': 'test/image/image.test.ts',
-  'docs/validators.md': 'test/validators/docs.test.ts',
+  'docs/operate/image.md': 'test/image/image.test.ts',
+  'docs/extend/validators.md': 'test/validators/docs.test.ts',
 };
 
 interface Documented {
@@ -69,7 +69,8 @@ async function documentedCommands(): Promise<readonly Documented[]> {
   for await (const page of glob(['README.md', 'CONTRIBUTING.md', 'docs/**/*.md', 'examples/**/README.md'], {
     cwd: root,
   })) {
-    if (page in runAsAWhole) continue;
+    // The test of the guides runs these pages as they are written.
+    if (page in runAsAWhole || /^docs\/(?:start|guides)\//.test(page)) continue;
     const text = await readFile(join(root, page), 'utf8');
     for (const [, block = ''] of text.matchAll(/^```sh\n([\s\S]*?)^```/gm)) {
       // The input of a command is no command.
@@ -107,8 +108,8 @@ test('the table holds documented commands only', () => {
   expect(Object.keys(shownBy).filter((command) => !commands.has(command))).toEqual([]);
 });
 
-test('docs/commands.md names all commands and environment variables, and no others', async () => {
-  const page = await readFile(join(root, 'docs/commands.md'), 'utf8');
+test('docs/reference/commands.md names all commands and environment variables, and no others', async () => {
+  const page = await readFile(join(root, 'docs/reference/commands.md'), 'utf8');
   const variables = (text: string): ReadonlySet<string> => new Set(text.match(/\bHAPTIC_\w+/g));
   const help: string[] = [];
   for await (const file of glob('test/data/help/*.txt', { cwd: root })) {

@@ -8,7 +8,7 @@ import { controllerRig, rigSpec } from '../core/controller-rig.ts';
 
 /** The blocks of YAML of the page, in order: a template, its test, the host configuration. */
 const blocks = Array.from(
-  readFileSync(join(import.meta.dirname, '../../docs/http-store.md'), 'utf8').matchAll(
+  readFileSync(join(import.meta.dirname, '../../docs/extend/http-store.md'), 'utf8').matchAll(
     /^```yaml\n([\s\S]*?)^```/gm,
   ),
   ([, text = '']) => parse(text) as Record<string, unknown>,

@@ -103,8 +103,8 @@ function declare(image: Unpacked): void {
     expect(await container.ended, container.output()).toBe(0);
   });
 
-  test('the Compose file of docs/image.md serves a folder of objects, and ends in order', async () => {
-    const page = await readFile(join(import.meta.dirname, '../../docs/image.md'), 'utf8');
+  test('the Compose file of docs/operate/image.md serves a folder of objects, and ends in order', async () => {
+    const page = await readFile(join(import.meta.dirname, '../../docs/operate/image.md'), 'utf8');
     const { services } = parse(/^```yaml\n([\s\S]*?)^```/m.exec(page)![1]!) as Compose;
     const { image: name, command, volumes, ports, read_only, tmpfs } = services['haptic']!;
     expect({ name, read_only }).toEqual({ name: await imageName(BRANCH), read_only: true });
@@ -148,10 +148,10 @@ async function hashOfProgram(folder: string): Promise<string> {
   return hash.digest('hex');
 }
 
-test('docs/image.md lists the build arguments of the Dockerfile with their defaults', async () => {
+test('docs/operate/image.md lists the build arguments of the Dockerfile with their defaults', async () => {
   const root = join(import.meta.dirname, '../..');
   const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8');
-  const page = await readFile(join(root, 'docs/image.md'), 'utf8');
+  const page = await readFile(join(root, 'docs/operate/image.md'), 'utf8');
   const defined = [...dockerfile.matchAll(/^ARG (\w+)=(\S+)$/gm)].map(([, name, value]) => [name, value]);
   const listed = [...page.matchAll(/^\| `([A-Z_]+)`\s+\| `([^`]+)`/gm)].map(([, name, value]) => [
     name,

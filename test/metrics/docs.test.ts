@@ -5,7 +5,7 @@ import { familiesOf } from '@haptic/prometheus/testing';
 import { definedIn, tableBehind } from './definitions.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = readFileSync(join(root, 'docs/metrics.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
 const golden = readFileSync(join(root, 'plugins/metrics/src/testing/golden-scrape.txt'), 'utf8');
 
 const own = definedIn('plugins/metrics/src');

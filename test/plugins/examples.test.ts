@@ -9,7 +9,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 
 const examples = join(root, 'examples/plugins');
-const page = await readFile(join(root, 'docs/plugins.md'), 'utf8');
+const page = await readFile(join(root, 'docs/extend/plugins.md'), 'utf8');
 
 test.each([
   ['js', 'no-wildcard-hosts.mjs'],

@@ -25,7 +25,7 @@ test.each([
   ['lua', 'lua'],
   ['yaml', 'yaml'],
 ])('the page shows a %s block that is the example', async (language, ending) => {
-  const page = await readFile(join(root, 'docs/own-features.md'), 'utf8');
+  const page = await readFile(join(root, 'docs/extend/own-features.md'), 'utf8');
   expect(page).toContain(`\`\`\`${language}\n${await readFile(example(ending), 'utf8')}\`\`\``);
 });
 

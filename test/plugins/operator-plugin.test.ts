@@ -49,7 +49,7 @@ describe('the example', () => {
 
 describe('an operator’s own judge, by path', () => {
   it('is the example of the documentation, to the letter', async () => {
-    const documentation = await readFile(join(root, 'docs/plugins.md'), 'utf8');
+    const documentation = await readFile(join(root, 'docs/extend/plugins.md'), 'utf8');
     expect(documentation).toContain(`\`\`\`js\n${await readFile(example, 'utf8')}\`\`\``);
   });
 

@@ -7,7 +7,7 @@ import { ALL_PARTS, rightAnswers, Trial } from './trial.ts';
 
 const KINDS = ['templateSnippets', 'files', 'maps'];
 const [first, last] = [releasedLibraries.get('first')!, [...releasedLibraries.values()].at(-1)!];
-const manual = readFileSync(join(import.meta.dirname, '../../docs/overrides.md'), 'utf8');
+const manual = readFileSync(join(import.meta.dirname, '../../docs/extend/overrides.md'), 'utf8');
 
 test.for(KINDS)('each new name of %s is internal, or an extension point of the manual', (kind) => {
   const released = entriesOf(last, kind);

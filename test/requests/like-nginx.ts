@@ -51,7 +51,7 @@ function directives({ proxyHeaders }: Features, limit: number, pass: string): st
     location / { ${pass}; }`;
 }
 
-// What follows are the differences that docs/requests.md lists.
+// What follows are the differences that docs/concepts/requests.md lists.
 
 const OF_ONE_HOP = /^(connection|keep-alive|transfer-encoding|content-length|date|server|x-backend)$/;
 

@@ -158,7 +158,7 @@ const evilSketch = fc
     hasDefaultBackend: fc.boolean(),
     day: fc.constantFrom(1, 9),
   })
-  // A route that had the auth URL before its caller's namespace makes the call fail: docs/features.md.
+  // A route that had the auth URL before its caller's namespace makes the call fail: docs/concepts/features.md.
   .map((sketch): Sketch => (sketch.hosts.includes('login.test') ? { ...sketch, day: 9 } : sketch));
 
 function objectsWith(evil: readonly Sketch[]): Fixtures {
@@ -229,7 +229,7 @@ async function answers(
     const secure = await secureGet(tlsPort, host, { path: '/app', maxVersion: 'TLSv1.2' }).catch(
       () => undefined,
     );
-    // With shared hosts, a namespace may supply the certificate for a host that has none: docs/tls.md.
+    // With shared hosts, a namespace may supply the certificate for a host that has none: docs/concepts/tls.md.
     const certificate = tenancy === 'strict' || WITH_CERTIFICATE.has(host) ? secure?.certificate : '';
     seen[`TLS ${host}`] = [
       secure?.status,

@@ -1,5 +1,5 @@
 /**
- * A second implementation of routing for comparison, written from the specifications (Ingress v1, Gateway API, docs/routing.md).
+ * A second implementation of routing for comparison, written from the specifications (Ingress v1, Gateway API, docs/concepts/routing.md).
  * It shares no code with the compiler and checks all rules for each request.
  */
 import type { Rule } from './case-table.ts';

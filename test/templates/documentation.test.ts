@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { problemsOf, renderTemplates, type TemplateSet } from '@haptic/core/testing';
 
-const page = await readFile(new URL('../../docs/templates.md', import.meta.url), 'utf8');
+const page = await readFile(new URL('../../docs/extend/templates.md', import.meta.url), 'utf8');
 
 interface Block {
   readonly language: string;
@@ -29,7 +29,7 @@ const templates = blocks.flatMap((block, i) =>
   block.language.startsWith('jinja') ? [[block.text, block, blocks[i + 1]] as const] : [],
 );
 
-describe('examples of docs/templates.md', () => {
+describe('examples of docs/extend/templates.md', () => {
   test.each(templates)('%s', async (_name, block, next) => {
     if (block.language.includes('refused')) {
       expect((await problemsOf(setOf(block))).join('\n')).toContain(next!.text.trim());

@@ -7,7 +7,7 @@ import { haptic } from '../e2e/haptic-process.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 
-const page = await readFile(join(import.meta.dirname, '../../docs/validation-tests.md'), 'utf8');
+const page = await readFile(join(import.meta.dirname, '../../docs/extend/validation-tests.md'), 'utf8');
 const blocks = Array.from(page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm), ([, text]) => text!);
 
 function problemsOf(test: object): readonly string[] {

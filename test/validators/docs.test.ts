@@ -11,7 +11,7 @@ import { startValidator } from './test-validator.ts';
 import { decodeResponse } from '../../plugins/validator-external/src/response.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = await readFile(join(root, 'docs/validators.md'), 'utf8');
+const page = await readFile(join(root, 'docs/extend/validators.md'), 'utf8');
 
 function blocks(language: string): string[] {
   const fences = page.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'));

@@ -11,7 +11,7 @@ export async function annotationPages(): Promise<Readonly<Record<string, string>
   const pages = [{ name: 'HAPTIC', prefixes: [OWN_PREFIX] }, ...tables.dialects].map(({ name, prefixes }) => {
     const text = [
       `# Annotations of ${name}`,
-      '`npm run docs` writes this page from the library. [Annotations](../annotations.md) explains defaults, variables and mistakes.',
+      '`npm run docs` writes this page from the library. [Annotations](../../concepts/annotations.md) explains defaults, variables and mistakes.',
       // Aligned columns would make the page five times as large.
       annotationsMarkdown(entries.filter(({ prefix }) => prefix === prefixes[0])).replace(
         '\n|',

@@ -29,8 +29,8 @@ export function featureReferencePage(): string {
     '<!-- Generated from the definitions of the features by `npm run docs`. -->',
     '',
     'A request passes these stages and features from top to bottom, and the first answer ends it. So a preflight and a redirect need no password,',
-    'and a refused client is first redirected to HTTPS. [`Features`](../plugins/routing/src/features/model.ts) has the values. The last column says what',
-    'happens where the operator [enforces](features.md#scopes) a feature that the route has, too.',
+    'and a refused client is first redirected to HTTPS. [`Features`](../../plugins/routing/src/features/model.ts) has the values. The last column says what',
+    'happens where the operator [enforces](../concepts/features.md#scopes) a feature that the route has, too.',
     '',
     ...stages,
   ].join('\n');

@@ -7,7 +7,7 @@ import { servicesPage } from './services.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
-const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
+const docs = fileURLToPath(new URL('../../docs/reference/', import.meta.url));
 
 /** The generated pages by their paths. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {

@@ -63,15 +63,15 @@ export async function servicesPage(): Promise<string> {
   });
   const sections = services.map(({ path, text, key, name }) => {
     const code = `${commentAbove(text, key.index)}const ${name}: ServiceKey<${key[2]}>;\n\n${declarationOf(key[2]!, text)}`;
-    return `## ${name}\n\nDeclared in [${path}](../${path}).\n\n\`\`\`ts\n${code.trimEnd()}\n\`\`\`\n`;
+    return `## ${name}\n\nDeclared in [${path}](../../${path}).\n\n\`\`\`ts\n${code.trimEnd()}\n\`\`\`\n`;
   });
   return [
     '# Services',
     '',
     '<!-- Written by `npm run docs` from the declarations of the services. -->',
     '',
-    'A [plugin](plugins.md) gets a service by `use(KEY)`, or by `tryUse(KEY)` if its provider may be absent: `haptic up` has no `kube-connection`, for example.',
-    'Your plugins are set up after the shipped ones. Services of `haptic/agent` exist only [in the agent](agent.md#plugins), and of the others only `METER` does.',
+    'A [plugin](../extend/plugins.md) gets a service by `use(KEY)`, or by `tryUse(KEY)` if its provider may be absent: `haptic up` has no `kube-connection`, for example.',
+    'Your plugins are set up after the shipped ones. Services of `haptic/agent` exist only [in the agent](../project/agent.md#plugins), and of the others only `METER` does.',
     '',
     '| key | import from | provided by |',
     '| --- | --- | --- |',

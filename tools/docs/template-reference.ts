@@ -8,7 +8,7 @@ export async function templateReferencePage(): Promise<string> {
 
 <!-- Written by \`npm run docs\` from the tables of the compiler and the plugins. -->
 
-Everything that [templates](templates.md) can use. \`haptic docs templates NAME\` prints one entry.
+Everything that [templates](../extend/templates.md) can use. \`haptic docs templates NAME\` prints one entry.
 
 ${referenceMarkdown(templateReference(config, names))}
 `;

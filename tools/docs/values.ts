@@ -7,8 +7,8 @@ const chart = new URL('../../chart/', import.meta.url);
 
 const INTRODUCTION = `# Values of the chart
 
-\`helm install\` takes them with \`--set KEY=VALUE\` or \`--values FILE\`; [install](install.md) has examples. Helm refuses unknown keys and
-wrong types. \`npm run docs\` writes this page from [values.yaml](../chart/values.yaml) and its schema.
+\`helm install\` takes them with \`--set KEY=VALUE\` or \`--values FILE\`; [install](../operate/install.md) has examples. Helm refuses unknown keys and
+wrong types. \`npm run docs\` writes this page from [values.yaml](../../chart/values.yaml) and its schema.
 `;
 
 interface Value {
@@ -19,7 +19,7 @@ interface Value {
   readonly below: readonly Value[];
 }
 
-/** The text of docs/values.md: plain values, then a section for each group. */
+/** The text of docs/reference/values.md: plain values, then a section for each group. */
 export function valuesPage(): string {
   const schema = JSON.parse(readFileSync(new URL('values.schema.json', chart), 'utf8')) as Schema;
   const { contents, commentBefore } = parseDocument(readFileSync(new URL('values.yaml', chart), 'utf8'));
@@ -66,7 +66,9 @@ function tableOf(values: readonly Value[], schema: Schema): string {
 
 /** Names of pages become links. `<name>` would be a tag. */
 function asMarkdown(comment: string): string {
-  return comment.replaceAll(/docs\/([\w-]+)\.md/g, '[$1]($1.md)').replaceAll('<', String.raw`\<`);
+  return comment
+    .replaceAll(/docs\/(\w+)\/([\w-]+)\.md/g, '[$2](../$1/$2.md)')
+    .replaceAll('<', String.raw`\<`);
 }
 
 /** A row for a value, or for each one below it. Fields that Kubernetes defines are explained in the schema. */

@@ -8,7 +8,7 @@ interface Block {
   readonly plugins?: readonly { readonly use: string; readonly options?: unknown }[];
 }
 
-const page = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/operate/kubernetes.md', import.meta.url), 'utf8');
 const blocks = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text]) => parse(text!) as Block);
 
 test('the page shows settings that are taken, the defaults', () => {

@@ -40,7 +40,7 @@ export function byHelm(
 }
 
 /**
- * Flux uses Helm as a library. With the HelmRelease of docs/install.md it replaces the definitions first, adds the commit to the version of the
+ * Flux uses Helm as a library. With the HelmRelease of docs/operate/install.md it replaces the definitions first, adds the commit to the version of the
  * chart, and waits for all objects. Its remediation rolls a failed release back.
  */
 export const byFlux: Tool = (cluster, namespace) => {
