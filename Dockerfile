@@ -21,7 +21,7 @@ FROM --platform=$BUILDPLATFORM node:${NODE_VERSION}-slim AS manifests
 WORKDIR /source
 COPY . .
 RUN mkdir /empty /manifests \
-  && cp -a --parents package.json package-lock.json */package.json plugins/*/package.json /manifests
+  && cp -a --parents package.json package-lock.json */package.json lib/*/package.json plugins/*/package.json /manifests
 
 FROM --platform=$BUILDPLATFORM node:${NODE_VERSION}-slim AS package
 WORKDIR /source

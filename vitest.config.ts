@@ -27,7 +27,7 @@ const mixed = { ...workers, sequence: { groupOrder: 1 } };
 
 // vitest caches modules with resolved imports, and does not notice when a package.json exports another file.
 const manifests = createHash('sha256');
-for (const path of globSync('{core,agent,kube,prometheus,tls,cli,plugins/*}/package.json', {
+for (const path of globSync('{core,agent,cli,lib/*,plugins/*}/package.json', {
   cwd: import.meta.dirname,
 }).sort())
   manifests.update(readFileSync(join(import.meta.dirname, path)));
@@ -49,7 +49,7 @@ export default defineConfig({
           setupFiles,
           name: 'unit',
           ...workers,
-          include: ['{core,agent,kube,prometheus,tls,cli,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts'],
+          include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts'],
           exclude: ['**/*.soak.test.ts'],
           testTimeout: 120_000,
         },

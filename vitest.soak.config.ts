@@ -31,7 +31,7 @@ export default defineConfig({
         test: {
           ...long,
           name: 'soak-unit',
-          include: ['{core,agent,kube,prometheus,tls,cli,plugins/*}/src/**/*.test.ts'],
+          include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts'],
           env: { ...long.env, HAPTIC_RUNS: '3000' },
         },
       },

@@ -165,14 +165,14 @@ describe('packages', () => {
 
   it('leave the Kubernetes client to kube', () => {
     expect(
-      offences((module, specifier) => specifier.startsWith('@kubernetes/') && module.folder !== 'kube'),
+      offences((module, specifier) => specifier.startsWith('@kubernetes/') && module.folder !== 'lib/kube'),
     ).toEqual([]);
   });
 
   it('load the Kubernetes client library only when a plugin asks', () => {
     const loads = /^(?:import|export) (?!type )[^;]*'(?:@kubernetes\/client-node|\.\/library-client\.ts)';/m;
     expect(all.filter(({ code }) => loads.test(code)).map(({ path }) => path)).toEqual([
-      'kube/src/library-client.ts',
+      'lib/kube/src/library-client.ts',
     ]);
   });
 

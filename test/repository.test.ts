@@ -124,7 +124,7 @@ test('the lockfile names the public registry only', async () => {
     ([, url]) => url ?? '',
   );
   const isOurs = (url: string): boolean =>
-    /^(?:core|agent|kube|prometheus|tls|cli|plugins\/[\w-]+)$/.test(url);
+    /^(?:core|agent|cli|(?:lib|plugins)\/[\w-]+)$/.test(url);
   expect(resolved.filter((url) => !isOurs(url) && !url.startsWith('https://registry.npmjs.org/'))).toEqual(
     [],
   );
@@ -163,7 +163,7 @@ test.each(pages)('every link of %s to a file has a target', async (page) => {
 });
 
 test('the controller uses TimeLimit, since Node.js leaks combinations of timeout signals', async () => {
-  const sources = files.filter((path) => /^(?:core|kube|plugins)\/.*\.ts$/.test(path));
+  const sources = files.filter((path) => /^(?:core|lib\/kube|plugins)\/.*\.ts$/.test(path));
   for (const path of sources.filter((one) => !/\.test\.ts$|\/testing\//.test(one)))
     expect((await read(path)).includes('AbortSignal.timeout('), path).toBe(false);
 });

@@ -7,7 +7,7 @@ import { packageVersion } from './version.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** The folders of the running code (sources or build) and of the shipped libraries. */
-const sources = '{core,agent,kube,prometheus,tls,cli,plugins/*}/src/**/*.ts';
+const sources = '{core,agent,cli,lib/*,plugins/*}/src/**/*.ts';
 const FILES = [import.meta.url.endsWith('.ts') ? sources : 'dist/program/*.js', 'chart/libraries/*.yaml'];
 
 /**

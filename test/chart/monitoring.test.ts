@@ -57,7 +57,7 @@ describe('every series exists', () => {
   /** Labels that Prometheus or the monitors add to all series. */
   const added = ['job', 'instance', 'namespace', 'le'];
   const metrics = new Map<string, readonly string[]>(
-    definedIn('core/src', 'kube/src', 'agent/src', 'plugins').map(({ name, labels }) => [name, labels]),
+    definedIn('core/src', 'lib/kube/src', 'agent/src', 'plugins').map(({ name, labels }) => [name, labels]),
   );
   beforeAll(async () => {
     const { spec } = rendered.one('PodMonitor', 'haptic-haproxy');

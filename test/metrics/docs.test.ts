@@ -9,7 +9,7 @@ const page = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
 const golden = readFileSync(join(root, 'plugins/metrics/src/testing/golden-scrape.txt'), 'utf8');
 
 const own = definedIn('plugins/metrics/src');
-const others = definedIn('core/src', 'kube/src', 'plugins').filter(
+const others = definedIn('core/src', 'lib/kube/src', 'plugins').filter(
   ({ name }) => !own.some((of) => of.name === name),
 );
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ScriptedApi, sends, status } from '../../../kube/src/testing/scripted-api.ts';
+import { ScriptedApi, sends, status } from '../../../lib/kube/src/testing/scripted-api.ts';
 import { InstallationSecrets } from './installation-secrets.ts';
 
 const signal = new AbortController().signal;

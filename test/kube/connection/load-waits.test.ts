@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ScriptedApi, sends, status } from '../../../kube/src/testing/scripted-api.ts';
+import { ScriptedApi, sends, status } from '../../../lib/kube/src/testing/scripted-api.ts';
 import { until } from '../../haproxy/until.ts';
 import { startSource } from '../source-crd/source.ts';
 

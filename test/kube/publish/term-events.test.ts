@@ -8,7 +8,7 @@ import {
 import type { Occurrence } from '@haptic/kube';
 import { fakeClock, memoryLog, memoryMeter } from '@haptic/core/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { ScriptedApi, sends, status } from '../../../kube/src/testing/scripted-api.ts';
+import { ScriptedApi, sends, status } from '../../../lib/kube/src/testing/scripted-api.ts';
 import { TermEvents } from '../../../plugins/publish/src/events/term-events.ts';
 import type { EventMemory } from '../../../plugins/publish/src/events/occurrences.ts';
 import { until } from '../../haproxy/until.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { apiErrorOf, collectionPath, createObject, type Method } from '@haptic/kube';
 import { beforeAll, expect, test } from 'vitest';
-import { ScriptedApi, sends, status } from '../../../kube/src/testing/scripted-api.ts';
+import { ScriptedApi, sends, status } from '../../../lib/kube/src/testing/scripted-api.ts';
 import { currentMinor, forEachCluster, type ClusterAccess } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { sharedDefinitions } from '../definitions.ts';

@@ -9,7 +9,7 @@ import { systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
 import { Discovery } from '@haptic/kube';
 import { onTestFinished } from 'vitest';
-import { ScriptedApi, sends, type Call } from '../../../kube/src/testing/scripted-api.ts';
+import { ScriptedApi, sends, type Call } from '../../../lib/kube/src/testing/scripted-api.ts';
 import { Interests } from '../../../plugins/source-crd/src/resources/interests.ts';
 import { Subscription } from '../../../plugins/source-crd/src/resources/subscription.ts';
 import { WatchPool } from '../../../plugins/source-crd/src/resources/watch-pool.ts';

@@ -1,6 +1,6 @@
 import type { KubeObject, ObjectInterest } from '@haptic/core/contract';
 import { expect, test, vi } from 'vitest';
-import { status } from '../../../../kube/src/testing/scripted-api.ts';
+import { status } from '../../../../lib/kube/src/testing/scripted-api.ts';
 import {
   coreWatch,
   object,

@@ -1,6 +1,6 @@
 import type { WatchContent } from '@haptic/core/contract';
 import { expect, test, vi } from 'vitest';
-import { status } from '../../../../kube/src/testing/scripted-api.ts';
+import { status } from '../../../../lib/kube/src/testing/scripted-api.ts';
 import {
   object,
   openScene,
