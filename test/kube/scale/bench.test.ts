@@ -11,7 +11,7 @@ withOwnClusters(() => {
     'the bench measures new sites and replaced pods, which need no reload',
     async () => {
       const args = 'start propagation endpoints --routes 5 --samples 3 --output json'.split(' ');
-      const { stdout } = await execa(process.execPath, ['--conditions=source', 'bench/run.ts', ...args], {
+      const { stdout } = await execa(process.execPath, ['--conditions=source', 'tools/bench/run.ts', ...args], {
         cwd: root,
         env: { VITEST: '' },
         lines: true,
