@@ -32,7 +32,7 @@ COPY . .
 RUN npm pack \
   && mkdir -p /image/bin /image/lib \
   && tar -xzf haptic-*.tgz -C /image/lib --transform 's/^package/haptic/' \
-  && ln -s ../lib/haptic/bin/haptic.mjs /image/bin/haptic \
+  && ln -s ../lib/haptic/cli/bin/installed.mjs /image/bin/haptic \
   && ln -s haptic /image/bin/haptic-controller
 
 # No command runs in this stage, so other platforms need no emulation. The layer that changes with the code comes last.

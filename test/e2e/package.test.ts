@@ -157,7 +157,7 @@ test('an old Node.js is told what to install', async () => {
   const old = `data:text/javascript,Object.defineProperty(process,'versions',{value:{node:'20.1.0'}})`;
   const { exitCode, stderr } = await execa(
     process.execPath,
-    ['--import', old, join(root, 'bin/haptic.mjs')],
+    ['--import', old, join(root, 'cli/bin/installed.mjs')],
     { reject: false },
   );
   expect(exitCode).toBe(2);

@@ -15,7 +15,6 @@ test('has the sources of the package and nothing else, the same each time', asyn
     'Dockerfile',
     'LICENSE',
     'agent',
-    'bin',
     'chart',
     'cli',
     'core',

@@ -7,8 +7,8 @@ if (major < 24) {
   );
   process.exitCode = 2;
 } else {
-  const { chooseHaproxy } = await import('../dist/program/choose-haproxy.js');
+  const { chooseHaproxy } = await import('../../dist/program/choose-haproxy.js');
   await chooseHaproxy(process.argv.slice(2));
-  const { start } = await import('../dist/program/main.js');
+  const { start } = await import('../../dist/program/main.js');
   await start(process.argv.slice(2));
 }
