@@ -1,9 +1,9 @@
 import type { DeployPlan, Operation, Rendered } from '@haptic/core/contract';
 import { PROTOCOL_VERSION, type ApplyMessage, type Prelude } from '@haptic/agent/protocol';
 import { diff } from '@haptic/renderer/plan';
-import { PlanChunks } from '../../plugins/deploy-agent/src/plan-chunks.ts';
-import { applyMessage } from '../../plugins/deploy-agent/src/apply-message.ts';
-import { preludeOf } from '../../plugins/deploy-agent/src/prelude.ts';
+import { PlanChunks } from '../../plugins/deploy-agent/src/transfer/plan-chunks.ts';
+import { applyMessage } from '../../plugins/deploy-agent/src/client/apply-message.ts';
+import { preludeOf } from '../../plugins/deploy-agent/src/transfer/prelude.ts';
 import type { Pod, Reply } from './pod.ts';
 import { Renderer, type RendererOptions, type World } from './world.ts';
 

@@ -2,11 +2,11 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { PROTOCOL_VERSION, type AgentState } from '@haptic/agent/protocol';
 import { noMeter, systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
-import { AgentPoller } from '../../plugins/deploy-agent/src/agent-poller.ts';
-import { ApplyClient } from '../../plugins/deploy-agent/src/apply-client.ts';
-import type { Tokens } from '../../plugins/deploy-agent/src/epoch.ts';
-import { KnownPlans } from '../../plugins/deploy-agent/src/known-plans.ts';
-import { PlanChunks } from '../../plugins/deploy-agent/src/plan-chunks.ts';
+import { AgentPoller } from '../../plugins/deploy-agent/src/client/agent-poller.ts';
+import { ApplyClient } from '../../plugins/deploy-agent/src/client/apply-client.ts';
+import type { Tokens } from '../../plugins/deploy-agent/src/client/epoch.ts';
+import { KnownPlans } from '../../plugins/deploy-agent/src/transfer/known-plans.ts';
+import { PlanChunks } from '../../plugins/deploy-agent/src/transfer/plan-chunks.ts';
 import { renderedOf } from './rendered.ts';
 
 const settings = { port: 1, applyTimeout: 1, poll: 1, driftInterval: 1, waves: { soak: 0, size: 1 } };

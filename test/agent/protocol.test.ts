@@ -18,8 +18,8 @@ import {
 } from '@haptic/agent/protocol';
 import { OPERATION_NAMES } from '@haptic/core/contract';
 import { memoryLog } from '@haptic/core/testing';
-import { applyMessage, revertMessage } from '../../plugins/deploy-agent/src/apply-message.ts';
-import { PlanChunks } from '../../plugins/deploy-agent/src/plan-chunks.ts';
+import { applyMessage, revertMessage } from '../../plugins/deploy-agent/src/client/apply-message.ts';
+import { PlanChunks } from '../../plugins/deploy-agent/src/transfer/plan-chunks.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { releases } from '../releases/index.ts';

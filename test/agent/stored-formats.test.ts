@@ -1,7 +1,7 @@
 import { cp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readStoredPlan } from '../../plugins/deploy-agent/src/plan-schema.ts';
+import { readStoredPlan } from '../../plugins/deploy-agent/src/transfer/plan-schema.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { applyOf } from './plan.ts';

@@ -5,7 +5,7 @@ import { askState } from '@haptic/agent';
 import { systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
 import { FollowedCredentials } from '@haptic/tls';
-import { AgentClient } from '../../plugins/deploy-agent/src/agent-client.ts';
+import { AgentClient } from '../../plugins/deploy-agent/src/client/agent-client.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';

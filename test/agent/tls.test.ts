@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { FollowedCredentials } from '@haptic/tls';
 import { systemClock } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
-import { AgentClient } from '../../plugins/deploy-agent/src/agent-client.ts';
+import { AgentClient } from '../../plugins/deploy-agent/src/client/agent-client.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { until } from '../haproxy/until.ts';

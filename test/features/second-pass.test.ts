@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasOwnProfileRules } from '../../plugins/routing/src/replaced-snippets.ts';
+import { hasOwnProfileRules } from '../../plugins/routing/src/templates/replaced-snippets.ts';
 import { library, merged } from '../routing/libraries.ts';
 
 const names = ['base', 'features', 'features-http', 'features-access', 'features-backends'];

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mergeSources } from '@haptic/core/config';
 import type { ConfigSource, MergedConfig } from '@haptic/core/contract';
-import { tenancySchema } from '../../plugins/routing/src/tenancy.ts';
+import { tenancySchema } from '../../plugins/routing/src/match/tenancy.ts';
 import { parseOnce } from '../parse-once.ts';
 
 const folder = join(import.meta.dirname, '../../chart/libraries');

@@ -1,8 +1,8 @@
 import type { Clock, Fleet, Outcome, Pod } from '@haptic/core/contract';
 import { atMost } from './at-most.ts';
-import { isPlausible } from './epoch.ts';
-import type { PodSession } from './pod-session.ts';
-import type { PodRegistry } from './pod-registry.ts';
+import { isPlausible } from './client/epoch.ts';
+import type { PodSession } from './pods/pod-session.ts';
+import type { PodRegistry } from './pods/pod-registry.ts';
 import type { Rollout } from './waves/rollout.ts';
 
 type Facts = ReturnType<Fleet['facts']>;

@@ -10,16 +10,16 @@ import {
 import { AgentFleet } from './agent-fleet.ts';
 import { agentSchema, agentSettings, KEY } from './agent-settings.ts';
 import { atMost } from './at-most.ts';
-import { DiscoveredPods } from './discovered-pods.ts';
-import { staticEndpoints } from './endpoints.ts';
-import { Epoch } from './epoch.ts';
-import { KnownPlans } from './known-plans.ts';
+import { DiscoveredPods } from './pods/discovered-pods.ts';
+import { staticEndpoints } from './pods/endpoints.ts';
+import { Epoch } from './client/epoch.ts';
+import { KnownPlans } from './transfer/known-plans.ts';
 import { LOCAL_RUN, startLocalPod } from './local/local-pod.ts';
 import { optionsSchema } from './options.ts';
-import { PlanChunks } from './plan-chunks.ts';
-import { PodRegistry } from './pod-registry.ts';
-import { PodSession } from './pod-session.ts';
-import { fleetProblem, measurePods } from './pod-states.ts';
+import { PlanChunks } from './transfer/plan-chunks.ts';
+import { PodRegistry } from './pods/pod-registry.ts';
+import { PodSession } from './pods/pod-session.ts';
+import { fleetProblem, measurePods } from './pods/pod-states.ts';
 import { Rollout, type RolloutTerm } from './waves/rollout.ts';
 
 export { LOCAL_RUN };

@@ -8,9 +8,9 @@ import {
 import type { CompiledRoutes } from './compiler.ts';
 import type { List } from './incremental/index.ts';
 import type { RouteSource } from './service.ts';
-import type { Shadowed } from './shadow.ts';
-import type { SourcePort } from './source-port.ts';
-import type { Table } from './table.ts';
+import type { Shadowed } from './match/shadow.ts';
+import type { SourcePort } from './model/source-port.ts';
+import type { Table } from './match/table.ts';
 
 type Input = Pick<RenderInput, 'config' | 'view'>;
 

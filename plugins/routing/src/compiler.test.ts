@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RouteCompiler, type CompiledRoutes } from './compiler.ts';
-import { anyHost, parseHost } from './host.ts';
-import type { Listener, Route } from './route.ts';
+import { anyHost, parseHost } from './model/host.ts';
+import type { Listener, Route } from './model/route.ts';
 
 const ingress: Listener = { portKey: 'i80', host: anyHost, fallThrough: 'namespace' };
 

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@haptic/core/contract';
-import { withinBudgets } from './budgets.ts';
+import { withinBudgets } from './match/budgets.ts';
 import {
   calledRoute,
   hostCallsOf,
@@ -8,16 +8,16 @@ import {
   type CallPolicy,
 } from './features/called-routes.ts';
 import { standInForInvalid } from './guards/stand-ins.ts';
-import { HostTables } from './host-tables.ts';
+import { HostTables } from './match/host-tables.ts';
 import { Input, lastResult, listCopier, ListInput, type List } from './incremental/index.ts';
-import { listenerKey, Listeners } from './listeners.ts';
-import type { MapEntry } from './map-entry.ts';
-import { prepareRoute, type PreparedRoute } from './prepared-route.ts';
-import type { Listener, Route } from './route.ts';
-import { dropped, type Shadowed } from './shadow.ts';
-import { compileTable, type Table } from './table.ts';
-import { ownedRoutes, type Tenancy } from './tenancy.ts';
-import { mergedUses, type UsedBackend } from './used-backend.ts';
+import { listenerKey, Listeners } from './match/listeners.ts';
+import type { MapEntry } from './model/map-entry.ts';
+import { prepareRoute, type PreparedRoute } from './match/prepared-route.ts';
+import type { Listener, Route } from './model/route.ts';
+import { dropped, type Shadowed } from './match/shadow.ts';
+import { compileTable, type Table } from './match/table.ts';
+import { ownedRoutes, type Tenancy } from './match/tenancy.ts';
+import { mergedUses, type UsedBackend } from './backends/used-backend.ts';
 
 export interface RoutesToCompile {
   readonly routes: readonly Route[];

@@ -4,26 +4,26 @@ import { keptStandIns } from './certificates/kept-stand-ins.ts';
 import { Compilations, COMPILATIONS } from './compilations.ts';
 import { registerFeature } from './features/registry.ts';
 import { FEATURES } from './features/service.ts';
-import { routingGlobal } from './global.ts';
-import { objectChecks } from './object-checks.ts';
+import { routingGlobal } from './templates/global.ts';
+import { objectChecks } from './model/object-checks.ts';
 import { SERVED_ROUTES, servedRoutes } from './served-routes.ts';
 import { ROUTES, type RouteSource } from './service.ts';
-import { tenancySchema } from './tenancy.ts';
-import { unitlessTimes } from './unitless-times.ts';
+import { tenancySchema } from './match/tenancy.ts';
+import { unitlessTimes } from './templates/unitless-times.ts';
 
-export { expected, isAbsent, objectCheck, oneOf } from './admissible.ts';
+export { expected, isAbsent, objectCheck, oneOf } from './model/admissible.ts';
 export { refusesAmbiguousPaths, refusingReadings } from './guards/ambiguous-paths.ts';
 export * as ambiguousPaths from './guards/readings.ts';
-export { backendName } from './backend.ts';
-export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './host.ts';
+export { backendName } from './backends/backend.ts';
+export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './model/host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
 export * from './incremental/index.ts';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
 export { readAuthorities, readRevocations } from './certificates/authorities.ts';
-export type { UsedBackend } from './used-backend.ts';
-export type { RoutedBackend } from './backends.ts';
+export type { UsedBackend } from './backends/used-backend.ts';
+export type { RoutedBackend } from './backends/backends.ts';
 export type * from './features/backend-model.ts';
 export type { FastRules } from './features/fast/contract.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
@@ -37,9 +37,9 @@ export { STAGES, type Stage } from './features/stages.ts';
 export { tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
 export { fastSchema } from './fast-schema.ts';
-export type { Routing } from './routing.ts';
-export { objectRef, readEndpointSlice, readService } from './kube-objects.ts';
-export type { MapEntry } from './map-entry.ts';
+export type { Routing } from './templates/routing.ts';
+export { objectRef, readEndpointSlice, readService } from './model/kube-objects.ts';
+export type { MapEntry } from './model/map-entry.ts';
 export type {
   BackendRef,
   Cause,
@@ -51,21 +51,21 @@ export type {
   Route,
   RouteOrigin,
   Target,
-} from './route.ts';
+} from './model/route.ts';
 export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
 export { COMPILATIONS, type Compilation } from './compilations.ts';
-export type { SourcePort, StreamRoute } from './source-port.ts';
-export { canonicalPath, forwardedPath, sentPath } from './path.ts';
-export { prepareRoute, ruleOf, type PreparedRoute } from './prepared-route.ts';
-export type { Table } from './table.ts';
-export { isWellFormedRegex } from './regex-structure.ts';
-export { quoted } from './quoted.ts';
+export type { SourcePort, StreamRoute } from './model/source-port.ts';
+export { canonicalPath, forwardedPath, sentPath } from './model/path.ts';
+export { prepareRoute, ruleOf, type PreparedRoute } from './match/prepared-route.ts';
+export type { Table } from './match/table.ts';
+export { isWellFormedRegex } from './model/regex-structure.ts';
+export { quoted } from './model/quoted.ts';
 export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from './served-routes.ts';
-export { serversOf } from './servers.ts';
+export { serversOf } from './backends/servers.ts';
 export { sameItems } from './same-items.ts';
-export { isExternalName, servicePort, type PortName } from './service-port.ts';
-export { unitlessTimes } from './unitless-times.ts';
-export type { Shadowed, ShadowReason } from './shadow.ts';
+export { isExternalName, servicePort, type PortName } from './model/service-port.ts';
+export { unitlessTimes } from './templates/unitless-times.ts';
+export type { Shadowed, ShadowReason } from './match/shadow.ts';
 
 /** Provides the services `routes` and `features`, where plugins add sources of routes and features, and the template global `routing` with compiled routes. */
 export default definePlugin({

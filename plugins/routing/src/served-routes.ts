@@ -1,6 +1,6 @@
 import { serviceKey, type GlobalInput, type ServiceKey } from '@haptic/core/contract';
-import type { HostPattern } from './host.ts';
-import type { Destination, PathPattern, Route, Target } from './route.ts';
+import type { HostPattern } from './model/host.ts';
+import type { Destination, PathPattern, Route, Target } from './model/route.ts';
 import type { RouteSource } from './service.ts';
 
 /** A human-readable description of a route. */

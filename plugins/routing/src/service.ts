@@ -1,8 +1,8 @@
 import { serviceKey, type GlobalInput, type ObjectRef, type ServiceKey } from '@haptic/core/contract';
 import type { CertificateClaim } from './certificates/claim.ts';
 import type { HostTls } from './certificates/host-tls.ts';
-import type { Listener, Route } from './route.ts';
-import type { SourcePort } from './source-port.ts';
+import type { Listener, Route } from './model/route.ts';
+import type { SourcePort } from './model/source-port.ts';
 
 /** A warning for the owner of an object. It becomes an Event. */
 export interface RouteWarning {

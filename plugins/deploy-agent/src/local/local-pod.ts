@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { serviceKey, type Clock, type FleetFacts, type Log } from '@haptic/core/contract';
 import type { LocalOptions } from '../options.ts';
-import type { PodEndpoint } from '../endpoints.ts';
+import type { PodEndpoint } from '../pods/endpoints.ts';
 import { GUARD_SCRIPT, guardArguments, makePrivateFolder, type PrivateFolder } from './private-folder.ts';
 import { KeptChild, type LineTaker } from './kept-child.ts';
 

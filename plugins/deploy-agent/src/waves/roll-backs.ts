@@ -1,5 +1,5 @@
 import type { Log, Outcome } from '@haptic/core/contract';
-import type { PodSession } from '../pod-session.ts';
+import type { PodSession } from '../pods/pod-session.ts';
 import type { Waves } from './waves.ts';
 
 export function unreachable(pod: string, reasons: readonly string[], error: unknown): Outcome {

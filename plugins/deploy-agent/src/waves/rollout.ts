@@ -7,9 +7,9 @@ import {
 } from '@haptic/core/contract';
 import type { AgentSettings } from '../agent-settings.ts';
 import { atMost } from '../at-most.ts';
-import { deployedId, type Order } from '../order.ts';
-import type { PodRegistry } from '../pod-registry.ts';
-import type { PodSession } from '../pod-session.ts';
+import { deployedId, type Order } from '../pods/order.ts';
+import type { PodRegistry } from '../pods/pod-registry.ts';
+import type { PodSession } from '../pods/pod-session.ts';
 import { healthProblem, type Sample } from './health-check.ts';
 import { kindsOf } from './novelty.ts';
 import { queued, unreachable, RollBacks } from './roll-backs.ts';

@@ -1,9 +1,9 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { digest } from '../digest.ts';
-import { parseHost } from '../host.ts';
+import { digest } from '../model/digest.ts';
+import { parseHost } from '../model/host.ts';
 import { orEqual } from '../incremental/index.ts';
-import { compareObjects } from '../precedence.ts';
-import { quoted } from '../quoted.ts';
+import { compareObjects } from '../match/precedence.ts';
+import { quoted } from '../model/quoted.ts';
 import type { RouteWarning } from '../service.ts';
 import type { CertificateClaim, SecureHost } from './claim.ts';
 import { covers, readKeyPair, type KeyPair } from './key-pair.ts';

@@ -1,6 +1,6 @@
 import type { KubeObject, WatchView } from '@haptic/core/contract';
 import { Input, ListInput, WatchInput } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
+import type { MapEntry } from '../model/map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';
 import { judgeClaim, warned, type Judged, type Valid } from './candidate.ts';

@@ -8,7 +8,7 @@ import {
   type Groups,
   type List,
 } from '../incremental/index.ts';
-import { compareText } from '../precedence.ts';
+import { compareText } from '../match/precedence.ts';
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { Assignment, Offer } from './hosts.ts';

@@ -1,5 +1,5 @@
 import { describeRef } from '@haptic/core/contract';
-import type { Route } from '../route.ts';
+import type { Route } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';
 import { checkHostTls, type ClientCheck } from './handshake-options.ts';
 import type { HostPolicies } from './host-policies.ts';

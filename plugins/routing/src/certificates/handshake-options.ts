@@ -1,7 +1,7 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { digest } from '../digest.ts';
+import { digest } from '../model/digest.ts';
 import { featuresProblem } from '../features/registry.ts';
-import { quoted } from '../quoted.ts';
+import { quoted } from '../model/quoted.ts';
 import type { RouteWarning } from '../service.ts';
 import { readAuthorities, readRevocations } from './authorities.ts';
 import type { ClientCertificates, HostTls } from './host-tls.ts';

@@ -1,7 +1,7 @@
 import type { GlobalInput, JsonObject, MergedConfig } from '@haptic/core/contract';
 import { lastResult, ListInput, NONE } from '../incremental/index.ts';
-import { isIncluded, passthroughObstacle } from '../replaced-snippets.ts';
-import type { Route } from '../route.ts';
+import { isIncluded, passthroughObstacle } from '../templates/replaced-snippets.ts';
+import type { Route } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';
 import { guardedRoutes } from './guarded-routes.ts';
 import { hostPolicies, type HostPolicies } from './host-policies.ts';

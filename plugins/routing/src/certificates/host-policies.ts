@@ -1,10 +1,10 @@
 import { describeRef, type ObjectRef } from '@haptic/core/contract';
-import { backendName, backendProblem } from '../backend.ts';
-import { compareAge, compareObjects } from '../precedence.ts';
-import { prepareRoute, type PreparedRoute } from '../prepared-route.ts';
-import type { Route } from '../route.ts';
+import { backendName, backendProblem } from '../backends/backend.ts';
+import { compareAge, compareObjects } from '../match/precedence.ts';
+import { prepareRoute, type PreparedRoute } from '../match/prepared-route.ts';
+import type { Route } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';
-import type { UsedBackend } from '../used-backend.ts';
+import type { UsedBackend } from '../backends/used-backend.ts';
 import { checkHostTls, type ClientCheck } from './handshake-options.ts';
 import type { HostTls } from './host-tls.ts';
 import { hostName, isOnSharedListener } from './rule-hosts.ts';

@@ -1,6 +1,6 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import type { ErrorPage } from '../features/model.ts';
-import type { BackendRef } from '../route.ts';
+import type { BackendRef } from '../model/route.ts';
 
 /** Which certificates clients must show. */
 export interface ClientCertificates {

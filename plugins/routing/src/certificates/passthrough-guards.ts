@@ -1,6 +1,6 @@
 import { describeRef } from '@haptic/core/contract';
-import { prepareRoute } from '../prepared-route.ts';
-import type { Route } from '../route.ts';
+import { prepareRoute } from '../match/prepared-route.ts';
+import type { Route } from '../model/route.ts';
 import type { HostTls } from './host-tls.ts';
 import { hostName } from './rule-hosts.ts';
 

@@ -1,7 +1,7 @@
-import type { HostPattern } from '../host.ts';
+import type { HostPattern } from '../model/host.ts';
 import { ListInput, NONE } from '../incremental/index.ts';
-import type { Listener, Route } from '../route.ts';
-import type { Table } from '../table.ts';
+import type { Listener, Route } from '../model/route.ts';
+import type { Table } from '../match/table.ts';
 import { wildcardOf } from './wildcard.ts';
 
 /** Whether the route is on a port of the Ingresses, where `settings.ssl` applies. A Gateway's own ports have their own TLS settings. */

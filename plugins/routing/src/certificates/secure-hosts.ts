@@ -1,5 +1,5 @@
 import { joined, NONE, type Input, type List } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
+import type { MapEntry } from '../model/map-entry.ts';
 import type { Candidate } from './candidate.ts';
 import type { MayServe } from './hosts.ts';
 import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';

@@ -1,5 +1,5 @@
 import type { MergedConfig } from '@haptic/core/contract';
-import { isIncluded, isReplaced, passthroughObstacle } from '../replaced-snippets.ts';
+import { isIncluded, isReplaced, passthroughObstacle } from '../templates/replaced-snippets.ts';
 
 /** The snippets that together keep session tickets away from hosts that check clients. */
 const SNIPPETS = [

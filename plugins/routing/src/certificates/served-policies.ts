@@ -1,5 +1,5 @@
-import type { MapEntry } from '../map-entry.ts';
-import { mergedUses, type UsedBackend } from '../used-backend.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import { mergedUses, type UsedBackend } from '../backends/used-backend.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { HostPolicies, HostPolicy } from './host-policies.ts';
 

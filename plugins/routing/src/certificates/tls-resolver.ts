@@ -1,10 +1,10 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
 import { joined, lastResult, ListInput, optionalWatch, orEqual, type List } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import type { Listener } from '../route.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import type { Listener } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';
-import type { Table } from '../table.ts';
-import type { UsedBackend } from '../used-backend.ts';
+import type { Table } from '../match/table.ts';
+import type { UsedBackend } from '../backends/used-backend.ts';
 import { warned } from './candidate.ts';
 import { CertificateTable, type ServedCertificate } from './certificate-table.ts';
 import type { CertificateClaim } from './claim.ts';

@@ -1,11 +1,11 @@
 import { RE2JS } from 're2js';
-import { backendName } from '../backend.ts';
-import { coveringKeys } from '../host.ts';
+import { backendName } from '../backends/backend.ts';
+import { coveringKeys } from '../model/host.ts';
 import { NONE, perObject } from '../incremental/index.ts';
-import { canonicalPath, prefixKey } from '../path.ts';
-import { compareAge, compareRegexes } from '../precedence.ts';
-import type { PreparedRoute } from '../prepared-route.ts';
-import type { BackendRef, Target } from '../route.ts';
+import { canonicalPath, prefixKey } from '../model/path.ts';
+import { compareAge, compareRegexes } from '../match/precedence.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
+import type { BackendRef, Target } from '../model/route.ts';
 import { fixedPath, hasVariablePath, type Call } from './callee.ts';
 import { featuredValue } from './route-features.ts';
 

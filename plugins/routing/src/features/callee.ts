@@ -1,5 +1,5 @@
-import { digest } from '../digest.ts';
-import type { BackendRef } from '../route.ts';
+import { digest } from '../model/digest.ts';
+import type { BackendRef } from '../model/route.ts';
 import type { Callee, Text, Variable } from './model.ts';
 
 /** The destination of a request that HAProxy itself sends, such as an auth request. */

@@ -1,4 +1,4 @@
-import { encodeText } from '../condition.ts';
+import { encodeText } from '../model/condition.ts';
 import { NONE, orBefore, perObject } from '../incremental/index.ts';
 import { callOf, type Call } from './callee.ts';
 import type { FeatureDefinition } from './definition.ts';

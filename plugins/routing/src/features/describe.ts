@@ -1,4 +1,4 @@
-import type { Route, Target } from '../route.ts';
+import type { Route, Target } from '../model/route.ts';
 import type { FeatureDefinition } from './definition.ts';
 import type { Features } from './model.ts';
 import { registeredFeatures } from './registry.ts';

@@ -1,4 +1,4 @@
-import { backendName } from '../backend.ts';
+import { backendName } from '../backends/backend.ts';
 import { callOf } from './callee.ts';
 import type { Callee } from './model.ts';
 

@@ -1,7 +1,7 @@
 import { describeRef, type ObjectRef } from '@haptic/core/contract';
 import { NONE } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import { compareText } from '../precedence.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import { compareText } from '../match/precedence.ts';
 import type { RouteWarning } from '../service.ts';
 
 /** `settings.features.passwordHashes`: how many bcrypt hashes of cost 10 the userlist may have. */

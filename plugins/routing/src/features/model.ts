@@ -1,4 +1,4 @@
-import type { BackendRef } from '../backend-ref.ts';
+import type { BackendRef } from '../model/backend-ref.ts';
 import type { Text } from './text.ts';
 
 export type * from './text.ts';

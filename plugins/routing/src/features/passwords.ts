@@ -1,5 +1,5 @@
-import { encodeText } from '../condition.ts';
-import { digest } from '../digest.ts';
+import { encodeText } from '../model/condition.ts';
+import { digest } from '../model/digest.ts';
 import { perObject } from '../incremental/index.ts';
 import type { BasicAuth } from './model.ts';
 

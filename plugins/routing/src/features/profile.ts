@@ -1,5 +1,5 @@
 import type { Server } from '@haptic/core/contract';
-import { digest } from '../digest.ts';
+import { digest } from '../model/digest.ts';
 import type { BackendFeatures } from './backend-model.ts';
 import type { RequestPart, Text, Variable } from './model.ts';
 

@@ -1,7 +1,7 @@
-import { encodeText } from '../condition.ts';
-import { digest } from '../digest.ts';
+import { encodeText } from '../model/condition.ts';
+import { digest } from '../model/digest.ts';
 import { NONE } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
+import type { MapEntry } from '../model/map-entry.ts';
 
 /** HAProxy's buffer limits the length of a map line. */
 const longestPart = 12_000;

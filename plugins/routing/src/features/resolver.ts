@@ -6,7 +6,7 @@ import {
   type MergedConfig,
 } from '@haptic/core/contract';
 import { z } from 'zod';
-import type { RoutedBackend } from '../backends.ts';
+import type { RoutedBackend } from '../backends/backends.ts';
 import {
   Input,
   lastResult,
@@ -16,9 +16,9 @@ import {
   WatchInput,
   type List,
 } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import { compareText } from '../precedence.ts';
-import type { PreparedRoute } from '../prepared-route.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import { compareText } from '../match/precedence.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
 import {
   hasFirstRouter,
   hasOwnBufferSize,
@@ -26,7 +26,7 @@ import {
   hasOwnProfileRules,
   hasText,
   isIncluded,
-} from '../replaced-snippets.ts';
+} from '../templates/replaced-snippets.ts';
 import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';

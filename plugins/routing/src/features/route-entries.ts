@@ -1,6 +1,6 @@
 import { joined, NONE } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import type { PreparedRoute } from '../prepared-route.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
 import { userEntries } from './passwords.ts';
 import { tlsFiles } from './tls-files.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { anyHost } from '../host.ts';
-import { prepareRoute, type PreparedRoute } from '../prepared-route.ts';
-import type { Route } from '../route.ts';
+import { anyHost } from '../model/host.ts';
+import { prepareRoute, type PreparedRoute } from '../match/prepared-route.ts';
+import type { Route } from '../model/route.ts';
 import { describeFeatures } from './describe.ts';
 import type { Features, Text } from './model.ts';
 import { programEntries } from './route-entries.ts';

@@ -1,5 +1,5 @@
-import { segmentCount } from '../path.ts';
-import type { BackendRef, Route, Target } from '../route.ts';
+import { segmentCount } from '../model/path.ts';
+import type { BackendRef, Route, Target } from '../model/route.ts';
 import { backendFeaturesProblem } from './backend-schema.ts';
 import type { Call } from './callee.ts';
 import { compileFeatures, type CompiledFeatures } from './compile.ts';

@@ -1,5 +1,5 @@
 import { isJsonObject, Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
-import { hasText, isIncluded } from '../replaced-snippets.ts';
+import { hasText, isIncluded } from '../templates/replaced-snippets.ts';
 import type { Features, Scope } from './model.ts';
 import { featuresProblem, registeredFeatures } from './registry.ts';
 

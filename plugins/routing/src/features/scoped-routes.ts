@@ -1,6 +1,6 @@
 import type { GlobalInput, MergedConfig } from '@haptic/core/contract';
 import { Input, lastResult, ListInput, orEqual, perObject } from '../incremental/index.ts';
-import type { Listener, Route } from '../route.ts';
+import type { Listener, Route } from '../model/route.ts';
 import type { Features, Scope } from './model.ts';
 import { featuresProblem } from './registry.ts';
 import { featuresOf } from './route-features.ts';

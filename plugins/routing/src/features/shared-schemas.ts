@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backendProblem } from '../backend.ts';
+import { backendProblem } from '../backends/backend.ts';
 import { backendFeaturesSchema } from './backend-schema.ts';
 import { callOf } from './callee.ts';
 import type { Callee } from './model.ts';

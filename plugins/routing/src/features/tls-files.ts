@@ -1,5 +1,5 @@
 import { readAuthorities, readRevocations } from '../certificates/authorities.ts';
-import { digest } from '../digest.ts';
+import { digest } from '../model/digest.ts';
 import type { BackendTls } from './backend-model.ts';
 
 /** The name of the file that holds both the CAs and their revocation lists for verifying a backend's servers. */

@@ -1,9 +1,9 @@
 import type { WatchView } from '@haptic/core/contract';
-import type { PreparedRoute } from '../prepared-route.ts';
-import type { BackendRef } from '../route.ts';
-import { isExternalName, servicePort } from '../service-port.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
+import type { BackendRef } from '../model/route.ts';
+import { isExternalName, servicePort } from '../model/service-port.ts';
 import type { RouteWarning } from '../service.ts';
-import { describeRoute } from '../shadow.ts';
+import { describeRoute } from '../match/shadow.ts';
 import { hostCallOf, type CalledRoute } from './called-routes.ts';
 import type { Call } from './callee.ts';
 

@@ -1,4 +1,4 @@
-import type { PreparedRoute } from '../prepared-route.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
 import { distinctGuarded, isGuarded, lacksGuardOf, namespaceOf } from './route-guards.ts';
 
 /** What the route says about paths that applications read in several ways; empty if the setting decides. */

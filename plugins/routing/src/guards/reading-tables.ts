@@ -1,7 +1,7 @@
 import { NONE, perObject } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import type { PreparedRoute } from '../prepared-route.ts';
-import { compileTable, objectsOf, type Table } from '../table.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
+import { compileTable, objectsOf, type Table } from '../match/table.ts';
 import { modeOf } from './ambiguous-paths.ts';
 import { servicesOf } from './rewrites.ts';
 import { isGuarded, namespaceOf, routeGuards } from './route-guards.ts';

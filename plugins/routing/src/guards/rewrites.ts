@@ -1,10 +1,10 @@
-import { encodeText } from '../condition.ts';
+import { encodeText } from '../model/condition.ts';
 import type { Features, Text } from '../features/model.ts';
 import { perObject } from '../incremental/index.ts';
-import type { MapEntry } from '../map-entry.ts';
-import { canonicalPath } from '../path.ts';
-import type { PreparedRoute } from '../prepared-route.ts';
-import type { Table } from '../table.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import { canonicalPath } from '../model/path.ts';
+import type { PreparedRoute } from '../match/prepared-route.ts';
+import type { Table } from '../match/table.ts';
 import { distinctGuarded, lacksGuardOf, namespaceOf } from './route-guards.ts';
 
 /** Stands for all Services, and for a rewrite that meets every guard of its new path. */

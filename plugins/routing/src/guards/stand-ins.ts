@@ -1,7 +1,7 @@
 import { perObject } from '../incremental/index.ts';
 import { routeFeatures } from '../features/route-features.ts';
-import { prepareRoute, type PreparedRoute } from '../prepared-route.ts';
-import type { PathPattern, Route } from '../route.ts';
+import { prepareRoute, type PreparedRoute } from '../match/prepared-route.ts';
+import type { PathPattern, Route } from '../model/route.ts';
 import { isGuarded } from './route-guards.ts';
 
 // A guarded route that cannot be served keeps its place: a stand-in answers 503, so that its requests reach no other route.

@@ -1,8 +1,8 @@
 import { compareVersions } from '@haptic/core/tools';
 import { flatText } from '../../flat-text.ts';
 import { Input, lastResult, ListInput, NONE, perObject } from '../../incremental/index.ts';
-import type { MapEntry } from '../../map-entry.ts';
-import type { PreparedRoute } from '../../prepared-route.ts';
+import type { MapEntry } from '../../model/map-entry.ts';
+import type { PreparedRoute } from '../../match/prepared-route.ts';
 import type { CompiledFeatures } from '../compile.ts';
 import { registeredFeatures, type FeatureSet } from '../registry.ts';
 import { ROUTE_FIELDS, type RouteFields } from '../route-value.ts';

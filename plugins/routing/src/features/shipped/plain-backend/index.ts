@@ -1,4 +1,4 @@
-import { backendName } from '../../../backend.ts';
+import { backendName } from '../../../backends/backend.ts';
 import { defineFeature } from '../../definition.ts';
 import { enforcedWins } from '../../encodings.ts';
 import { backend } from '../../shared-schemas.ts';

@@ -1,4 +1,4 @@
-import { literalRegex } from '../../../literal-regex.ts';
+import { literalRegex } from '../../../model/literal-regex.ts';
 import type { FastRules, FastValues } from '../../fast/contract.ts';
 import type { Rewrite, Text } from '../../model.ts';
 
