@@ -9,8 +9,8 @@ import {
   type Module,
 } from './architecture/modules.ts';
 
-/** Every package may import the contract and the small tools of the core. */
-const COMMON_EDGES = ['@haptic/core/contract', '@haptic/core/tools'];
+/** Every package may import the contract and the small tools of the core, and the collections. */
+const COMMON_EDGES = ['@haptic/core/contract', '@haptic/core/tools', '@haptic/collections'];
 
 /** What a package may import of other packages besides. */
 const edges: Readonly<Record<string, readonly string[]>> = {

@@ -1,5 +1,6 @@
 import type { RenderInput, StoreView } from '@haptic/core/contract';
-import { joined, perStore, type Listener, type RouteSet, type RouteWarning } from '@haptic/routing';
+import { joined, perStore } from '@haptic/collections';
+import type { Listener, RouteSet, RouteWarning } from '@haptic/routing';
 import { isFault } from './api/common.ts';
 import { reachabilityOf, type Reachability } from './gateways/addresses.ts';
 import type { Gateway } from './gateways/gateway.ts';

@@ -6,7 +6,8 @@ import {
   SECURITY_FIELDS,
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
-import { joined, listCopier, ROUTES } from '@haptic/routing';
+import { joined, listCopier } from '@haptic/collections';
+import { ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { DeclaredNames } from './annotations/declared-names.ts';
 import { ingressCheck } from './ingress-check.ts';

@@ -8,7 +8,8 @@ import {
   type Served,
   type StoreView,
 } from '@haptic/core/contract';
-import { Input, lastResult, ListInput, objectRef, perObject, quoted } from '@haptic/routing';
+import { Input, lastResult, ListInput, perObject } from '@haptic/collections';
+import { objectRef, quoted } from '@haptic/routing';
 import { namedServices } from './named-services.ts';
 
 const DEFAULT_CLASS = 'ingressclass.kubernetes.io/is-default-class';

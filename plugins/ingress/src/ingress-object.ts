@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { KubeObject } from '@haptic/core/contract';
-import { fastSchema, perObject } from '@haptic/routing';
+import { fastSchema, perObject } from '@haptic/collections';
 
 const backendSchema = z.object({
   service: z

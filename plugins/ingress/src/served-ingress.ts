@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { joined, NONE, type CertificateClaim, type Route, type RouteWarning } from '@haptic/routing';
+import { joined, NONE } from '@haptic/collections';
+import type { CertificateClaim, Route, RouteWarning } from '@haptic/routing';
 import type { Annotated } from './annotations/annotator.ts';
 import type { PlainIngress } from './annotations/readings.ts';
 import { hostName } from './annotations/routes/hosts.ts';

@@ -1,16 +1,6 @@
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
-import {
-  NONE,
-  objectRef,
-  orBefore,
-  parseHost,
-  quoted,
-  type HostPattern,
-  type Listener,
-  type PathPattern,
-  type Route,
-  type RouteWarning,
-} from '@haptic/routing';
+import { NONE, orBefore } from '@haptic/collections';
+import { objectRef, parseHost, quoted, type HostPattern, type Listener, type PathPattern, type Route, type RouteWarning } from '@haptic/routing';
 import type { Destinations, Resolved } from './destination.ts';
 import type { IngressBackend, IngressPath, IngressSpec } from './ingress-object.ts';
 import { literalPathWarning } from './literal-path.ts';

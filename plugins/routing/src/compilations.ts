@@ -5,8 +5,8 @@ import {
   type ServiceKey,
   type StoreView,
 } from '@haptic/core/contract';
+import type { List } from '@haptic/collections';
 import type { CompiledRoutes } from './compiler.ts';
-import type { List } from './incremental/index.ts';
 import type { RouteSource } from './service.ts';
 import type { Shadowed } from './match/shadow.ts';
 import type { SourcePort } from './model/source-port.ts';

@@ -1,4 +1,5 @@
 import type { JsonObject } from '@haptic/core/contract';
+import { Input, lastResult, listCopier, ListInput, type List } from '@haptic/collections';
 import { withinBudgets } from './match/budgets.ts';
 import {
   calledRoute,
@@ -9,7 +10,6 @@ import {
 } from './features/called-routes.ts';
 import { standInForInvalid } from './guards/stand-ins.ts';
 import { HostTables } from './match/host-tables.ts';
-import { Input, lastResult, listCopier, ListInput, type List } from './incremental/index.ts';
 import { listenerKey, Listeners } from './match/listeners.ts';
 import type { MapEntry } from './model/map-entry.ts';
 import { prepareRoute, type PreparedRoute } from './match/prepared-route.ts';

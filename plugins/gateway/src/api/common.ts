@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { hostKey, parseHost, quoted, type HostPattern, perObject } from '@haptic/routing';
+import { perObject } from '@haptic/collections';
+import { hostKey, parseHost, quoted, type HostPattern } from '@haptic/routing';
 import { z } from 'zod';
 
 export const GROUP = 'gateway.networking.k8s.io';

@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { isSameAnswer, objectKey } from '@haptic/routing';
+import { isSameAnswer, objectKey } from '@haptic/collections';
 import { watchOf, type Cluster } from './cluster.ts';
 
 /** Tracked reads of other objects while one is translated. The cached translation is valid while they return the same results. */

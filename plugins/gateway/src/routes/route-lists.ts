@@ -1,13 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
-import {
-  changedKeys,
-  Input,
-  joined,
-  ListInput,
-  sameItems,
-  type Route,
-  type RouteWarning,
-} from '@haptic/routing';
+import { changedKeys, Input, joined, ListInput, sameItems } from '@haptic/collections';
+import type { Route, RouteWarning } from '@haptic/routing';
 import { isFault, namespaceOf } from '../api/common.ts';
 import { ROUTE_WATCHES } from '../api/route.ts';
 import type { Topology } from '../gateways/topology.ts';

@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { joined, objectRef, orBefore, type Route, type RouteWarning } from '@haptic/routing';
+import { joined, orBefore } from '@haptic/collections';
+import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
 import { Fault, GROUP, hostProblem, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
 import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
 import type { Gateway, Parent } from '../gateways/gateway.ts';

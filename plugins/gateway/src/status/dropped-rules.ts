@@ -1,4 +1,5 @@
-import type { Groups, List, Shadowed } from '@haptic/routing';
+import type { Groups, List } from '@haptic/collections';
+import type { Shadowed } from '@haptic/routing';
 import { Fault } from '../api/common.ts';
 import type { TranslatedRoute } from '../routes/translate.ts';
 

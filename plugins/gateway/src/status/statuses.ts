@@ -1,6 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import type { PluginStatus } from '@haptic/publish';
-import { Input, joined, ListInput, NONE, type Shadowed } from '@haptic/routing';
+import { Input, joined, ListInput, NONE } from '@haptic/collections';
+import type { Shadowed } from '@haptic/routing';
 import { GROUP, isFault } from '../api/common.ts';
 import type { Gateway } from '../gateways/gateway.ts';
 import type { Model } from '../model.ts';

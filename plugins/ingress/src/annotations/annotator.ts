@@ -1,14 +1,6 @@
 import type { GlobalInput } from '@haptic/core/contract';
-import {
-  joined,
-  NONE,
-  objectRef,
-  orBefore,
-  type HostTls,
-  type List,
-  type Route,
-  type RouteWarning,
-} from '@haptic/routing';
+import { joined, NONE, orBefore, type List } from '@haptic/collections';
+import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/routing';
 import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';

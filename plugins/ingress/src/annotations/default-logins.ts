@@ -1,4 +1,5 @@
-import { perObject, registeredFeatures } from '@haptic/routing';
+import { perObject } from '@haptic/collections';
+import { registeredFeatures } from '@haptic/routing';
 import type { Outcome } from './outcome.ts';
 import { OWN_PREFIX, targetsOf, type Row } from './row.ts';
 import type { AnnotationTables } from './tables.ts';

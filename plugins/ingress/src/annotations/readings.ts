@@ -1,13 +1,6 @@
 import type { KubeObject, StoreView } from '@haptic/core/contract';
-import {
-  objectRef,
-  optionalWatch,
-  parseHost,
-  WatchInput,
-  type Listener,
-  type Route,
-  type RouteWarning,
-} from '@haptic/routing';
+import { optionalWatch, WatchInput } from '@haptic/collections';
+import { objectRef, parseHost, type Listener, type Route, type RouteWarning } from '@haptic/routing';
 import type { IngressPath, IngressSpec } from '../ingress-object.ts';
 import { ageOf } from '../translate.ts';
 import type { Subject } from './context.ts';

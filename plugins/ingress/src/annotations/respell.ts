@@ -1,4 +1,4 @@
-import { perObject } from '@haptic/routing';
+import { perObject } from '@haptic/collections';
 import type { Context } from './context.ts';
 import { conversion } from './conversion.ts';
 import { Evaluation, isOn, type Evaluated, type Problem } from './evaluate.ts';

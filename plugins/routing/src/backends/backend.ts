@@ -1,7 +1,6 @@
-import { flatText } from '../flat-text.ts';
+import { flatText, lastResult, NONE, perObject } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import type { BackendFeatures } from '../features/backend-model.ts';
-import { lastResult, NONE, perObject } from '../incremental/index.ts';
 import { quoted } from '../model/quoted.ts';
 import type { BackendRef } from '../model/route.ts';
 

@@ -1,7 +1,4 @@
 import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/contract';
-import type { BackendFeatures } from '../features/backend-model.ts';
-import { featuredServers, profileFeatures, type ProfileFeatures } from '../features/profile.ts';
-import { featureKeywords } from '../features/server-keywords.ts';
 import {
   Input,
   joined,
@@ -10,7 +7,10 @@ import {
   perObject,
   WatchInput,
   type List,
-} from '../incremental/index.ts';
+} from '@haptic/collections';
+import type { BackendFeatures } from '../features/backend-model.ts';
+import { featuredServers, profileFeatures, type ProfileFeatures } from '../features/profile.ts';
+import { featureKeywords } from '../features/server-keywords.ts';
 import { objectRef, readEndpointSlice, readService, type EndpointSlice } from '../model/kube-objects.ts';
 import { clusterIpSlices, serversOf } from './servers.ts';
 import { quoted } from '../model/quoted.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Server } from '@haptic/core/contract';
-import { flatText } from '../flat-text.ts';
+import { flatText } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import type { Endpoint, EndpointSlice, Service } from '../model/kube-objects.ts';
 import { compareText } from '../match/precedence.ts';

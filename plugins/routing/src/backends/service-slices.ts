@@ -1,5 +1,5 @@
 import { Refused, type KubeObject, type WatchView } from '@haptic/core/contract';
-import { changedKeys, Input, objectKey } from '../incremental/index.ts';
+import { changedKeys, Input, objectKey } from '@haptic/collections';
 
 export const serviceLabel = 'kubernetes.io/service-name';
 const INDEX = String.raw`metadata.namespace,metadata.labels.kubernetes\.io/service-name`;

@@ -1,4 +1,4 @@
-import type { Input, List } from '../incremental/index.ts';
+import type { Input, List } from '@haptic/collections';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 

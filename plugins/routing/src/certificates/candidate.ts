@@ -1,7 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
+import { orEqual } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import { parseHost } from '../model/host.ts';
-import { orEqual } from '../incremental/index.ts';
 import { compareObjects } from '../match/precedence.ts';
 import { quoted } from '../model/quoted.ts';
 import type { RouteWarning } from '../service.ts';

@@ -1,5 +1,5 @@
 import type { KubeObject, WatchView } from '@haptic/core/contract';
-import { Input, ListInput, WatchInput } from '../incremental/index.ts';
+import { Input, ListInput, WatchInput } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';

@@ -7,7 +7,7 @@ import {
   orEqual,
   type Groups,
   type List,
-} from '../incremental/index.ts';
+} from '@haptic/collections';
 import { compareText } from '../match/precedence.ts';
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';

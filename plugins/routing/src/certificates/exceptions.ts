@@ -1,4 +1,4 @@
-import { NONE, type Input } from '../incremental/index.ts';
+import { NONE, type Input } from '@haptic/collections';
 import type { Candidate } from './candidate.ts';
 import type { Assignment, MayServe } from './hosts.ts';
 import type { HostsBelow } from './rule-hosts.ts';

@@ -1,5 +1,5 @@
 import type { GlobalInput, JsonObject, MergedConfig } from '@haptic/core/contract';
-import { lastResult, ListInput, NONE } from '../incremental/index.ts';
+import { lastResult, ListInput, NONE } from '@haptic/collections';
 import { isIncluded, passthroughObstacle } from '../templates/replaced-snippets.ts';
 import type { Route } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';

@@ -1,5 +1,5 @@
 import { describeRef } from '@haptic/core/contract';
-import { joined, NONE, type Groups, type Input, type List } from '../incremental/index.ts';
+import { joined, NONE, type Groups, type Input, type List } from '@haptic/collections';
 import type { RouteWarning } from '../service.ts';
 import { compareClaims, warned, type Candidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';

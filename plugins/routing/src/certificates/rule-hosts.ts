@@ -1,5 +1,5 @@
+import { ListInput, NONE } from '@haptic/collections';
 import type { HostPattern } from '../model/host.ts';
-import { ListInput, NONE } from '../incremental/index.ts';
 import type { Listener, Route } from '../model/route.ts';
 import type { Table } from '../match/table.ts';
 import { wildcardOf } from './wildcard.ts';

@@ -1,4 +1,4 @@
-import { joined, NONE, type Input, type List } from '../incremental/index.ts';
+import { joined, NONE, type Input, type List } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { Candidate } from './candidate.ts';
 import type { MayServe } from './hosts.ts';

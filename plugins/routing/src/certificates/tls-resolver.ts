@@ -1,5 +1,5 @@
 import type { GlobalInput, KubeObject, StoreView } from '@haptic/core/contract';
-import { joined, lastResult, ListInput, optionalWatch, orEqual, type List } from '../incremental/index.ts';
+import { joined, lastResult, ListInput, optionalWatch, orEqual, type List } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { Listener } from '../model/route.ts';
 import type { RouteWarning } from '../service.ts';

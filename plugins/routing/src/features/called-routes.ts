@@ -1,7 +1,7 @@
 import { RE2JS } from 're2js';
+import { NONE, perObject } from '@haptic/collections';
 import { backendName } from '../backends/backend.ts';
 import { coveringKeys } from '../model/host.ts';
-import { NONE, perObject } from '../incremental/index.ts';
 import { canonicalPath, prefixKey } from '../model/path.ts';
 import { compareAge, compareRegexes } from '../match/precedence.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';

@@ -1,5 +1,5 @@
+import { NONE, orBefore, perObject } from '@haptic/collections';
 import { encodeText } from '../model/condition.ts';
-import { NONE, orBefore, perObject } from '../incremental/index.ts';
 import { callOf, type Call } from './callee.ts';
 import type { FeatureDefinition } from './definition.ts';
 import { flagsOf, type Need } from './flags.ts';

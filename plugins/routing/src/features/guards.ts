@@ -1,4 +1,4 @@
-import { perObject } from '../incremental/index.ts';
+import { perObject } from '@haptic/collections';
 import type { FeatureDefinition, GuardKind } from './definition.ts';
 import type { Features } from './model.ts';
 import { registeredFeatures } from './registry.ts';

@@ -1,5 +1,5 @@
 import { describeRef, type ObjectRef } from '@haptic/core/contract';
-import { NONE } from '../incremental/index.ts';
+import { NONE } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import { compareText } from '../match/precedence.ts';
 import type { RouteWarning } from '../service.ts';

@@ -1,4 +1,4 @@
-import { perObject } from '../incremental/index.ts';
+import { perObject } from '@haptic/collections';
 import type { FeatureDefinition } from './definition.ts';
 import { STAGES, type Stage } from './stages.ts';
 

@@ -1,6 +1,6 @@
+import { perObject } from '@haptic/collections';
 import { encodeText } from '../model/condition.ts';
 import { digest } from '../model/digest.ts';
-import { perObject } from '../incremental/index.ts';
 import type { BasicAuth } from './model.ts';
 
 const unsalted = /^(?:\{PLAIN\}.{1,256}|\{SHA\}[A-Za-z0-9+/]{27}=)$/;

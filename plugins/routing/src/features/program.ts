@@ -1,6 +1,6 @@
+import { NONE } from '@haptic/collections';
 import { encodeText } from '../model/condition.ts';
 import { digest } from '../model/digest.ts';
-import { NONE } from '../incremental/index.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 
 /** HAProxy's buffer limits the length of a map line. */

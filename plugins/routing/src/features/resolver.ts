@@ -6,16 +6,8 @@ import {
   type MergedConfig,
 } from '@haptic/core/contract';
 import { z } from 'zod';
+import { Input, lastResult, ListInput, NONE, optionalWatch, sameItems, WatchInput, type List } from '@haptic/collections';
 import type { RoutedBackend } from '../backends/backends.ts';
-import {
-  Input,
-  lastResult,
-  ListInput,
-  NONE,
-  optionalWatch,
-  WatchInput,
-  type List,
-} from '../incremental/index.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 import { compareText } from '../match/precedence.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
@@ -27,7 +19,6 @@ import {
   hasText,
   isIncluded,
 } from '../templates/replaced-snippets.ts';
-import { sameItems } from '../same-items.ts';
 import type { RouteWarning } from '../service.ts';
 import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';
 import { rankedHashes, withinHashBudget, type HashBudget } from './hash-budget.ts';

@@ -1,4 +1,4 @@
-import { joined, NONE } from '../incremental/index.ts';
+import { joined, NONE } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 import { userEntries } from './passwords.ts';

@@ -1,5 +1,5 @@
 import type { GlobalInput, MergedConfig } from '@haptic/core/contract';
-import { Input, lastResult, ListInput, orEqual, perObject } from '../incremental/index.ts';
+import { Input, lastResult, ListInput, orEqual, perObject } from '@haptic/collections';
 import type { Listener, Route } from '../model/route.ts';
 import type { Features, Scope } from './model.ts';
 import { featuresProblem } from './registry.ts';

@@ -1,4 +1,4 @@
-import { perObject } from '../incremental/index.ts';
+import { perObject } from '@haptic/collections';
 import { guardsOf, protects } from './guards.ts';
 import type { Features, Scope } from './model.ts';
 import { registeredFeatures } from './registry.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { perObject } from '../incremental/index.ts';
+import { perObject } from '@haptic/collections';
 import { isNetwork } from './networks.ts';
 
 /** The longest time-out of HAProxy, about 24 days. */

@@ -1,4 +1,4 @@
-import { NONE, perObject } from '../incremental/index.ts';
+import { NONE, perObject } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 import { compileTable, objectsOf, type Table } from '../match/table.ts';

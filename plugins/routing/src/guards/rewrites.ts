@@ -1,6 +1,6 @@
+import { perObject } from '@haptic/collections';
 import { encodeText } from '../model/condition.ts';
 import type { Features, Text } from '../features/model.ts';
-import { perObject } from '../incremental/index.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 import { canonicalPath } from '../model/path.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';

@@ -1,7 +1,7 @@
+import { perObject } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import type { CompiledFeatures } from '../features/compile.ts';
 import { guardsOf } from '../features/guards.ts';
-import { perObject } from '../incremental/index.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 
 /** The guards of a route as `name:digest`. Guards with equal values have equal keys. */

@@ -1,4 +1,4 @@
-import { perObject } from '../incremental/index.ts';
+import { perObject } from '@haptic/collections';
 import { routeFeatures } from '../features/route-features.ts';
 import { prepareRoute, type PreparedRoute } from '../match/prepared-route.ts';
 import type { PathPattern, Route } from '../model/route.ts';

@@ -1,8 +1,8 @@
 import type { JsonObject } from '@haptic/core/contract';
+import type { Input, List } from '@haptic/collections';
 import { credentialEntries, programEntries } from '../features/route-entries.ts';
 import { distinctGuarded, isGuarded, lacksGuardOf } from '../guards/route-guards.ts';
 import { standIn } from '../guards/stand-ins.ts';
-import type { Input, List } from '../incremental/index.ts';
 import { compareAge } from './precedence.ts';
 import { ruleOf, type PreparedRoute } from './prepared-route.ts';
 import { dropped, type Shadowed } from './shadow.ts';

@@ -1,5 +1,5 @@
+import { NONE } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
-import { NONE } from '../incremental/index.ts';
 import { literalRegex } from '../model/literal-regex.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { PreparedRoute } from './prepared-route.ts';

@@ -1,9 +1,8 @@
+import { Input, ListInput, NONE, orBefore, sameItems, type Groups, type List } from '@haptic/collections';
 import { readingEntries } from '../guards/reading-tables.ts';
 import { enteringRewrites } from '../guards/rewrites.ts';
-import { Input, ListInput, NONE, orBefore, type Groups, type List } from '../incremental/index.ts';
 import type { Listeners } from './listeners.ts';
 import type { MapEntry } from '../model/map-entry.ts';
-import { sameItems } from '../same-items.ts';
 import { TableCache } from './table-cache.ts';
 import { objectsOf, type Table } from './table.ts';
 

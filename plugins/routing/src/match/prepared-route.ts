@@ -1,12 +1,11 @@
 import type { ObjectRef } from '@haptic/core/contract';
-import { flatText } from '../flat-text.ts';
+import { flatText, NONE, orBefore, perObject } from '@haptic/collections';
 import { backendName, backendProblem } from '../backends/backend.ts';
 import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText } from '../model/condition.ts';
 import { digest } from '../model/digest.ts';
 import type { CompiledFeatures } from '../features/compile.ts';
 import { featuredValue, routeFeatures, type RouteFeatures } from '../features/route-features.ts';
 import { coveringTables, hostKey, isValidHost } from '../model/host.ts';
-import { NONE, orBefore, perObject } from '../incremental/index.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 import { canonicalPath, exactKey, pathProblem, prefixKey } from '../model/path.ts';
 import { quoted } from '../model/quoted.ts';

@@ -1,4 +1,4 @@
-import { flatText } from '../flat-text.ts';
+import { flatText } from '@haptic/collections';
 import { hostKey } from '../model/host.ts';
 import { quoted } from '../model/quoted.ts';
 import type { Route, RouteOrigin } from '../model/route.ts';

@@ -1,5 +1,5 @@
+import { sameItems } from '@haptic/collections';
 import type { PreparedRoute } from './prepared-route.ts';
-import { sameItems } from '../same-items.ts';
 import { compileTable, type Table } from './table.ts';
 import { visibleRoutes } from './tenancy.ts';
 

@@ -1,10 +1,10 @@
 import type { ObjectRef } from '@haptic/core/contract';
+import { joined, orBefore } from '@haptic/collections';
 import { decisionList, type DecisionList } from './decision-list.ts';
 import { fastList } from './fast-lists.ts';
 import { refusesAmbiguousPaths } from '../guards/ambiguous-paths.ts';
 import { isGuarded, namespaceOf } from '../guards/route-guards.ts';
 import { isStandIn, mergedStandIn, standIn } from '../guards/stand-ins.ts';
-import { joined, orBefore } from '../incremental/index.ts';
 import { uniqueEntries, type MapEntry } from '../model/map-entry.ts';
 import { parentPrefix } from '../model/path.ts';
 import { compareAge, compareConditions, compareRegexes } from './precedence.ts';

@@ -1,4 +1,4 @@
-import { flatText } from '../flat-text.ts';
+import { flatText } from '@haptic/collections';
 /** The hosts of a rule. Names are lower-case DNS names without a trailing dot. */
 export type HostPattern =
   | { readonly kind: 'exact'; readonly name: string }

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
-import { fastSchema } from '../fast-schema.ts';
-import { perObject } from '../incremental/index.ts';
+import { fastSchema, perObject } from '@haptic/collections';
 
 const portNumber = z.number().int().min(1).max(65_535);
 

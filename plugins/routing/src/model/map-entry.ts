@@ -1,5 +1,5 @@
 import type { ObjectRef } from '@haptic/core/contract';
-import { joined, orBefore } from '../incremental/index.ts';
+import { joined, orBefore } from '@haptic/collections';
 
 /** A map entry and the Kubernetes objects that it comes from. Freeze it, so that the renderer can cache it. */
 export interface MapEntry {

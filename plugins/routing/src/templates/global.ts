@@ -1,7 +1,7 @@
 import type { TemplateGlobal } from '@haptic/core/contract';
+import { perStore } from '@haptic/collections';
 import { standIns } from '../certificates/tls-resolver.ts';
 import { Compilations } from '../compilations.ts';
-import { perStore } from '../incremental/index.ts';
 import { RoutingBuilder } from './routing.ts';
 import type { RouteSource } from '../service.ts';
 

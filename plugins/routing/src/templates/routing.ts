@@ -1,4 +1,5 @@
 import { Refused, type GlobalInput } from '@haptic/core/contract';
+import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from '@haptic/collections';
 import { BackendResolver, type RoutedBackend } from '../backends/backends.ts';
 import { HostGuard } from '../certificates/host-guard.ts';
 import { TlsResolver, type StandIns, type Tls } from '../certificates/tls-resolver.ts';
@@ -12,7 +13,6 @@ import { registeredFeatures } from '../features/registry.ts';
 import { FastFeatures, type FastFeatureMembers } from '../features/fast/index.ts';
 import { FeatureResolver, type RoutingFeatures } from '../features/resolver.ts';
 import { ScopedRoutes } from '../features/scoped-routes.ts';
-import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from '../incremental/index.ts';
 import type { RouteSet, RouteWarning } from '../service.ts';
 import type { Shadowed } from '../match/shadow.ts';
 import { tenancySchema } from '../match/tenancy.ts';

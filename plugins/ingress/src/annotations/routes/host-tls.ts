@@ -1,4 +1,5 @@
-import { NONE, type BackendRef, type HostTls, type Route, type Target } from '@haptic/routing';
+import { NONE } from '@haptic/collections';
+import type { BackendRef, HostTls, Route, Target } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import type { AnnotationTables } from '../tables.ts';
 import { hostName, isCanary } from './hosts.ts';

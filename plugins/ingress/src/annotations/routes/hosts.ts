@@ -1,4 +1,5 @@
-import { NONE, type Groups, type HostPattern, type List, type Route, type Rule } from '@haptic/routing';
+import { NONE, type Groups, type List } from '@haptic/collections';
+import type { HostPattern, Route, Rule } from '@haptic/routing';
 import type { ReadIngress, ReadRule } from '../readings.ts';
 import { protectionsOf, type Protections } from './protections.ts';
 

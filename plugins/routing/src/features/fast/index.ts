@@ -1,6 +1,5 @@
 import { compareVersions } from '@haptic/core/tools';
-import { flatText } from '../../flat-text.ts';
-import { Input, lastResult, ListInput, NONE, perObject } from '../../incremental/index.ts';
+import { flatText, Input, lastResult, ListInput, NONE, perObject } from '@haptic/collections';
 import type { MapEntry } from '../../model/map-entry.ts';
 import type { PreparedRoute } from '../../match/prepared-route.ts';
 import type { CompiledFeatures } from '../compile.ts';

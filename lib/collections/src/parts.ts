@@ -1,4 +1,4 @@
-import { sameItems } from '../same-items.ts';
+import { sameItems } from './same-items.ts';
 import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { sameItems } from '../same-items.ts';
+import { sameItems } from './same-items.ts';
 
 /** A list split into non-empty chunks. Successive versions of a list share their unchanged chunks. */
 export type Chunks<T> = readonly (readonly T[])[];

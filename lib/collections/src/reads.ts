@@ -1,4 +1,4 @@
-import { sameItems } from '../same-items.ts';
+import { sameItems } from './same-items.ts';
 import { NONE } from './chunks.ts';
 
 /** A global version counter, incremented when any input changes. A list updated at the current version needs no work. */

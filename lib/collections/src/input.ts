@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
-import { flatText } from '../flat-text.ts';
+import { flatText } from './flat-text.ts';
 import { changes, Source } from './reads.ts';
 
 const whole = <S>(state: S): S => state;

@@ -1,4 +1,4 @@
-import { sameItems } from '../same-items.ts';
+import { sameItems } from './same-items.ts';
 import { difference, finder, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
 
 /** A list both as an array and as chunks. */
