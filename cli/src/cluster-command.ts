@@ -1,13 +1,11 @@
 import { Option, type Command } from 'commander';
 import { Retry } from '@haptic/core/contract';
 import { stopSignal } from '@haptic/core/host';
-import { KubeApi, loadKubeConfig } from '@haptic/kube';
+import type { KubeconfigChoice } from '@haptic/upgrade/connect';
 import { milliseconds, shared } from './flags.ts';
 
 /** Flags of commands that work on a cluster and end by themselves. */
-export interface ClusterFlags {
-  readonly kubeconfig?: string;
-  readonly context?: string;
+export interface ClusterFlags extends KubeconfigChoice {
   readonly timeout: number;
   readonly output: 'text' | 'json';
 }
@@ -22,11 +20,6 @@ export function addClusterFlags(command: Command, timeout: string): Command {
         .default(milliseconds(timeout), timeout),
     )
     .addOption(shared.output());
-}
-
-export function connect({ kubeconfig: file, context }: ClusterFlags): KubeApi & AsyncDisposable {
-  const api = new KubeApi(loadKubeConfig({ ...(file && { file }), ...(context && { context }) }));
-  return Object.assign(api, { [Symbol.asyncDispose]: () => api.close() });
 }
 
 /** The longest delay that timers of Node.js support. */

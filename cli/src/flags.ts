@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { nearest, parseDuration } from '@haptic/core/contract';
 import { LOG_LEVELS, type LogLevel } from '@haptic/core/host';
-import { DIALECTS } from './shipped-libraries.ts';
+import { DIALECTS } from '@haptic/presets/shipped-libraries';
 
 export function examples(lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join('\n')}`;

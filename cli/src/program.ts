@@ -1,7 +1,7 @@
 import { Command } from 'commander';
+import { packageVersion } from '@haptic/presets/version';
 import { checkMandatory, checkNestedCommand, examples } from './flags.ts';
 import type { Terminal } from './terminal.ts';
-import { packageVersion } from './version.ts';
 
 /** Commands are imported on demand, so that an agent does not load the controller's dependencies. */
 const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>>> = {

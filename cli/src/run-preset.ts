@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import type { Hooks } from '@haptic/core/contract';
 import type { Preset } from '@haptic/core/host';
+import { clusterPreset, foldersPreset, type ClusterChoice, type JudgeChoice } from '@haptic/presets';
 import { shared } from './flags.ts';
-import { clusterPreset, foldersPreset, type ClusterChoice, type JudgeChoice } from './presets.ts';
 
 /** Flags that select and configure the preset of `haptic run`. */
 export interface RunPresetFlags extends ClusterChoice, Pick<JudgeChoice, 'haproxy'> {

@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { memoryLog } from '@haptic/core/testing';
 import { expect, test } from 'vitest';
-import { parseCases, shippedCases, type Case } from '../../cli/src/cases/case-table.ts';
-import { runCases, type Row } from '../../cli/src/cases/run-cases.ts';
+import { parseCases, shippedCases, type Case } from '../../lib/migrate/src/cases/case-table.ts';
+import { runCases, type Row } from '../../lib/migrate/src/cases/run-cases.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 
 const run = (cases: readonly Case[], haproxy: string): Promise<Row[]> =>

@@ -1,6 +1,6 @@
 import { mergeJson, type Fixtures, type JsonObject, type KubeObject } from '@haptic/core/contract';
 import { AnnotationTables, readAnnotations, type Reading } from '@haptic/ingress';
-import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
+import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { library, merged } from '../routing/libraries.ts';
 import { siteRenderer } from '../routing/site.ts';

@@ -44,10 +44,12 @@ export function packages(): Package[] {
     .map((path): Package => {
       const { name, dependencies = {}, exports = {} } = readJson(path) as Manifest;
       const folder = dirname(path);
-      const entries = Object.entries(exports).map(([entry, { source = '' }]) => [
-        join(name, entry),
-        join(folder, source),
-      ]);
+      const entries = Object.entries(exports).flatMap(([entry, { source = '' }]) => {
+        const [before = '', after = ''] = join(folder, source).split('*');
+        const files = globSync(join(folder, source.replace('*', '**/*')), { cwd: root });
+        const nameOf = (file: string) => entry.replace('*', file.slice(before.length, -after.length));
+        return files.map((file) => [join(name, nameOf(file)), file]);
+      });
       return { folder, name, dependencies: Object.keys(dependencies), entries: Object.fromEntries(entries) };
     });
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { shippedLibraries } from '../../cli/src/shipped-libraries.ts';
+import { shippedLibraries } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { chart, helm, profiles, render, renderText } from './helm.ts';
 

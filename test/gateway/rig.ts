@@ -13,7 +13,7 @@ import ingress from '@haptic/ingress';
 import { PUBLICATIONS, type Publication } from '@haptic/publish';
 import { Renderer } from '@haptic/renderer';
 import routing from '@haptic/routing';
-import { shippedLibraries } from '../../cli/src/shipped-libraries.ts';
+import { shippedLibraries } from '../../lib/presets/src/shipped-libraries.ts';
 import { resolveRequires } from '../../core/src/config/index.ts';
 import { Store } from '../../core/src/store/index.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';

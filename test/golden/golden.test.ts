@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { startController } from '@haptic/core/controller';
 import { enabledPlugins } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
-import { onceOnlyPreset } from '../../cli/src/presets.ts';
-import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
+import { onceOnlyPreset } from '../../lib/presets/src/index.ts';
+import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { fleetPlugin } from '../releases/trial.ts';
 

@@ -1,4 +1,4 @@
-import { startNameServer } from '../../cli/src/cases/name-server.ts';
+import { startNameServer } from '../../lib/migrate/src/cases/name-server.ts';
 import { onCleanup } from './cleanup.ts';
 
 /** A DNS server on a loopback port that answers questions for an IPv4 address with the result of `address`. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { reportPage } from '../../cli/src/migrate/report-page.ts';
+import { reportPage } from '../../lib/migrate/src/report-page.ts';
 import { accessibilityProblems, chromiumPath, startBrowser } from '../browser/index.ts';
 import { applications, folderOf, ingress, NGINX, plan } from './plan.ts';
 

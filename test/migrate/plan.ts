@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { memoryLog } from '@haptic/core/testing';
-import { planMigration, type Migration, type MigrationOptions } from '../../cli/src/migrate/migration.ts';
+import { planMigration, type Migration, type MigrationOptions } from '../../lib/migrate/src/migration.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 
 export const applications = join(import.meta.dirname, '../data/migrate');

@@ -1,9 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
-import { reportText } from '../../cli/src/migrate/report-text.ts';
-import type { Report } from '../../cli/src/migrate/report.ts';
+import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
+import { reportText } from '../../cli/src/reports/migration.ts';
+import type { Report } from '../../lib/migrate/src/report.ts';
 import { haptic } from '../e2e/haptic-process.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';

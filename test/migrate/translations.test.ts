@@ -1,11 +1,11 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { memoryLog } from '@haptic/core/testing';
 import { expect, test } from 'vitest';
-import { namePrefix } from '../../cli/src/cases/objects.ts';
-import { shippedCases, type Case } from '../../cli/src/cases/case-table.ts';
-import { runCases } from '../../cli/src/cases/run-cases.ts';
-import type { SiteContent, SiteOptions } from '../../cli/src/cases/site.ts';
-import type { IngressReport } from '../../cli/src/migrate/report.ts';
+import { namePrefix } from '../../lib/migrate/src/cases/objects.ts';
+import { shippedCases, type Case } from '../../lib/migrate/src/cases/case-table.ts';
+import { runCases } from '../../lib/migrate/src/cases/run-cases.ts';
+import type { SiteContent, SiteOptions } from '../../lib/migrate/src/cases/site.ts';
+import type { IngressReport } from '../../lib/migrate/src/report.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { ingress, NGINX, plan } from './plan.ts';
 

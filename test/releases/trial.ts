@@ -13,8 +13,8 @@ import {
 import { startController, type Controller } from '@haptic/core/controller';
 import { enabledPlugins, type EnabledPlugin } from '@haptic/core/host';
 import { memoryLog } from '@haptic/core/testing';
-import { onceOnlyPreset } from '../../cli/src/presets.ts';
-import { librariesWith } from '../../cli/src/shipped-libraries.ts';
+import { onceOnlyPreset } from '../../lib/presets/src/index.ts';
+import { librariesWith } from '../../lib/presets/src/shipped-libraries.ts';
 import { assemble } from '../../plugins/source-file/src/config/assemble.ts';
 import type { ConfigDocument } from '../../plugins/source-file/src/config/read-config-file.ts';
 import { reportLines } from '../../cli/src/validate/report-text.ts';

@@ -3,7 +3,7 @@ import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { shippedLibraries } from '../../cli/src/shipped-libraries.ts';
+import { shippedLibraries } from '../../lib/presets/src/shipped-libraries.ts';
 import { haptic, root, type Result } from '../e2e/haptic-process.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';

@@ -2,7 +2,7 @@ import { OWN_PREFIX } from '@haptic/ingress';
 import { annotationEntries } from '../../cli/src/docs/annotation-entries.ts';
 import { annotationsMarkdown } from '../../cli/src/docs/annotation-pages.ts';
 import { loadTables } from '../../cli/src/docs/load-tables.ts';
-import { DIALECTS } from '../../cli/src/shipped-libraries.ts';
+import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
 
 /** A page for each library of annotations, by its path in docs. */
 export async function annotationPages(): Promise<Readonly<Record<string, string>>> {

@@ -1,7 +1,7 @@
 import { customResourceDefinition, kindGroup, type KindDefinition } from '@haptic/kube';
 import { z } from 'zod';
-import { configurationKinds } from '../../cli/src/crds/manifests.ts';
-import { clusterPreset } from '../../cli/src/presets.ts';
+import { configurationKinds } from '../../lib/upgrade/src/crds/manifests.ts';
+import { clusterPreset } from '../../lib/presets/src/index.ts';
 import { keyOf, schemaRows, typeOf, type Schema, type SchemaRow } from './schema-rows.ts';
 import { code, table } from '../../cli/src/docs/table.ts';
 

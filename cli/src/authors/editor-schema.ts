@@ -3,9 +3,9 @@ import { configSchemaWith, librarySchema } from '@haptic/core/config';
 import { isJsonObject, type MergedConfig } from '@haptic/core/contract';
 import { isMap, parseDocument, type Scalar } from 'yaml';
 import { z } from 'zod';
-import { ownedKeys } from '../owned-keys.ts';
-import { clusterPreset } from '../presets.ts';
-import { shippedLibraries } from '../shipped-libraries.ts';
+import { ownedKeys } from '@haptic/presets/owned-keys';
+import { clusterPreset } from '@haptic/presets';
+import { shippedLibraries } from '@haptic/presets/shipped-libraries';
 
 const KINDS = { HAProxyTemplateConfig: 'config', HAProxyTemplateLibrary: 'library' };
 

@@ -1,8 +1,8 @@
 import { Refused, TEMPLATE_NAMES, type MergedConfig } from '@haptic/core/contract';
 import { createLogger, stopSignal } from '@haptic/core/host';
 import { isNameRegistry, type NameRegistry } from '@haptic/renderer/templates';
-import { compose } from '../compose.ts';
-import { onceOnlyPreset } from '../presets.ts';
+import { compose } from '@haptic/presets/compose';
+import { onceOnlyPreset } from '@haptic/presets';
 
 export interface AuthorFlags {
   readonly config?: string;

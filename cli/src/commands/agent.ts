@@ -19,6 +19,7 @@ import {
   type EnabledPlugin,
   type LogLevel,
 } from '@haptic/core/host';
+import { packageVersion } from '@haptic/presets/version';
 import {
   agentFolders,
   agentTransport,
@@ -33,7 +34,6 @@ import { Negative } from '../exit.ts';
 import { examples, milliseconds, shared } from '../flags.ts';
 import { KEEP_RUNNING } from '../keep-running.ts';
 import type { Terminal } from '../terminal.ts';
-import { packageVersion } from '../version.ts';
 
 interface AgentFlags extends FolderFlags, TransportFlags {
   readonly controllerName: string;

@@ -1,8 +1,9 @@
 import { Command } from 'commander';
-import { addClusterFlags, connect, withTimeout, type ClusterFlags } from '../cluster-command.ts';
-import { applyDefinition, refuseForeign, shippedDefinitions, type AppliedDefinition } from '../crds/apply.ts';
+import { connect } from '@haptic/upgrade/connect';
+import { applyDefinition, refuseForeign, shippedDefinitions, type AppliedDefinition } from '@haptic/upgrade/crds/apply';
+import { checkChartVersion, expectChartVersion } from '@haptic/upgrade/preflight/version-guard';
+import { addClusterFlags, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { examples } from '../flags.ts';
-import { checkChartVersion, expectChartVersion } from '../preflight/version-guard.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface ApplyFlags extends ClusterFlags {

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { didYouMean } from '@haptic/core/contract';
+import { DIALECTS } from '@haptic/presets/shipped-libraries';
 import { annotationEntries } from '../docs/annotation-entries.ts';
 import { annotationsMarkdown, annotationsText } from '../docs/annotation-pages.ts';
 import { loadTables, type TablesChoice } from '../docs/load-tables.ts';
 import { Negative } from '../exit.ts';
 import { examples, shared } from '../flags.ts';
-import { DIALECTS } from '../shipped-libraries.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface DocsFlags extends TablesChoice {

@@ -2,10 +2,10 @@ import { dirname, resolve } from 'node:path';
 import { formatProblem, type MergedConfig } from '@haptic/core/contract';
 import { compileConfig, lintTemplates } from '@haptic/renderer/templates';
 import { Command } from 'commander';
+import { shippedLibraries } from '@haptic/presets/shipped-libraries';
 import { loadTemplates, type AuthorFlags } from '../authors/load-templates.ts';
 import { Negative } from '../exit.ts';
 import { examples, mandatory, shared } from '../flags.ts';
-import { shippedLibraries } from '../shipped-libraries.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface LintFlags extends AuthorFlags {

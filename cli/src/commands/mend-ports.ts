@@ -1,10 +1,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { z } from '@haptic/core/contract';
 import { deleteObject, type Resource } from '@haptic/kube';
-import { addClusterFlags, connect, withTimeout, type ClusterFlags } from '../cluster-command.ts';
+import { connect } from '@haptic/upgrade/connect';
+import { checkChartVersion, expectChartVersion } from '@haptic/upgrade/preflight/version-guard';
+import { mendPorts, Service } from '@haptic/upgrade/prepare/service-ports';
+import { addClusterFlags, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { examples } from '../flags.ts';
-import { checkChartVersion, expectChartVersion } from '../preflight/version-guard.ts';
-import { mendPorts, Service } from '../prepare/service-ports.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface Flags extends ClusterFlags {

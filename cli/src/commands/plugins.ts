@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { createLogger, describePlugins, type PluginDescription } from '@haptic/core/host';
-import { compose } from '../compose.ts';
+import { compose } from '@haptic/presets/compose';
 import { examples, shared } from '../flags.ts';
 import { addRunPresetFlags, asidePreset, type RunPresetFlags } from '../run-preset.ts';
 import type { Terminal } from '../terminal.ts';

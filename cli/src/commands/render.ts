@@ -1,11 +1,11 @@
 import { Command, Option } from 'commander';
 import { describeRef } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
-import { compose } from '../compose.ts';
+import { compose } from '@haptic/presets/compose';
+import { onceOnlyPreset } from '@haptic/presets';
 import { Negative } from '../exit.ts';
 import { examples, mandatory, shared } from '../flags.ts';
 import { describeVerdict } from '../describe-verdict.ts';
-import { onceOnlyPreset } from '../presets.ts';
 import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 import { writeTree } from '../write-tree.ts';

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
-import { compose } from '../compose.ts';
+import { compose } from '@haptic/presets/compose';
 import { examples, milliseconds, shared } from '../flags.ts';
 import { logLevelPlugin } from '../log-level.ts';
 import { runController } from '../run-controller.ts';

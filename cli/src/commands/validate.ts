@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander';
 import { Refused } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
-import { compose } from '../compose.ts';
+import { compose } from '@haptic/presets/compose';
+import { onceOnlyPreset } from '@haptic/presets';
 import { EXIT, Negative, Unusable } from '../exit.ts';
 import { examples, shared } from '../flags.ts';
-import { onceOnlyPreset } from '../presets.ts';
 import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 import { STDOUT } from '../validate/dump-rendered.ts';

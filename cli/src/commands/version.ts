@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { API_VERSION } from '@haptic/core/contract';
+import { haproxyBuild, type HaproxyBuild } from '@haptic/presets/haproxy-build';
+import { packageVersion } from '@haptic/presets/version';
 import { shared } from '../flags.ts';
-import { haproxyBuild, type HaproxyBuild } from '../haproxy-build.ts';
 import type { Terminal } from '../terminal.ts';
-import { packageVersion } from '../version.ts';
 
 export function versionCommand(terminal: Terminal): Command {
   return new Command('version')

@@ -1,7 +1,7 @@
 import { createLogger } from '@haptic/core/host';
 import { AnnotationTables } from '@haptic/ingress';
-import { compose } from '../compose.ts';
-import { onceOnlyPreset, type FolderChoice } from '../presets.ts';
+import { compose } from '@haptic/presets/compose';
+import { onceOnlyPreset, type FolderChoice } from '@haptic/presets';
 
 export interface TablesChoice extends Pick<FolderChoice, 'config' | 'annotations'> {
   readonly hostConfig?: string | undefined;

@@ -1,7 +1,7 @@
 import { Refused } from '@haptic/core/contract';
 import { unlessAborted } from '@haptic/core/tools';
 import { isApiError, type KubeApi } from '@haptic/kube';
-import { connect } from '../cluster-command.ts';
+import { connect } from '@haptic/upgrade/connect';
 import { Remote, type RemoteStatus } from './remote.ts';
 import type { TargetFlags } from './target.ts';
 

@@ -12,8 +12,8 @@ import {
 import type { Controller } from '@haptic/core/controller';
 import { diff, questions, type Served, type Subject } from '@haptic/inspect/answers';
 import type { DiffReport, Questions } from '@haptic/inspect/client';
-import { compose } from '../compose.ts';
-import { onceOnlyPreset, type FolderChoice } from '../presets.ts';
+import { compose } from '@haptic/presets/compose';
+import { onceOnlyPreset, type FolderChoice } from '@haptic/presets';
 import { logOf, render, type Run } from './render.ts';
 import type { DiffFlags } from './target.ts';
 

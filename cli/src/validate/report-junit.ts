@@ -1,5 +1,5 @@
 import type { TestReport, TestResult } from '@haptic/core/validation-tests';
-import type { ValidatorStatus } from '../validator-status.ts';
+import type { ValidatorStatus } from '@haptic/presets/validator-status';
 import { problemLines } from './report-text.ts';
 
 type Outcome = {

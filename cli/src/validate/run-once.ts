@@ -1,9 +1,9 @@
 import type { Rendered } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/controller';
 import type { TestObserver } from '@haptic/core/validation-tests';
+import { validatorLine, validatorStatus, type ValidatorStatus } from '@haptic/presets/validator-status';
 import { EXIT, type ExitCode } from '../exit.ts';
 import type { Terminal } from '../terminal.ts';
-import { validatorLine, validatorStatus, type ValidatorStatus } from '../validator-status.ts';
 import { dumpRendered } from './dump-rendered.ts';
 import { junitReport } from './report-junit.ts';
 import { reportLines } from './report-text.ts';

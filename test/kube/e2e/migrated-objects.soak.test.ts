@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shippedCases } from '../../../cli/src/cases/case-table.ts';
-import { temporaryAuthority } from '../../../cli/src/cases/certificates.ts';
-import { objectsOf } from '../../../cli/src/cases/objects.ts';
-import { Pods } from '../../../cli/src/cases/pods.ts';
-import { toYaml } from '../../../cli/src/migrate/files.ts';
+import { shippedCases } from '../../../lib/migrate/src/cases/case-table.ts';
+import { temporaryAuthority } from '../../../lib/migrate/src/cases/certificates.ts';
+import { objectsOf } from '../../../lib/migrate/src/cases/objects.ts';
+import { Pods } from '../../../lib/migrate/src/cases/pods.ts';
+import { toYaml } from '../../../lib/migrate/src/files.ts';
 import { conformanceSuite } from '../../../tools/conformance/index.ts';
 import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, withOwnClusters } from '../../cluster/index.ts';

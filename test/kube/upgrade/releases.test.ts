@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { configResource, deleteObject, getObject, mergeObject } from '@haptic/kube';
-import { definitionResource, shippedDefinitions } from '../../../cli/src/crds/apply.ts';
+import { definitionResource, shippedDefinitions } from '../../../lib/upgrade/src/crds/apply.ts';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { chart, helm, render } from '../../chart/helm.ts';
 import { withOwnClusters } from '../../cluster/index.ts';
