@@ -36,10 +36,6 @@ const edges: Readonly<Record<string, readonly string[]>> = {
 /** They put plugins together, and may import every package. No other package imports them. */
 const COMPOSERS = ['cli', 'lib/presets', 'lib/migrate', 'lib/upgrade'];
 
-/** Import paths of the core that bring modules of other packages along, as released. */
-const COMPATIBLE = /^core\/src\/released\//;
-const BROUGHT_ALONG = /^@haptic\/(renderer\b|tls$|validator-external\/testing$)/;
-
 /** What a folder of the core may import of the others, besides `contract` and `tools`. */
 const layers: Readonly<Record<string, readonly string[]>> = {
   contract: [],
@@ -114,7 +110,6 @@ describe('packages', () => {
   it('import each other only along the allowed edges', () => {
     const disallowed = offences((module, specifier) => {
       if (!specifier.startsWith('@haptic/') || COMPOSERS.includes(module.folder)) return false;
-      if (COMPATIBLE.test(module.path) && BROUGHT_ALONG.test(specifier)) return false;
       return ![...COMMON_EDGES, ...(edges[module.folder] ?? [])].includes(specifier);
     });
     expect(disallowed).toEqual([]);

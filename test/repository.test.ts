@@ -24,13 +24,13 @@ const isText = (path: string): boolean =>
   /\.(?:ts|mts|js|mjs|json|md|yaml|yml|lua|cfg|sh)$|^\.ci\//.test(path);
 const read = (path: string): Promise<string> => readFile(join(root, path), 'utf8');
 
-/** Leaves out files that another process has removed since they were listed. */
+/** Leaves out links to folders, and files that another process has removed since they were listed. */
 async function existing(): Promise<readonly string[]> {
   const listed = await listFiles();
   const kept = await Promise.all(
     listed.map((path) =>
-      access(join(root, path)).then(
-        () => [path],
+      stat(join(root, path)).then(
+        (found) => (found.isFile() ? [path] : []),
         () => [],
       ),
     ),

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Log } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { shutdown, systemClock } from '@haptic/core/host';
 import { Negative } from './exit.ts';
 

@@ -19,7 +19,7 @@ import {
 } from '../../core/src/contract/index.ts';
 import type { Controller, ControllerOptions } from '../../core/src/controller/index.ts';
 import type { EnabledPlugin } from '../../core/src/host/index.ts';
-import { composeController } from '../../core/src/released/create-controller.ts';
+import { composeController } from '../../cli/src/exports/create-controller.ts';
 import { sha256 } from '../../core/src/tools/sha256.ts';
 import { fakeClock, type FakeClock } from '../../core/src/testing/fake-clock.ts';
 import { fleetPlugin, memoryFleet, type MemoryFleet } from './memory-fleet.ts';

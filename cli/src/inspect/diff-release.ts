@@ -2,7 +2,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PREVIEWS, type ConfigSet } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { diff } from '@haptic/inspect/answers';
 import type { DiffReport } from '@haptic/inspect/client';
 import { connect } from '@haptic/upgrade/connect';

@@ -9,7 +9,7 @@ import {
   type Finding,
   type JsonObject,
 } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { diff, questions, type Served, type Subject } from '@haptic/inspect/answers';
 import type { DiffReport, Questions } from '@haptic/inspect/client';
 import { compose } from '@haptic/presets/compose';

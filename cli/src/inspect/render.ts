@@ -6,7 +6,7 @@ import {
   type ConfigSet,
   type Log,
 } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { createLogger } from '@haptic/core/host';
 import { Watching } from '@haptic/core/store';
 import { unlessAborted } from '@haptic/core/tools';

@@ -11,7 +11,7 @@ import {
   type RenderInput,
   type RenderPlan,
 } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { LOCAL_RUN } from '@haptic/deploy-agent';
 import { PAGE_URL } from '@haptic/inspect';
 import { SERVED_ROUTES, type ServedRoutes } from '@haptic/routing';

@@ -1,5 +1,5 @@
 import type { Rendered } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import type { TestObserver } from '@haptic/core/validation-tests';
 import { validatorLine, validatorStatus, type ValidatorStatus } from '@haptic/presets/validator-status';
 import { EXIT, type ExitCode } from '../exit.ts';

@@ -7,7 +7,7 @@ import {
   type JudgeRun,
   type Rig,
 } from '../../../test/core/controller-rig.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const template = `{% section "base" %}
 defaults base

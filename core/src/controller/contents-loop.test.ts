@@ -11,7 +11,7 @@ import {
 } from '../contract/index.ts';
 import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
 import { memoryContents, type MemoryContents } from '../../../test/core/memory-contents.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 /** A contents plugin over memory; `outside.must` fails while there is nothing. */
 function contentsPlugin(source: MemoryContents) {

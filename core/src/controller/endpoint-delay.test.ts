@@ -17,7 +17,7 @@ import {
 } from '../../../test/core/controller-rig.ts';
 import { memoryContents } from '../../../test/core/memory-contents.ts';
 import { memoryStateStore } from '../../../test/core/quarantine-rig.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const KEYS = 'abcdefgh'.split('');
 const template = `{% section "test" %}

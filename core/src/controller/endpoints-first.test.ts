@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
 import { IN_PLACE_OPS, type KubeObject, type RenderPlan } from '../contract/index.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const CHECK_MS = 1_000;
 

@@ -22,7 +22,7 @@ import {
 } from '../../../test/core/controller-rig.ts';
 import { memoryContents, type MemoryContents } from '../../../test/core/memory-contents.ts';
 import { memoryStateStore } from '../../../test/core/quarantine-rig.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const template = (name: string): string => `{% section "test" %}
 # ${name}

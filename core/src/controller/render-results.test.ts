@@ -4,7 +4,7 @@ import { renderOutput } from '@haptic/renderer/testing';
 import { CONTENT_SOURCE, definePlugin, Retry, z } from '../contract/index.ts';
 import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
 import { memoryContents } from '../../../test/core/memory-contents.ts';
-import { composeController } from '../released/create-controller.ts';
+import { composeController } from '../../../cli/src/exports/create-controller.ts';
 
 async function advance(rig: Rig, ms: number): Promise<void> {
   await rig.clock.advance(ms);

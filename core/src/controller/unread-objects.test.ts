@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
 import { MAIN_CONFIG, type KubeObject } from '../contract/index.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const template = `{% section "test" %}
 {% for i in resources.ingresses.list() %}

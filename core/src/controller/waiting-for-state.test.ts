@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { definePlugin, Retry, STATE_STORE, z, type StateStore } from '../contract/index.ts';
 import { controllerRig, rigSpec } from '../../../test/core/controller-rig.ts';
-import { createController } from '../released/create-controller.ts';
+import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const away: StateStore = {
   read: () => Promise.reject(new Retry('/state/quarantine cannot be read: EACCES')),

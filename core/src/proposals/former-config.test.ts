@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { definePlugin, STATE_STORE, z, type StateStore } from '../contract/index.ts';
 import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
-import { composeController } from '../released/create-controller.ts';
+import { composeController } from '../../../cli/src/exports/create-controller.ts';
 
 const { signal } = new AbortController();
 

@@ -5,7 +5,7 @@ import {
   RESOURCE_SOURCE,
   type WatchContent,
 } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import { collectionPath, getObject, isApiError, listAll, type KubeApi, type Resource } from '@haptic/kube';
 
 const NETWORKING = 'networking.k8s.io/v1';

@@ -1,5 +1,5 @@
 import { mergeJson, Refused, type JsonObject, type KubeObject, type Log } from '@haptic/core/contract';
-import { startController } from '@haptic/core/controller';
+import { startController } from '@haptic/core/runtime';
 import { enabledPlugins } from '@haptic/core/host';
 import { AnnotationTables } from '@haptic/ingress';
 import { KubeApi, loadKubeConfig } from '@haptic/kube';

@@ -4,7 +4,7 @@ import {
   type MergedConfig,
   type PlannedEvent,
 } from '@haptic/core/contract';
-import { fixtureView, type Controller } from '@haptic/core/controller';
+import { fixtureView, type Controller } from '@haptic/core/runtime';
 import { IngressReader, type IngressModel } from '@haptic/ingress';
 import type { Read } from './assess.ts';
 import { asRead, backendsOf, type Candidate } from './candidates.ts';

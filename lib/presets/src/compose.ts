@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Hooks, Log } from '@haptic/core/contract';
-import { startController, type Controller } from '@haptic/core/controller';
+import { startController, type Controller } from '@haptic/core/runtime';
 import { enabledPlugins, readHostConfig, type EnabledPlugin, type Preset } from '@haptic/core/host';
 import { withOwnGateway } from './own-gateway.ts';
 import { ownedKeys } from './owned-keys.ts';

@@ -13,7 +13,7 @@ import {
   type ProbeSite,
   type Rendered,
 } from '@haptic/core/contract';
-import { startController, type Controller } from '@haptic/core/controller';
+import { startController, type Controller } from '@haptic/core/runtime';
 import { enabledPlugins, type EnabledPlugin } from '@haptic/core/host';
 import { onceOnlyPreset, type FolderChoice } from '@haptic/presets';
 import type { Case } from './case-table.ts';

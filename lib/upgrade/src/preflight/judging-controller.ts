@@ -9,7 +9,7 @@ import {
   type Log,
   type PluginContext,
 } from '@haptic/core/contract';
-import type { Controller } from '@haptic/core/controller';
+import type { Controller } from '@haptic/core/runtime';
 import type { Preset } from '@haptic/core/host';
 import { CONFIG_NAME } from '@haptic/kube';
 import { compose } from '@haptic/presets/compose';

@@ -1,5 +1,5 @@
 import renderer, { rendererPlugin, type TemplateEngine } from '@haptic/renderer';
-import { startController, type Controller, type ControllerOptions } from '../controller/index.ts';
+import { startController, type Controller, type ControllerOptions } from '@haptic/core/runtime';
 
 /** A controller with these plugins and the shipped renderer. Nothing runs yet. @throws PluginError when a plugin cannot start. */
 export function createController(options: ControllerOptions): Promise<Controller> {

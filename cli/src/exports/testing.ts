@@ -16,4 +16,4 @@ export {
   type SampleFile,
   type Target,
 } from '@haptic/validator-external/testing';
-export * from '../testing/index.ts';
+export * from '@haptic/core/test-kit';

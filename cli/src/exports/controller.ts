@@ -1,3 +1,3 @@
 export type { TemplateEngine } from '@haptic/renderer';
-export * from '../controller/index.ts';
+export * from '@haptic/core/runtime';
 export { composeController, createController } from './create-controller.ts';

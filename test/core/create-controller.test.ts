@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MAIN_CONFIG } from '../contract/index.ts';
-import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
-import { createController } from './create-controller.ts';
+import { MAIN_CONFIG } from '../../core/src/contract/index.ts';
+import { controllerRig, ingress, rigSpec, type Rig } from './controller-rig.ts';
+import { createController } from '../../cli/src/exports/create-controller.ts';
 
 const template = `{% section "base" %}
 defaults base

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { definePlugin, z, type Hooks, type PluginContext } from '../contract/index.ts';
-import type { EnabledPlugin } from '../host/index.ts';
-import { controllerRig } from '../../../test/core/controller-rig.ts';
-import { createController } from './create-controller.ts';
+import { definePlugin, z, type Hooks, type PluginContext } from '../../core/src/contract/index.ts';
+import type { EnabledPlugin } from '../../core/src/host/index.ts';
+import { controllerRig } from './controller-rig.ts';
+import { createController } from '../../cli/src/exports/create-controller.ts';
 
 function plugin(name: string, setup: (context: PluginContext) => void): EnabledPlugin<Hooks> {
   return { plugin: definePlugin({ name, apiVersion: 1, options: z.strictObject({}), setup }) };
