@@ -19,7 +19,7 @@ export const LONG = [
   'test/kube/publish/late.test.ts',
   'test/kube/e2e/side-by-side.test.ts',
   'test/agent/bind-failures.test.ts',
-  'test/judge/taking-back.test.ts',
+  'test/validation/taking-back.test.ts',
   'test/annotations/cases.test.ts',
   'test/agent/operations.test.ts',
   'test/agent/worker-mended.test.ts',

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { until } from '../haproxy/until.ts';
-import { script } from '../judge/start-judge.ts';
+import { script } from '../validation/start-validator.ts';
 import type { FoundPods } from './found-pods.ts';
 import { Pod } from './pod.ts';
 import { startProgram } from './program.ts';

@@ -25,7 +25,7 @@ import { fakeClock, type FakeClock } from '../../core/src/testing/fake-clock.ts'
 import { fleetPlugin, memoryFleet, type MemoryFleet } from './memory-fleet.ts';
 import { memoryLog, type MemoryLog } from '../../core/src/testing/memory-log.ts';
 import { memorySource, sourcePlugin, type MemorySource } from './memory-source.ts';
-import { refuseUnloadable } from '../../core/src/testing/ask-judge.ts';
+import { refuseUnloadable } from '../../core/src/testing/ask-validator.ts';
 
 export { rigSpec } from './memory-source.ts';
 

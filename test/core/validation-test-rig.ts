@@ -19,7 +19,7 @@ import {
 import { Pipeline } from '../../core/src/pipeline/index.ts';
 import { testConfig, type TestObserver, type TestReport } from '../../core/src/validation-tests/index.ts';
 import { memoryLog } from '../../core/src/testing/memory-log.ts';
-import { refuseUnloadable } from '../../core/src/testing/ask-judge.ts';
+import { refuseUnloadable } from '../../core/src/testing/ask-validator.ts';
 
 export const service = (name: string, rest: object = {}) => ({
   apiVersion: 'v1',

@@ -32,7 +32,7 @@ async function write(name: string, text: string): Promise<string> {
 
 /** Runs in a process of its own: only there do imports go through Node's own resolution. */
 async function judgeHosts(config: string, ...hosts: string[]): Promise<Answer> {
-  const script = join(root, 'test/plugins/judge-hosts.ts');
+  const script = join(root, 'test/plugins/validate-hosts.ts');
   const { stdout } = await execaNode(script, [config, ...hosts], {
     nodeOptions: ['--conditions=source', '--disable-warning=ExperimentalWarning'],
     cwd: folder,

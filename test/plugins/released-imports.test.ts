@@ -25,7 +25,7 @@ test('a plugin on a mounted volume can import every name that was ever released'
   try {
     await writeFile(join(folder, 'importer.mjs'), plugin);
     await writeFile(join(folder, 'haptic.config.yaml'), 'plugins: [{ use: ./importer.mjs }]\n');
-    const script = fileURLToPath(new URL('judge-hosts.ts', import.meta.url));
+    const script = fileURLToPath(new URL('validate-hosts.ts', import.meta.url));
     const { stdout } = await execaNode(script, [join(folder, 'haptic.config.yaml')], {
       nodeOptions: ['--conditions=source', '--disable-warning=ExperimentalWarning'],
       cwd: folder,

@@ -1,6 +1,6 @@
 import type { Candidate, MergedConfig } from '@haptic/core/contract';
 import { validatorsSchema } from '@haptic/validator-external';
-import { renderedFiles } from '../judge/file-set.ts';
+import { renderedFiles } from '../validation/file-set.ts';
 
 export const stagedRoot = '/etc/haproxy';
 

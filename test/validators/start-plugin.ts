@@ -2,7 +2,7 @@ import type { Caller, Candidate, Clock, Verdict } from '@haptic/core/contract';
 import { createHooks, Host, systemClock } from '@haptic/core/host';
 import { memoryLog, memoryMeter, type MemoryLog, type MemoryMeter } from '@haptic/core/testing';
 import plugin from '@haptic/validator-external';
-import { runJudges } from '../../core/src/pipeline/judges.ts';
+import { runJudges } from '../../core/src/pipeline/validators.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 
 interface Asking {

@@ -9,7 +9,7 @@ import { connect } from '@haptic/upgrade/connect';
 import { compose } from '@haptic/presets/compose';
 import { clusterCapabilities } from '@haptic/upgrade/preflight/capabilities';
 import { readInstallation, sourcesOf, type Workload } from '@haptic/upgrade/preflight/installation';
-import { judgingController, judgingPreset } from '@haptic/upgrade/preflight/judging-controller';
+import { judgingController, judgingPreset } from '@haptic/upgrade/preflight/validating-controller';
 import { renderChart } from '@haptic/upgrade/preflight/render-chart';
 import { findControllers } from './cluster.ts';
 import { openFolders } from './folders.ts';

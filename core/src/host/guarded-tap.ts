@@ -1,7 +1,7 @@
 import { Bug, Cancelled, PluginError, Refused, Retry } from '../contract/errors.ts';
 import type { Clock, Log, Meter, MetricDefinition } from '../contract/observability.ts';
 import { DeadlineExceeded, withDeadline } from '../tools/deadline.ts';
-import { isJudgeCollector, type JudgeCollector } from './judge-collector.ts';
+import { isJudgeCollector, type JudgeCollector } from './validator-collector.ts';
 import type { PendingRuns } from './pending.ts';
 
 /** A plugin's callback for any hook. */

@@ -24,7 +24,7 @@ import {
   type Rendering,
   type RenderSubject,
 } from './evaluation.ts';
-import { runJudges } from './judges.ts';
+import { runJudges } from './validators.ts';
 import { SetCollector } from './set-collector.ts';
 import { sha256 } from '../tools/sha256.ts';
 

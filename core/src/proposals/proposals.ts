@@ -14,7 +14,7 @@ import { overlay } from '../store/index.ts';
 import { asError } from '../tools/as-error.ts';
 import { unlessAborted } from '../tools/deadline.ts';
 import { footprintOf } from './footprint.ts';
-import { annotationError, answerOf, failureOf, type Checked } from './judge-proposal.ts';
+import { annotationError, answerOf, failureOf, type Checked } from './validate-proposal.ts';
 import { Rounds } from './rounds.ts';
 import { SharedChecks, type Member } from './shared-checks.ts';
 import { untilAllAbort } from './until-all-abort.ts';

@@ -1,4 +1,4 @@
-export { askJudge, type AskJudgeOptions, askSource, refuseUnloadable } from './ask-judge.ts';
+export { askJudge, type AskJudgeOptions, askSource, refuseUnloadable } from './ask-validator.ts';
 export { fakeClock, type FakeClock } from './fake-clock.ts';
 export { memoryLog, type LogRecord, type MemoryLog } from './memory-log.ts';
 export { memoryMeter, type MemoryMeter, type Series } from './memory-meter.ts';

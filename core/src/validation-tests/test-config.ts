@@ -6,7 +6,7 @@ import type { Clock } from '../contract/observability.ts';
 import type { FleetFacts } from '../contract/render-input.ts';
 import type { JudgeBinary } from '../contract/services.ts';
 import type { Pipeline } from '../pipeline/index.ts';
-import { runJudges } from '../pipeline/judges.ts';
+import { runJudges } from '../pipeline/validators.ts';
 import { fixtureView } from '../store/index.ts';
 import { withoutAdditions } from './library-claims.ts';
 import type { TestReport } from './outcome.ts';

@@ -12,7 +12,7 @@ import {
 } from '@haptic/core/contract';
 import { FollowedCredentials } from '@haptic/tls';
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
-import { judgeReview } from './judge-review.ts';
+import { judgeReview } from './validate-review.ts';
 import { createServer } from './server.ts';
 import { WebhookRegistration, type WebhookPlace } from './webhook-registration.ts';
 

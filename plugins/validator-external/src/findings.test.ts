@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingsOf } from './judge.ts';
+import { findingsOf } from './external-validators.ts';
 import type { Diagnostic } from './response.ts';
 
 const isFile = (path: string): boolean => path === 'maps/a.map';

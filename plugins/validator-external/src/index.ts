@@ -1,5 +1,5 @@
 import { API_VERSION, definePlugin } from '@haptic/core/contract';
-import { ExternalJudge } from './judge.ts';
+import { ExternalJudge } from './external-validators.ts';
 import {
   options,
   LONGEST_TIMEOUT_MS,

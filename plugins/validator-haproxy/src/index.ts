@@ -1,6 +1,6 @@
 import { API_VERSION, definePlugin, JUDGE_BINARY, type PluginContext } from '@haptic/core/contract';
 import { findBinary } from './binary.ts';
-import { Judge } from './judge.ts';
+import { Judge } from './validator.ts';
 import { options } from './options.ts';
 import { HaproxyProbe } from './probe/haproxy-probe.ts';
 import { purposeOf } from './slots.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { script } from '../../judge/start-judge.ts';
+import { script } from '../../validation/start-validator.ts';
 import { ingress, ingressClass, service, slice } from '../e2e/objects.ts';
 import { whyNoOrigins as whyNoNetworks } from '../e2e/origins.ts';
 import { PodWorld } from './pod-world.ts';

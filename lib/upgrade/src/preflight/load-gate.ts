@@ -15,7 +15,7 @@ import { validatorsOf } from '@haptic/validator-external';
 import { validatorLine, validatorStatus, type ValidatorStatus } from '@haptic/presets/validator-status';
 import type { Capabilities } from './capabilities.ts';
 import { sourcesOf, type Installation } from './installation.ts';
-import { judgingController, type JudgingOptions } from './judging-controller.ts';
+import { judgingController, type JudgingOptions } from './validating-controller.ts';
 
 export interface GateOptions extends JudgingOptions {
   readonly cluster: Pick<Capabilities, 'resources' | 'isAssumed'>;

@@ -3,7 +3,7 @@ import type { KubeObject, Served, PluginContext } from '@haptic/core/contract';
 import { inSlices } from '@haptic/core/tools';
 import { getObject, type KubeApi } from '@haptic/kube';
 import { Attempts } from '../writing/attempts.ts';
-import { Gone } from '../writing/gone.ts';
+import { Gone } from '../writing/tombstones.ts';
 import type { Inventory } from '../writing/inventory.ts';
 import type { Pass } from '../writing/writer.ts';
 import { addressText, type Address, placeKey, type Place, type publishedAddresses } from './address.ts';

@@ -9,7 +9,7 @@ import {
 } from '@haptic/core/contract';
 import { getObject, type KubeConnection, type ObjectKey } from '@haptic/kube';
 import { Attempts } from '../writing/attempts.ts';
-import { Gone } from '../writing/gone.ts';
+import { Gone } from '../writing/tombstones.ts';
 import type { Inventory } from '../writing/inventory.ts';
 import type { Pass } from '../writing/writer.ts';
 import {

@@ -2,7 +2,7 @@ import type { ConfigVersion, JsonObject, Log } from '@haptic/core/contract';
 import type { KubeConnection, Occurrence } from '@haptic/kube';
 import { configRef } from '../names.ts';
 import { Attempts, isPassing } from '../writing/attempts.ts';
-import { Gone } from '../writing/gone.ts';
+import { Gone } from '../writing/tombstones.ts';
 import type { Inventory } from '../writing/inventory.ts';
 import { canOwn } from '../writing/owner.ts';
 import type { Pass } from '../writing/writer.ts';

@@ -1,6 +1,6 @@
 import { RE2JS } from 're2js';
 import { didYouMean } from '@haptic/core/contract';
-import { nameHint } from '../habits.ts';
+import { nameHint } from '../syntax-hints.ts';
 import type { CallExpression, Expression } from '../expression/ast.ts';
 import type { EffectHelper } from '../names/effects.ts';
 import { methodNames } from '../runtime/methods.ts';

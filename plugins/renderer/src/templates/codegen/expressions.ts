@@ -1,5 +1,5 @@
 import { didYouMean } from '@haptic/core/contract';
-import { nameHint } from '../habits.ts';
+import { nameHint } from '../syntax-hints.ts';
 import type {
   ArrowFunction,
   CallExpression,

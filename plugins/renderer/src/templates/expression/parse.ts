@@ -1,5 +1,5 @@
 import { parseExpressionAt, type Expression as AcornExpression, type Options } from 'acorn';
-import { syntaxHint } from '../habits.ts';
+import { syntaxHint } from '../syntax-hints.ts';
 import { SyntaxProblem } from '../problems.ts';
 import type { Expression } from './ast.ts';
 import { checkExpression } from './check.ts';

@@ -3,7 +3,7 @@ import { definePlugin, z, type FindingCollector, type JudgeKind, type Rendered }
 import { controllerRules, createHooks, Host } from '../host/index.ts';
 import { fakeClock, memoryLog, refuseUnloadable } from '../testing/index.ts';
 import { SECRET_WORDS } from '../contract/secret-parts.ts';
-import { runJudges } from './judges.ts';
+import { runJudges } from './validators.ts';
 
 type Judge = (findings: FindingCollector, signal: AbortSignal) => void | Promise<void>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Gone } from './gone.ts';
+import { Gone } from './tombstones.ts';
 import type { Pass } from './writer.ts';
 
 const pass = (thorough: boolean, mayBeLate: boolean) => ({ thorough, mayBeLate }) as Pass;

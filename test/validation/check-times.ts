@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { script } from './start-judge.ts';
+import { script } from './start-validator.ts';
 
 /** When a check ran, milliseconds since the epoch. */
 export interface CheckTime {

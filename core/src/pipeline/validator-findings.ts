@@ -4,7 +4,7 @@ import type { Finding, JudgeKind, ReportedFinding } from '../contract/finding.ts
 import { objectRefSchema } from '../contract/object.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 import { isSecretPlace, SECRET_WORDS } from '../contract/secret-parts.ts';
-import type { JudgeCollector, JudgeRecord } from '../host/judge-collector.ts';
+import type { JudgeCollector, JudgeRecord } from '../host/validator-collector.ts';
 
 const Reported = z.strictObject({
   judge: z.string().min(1).optional(),

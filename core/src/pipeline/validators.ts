@@ -1,8 +1,8 @@
 import { Bug } from '../contract/errors.ts';
 import type { Candidate, Finding, JudgeKind, Verdict } from '../contract/finding.ts';
 import type { HookContext, Hooks } from '../contract/hooks.ts';
-import { JudgeFindings } from './judge-findings.ts';
-import { unprovenReason } from './proven-judge.ts';
+import { JudgeFindings } from './validator-findings.ts';
+import { unprovenReason } from './proven-validator.ts';
 
 export interface JudgingHost {
   readonly hooks: Pick<Hooks, 'validate'>;

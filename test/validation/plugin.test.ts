@@ -6,7 +6,7 @@ import validator from '../../plugins/validator-haproxy/src/index.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { script } from './start-judge.ts';
+import { script } from './start-validator.ts';
 
 /** No test here looks at what was rendered from. */
 const nothing = {} as Pick<Candidate, 'config' | 'view' | 'fleet'>;

@@ -7,7 +7,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { script, startJudge } from './start-judge.ts';
+import { script, startJudge } from './start-validator.ts';
 
 const valid = renderedFiles({ 'haproxy.cfg': validConfig() });
 const never = new AbortController().signal;

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '../..');
 const program = (temp: string): string => `
 import { Staging } from '${root}/plugins/validator-haproxy/src/staging.ts';
 import { WorkFolder } from '${root}/plugins/validator-haproxy/src/work-folder.ts';
-import { renderedFiles } from '${root}/test/judge/file-set.ts';
+import { renderedFiles } from '${root}/test/validation/file-set.ts';
 
 const staging = new Staging(new WorkFolder('${temp}'));
 const sets = [

@@ -10,7 +10,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { noProcesses, processesIn } from '../haproxy/processes.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
-import { script } from './start-judge.ts';
+import { script } from './start-validator.ts';
 
 const limits = { timeoutMs: 30_000, maxOutput: 1024, signal: new AbortController().signal };
 

@@ -21,7 +21,7 @@ import { until } from '../haproxy/until.ts';
 import { DEFAULT_LIBRARIES, ingressClass } from '../render/sites.ts';
 import { library } from '../routing/libraries.ts';
 import { takingFleet } from './start-controller.ts';
-import { script } from './start-judge.ts';
+import { script } from './start-validator.ts';
 
 const settings = {
   listeners: { i80: { bind: '127.0.0.1:8080' } },

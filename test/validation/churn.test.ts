@@ -7,7 +7,7 @@ import { noProcesses } from '../haproxy/processes.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge } from './start-judge.ts';
+import { startJudge } from './start-validator.ts';
 
 const map = { 'maps/a.map': '/ 1\n' };
 const frontend = '  http-request set-var(txn.a) path,map_str_int(maps/a.map)';

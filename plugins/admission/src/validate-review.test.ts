@@ -8,7 +8,7 @@ import {
   type RenderInput,
 } from '@haptic/core/contract';
 import { describe, expect, test } from 'vitest';
-import { judgeReview } from './judge-review.ts';
+import { judgeReview } from './validate-review.ts';
 import { redacted, reviewBody, reviewSchema, type ReviewRequest } from './review.ts';
 
 const watch = {

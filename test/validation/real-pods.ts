@@ -18,7 +18,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { script } from './start-judge.ts';
+import { script } from './start-validator.ts';
 
 /** Ports and sockets are each pod's own; a check needs any. */
 const TEMPLATE = `{% section "global" %}

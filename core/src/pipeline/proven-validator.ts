@@ -2,7 +2,7 @@ import type { Candidate } from '../contract/finding.ts';
 import type { HookContext, Hooks } from '../contract/hooks.ts';
 import { MAIN_CONFIG } from '../contract/paths.ts';
 import type { Rendered } from '../contract/render-plan.ts';
-import { JudgeFindings } from './judge-findings.ts';
+import { JudgeFindings } from './validator-findings.ts';
 
 type JudgeHook = ReturnType<Hooks['validate']['for']>;
 

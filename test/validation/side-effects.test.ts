@@ -9,7 +9,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge } from './start-judge.ts';
+import { startJudge } from './start-validator.ts';
 
 const never = new AbortController().signal;
 

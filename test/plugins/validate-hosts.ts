@@ -1,7 +1,7 @@
 import { createHooks, describePlugins, enabledPlugins, Host, readHostConfig } from '@haptic/core/host';
 import type { Hooks, KubeObject, MergedConfig, Rendered } from '@haptic/core/contract';
 import { memoryLog } from '@haptic/core/testing';
-import { runJudges } from '../../core/src/pipeline/judges.ts';
+import { runJudges } from '../../core/src/pipeline/validators.ts';
 import { fixtureView } from '../../core/src/store/index.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Judge, type JudgeOptions } from '../../plugins/validator-haproxy/src/judge.ts';
+import { Judge, type JudgeOptions } from '../../plugins/validator-haproxy/src/validator.ts';
 import { Launcher } from '../../plugins/validator-haproxy/src/process/launcher.ts';
 import { Staging } from '../../plugins/validator-haproxy/src/staging.ts';
 import { WorkFolder } from '../../plugins/validator-haproxy/src/work-folder.ts';

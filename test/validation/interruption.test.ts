@@ -6,7 +6,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge, starters } from './start-judge.ts';
+import { startJudge, starters } from './start-validator.ts';
 
 const loop = renderedFiles(endless);
 const valid = renderedFiles({ 'haproxy.cfg': validConfig() });

@@ -1,10 +1,10 @@
 import type { Candidate, Verdict, FindingCollector } from '../contract/finding.ts';
 import type { PluginDefinition } from '../contract/plugin.ts';
-import { runJudges } from '../pipeline/judges.ts';
+import { runJudges } from '../pipeline/validators.ts';
 import { startAlone, type AloneOptions } from './start-alone.ts';
 import type { ConfigSet } from '../contract/config.ts';
 import { SetCollector } from '../pipeline/set-collector.ts';
-import { isUnloadable } from '../pipeline/proven-judge.ts';
+import { isUnloadable } from '../pipeline/proven-validator.ts';
 
 export interface AskJudgeOptions extends AloneOptions {
   readonly signal?: AbortSignal;

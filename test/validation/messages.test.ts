@@ -2,7 +2,7 @@ import { glob, readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { ReportedFinding } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { findingsOf, Judge } from '../../plugins/validator-haproxy/src/judge.ts';
+import { findingsOf, Judge } from '../../plugins/validator-haproxy/src/validator.ts';
 import { runProcess } from '../../plugins/validator-haproxy/src/process/run-process.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
@@ -34,7 +34,7 @@ function normalise(stderr: string): string {
 }
 
 /**
- * Recorded from real binaries: what HAProxy printed, and what was made of it. `npx vitest run test/judge -u` records anew. With
+ * Recorded from real binaries: what HAProxy printed, and what was made of it. `npx vitest run test/validation -u` records anew. With
  * another patch release than the recorded one only the findings' places must agree, not every word.
  */
 forEachVersion(({ minor, binary }) => {
