@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import type { Hooks } from '@haptic/core/contract';
 import type { Preset } from '@haptic/core/host';
-import { clusterPreset, foldersPreset, type ClusterChoice, type JudgeChoice } from '@haptic/presets';
+import { clusterPreset, foldersPreset, type ClusterChoice, type ValidatorChoice } from '@haptic/presets';
 import { shared } from './flags.ts';
 
 /** Flags that select and configure the preset of `haptic run`. */
-export interface RunPresetFlags extends ClusterChoice, Pick<JudgeChoice, 'haproxy'> {
+export interface RunPresetFlags extends ClusterChoice, Pick<ValidatorChoice, 'haproxy'> {
   readonly preset: 'cluster' | 'folders';
   readonly annotations?: readonly string[];
 }

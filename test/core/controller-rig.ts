@@ -4,7 +4,7 @@ import { createNames, type RenderOutput } from '@haptic/renderer/templates';
 import { backend, base, profiles, renderOutput, section } from '@haptic/renderer/testing';
 import {
   definePlugin,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   Refused,
   z,
   type Candidate,
@@ -29,7 +29,7 @@ import { refuseUnloadable } from '../../core/src/testing/ask-validator.ts';
 
 export { rigSpec } from './memory-source.ts';
 
-export type JudgeRun = (
+export type ValidatorRun = (
   candidate: Candidate,
   findings: FindingCollector,
   signal: AbortSignal,
@@ -50,9 +50,9 @@ export interface Rig extends AsyncDisposable {
   /** All released renders, in order. */
   readonly released: Rendered[];
   /** The `haproxy` judge. Without it there are no findings. */
-  judge: JudgeRun | undefined;
-  external: JudgeRun | undefined;
-  custom: JudgeRun | undefined;
+  judge: ValidatorRun | undefined;
+  external: ValidatorRun | undefined;
+  custom: ValidatorRun | undefined;
   /** Stops the controller and waits for its end. */
   stop(): Promise<void>;
   /** Runs everything that needs no time to pass. */
@@ -95,7 +95,7 @@ function engine(): TemplateEngine {
 
 const options = z.strictObject({});
 
-function otherJudge(
+function otherValidator(
   rig: Pick<Rig, 'external' | 'custom'>,
   kind: 'external' | 'custom',
 ): EnabledPlugin<Hooks> {
@@ -113,14 +113,14 @@ function otherJudge(
   return { plugin };
 }
 
-function judgePlugin(rig: Pick<Rig, 'judge'>): EnabledPlugin<Hooks> {
+function validatorPlugin(rig: Pick<Rig, 'judge'>): EnabledPlugin<Hooks> {
   const plugin = definePlugin({
     name: 'judge',
     apiVersion: 1,
     options,
     judge: 'haproxy',
     setup({ name, hooks, provide }) {
-      provide(JUDGE_BINARY, { version: async () => '3.4.7' });
+      provide(VALIDATOR_BINARY, { version: async () => '3.4.7' });
       hooks.validate.tapPromise(name, async (candidate, findings, context) => {
         if (refuseUnloadable(candidate, findings)) return;
         await rig.judge?.(candidate, findings, context.signal, context);
@@ -190,9 +190,9 @@ export async function controllerRig(
     term: { current: { leader: true, epoch: 1, signal: new AbortController().signal } },
     verdicts: [] as { readonly planId: string; readonly kind: Verdict['kind'] }[],
     released: [] as Rendered[],
-    judge: undefined as JudgeRun | undefined,
-    external: undefined as JudgeRun | undefined,
-    custom: undefined as JudgeRun | undefined,
+    judge: undefined as ValidatorRun | undefined,
+    external: undefined as ValidatorRun | undefined,
+    custom: undefined as ValidatorRun | undefined,
     stop,
     settle,
     async [Symbol.asyncDispose]() {
@@ -202,9 +202,9 @@ export async function controllerRig(
   };
   const plugins = [
     sourcePlugin(parts.source),
-    judgePlugin(parts),
-    otherJudge(parts, 'external'),
-    otherJudge(parts, 'custom'),
+    validatorPlugin(parts),
+    otherValidator(parts, 'external'),
+    otherValidator(parts, 'custom'),
     fleetPlugin(parts.fleet, parts.term),
     observerPlugin(parts),
   ];

@@ -108,7 +108,7 @@ export function quarantineRig(store?: StateStore) {
         findings.length > 0
           ? { kind: 'refused', findings }
           : (stage.refuse?.(subject) ?? { kind: 'passed', findings: [] });
-      return { value: served.map(({ metadata }) => metadata.name), rendered: judgedRender, verdict };
+      return { value: served.map(({ metadata }) => metadata.name), rendered: validatedRender, verdict };
     },
     /** As in the reconcile loop. */
     reconcile: async (first?: Failure): Promise<Around<string[]>> => {
@@ -138,7 +138,7 @@ export function quarantineRig(store?: StateStore) {
   return stage;
 }
 
-export const judgedRender = {
+export const validatedRender = {
   plan: { id: 'x', files: [], sections: [] },
   locate: () => undefined,
 } as unknown as Rendered;

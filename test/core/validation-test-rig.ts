@@ -7,7 +7,7 @@ import type { ReportedFinding } from '../../core/src/contract/finding.ts';
 import type { Hooks } from '../../core/src/contract/hooks.ts';
 import { MAIN_CONFIG } from '../../core/src/contract/paths.ts';
 import { definePlugin } from '../../core/src/contract/plugin.ts';
-import type { JudgeBinary, TemplateNames } from '../../core/src/contract/services.ts';
+import type { ValidatorBinary, TemplateNames } from '../../core/src/contract/services.ts';
 import { sha256 } from '../../core/src/tools/sha256.ts';
 import {
   controllerRules,
@@ -55,7 +55,7 @@ export interface TestSetup {
   /** Tests of a library below the configuration. */
   readonly libraryTests?: object;
   /** Undefined means that HAProxy is missing. By default there is a HAProxy that takes no requests. */
-  readonly judge?: JudgeBinary | undefined;
+  readonly judge?: ValidatorBinary | undefined;
   readonly observer?: TestObserver;
   /** Adds names for templates. */
   readonly names?: (names: TemplateNames) => void;

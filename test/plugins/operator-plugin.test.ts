@@ -31,7 +31,7 @@ async function write(name: string, text: string): Promise<string> {
 }
 
 /** Runs in a process of its own: only there do imports go through Node's own resolution. */
-async function judgeHosts(config: string, ...hosts: string[]): Promise<Answer> {
+async function validateHosts(config: string, ...hosts: string[]): Promise<Answer> {
   const script = join(root, 'test/plugins/validate-hosts.ts');
   const { stdout } = await execaNode(script, [config, ...hosts], {
     nodeOptions: ['--conditions=source', '--disable-warning=ExperimentalWarning'],
@@ -59,7 +59,7 @@ describe('an operator’s own judge, by path', () => {
       'haptic.config.yaml',
       'plugins:\n  - use: ./no-wildcard-hosts.mjs\n    options: { allow: ["*.internal.example"] }\n',
     );
-    const refused = await judgeHosts(config, 'a.example', '*.example', '*.internal.example');
+    const refused = await validateHosts(config, 'a.example', '*.example', '*.internal.example');
     expect(refused.verdict).toEqual({
       kind: 'refused',
       findings: [
@@ -80,7 +80,7 @@ describe('an operator’s own judge, by path', () => {
         options: { allow: ['*.internal.example'] },
       },
     ]);
-    const passed = await judgeHosts(config, 'a.example', '*.internal.example');
+    const passed = await validateHosts(config, 'a.example', '*.internal.example');
     expect(passed.verdict).toEqual({ kind: 'passed', findings: [] });
   });
 
@@ -93,7 +93,7 @@ describe('an operator’s own judge, by path', () => {
       'host.json',
       JSON.stringify({ plugins: [{ use: join(folder, 'judge.mjs') }] }),
     );
-    expect((await judgeHosts(config, '*.example')).verdict?.kind).toBe('refused');
+    expect((await validateHosts(config, '*.example')).verdict?.kind).toBe('refused');
   });
 
   it('uses the copy of the core that the host runs, whatever lies beside it', async () => {
@@ -105,7 +105,7 @@ describe('an operator’s own judge, by path', () => {
     await write('node_modules/@haptic/core/x.js', 'throw new Error("a second copy was loaded");');
     await cp(example, join(folder, 'judge.mjs'));
     const config = await write('haptic.config.yaml', 'plugins: [{ use: ./judge.mjs }]\n');
-    expect((await judgeHosts(config, '*.example')).verdict?.kind).toBe('refused');
+    expect((await validateHosts(config, '*.example')).verdict?.kind).toBe('refused');
   });
 
   it.each<[string, string, string, string]>([
@@ -149,7 +149,7 @@ describe('an operator’s own judge, by path', () => {
     await cp(example, join(folder, 'judge.mjs'));
     await write('throws.mjs', 'throw new Error("not today");');
     await write('empty.mjs', '');
-    const { error } = await judgeHosts(await write('haptic.config.yaml', text));
+    const { error } = await validateHosts(await write('haptic.config.yaml', text));
     expect(error).toEqual({ code, message: expect.stringContaining(message) as string });
   });
 });

@@ -26,7 +26,7 @@ beforeAll(async () => {
 }, BUILD_MS);
 
 const PLUGIN = `import { definePlugin, refOf, TEMPLATE_NAMES, z } from '@haptic/core/contract';
-import { askJudge, candidateOf, renderBody, templateNamesOf } from '@haptic/core/testing';
+import { askValidator, candidateOf, renderBody, templateNamesOf } from '@haptic/core/testing';
 
 const plugin = definePlugin({
   name: 'typed',
@@ -46,7 +46,7 @@ const plugin = definePlugin({
 });
 export default plugin;
 
-const { kind } = await askJudge(plugin, candidateOf());
+const { kind } = await askValidator(plugin, candidateOf());
 const passed: 'passed' | 'refused' | 'interrupted' = kind;
 const text: string = await renderBody('{{ twice("a") }}', await templateNamesOf(plugin));
 console.log(passed, text);

@@ -1,7 +1,7 @@
 import { createHooks, describePlugins, enabledPlugins, Host, readHostConfig } from '@haptic/core/host';
 import type { Hooks, KubeObject, MergedConfig, Rendered } from '@haptic/core/contract';
 import { memoryLog } from '@haptic/core/testing';
-import { runJudges } from '../../core/src/pipeline/validators.ts';
+import { runValidators } from '../../core/src/pipeline/validators.ts';
 import { fixtureView } from '../../core/src/store/index.ts';
 
 /**
@@ -31,7 +31,7 @@ async function judge(): Promise<object> {
     view: fixtureView({ ingresses: { indexBy: [], ignoreFields: [] } }, { ingresses: [ingress] }),
   };
   const context = { signal: new AbortController().signal, caller: 'validate' } as const;
-  const verdict = await runJudges(host, ['custom'], candidate, context);
+  const verdict = await runValidators(host, ['custom'], candidate, context);
   return { verdict, plugins: describePlugins(host) };
 }
 

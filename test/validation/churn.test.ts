@@ -7,7 +7,7 @@ import { noProcesses } from '../haproxy/processes.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge } from './start-validator.ts';
+import { startValidator } from './start-validator.ts';
 
 const map = { 'maps/a.map': '/ 1\n' };
 const frontend = '  http-request set-var(txn.a) path,map_str_int(maps/a.map)';
@@ -41,7 +41,7 @@ const right = { valid: 'passed', invalid: 'refused', endless: 'interrupted' } as
 
 forEachVersion(({ binary }) => {
   test('many checks at once, some called off: none gets a wrong verdict, and nothing is left', async () => {
-    const { judge, temp } = await startJudge(binary, { concurrency: 3, timeout: 400 });
+    const { judge, temp } = await startValidator(binary, { concurrency: 3, timeout: 400 });
     await fc.assert(
       fc.asyncProperty(fc.array(asked, { minLength: 1, maxLength: 12 }), async (checks) => {
         const answers = checks.map(async ({ kind, abortAfterMs }) => {

@@ -6,7 +6,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge, starters } from './start-validator.ts';
+import { startValidator, starters } from './start-validator.ts';
 
 const loop = renderedFiles(endless);
 const valid = renderedFiles({ 'haproxy.cfg': validConfig() });
@@ -15,7 +15,7 @@ const never = new AbortController().signal;
 forEachVersion(({ binary }) => {
   describe.each(starters)('started by %s', (_, largeBytes) => {
     test('a check that never ends is killed, and is no verdict', async () => {
-      const { judge, temp } = await startJudge(binary, { largeBytes, timeout: 500 });
+      const { judge, temp } = await startValidator(binary, { largeBytes, timeout: 500 });
       const answer = judge.judge(loop, never);
       await expect(answer).rejects.toBeInstanceOf(Retry);
       await expect(answer).rejects.toThrow('still running after 500 ms');
@@ -24,7 +24,7 @@ forEachVersion(({ binary }) => {
     });
 
     test('an abort kills the check', async () => {
-      const { judge, temp } = await startJudge(binary, { largeBytes });
+      const { judge, temp } = await startValidator(binary, { largeBytes });
       const controller = new AbortController();
       const answer = judge.judge(loop, controller.signal);
       await until(async () => (await processesIn(temp)).length === 1);
@@ -34,7 +34,7 @@ forEachVersion(({ binary }) => {
     });
 
     test('never more checks at once than asked for; who waits can leave the queue', async () => {
-      const { judge, temp } = await startJudge(binary, { largeBytes, concurrency: 2 });
+      const { judge, temp } = await startValidator(binary, { largeBytes, concurrency: 2 });
       const running = new AbortController();
       const first = [judge.judge(loop, running.signal), judge.judge(loop, running.signal)];
       await until(async () => (await processesIn(temp)).length === 2);
@@ -50,7 +50,7 @@ forEachVersion(({ binary }) => {
     });
 
     test('one that nobody waits for never takes the place of one that somebody does', async () => {
-      const { judge, temp } = await startJudge(binary, { largeBytes, concurrency: 1 });
+      const { judge, temp } = await startValidator(binary, { largeBytes, concurrency: 1 });
       const running = new AbortController();
       const inBackground = [1, 2].map(() => judge.judge(loop, running.signal, 'background'));
       await until(async () => (await processesIn(temp)).length === 1);
@@ -61,7 +61,7 @@ forEachVersion(({ binary }) => {
     });
 
     test('disposing ends checks and leaves no file', async () => {
-      const { judge, temp } = await startJudge(binary, { largeBytes });
+      const { judge, temp } = await startValidator(binary, { largeBytes });
       const answer = judge.judge(loop, never);
       answer.catch(() => undefined);
       await until(async () => (await processesIn(temp)).length === 1);
@@ -76,7 +76,7 @@ forEachVersion(({ binary }) => {
 });
 
 test('an answer that is not wanted any more is not begun', async () => {
-  const { judge, temp } = await startJudge('/bin/true');
+  const { judge, temp } = await startValidator('/bin/true');
   await expect(judge.judge(valid, AbortSignal.abort())).rejects.toBeInstanceOf(Cancelled);
   expect(await readdir(temp)).toEqual([]);
 });

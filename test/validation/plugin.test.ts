@@ -1,6 +1,6 @@
 import { createHooks, Host, controllerRules } from '@haptic/core/host';
-import { askJudge, memoryLog, pluginContract } from '@haptic/core/testing';
-import { JUDGE_BINARY, type Candidate, type Provenance } from '@haptic/core/contract';
+import { askValidator, memoryLog, pluginContract } from '@haptic/core/testing';
+import { VALIDATOR_BINARY, type Candidate, type Provenance } from '@haptic/core/contract';
 import { describe, expect, test } from 'vitest';
 import validator from '../../plugins/validator-haproxy/src/index.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
@@ -24,13 +24,13 @@ forEachVersion(({ binary, minor }) => {
   });
 
   test('verdicts, as the pipeline gets them', async () => {
-    expect(await askJudge(validator, valid, { options: { binary } })).toEqual({
+    expect(await askValidator(validator, valid, { options: { binary } })).toEqual({
       kind: 'passed',
       findings: [],
     });
     const provenance = { snippet: 'frontend', source: 'base', line: 3, objects: [] };
     const bogus = candidate({ 'haproxy.cfg': validConfig({ frontend: '  bogus' }) }, provenance);
-    expect(await askJudge(validator, bogus, { options: { binary } })).toEqual({
+    expect(await askValidator(validator, bogus, { options: { binary } })).toEqual({
       kind: 'refused',
       findings: [
         {
@@ -48,7 +48,7 @@ forEachVersion(({ binary, minor }) => {
 
   test('a check that never ends is interrupted, with the words', async () => {
     const options = { binary, timeout: 300 };
-    const verdict = await askJudge(validator, candidate({ ...endless }), { options });
+    const verdict = await askValidator(validator, candidate({ ...endless }), { options });
     expect(verdict).toMatchObject({
       kind: 'interrupted',
       reason: expect.stringContaining('still running after 300 ms'),
@@ -63,16 +63,16 @@ forEachVersion(({ binary, minor }) => {
       plugins: [{ plugin: validator, options: { binary } }],
       log: memoryLog(),
     });
-    expect(await host.use(JUDGE_BINARY).version()).toMatch(new RegExp(`^${minor.replace('.', '\\.')}\\.`));
+    expect(await host.use(VALIDATOR_BINARY).version()).toMatch(new RegExp(`^${minor.replace('.', '\\.')}\\.`));
   });
 });
 
 test('a missing binary, and one that is not HAProxy, are start errors with the mend', async () => {
-  await expect(askJudge(validator, valid, { options: { binary: '/nonexistent/haproxy' } })).rejects.toThrow(
+  await expect(askValidator(validator, valid, { options: { binary: '/nonexistent/haproxy' } })).rejects.toThrow(
     /\/nonexistent\/haproxy is not an executable file.*name its program with .*this plugin's option 'binary'/,
   );
   const other = await script('echo nginx/1.2');
-  await expect(askJudge(validator, valid, { options: { binary: other } })).rejects.toThrow(
+  await expect(askValidator(validator, valid, { options: { binary: other } })).rejects.toThrow(
     'does not answer -v as HAProxy does: nginx/1.2',
   );
 });

@@ -9,7 +9,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { startJudge } from './start-validator.ts';
+import { startValidator } from './start-validator.ts';
 
 const never = new AbortController().signal;
 
@@ -32,7 +32,7 @@ frontend in from base
     await writeFile(join(dir, 'haproxy.cfg'), config);
     await startHaproxy({ binary, dir, ports: [port] });
     const before = await stat(socket);
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
     expect((await stat(socket)).ino).toBe(before.ino);
     expect(await runtimeCommand(socket, 'show info')).toContain('Name: HAProxy');
@@ -42,7 +42,7 @@ frontend in from base
   test('a socket and a pid file of a judged configuration are not made', async () => {
     const dir = await tempDir();
     const global = `  stats socket ${dir}/never.sock\n  pidfile ${dir}/never.pid`;
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     expect(await judge.judge(renderedFiles({ 'haproxy.cfg': validConfig({ global }) }), never)).toEqual([]);
     await expect(access(join(dir, 'never.sock'))).rejects.toThrow('ENOENT');
     await expect(access(join(dir, 'never.pid'))).rejects.toThrow('ENOENT');
@@ -65,7 +65,7 @@ file:write("/ not-a-number\\n")
 file:close()
 `,
     });
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     expect(await judge.judge(spoiling, never)).toMatchObject([
       { severity: 'error', path: 'maps/a.map', line: 1 },
     ]);

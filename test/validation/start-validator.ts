@@ -1,13 +1,13 @@
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Judge, type JudgeOptions } from '../../plugins/validator-haproxy/src/validator.ts';
+import { Judge, type ValidatorOptions } from '../../plugins/validator-haproxy/src/validator.ts';
 import { Launcher } from '../../plugins/validator-haproxy/src/process/launcher.ts';
 import { Staging } from '../../plugins/validator-haproxy/src/staging.ts';
 import { WorkFolder } from '../../plugins/validator-haproxy/src/work-folder.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 
-export interface StartedJudge {
+export interface StartedValidator {
   readonly judge: Judge;
   /** Where it keeps its files. */
   readonly temp: string;
@@ -20,10 +20,10 @@ export const starters = [
 ] as const;
 
 /** A judge with a temp folder of its own, disposed at the end of the test. */
-export async function startJudge(
+export async function startValidator(
   binary: string,
-  options: Partial<JudgeOptions> & { readonly temp?: string; readonly largeBytes?: number } = {},
-): Promise<StartedJudge> {
+  options: Partial<ValidatorOptions> & { readonly temp?: string; readonly largeBytes?: number } = {},
+): Promise<StartedValidator> {
   const { temp = await tempDir(), largeBytes, ...limits } = options;
   const all = { binary, concurrency: 2, timeout: 10_000, maxOutput: 100_000, ...limits };
   const judge = new Judge(all, new Staging(new WorkFolder(temp)), new Launcher(largeBytes));

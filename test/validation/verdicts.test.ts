@@ -7,14 +7,14 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
-import { script, startJudge } from './start-validator.ts';
+import { script, startValidator } from './start-validator.ts';
 
 const valid = renderedFiles({ 'haproxy.cfg': validConfig() });
 const never = new AbortController().signal;
 
 forEachVersion(({ binary, minor }) => {
   test('a valid configuration has no findings', async () => {
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     expect(await judge.judge(valid, never)).toEqual([]);
     expect(await judge.version()).toMatch(new RegExp(`^${minor.replace('.', '\\.')}\\.`));
   });
@@ -23,7 +23,7 @@ forEachVersion(({ binary, minor }) => {
     const record = join(await tempDir(), 'record');
     process.env['HAPTIC_TEST_TOKEN'] = 'secret';
     const wrapper = await script(`printf '%s\\n' "$@" >${record}; env >>${record}; exec ${binary} "$@"`);
-    const { judge, temp } = await startJudge(wrapper);
+    const { judge, temp } = await startValidator(wrapper);
     expect(await judge.judge(valid, never)).toEqual([]);
     delete process.env['HAPTIC_TEST_TOKEN'];
     const lines = (await readFile(record, 'utf8')).trim().split('\n');
@@ -39,13 +39,13 @@ forEachVersion(({ binary, minor }) => {
   });
 
   test.runIf(availableParallelism() > 1)('a configuration may rely on several threads', async () => {
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     const config = validConfig({ frontend: '  bind 127.0.0.1:2 thread 2' });
     expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
   test("the duration of a check is that of the render gate's passes", async () => {
-    const { judge } = await startJudge(await script(`sleep 0.1; exec ${binary} "$@"`));
+    const { judge } = await startValidator(await script(`sleep 0.1; exec ${binary} "$@"`));
     await judge.judge(valid, never, 'request');
     await judge.judge(renderedFiles({ 'haproxy.cfg': 'wrong\n' }), never, 'gate');
     expect(judge.checkMs()).toBeUndefined();
@@ -55,13 +55,13 @@ forEachVersion(({ binary, minor }) => {
 
   test("a name that cannot be resolved is not the judge's business", async () => {
     const config = `${validConfig()}backend out from base\n  server a name.invalid:80\n`;
-    const { judge } = await startJudge(binary);
+    const { judge } = await startValidator(binary);
     expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
   test('more words than are kept: whole messages, and a refusal all the same', async () => {
     const frontend = Array.from({ length: 500 }, (_, index) => `  bogus${index}`).join('\n');
-    const { judge } = await startJudge(binary, { maxOutput: 2048 });
+    const { judge } = await startValidator(binary, { maxOutput: 2048 });
     const findings = await judge.judge(renderedFiles({ 'haproxy.cfg': validConfig({ frontend }) }), never);
     expect(findings.length).toBeGreaterThan(5);
     expect(findings.length).toBeLessThan(40);
@@ -77,7 +77,7 @@ test.each([
   ['exit 2', [expect.stringContaining('nothing to listen on')]],
   ['kill -SEGV $$', ['HAProxy crashed (SIGSEGV) on this configuration']],
 ])('%j is a verdict', async (text, messages) => {
-  const { judge } = await startJudge(await script(text));
+  const { judge } = await startValidator(await script(text));
   const findings = await judge.judge(valid, never);
   expect(findings.map(({ message }) => message)).toEqual(messages);
   expect(findings.every(({ severity }) => severity === 'error')).toBe(true);
@@ -88,19 +88,19 @@ test.each([
   ['kill -KILL $$', 'ended by SIGKILL'],
   ['kill -TERM $$', 'ended by SIGTERM'],
 ])('%j is no verdict', async (text, words) => {
-  const { judge } = await startJudge(await script(text));
+  const { judge } = await startValidator(await script(text));
   const answer = judge.judge(valid, never);
   await expect(answer).rejects.toBeInstanceOf(Retry);
   await expect(answer).rejects.toThrow(words);
 });
 
 test('a program that went away is no verdict', async () => {
-  const { judge } = await startJudge('/nonexistent/haproxy');
+  const { judge } = await startValidator('/nonexistent/haproxy');
   await expect(judge.judge(valid, never)).rejects.toThrow(/cannot run \/nonexistent\/haproxy: .*ENOENT/);
 });
 
 test('what leaves the process group cannot hold the answer back', async () => {
-  const { judge } = await startJudge(await script('setsid sleep 30 & exit 0'));
+  const { judge } = await startValidator(await script('setsid sleep 30 & exit 0'));
   const start = performance.now();
   expect(await judge.judge(valid, never)).toEqual([]);
   expect(performance.now() - start).toBeLessThan(25_000);

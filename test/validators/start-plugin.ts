@@ -2,7 +2,7 @@ import type { Caller, Candidate, Clock, Verdict } from '@haptic/core/contract';
 import { createHooks, Host, systemClock } from '@haptic/core/host';
 import { memoryLog, memoryMeter, type MemoryLog, type MemoryMeter } from '@haptic/core/testing';
 import plugin from '@haptic/validator-external';
-import { runJudges } from '../../core/src/pipeline/validators.ts';
+import { runValidators } from '../../core/src/pipeline/validators.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 
 interface Asking {
@@ -39,6 +39,6 @@ export async function startPlugin({
     log,
     meter,
     judge: (candidate, { caller = 'reconcile', signal = new AbortController().signal } = {}) =>
-      runJudges(host, ['external'], candidate, { caller, signal }),
+      runValidators(host, ['external'], candidate, { caller, signal }),
   };
 }

@@ -9,7 +9,7 @@ import { connect } from '@haptic/upgrade/connect';
 import { compose } from '@haptic/presets/compose';
 import { clusterCapabilities } from '@haptic/upgrade/preflight/capabilities';
 import { readInstallation, sourcesOf, type Workload } from '@haptic/upgrade/preflight/installation';
-import { judgingController, judgingPreset } from '@haptic/upgrade/preflight/validating-controller';
+import { validatingController, validatingPreset } from '@haptic/upgrade/preflight/validating-controller';
 import { renderChart } from '@haptic/upgrade/preflight/render-chart';
 import { findControllers } from './cluster.ts';
 import { openFolders } from './folders.ts';
@@ -35,7 +35,7 @@ export async function diffRelease(run: Run<DiffFlags>): Promise<DiffReport> {
   };
   if (newConfig !== undefined) {
     await using files = await openFolders({ config: newConfig }, run);
-    await using controller = await compose({ preset: judgingPreset(undefined, options), hostConfig, log });
+    await using controller = await compose({ preset: validatingPreset(undefined, options), hostConfig, log });
     return await compare(controller, await files.pipeline.load({ signal, caller: 'validate' }), version, run);
   }
   const objects = await renderChart(
@@ -50,7 +50,7 @@ export async function diffRelease(run: Run<DiffFlags>): Promise<DiffReport> {
     Promise.resolve(objects.find((object) => object.kind === kind && object.metadata.name === name)),
   );
   await using folder = await mkdtempDisposable(join(tmpdir(), 'haptic-host-'));
-  await using controller = await judgingController(incoming.host, undefined, folder.path, options);
+  await using controller = await validatingController(incoming.host, undefined, folder.path, options);
   return await compare(controller, { sources: sourcesOf(incoming) }, version, run);
 }
 

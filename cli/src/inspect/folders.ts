@@ -1,6 +1,6 @@
 import {
   isJsonObject,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   mergeJson,
   OBJECT_FILES,
   PREVIEWS,
@@ -96,7 +96,7 @@ async function findingsOf(
     severity,
     message,
   });
-  if (host.tryUse(JUDGE_BINARY) === undefined)
+  if (host.tryUse(VALIDATOR_BINARY) === undefined)
     return [unjudged('warning', 'there is no HAProxy; install it or name it with --haproxy')];
   const { verdict } = await pipeline.judge(
     { candidate: { ...input, rendered }, renderMs: 0 },

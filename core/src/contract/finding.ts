@@ -5,13 +5,13 @@ import type { Provenance, Rendered } from './render-plan.ts';
 import type { StoreView } from './view.ts';
 
 /** `haproxy` runs `haproxy -c`, `external` asks other processes, `custom` is for validators of operators. */
-export type JudgeKind = 'haproxy' | 'external' | 'custom';
+export type ValidatorKind = 'haproxy' | 'external' | 'custom';
 
 /** A message of a validator. An error refuses the render, a warning does not. */
 export interface Finding {
   /** Name of the plugin or external validator. */
   readonly judge: string;
-  readonly phase: JudgeKind;
+  readonly phase: ValidatorKind;
   readonly severity: 'error' | 'warning';
   readonly message: string;
   /** Path in the file set. */

@@ -41,7 +41,7 @@ export interface Hooks {
   readonly load: AsyncSeriesHook<[ConfigSetCollector, HookContext]>;
   readonly merge: SyncWaterfallHook<[MergedConfig, ConfigSet]>;
   readonly render: AsyncSeriesBailHook<[RenderInput, HookContext], Rendered>;
-  /** One hook for each `JudgeKind`. A validator plugin sees only the hook of the kind that it declares. */
+  /** One hook for each `ValidatorKind`. A validator plugin sees only the hook of the kind that it declares. */
   readonly validate: HookMap<AsyncSeriesHook<[Candidate, FindingCollector, HookContext]>>;
   readonly plan: SyncBailHook<[PlanInput], DeployPlan>;
   readonly deploy: AsyncSeriesHook<[Deployment, OutcomeCollector, HookContext]>;

@@ -45,3 +45,4 @@ export * from './yaml/read-yaml.ts';
 /** Exported so that external plugins declare their options with the host's copy of zod. */
 export { z } from 'zod';
 export { GO_PROJECT, goFormProblem } from './go-project.ts';
+export * from './former-names.ts';

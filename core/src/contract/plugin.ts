@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { JudgeKind } from './finding.ts';
+import type { ValidatorKind } from './finding.ts';
 import type { Hooks } from './hooks.ts';
 import type { Clock, Log, Meter } from './observability.ts';
 import type { ServiceKey } from './service-key.ts';
@@ -7,7 +7,7 @@ import type { ServiceKey } from './service-key.ts';
 /** Version of the plugin contract. HAPTIC refuses plugins of other versions. */
 export const API_VERSION = 1;
 
-/** The hooks as one plugin sees them: its taps carry its name, and `validate` is the hook for its `JudgeKind`. */
+/** The hooks as one plugin sees them: its taps carry its name, and `validate` is the hook for its `ValidatorKind`. */
 export type PluginHooks<H> = H extends Hooks
   ? { readonly [K in Exclude<keyof H, 'validate'>]: PluginHook<H[K]> } & {
       readonly validate: PluginHook<ReturnType<H['validate']['for']>>;
@@ -70,7 +70,7 @@ export interface PluginDefinition<S extends z.ZodType = z.ZodType, H = Hooks> {
   readonly options: S;
   /** A key in the `spec` of the config that the plugin owns. */
   readonly config?: { readonly key: string; readonly schema: z.ZodType };
-  readonly judge?: JudgeKind;
+  readonly judge?: ValidatorKind;
   /** Names of plugins that are set up first. */
   readonly after?: readonly string[];
   setup(context: PluginContext<H>, options: z.output<S>): void | Promise<void>;

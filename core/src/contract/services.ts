@@ -39,14 +39,14 @@ export interface ConfigChanges {
 export const CONFIG_CHANGES: ServiceKey<ConfigChanges> = serviceKey('config-changes');
 
 /** The HAProxy binary used for validation. Provided by the plugin that runs `haproxy -c`. */
-export interface JudgeBinary {
+export interface ValidatorBinary {
   version(): Promise<string>;
   /** Milliseconds that HAProxy takes to check the served files: the median of the last checks. Undefined before the first. */
   checkMs?(): number | undefined;
   /** Starts HAProxy on rendered files for tests that send requests. Absent if the validator cannot. */
   readonly probe?: TrafficProbe;
 }
-export const JUDGE_BINARY: ServiceKey<JudgeBinary> = serviceKey('judge-binary');
+export const VALIDATOR_BINARY: ServiceKey<ValidatorBinary> = serviceKey('judge-binary');
 
 export interface MemberDoc {
   readonly name: string;

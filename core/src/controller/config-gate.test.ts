@@ -4,7 +4,7 @@ import {
   controllerRig,
   ingress,
   rigSpec,
-  type JudgeRun,
+  type ValidatorRun,
   type Rig,
 } from '../../../test/core/controller-rig.ts';
 import { createController } from '../../../cli/src/exports/create-controller.ts';
@@ -30,7 +30,7 @@ async function start(prepare: Parameters<typeof controllerRig>[0] = () => {}): P
 }
 
 /** As HAProxy would: it names the line of every backend whose name begins with "bad". */
-const placing: JudgeRun = async ({ rendered }, findings) => {
+const placing: ValidatorRun = async ({ rendered }, findings) => {
   const lines = new TextDecoder().decode(rendered.files.read(MAIN_CONFIG)).split('\n');
   for (const [index, line] of lines.entries()) {
     if (line.startsWith('backend bad'))

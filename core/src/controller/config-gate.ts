@@ -86,18 +86,18 @@ export async function passTests(
   } catch (error) {
     throw error instanceof Refused ? new ConfigRefusal('ConfigInvalid', error.problems) : error;
   }
-  const ofJudge = { ...fleet, haproxyVersion: await judge.version() };
-  const under = { pipeline, hooks, clock, merged, config, served, fleet: ofJudge, judge };
+  const ofValidator = { ...fleet, haproxyVersion: await judge.version() };
+  const under = { pipeline, hooks, clock, merged, config, served, fleet: ofValidator, judge };
   const report = await testConfig(under, context);
   try {
     refuseFailures(report);
   } catch (error) {
-    const isByJudge = report.tests.some(
+    const isByValidator = report.tests.some(
       ({ isRefused, assertions }) =>
         isRefused === true ||
         assertions.some(({ type, failure }) => failure !== undefined && JUDGED.has(type)),
     );
-    throw isByJudge && error instanceof Refused ? new ConfigRefusal('LoadGateFailed', error.problems) : error;
+    throw isByValidator && error instanceof Refused ? new ConfigRefusal('LoadGateFailed', error.problems) : error;
   }
   return { ...candidate, config, unserved };
 }
@@ -157,6 +157,6 @@ async function evaluateAroundObjects(
   }
   const isHaproxys = errors.some(({ phase }) => phase === 'haproxy');
   const reason = isHaproxys ? 'HAProxyValidationFailed' : 'LoadGateFailed';
-  const evaluation = { rendered, verdict, haproxy: verdict, durations: { renderMs: 0, judgeMs: 0 } };
+  const evaluation = { rendered, verdict, haproxy: verdict, durations: { renderMs: 0, validationMs: 0 } };
   return { evaluation, subject: input, draft, refusal: new ConfigRefusal(reason, refusal.problems) };
 }

@@ -99,10 +99,10 @@ export class Configurations {
       signal: state.stopping,
       run: async (signal) => {
         const set = await pipeline.load({ signal, caller: 'load-gate' }, (reported) => (version = reported));
-        return { merged: pipeline.merge(set), judgeVersion: await judge.version() };
+        return { merged: pipeline.merge(set), validatorVersion: await judge.version() };
       },
-      done: ({ merged, judgeVersion }) => {
-        state.judgeVersion = judgeVersion;
+      done: ({ merged, validatorVersion }) => {
+        state.validatorVersion = validatorVersion;
         return this.#fill(merged, version);
       },
       failed: (error) => this.#rejected('load', error, version),

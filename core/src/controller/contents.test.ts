@@ -24,7 +24,7 @@ function pipeline(...keys: readonly string[]) {
             kind: 'refused',
             findings: [{ judge: 'j', phase: 'haproxy', severity: 'error', message: `${bad} is bad` }],
           };
-    return { rendered: rendered(...keys), verdict, haproxy: verdict, durations: { renderMs: 1, judgeMs: 1 } };
+    return { rendered: rendered(...keys), verdict, haproxy: verdict, durations: { renderMs: 1, validationMs: 1 } };
   };
   return { evaluate, seen, breakWith: (error: Error | undefined) => (broken = error) };
 }
@@ -207,7 +207,7 @@ describe('the first render of a configuration', () => {
         rendered: rendered(...asked),
         verdict: { kind: 'passed', findings: [] },
         haproxy: { kind: 'passed', findings: [] },
-        durations: { renderMs: 1, judgeMs: 1 },
+        durations: { renderMs: 1, validationMs: 1 },
       };
     };
     expect(entries((await fetched.evaluateCandidate(critical, never)).contents)).toEqual({

@@ -23,7 +23,7 @@ export interface Passed {
 }
 
 /** The validation results of newly fetched URL bodies. */
-export interface JudgedContents {
+export interface ValidatedContents {
   readonly passed?: Passed | undefined;
   readonly refused: readonly { readonly contents: Contents; readonly reason: Error }[];
   /** Why validation was inconclusive for some URL bodies. They stay pending. */
@@ -170,7 +170,7 @@ export class FetchedContents {
    * a bad one does not block the others. Pass the result to `settle` to accept or refuse the bodies.
    * @throws Cancelled
    */
-  async judge(evaluate: Evaluate): Promise<JudgedContents> {
+  async judge(evaluate: Evaluate): Promise<ValidatedContents> {
     const pending = this.#pending();
     if (pending.size === 0) return { refused: [] };
     const all = await attempt(evaluate, merged(this.accepted, pending));
@@ -183,11 +183,11 @@ export class FetchedContents {
       return { refused: [], undecided: error instanceof RenderAwaitsContent ? all.error : error };
     }
     if (pending.size === 1) return { refused: [{ contents: pending, reason: all.error }] };
-    return await this.#judgeEach(evaluate, pending);
+    return await this.#validateEach(evaluate, pending);
   }
 
   /** Accepts or refuses the validated URL bodies. Returns whether the bodies that renders read have changed. */
-  settle({ passed, refused }: JudgedContents): boolean {
+  settle({ passed, refused }: ValidatedContents): boolean {
     for (const { contents, reason } of refused) this.#source?.refuse(contents, reason);
     if (passed === undefined) return false;
     this.#source?.accept(passed.contents);
@@ -210,7 +210,7 @@ export class FetchedContents {
     this.#validated = new Map([...known, ...used]);
   }
 
-  async #judgeEach(evaluate: Evaluate, pending: Contents): Promise<JudgedContents> {
+  async #validateEach(evaluate: Evaluate, pending: Contents): Promise<ValidatedContents> {
     const refused = [];
     let passed: Passed | undefined;
     for (const single of pending) {

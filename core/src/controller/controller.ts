@@ -4,7 +4,7 @@ import {
   Bug,
   CONTENT_SOURCE,
   FLEET,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   METER,
   RENDERER,
   RESOURCE_SOURCE,
@@ -93,7 +93,7 @@ export class Controller implements AsyncDisposable {
       source,
       contents: host.tryUse(CONTENT_SOURCE),
       fleet: host.use(FLEET),
-      judge: host.use(JUDGE_BINARY),
+      judge: host.use(VALIDATOR_BINARY),
       term: () => terms?.current() ?? ALWAYS_LEADER,
       clock,
       log: log.child({ component: 'controller' }),
@@ -171,7 +171,7 @@ export class Controller implements AsyncDisposable {
   get #once(): OnceOptions {
     const { host, pipeline } = this;
     const { clock, log } = this.#options;
-    const [fleet, judge] = [host.tryUse(FLEET), host.tryUse(JUDGE_BINARY)];
+    const [fleet, judge] = [host.tryUse(FLEET), host.tryUse(VALIDATOR_BINARY)];
     return { pipeline, hooks: host.hooks, clock, log, fleet, judge };
   }
 

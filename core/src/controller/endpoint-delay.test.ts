@@ -12,7 +12,7 @@ import {
   controllerRig,
   ingress,
   rigSpec,
-  type JudgeRun,
+  type ValidatorRun,
   type Rig,
 } from '../../../test/core/controller-rig.ts';
 import { memoryContents } from '../../../test/core/memory-contents.ts';
@@ -66,7 +66,7 @@ async function start(store: StateStore = memoryStateStore()) {
 }
 
 /** Hangs in its first run until it is called off, and answers in all others. */
-function hangingOnce(): JudgeRun {
+function hangingOnce(): ValidatorRun {
   let runs = 0;
   return async (_candidate, _findings, signal) => {
     if (runs++ > 0) return;

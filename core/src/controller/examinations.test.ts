@@ -16,7 +16,7 @@ function shown({ rendered }: Pick<Deployment, 'rendered'>): string {
 }
 
 const sent = (rig: Rig): string[] => rig.fleet.deployments.map(shown);
-const judgedConfig = ({ config }: Candidate): string => config.haproxyConfig.template;
+const validatedConfig = ({ config }: Candidate): string => config.haproxyConfig.template;
 
 /** Puts an Ingress and lets the debounce pass. */
 async function put(rig: Rig, name: string): Promise<void> {
@@ -31,7 +31,7 @@ async function examining(kind: 'judge' | 'external' | 'custom' = 'external') {
   const rig = await controllerRig(({ source }) => void (source.objects['ingresses'] = [ingress('one')]));
   const { promise, resolve: answer } = Promise.withResolvers<void>();
   rig[kind] = async (candidate) => {
-    if (judgedConfig(candidate) === 'second') await promise;
+    if (validatedConfig(candidate) === 'second') await promise;
   };
   await change(rig, rigSpec('second'));
   expect(rig.told).not.toContain('accepted second');
@@ -46,7 +46,7 @@ async function questioned() {
     const { promise, resolve } = Promise.withResolvers<void>();
     rig.external = async (candidate, _findings, signal, { caller }) => {
       signal.addEventListener('abort', () => resolve(), { once: true });
-      if (caller === 'load-gate' && judgedConfig(candidate) === 'second') await promise;
+      if (caller === 'load-gate' && validatedConfig(candidate) === 'second') await promise;
     };
     answerNext();
     answerNext = resolve;
@@ -92,7 +92,7 @@ describe('while a configuration is judged', () => {
     await using _ = rig;
     await put(rig, 'two');
     rig.judge = async (candidate, findings) => {
-      const isBad = judgedConfig(candidate) === 'second' && shown(candidate).includes('two');
+      const isBad = validatedConfig(candidate) === 'second' && shown(candidate).includes('two');
       if (isBad) findings.add({ severity: 'error', message: 'no two' });
     };
     answer();

@@ -45,7 +45,7 @@ export class Loop {
     this.#handlers = {
       load: () => this.#configurations.load(),
       config: () => this.#configurations.validate(),
-      contents: () => this.#reconciler.judgeContents(),
+      contents: () => this.#reconciler.validateContents(),
       endpoints: () => this.#reconciler.sendEndpoints(),
       reconcile: () => this.#reconciler.reconcile(),
       recheck: () => this.#reconciler.recheck(),

@@ -17,7 +17,7 @@ import {
   controllerRig,
   ingress,
   rigSpec,
-  type JudgeRun,
+  type ValidatorRun,
   type Rig,
 } from '../../../test/core/controller-rig.ts';
 import { memoryContents, type MemoryContents } from '../../../test/core/memory-contents.ts';
@@ -95,7 +95,7 @@ function lead(rig: Rig): void {
 }
 
 /** A judge that answers this caller only when it is told to. */
-function waiting(caller: string): { readonly judge: JudgeRun; readonly answer: () => void } {
+function waiting(caller: string): { readonly judge: ValidatorRun; readonly answer: () => void } {
   const { promise, resolve } = Promise.withResolvers<void>();
   return {
     judge: async (_candidate, _findings, _signal, context) => {

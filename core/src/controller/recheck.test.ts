@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Candidate } from '../contract/index.ts';
-import { controllerRig, ingress, rigSpec, type JudgeRun } from '../../../test/core/controller-rig.ts';
+import { controllerRig, ingress, rigSpec, type ValidatorRun } from '../../../test/core/controller-rig.ts';
 
-const refusing: JudgeRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
 
 /** A configuration with a test that renders the Ingress `tested`. */
 function testedSpec(...assertions: readonly object[]): object {
@@ -14,7 +14,7 @@ function isTest({ rendered }: Candidate): boolean {
   return 'tested' in rendered.plan.backends;
 }
 
-function countingTests(tests: { runs: number }): JudgeRun {
+function countingTests(tests: { runs: number }): ValidatorRun {
   return async (candidate) => void (tests.runs += Number(isTest(candidate)));
 }
 

@@ -10,7 +10,7 @@ import { verdictError, type FirstPhase } from '../pipeline/index.ts';
 import { refusalError, retrial, type Around, type Draft } from '../quarantine/index.ts';
 import { backoff } from '../tools/backoff.ts';
 import type { Configurations } from './configurations.ts';
-import type { JudgedContents } from './contents.ts';
+import type { ValidatedContents } from './contents.ts';
 import { sendEndpointsFirst } from './endpoints-first.ts';
 import { asError } from '../tools/as-error.ts';
 import { evaluateRun, type Run } from './render-job.ts';
@@ -90,7 +90,7 @@ export class Reconciler {
   }
 
   /** Validates newly fetched URL bodies. Meanwhile renders use the previously accepted ones. */
-  judgeContents(): RequeueAfter {
+  validateContents(): RequeueAfter {
     const { jobs, quarantine, pipeline } = this.#context;
     const { contents, checks, signal } = this.#state;
     const { serving } = this.#configurations;
@@ -105,8 +105,8 @@ export class Reconciler {
           const subject = { ...input, contents: tried };
           return checks.remember(await pipeline.evaluate(subject, { signal, caller: 'promotion' }));
         }),
-      done: (judged) => this.#contentsJudged(judged),
-      failed: (error) => this.#contentsJudged({ refused: [], undecided: error }),
+      done: (judged) => this.#contentsValidated(judged),
+      failed: (error) => this.#contentsValidated({ refused: [], undecided: error }),
     });
     return {};
   }
@@ -267,7 +267,7 @@ export class Reconciler {
     return { reconcile: backoff(++this.#failures) };
   }
 
-  #contentsJudged(judged: JudgedContents): RequeueAfter {
+  #contentsValidated(judged: ValidatedContents): RequeueAfter {
     const { undecided } = judged;
     const isNew = this.#state.contents.settle(judged);
     // Running renders and validations used the previous URL bodies, so their results are stale.

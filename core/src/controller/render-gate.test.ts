@@ -7,27 +7,27 @@ import {
   type Pod,
   type Refusal,
 } from '../contract/index.ts';
-import { controllerRig, ingress, type JudgeRun, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerRig, ingress, type ValidatorRun, type Rig } from '../../../test/core/controller-rig.ts';
 
 const runtimePod = (name: string): Pod => ({ name, ops: OPERATION_NAMES, haproxyVersion: '3.4.7' });
 const backends = ({ rendered }: Pick<Candidate, 'rendered'>): string =>
   Object.keys(rendered.plan.backends).join();
-const refusing: JudgeRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
 
 /** Refuses every render with this backend. */
 const refusingBackend =
-  (name: string): JudgeRun =>
+  (name: string): ValidatorRun =>
   async ({ rendered }, findings) => {
     if (name in rendered.plan.backends) findings.add({ severity: 'error', message: `no ${name}` });
   };
 
 /** A judge whose answers a test gives by hand. */
-function slowJudge(): {
-  readonly run: JudgeRun;
+function slowValidator(): {
+  readonly run: ValidatorRun;
   readonly asked: string[];
-  answer(run?: JudgeRun): Promise<void>;
+  answer(run?: ValidatorRun): Promise<void>;
 } {
-  const waiting: ((run: JudgeRun | undefined) => Promise<void>)[] = [];
+  const waiting: ((run: ValidatorRun | undefined) => Promise<void>)[] = [];
   const asked: string[] = [];
   return {
     asked,
@@ -70,7 +70,7 @@ describe('while the gate is open', () => {
     'the verdict "%s" counts however many plans followed during its check',
     async (kind) => {
       await using rig = await start();
-      const judge = slowJudge();
+      const judge = slowValidator();
       rig.judge = judge.run;
       for (let count = 0; count < 40; count++) await put(rig, `site-${count}`);
       await judge.answer(kind === 'refused' ? refusing : undefined);
@@ -82,7 +82,7 @@ describe('while the gate is open', () => {
 
   it('later deployments name the plan that is being checked, and then its success', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     for (const name of ['two', 'three']) await put(rig, name);
     const { id } = planOf(rig, 1);
@@ -101,7 +101,7 @@ describe('while the gate is open', () => {
 
   it('a render goes out before HAProxy has judged it, and is released when it has', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'two');
     expect(sent(rig)).toEqual(['one', 'one,two']);
@@ -126,7 +126,7 @@ describe('while the gate is open', () => {
 
   it('what passes late is told at once to pods that had it while another one came', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'two');
     rig.fleet.pods = [...rig.fleet.pods, runtimePod('b')];
@@ -151,7 +151,7 @@ describe('while the gate is open', () => {
 
   it('the newest is judged first, and what it superseded only where a pod holds it', async () => {
     await using rig = await start(['a', 'b']);
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
     using _hung = { [Symbol.dispose]: unhang };
@@ -180,7 +180,7 @@ describe('while the gate is open', () => {
 
   it('a superseded plan that a pod still reports is judged', async () => {
     await using rig = await start(['a', 'b']);
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'two');
     await put(rig, 'three');
@@ -199,7 +199,7 @@ describe('while the gate is open', () => {
 
   it('an identical render during the check is the same question', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'two');
     rig.source.put('slices', { ...ingress('slice', { status: 'new' }), kind: 'EndpointSlice' });
@@ -212,7 +212,7 @@ describe('while the gate is open', () => {
 
   it('a content that HAProxy has judged is not asked about again, and others are', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     const others: string[] = [];
     rig.judge = judge.run;
     rig.external = async (candidate) => void others.push(backends(candidate));
@@ -249,7 +249,7 @@ describe('when HAProxy refuses what is out', () => {
       const plans = deployment.plans.map((plan) => ({ ...plan, mode: 'reload' as const }));
       rig.fleet.take({ ...deployment, plans }, outcomes);
     };
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'bad');
     await judge.answer(refusing);
@@ -279,7 +279,7 @@ describe('when HAProxy refuses what is out', () => {
       const isLoaded = ({ name, applied }: Pod): boolean => name === 'b' && applied === id;
       rig.fleet.pods = rig.fleet.pods.map((pod) => (isLoaded(pod) ? { ...pod, loaded: id } : pod));
     };
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'bad');
     const { id: bad } = planOf(rig, -1);
@@ -316,7 +316,7 @@ describe('when HAProxy refuses what is out', () => {
   it('pods get what was accepted last, whoever judges what comes next', async () => {
     await using rig = await start();
     rig.fleet.lastKnownGood = rig.fleet.deployments[0]!.rendered.plan;
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'bad');
     await judge.answer(refusing);
@@ -352,7 +352,7 @@ describe('when HAProxy refuses what is out', () => {
 
   it('a render that is under way does not follow it unjudged', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'bad');
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -513,7 +513,7 @@ describe('when HAProxy refuses what is out', () => {
 
   it('who is being taken back gets nothing else meanwhile', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     const { promise, resolve } = Promise.withResolvers<readonly []>();
     rig.fleet.revert = () => promise;
@@ -590,7 +590,7 @@ describe('a term', () => {
 
   it('has its first render judged before it goes out', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     rig.source.put('ingresses', ingress('two'));
     term(rig, 2);
@@ -608,7 +608,7 @@ describe('a term', () => {
     await using rig = await start();
     const ending = term(rig, 2);
     await rig.settle();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     await put(rig, 'two');
     const [told, released] = [rig.told.length, rig.released.length];
@@ -625,7 +625,7 @@ describe('a term', () => {
 
   it('of somebody else asks HAProxy nothing', async () => {
     await using rig = await start();
-    const judge = slowJudge();
+    const judge = slowValidator();
     rig.judge = judge.run;
     rig.term.current = { ...rig.term.current, leader: false };
     await put(rig, 'two');

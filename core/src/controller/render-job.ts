@@ -41,7 +41,7 @@ export async function evaluateRun(
   /** Defers `haproxy -c` until after the deployment, unless the render must be checked first or the result is cached. */
   const judge = async (rendering: Rendering): Promise<FirstPhase> => {
     if (validatesFirst || run.isRefused) return await checkedFirst(pipeline.judge(rendering, call));
-    const first = await pipeline.judgeFirstPhase(rendering, call);
+    const first = await pipeline.validateFirstPhase(rendering, call);
     if (first.kind === 'complete') return first;
     const { rendered } = rendering.candidate;
     // Check new secret text before deploying it, because a pod's HAProxy would log a line that it refuses.

@@ -105,7 +105,7 @@ export class Rollout {
     if (releases.deployed === undefined) return;
     const { input, job, trigger } = releases.deployed;
     const candidate = { rendered, config: input.config, view: input.view, fleet };
-    const pending = { candidate, findings: [], durations: { renderMs: 0, judgeMs: 0 } };
+    const pending = { candidate, findings: [], durations: { renderMs: 0, validationMs: 0 } };
     checks.addVariant({ rendered, input, job, trigger, pending, variantOf: of });
   }
 

@@ -4,7 +4,7 @@ import {
   CONFIG_CHANGES,
   CONTROLLER,
   FLEET,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   PREVIEWS,
   RENDERER,
   SECURITY_FIELDS,
@@ -89,7 +89,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
     merge: (set) => mergeSources(set, owned, sha256),
     renderer: host.use(RENDERER),
     clock,
-    remarks: async () => await branchRemark(host.tryUse(FLEET), host.use(JUDGE_BINARY)),
+    remarks: async () => await branchRemark(host.tryUse(FLEET), host.use(VALIDATOR_BINARY)),
   });
   const onConfigChange = (listener: () => void): void => void (configChanged = listener);
   controller = new Controller({ host, pipeline, onConfigChange, security }, { ...options, clock });

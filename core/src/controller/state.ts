@@ -6,7 +6,7 @@ import {
   type Fleet,
   type FleetFacts,
   type Hooks,
-  type JudgeBinary,
+  type ValidatorBinary,
   type Log,
   type MergedConfig,
   type Renderer,
@@ -35,7 +35,7 @@ export interface LoopOptions {
   readonly quarantine: Quarantine;
   readonly renderer: Renderer;
   readonly fleet: Fleet;
-  readonly judge: JudgeBinary;
+  readonly judge: ValidatorBinary;
   /** The configuration accepted before the restart. Admission validates against it until a current one is accepted. */
   readonly former: Pick<FormerConfig, 'current'>;
   readonly term: () => Term;
@@ -69,7 +69,7 @@ export class State {
   restoredTerm: AbortSignal | undefined;
   fleet: FleetFacts = UNKNOWN_FLEET;
   /** Version of the controller's own HAProxy, for renders before a pod has answered. */
-  judgeVersion = '';
+  validatorVersion = '';
   /** Jobs are numbered as they start. The result of a job with a number below this one is stale and is discarded. */
   version = 0;
   /** When the last render began, by the monotonic clock. */
@@ -188,7 +188,7 @@ export class State {
   observeFleet(): boolean {
     const { paths, haproxyVersion } = this.#options.fleet.facts();
     const known = this.fleet;
-    const fleet = { paths, haproxyVersion: haproxyVersion ?? (known.haproxyVersion || this.judgeVersion) };
+    const fleet = { paths, haproxyVersion: haproxyVersion ?? (known.haproxyVersion || this.validatorVersion) };
     if (isDeepStrictEqual(fleet, known)) return false;
     this.fleet = Object.freeze(fleet);
     this.invalidate();

@@ -4,10 +4,10 @@ import {
   Refused,
   RESOURCE_SOURCE,
   Retry,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   type Contents,
   type ContentSource,
-  type JudgeKind,
+  type ValidatorKind,
   type RenderInput,
 } from '../contract/index.ts';
 import { Quarantine, SecurityFieldsOfKinds } from '../quarantine/index.ts';
@@ -15,7 +15,7 @@ import {
   controllerRig,
   ingress,
   rigSpec,
-  type JudgeRun,
+  type ValidatorRun,
   type Rig,
 } from '../../../test/core/controller-rig.ts';
 import { passLiveObjects, passTests } from './config-gate.ts';
@@ -133,7 +133,7 @@ describe.each(Object.keys(TABLE))('%s', (caller) => {
     async ({ kind, event, ask, wanted }) => {
       const off = new AbortController();
       const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
-      const asked = new Set<JudgeKind>();
+      const asked = new Set<ValidatorKind>();
       let isArmed = false;
       await using rig = await controllerRig(({ source }) => {
         source.spec = configuration('first');
@@ -176,7 +176,7 @@ function misbehaviours(
   hung: Promise<void>,
   callOff: () => void,
   endTerm: () => void,
-): Readonly<Record<Event, JudgeRun>> {
+): Readonly<Record<Event, ValidatorRun>> {
   return {
     pass: async () => {},
     refuse: async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' }),
@@ -320,7 +320,7 @@ async function preflight({ rig, arm, signal }: Scene): Promise<Outcome> {
   const parts = {
     pipeline,
     hooks: host.hooks,
-    judge: host.use(JUDGE_BINARY),
+    judge: host.use(VALIDATOR_BINARY),
     clock: rig.clock,
     contents: new FetchedContents(undefined, rig.clock),
     quarantine,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { PluginError } from '../contract/errors.ts';
 import { API_VERSION, type PluginDefinition } from '../contract/plugin.ts';
 import { schemaProblems } from '../config/schema-problems.ts';
-import { JUDGE_KINDS } from './guard.ts';
+import { VALIDATOR_KINDS } from './guard.ts';
 
 const isSchema = (value: unknown): boolean =>
   typeof value === 'object' &&
@@ -16,7 +16,7 @@ const Definition = z.strictObject({
   apiVersion: z.literal(API_VERSION),
   options: schema,
   config: z.strictObject({ key: z.string().min(1), schema }).optional(),
-  judge: z.enum(JUDGE_KINDS).optional(),
+  judge: z.enum(VALIDATOR_KINDS).optional(),
   after: z.array(z.string()).optional(),
   setup: z.custom<object>((value) => typeof value === 'function', 'must be a function'),
 });

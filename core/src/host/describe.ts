@@ -1,4 +1,4 @@
-import type { JudgeKind } from '../contract/finding.ts';
+import type { ValidatorKind } from '../contract/finding.ts';
 import type { PluginOrigin } from './enabled.ts';
 import type { Host } from './host.ts';
 import { redact } from './logging/redact.ts';
@@ -9,7 +9,7 @@ export interface PluginDescription {
   readonly position: number;
   readonly origin: PluginOrigin;
   readonly apiVersion: number;
-  readonly judge?: JudgeKind;
+  readonly judge?: ValidatorKind;
   readonly after: readonly string[];
   readonly hooks: readonly string[];
   readonly services: readonly string[];

@@ -1,5 +1,5 @@
 import { HookMap } from 'tapable';
-import type { JudgeKind } from '../contract/finding.ts';
+import type { ValidatorKind } from '../contract/finding.ts';
 import { PluginError } from '../contract/errors.ts';
 import { GuardedTap, type GuardOptions, type HookOptions, type Run } from './guarded-tap.ts';
 
@@ -20,7 +20,7 @@ export interface RegisteredTap {
   readonly deadlineMs?: number | undefined;
 }
 
-export const JUDGE_KINDS: readonly JudgeKind[] = ['haproxy', 'external', 'custom'];
+export const VALIDATOR_KINDS: readonly ValidatorKind[] = ['haproxy', 'external', 'custom'];
 
 /** Only synchronous hooks of tapable have `call`. */
 export function isSync(hook: AnyHook): boolean {
@@ -38,7 +38,7 @@ export interface NamedHook {
 export function eachHook(hooks: object): NamedHook[] {
   return Object.entries(hooks).flatMap(([key, hook]: [string, unknown]): NamedHook[] => {
     if (!(hook instanceof HookMap)) return [{ key, name: key, hook: hook as AnyHook, judges: false }];
-    return JUDGE_KINDS.map((kind) => ({
+    return VALIDATOR_KINDS.map((kind) => ({
       key,
       name: `${key}:${kind}`,
       hook: hook.for(kind) as AnyHook,

@@ -1,7 +1,7 @@
 import { Bug, Cancelled, PluginError, Refused, Retry } from '../contract/errors.ts';
 import type { Clock, Log, Meter, MetricDefinition } from '../contract/observability.ts';
 import { DeadlineExceeded, withDeadline } from '../tools/deadline.ts';
-import { isJudgeCollector, type JudgeCollector } from './validator-collector.ts';
+import { isValidatorCollector, type ValidatorCollector } from './validator-collector.ts';
 import type { PendingRuns } from './pending.ts';
 
 /** A plugin's callback for any hook. */
@@ -184,9 +184,9 @@ export class GuardedTap {
     this.#guard.log.error({ ...this.#labels(), err: error }, 'an observer failed');
   }
 
-  #collector(args: readonly unknown[]): JudgeCollector {
-    if (isJudgeCollector(args[1])) return args[1];
-    throw new Bug(`${this.#hook.name} must be called with a judge collector: use runJudges`);
+  #collector(args: readonly unknown[]): ValidatorCollector {
+    if (isValidatorCollector(args[1])) return args[1];
+    throw new Bug(`${this.#hook.name} must be called with a judge collector: use runValidators`);
   }
 }
 

@@ -75,7 +75,7 @@ export class Host<H extends object> {
     const host = new Host(options);
     try {
       for (const plugin of ready) await host.#setUp(plugin);
-      host.#checkJudges();
+      host.#checkValidators();
       options.check?.(options.hooks);
     } catch (error) {
       await host.close().catch((failure: unknown) => {
@@ -197,7 +197,7 @@ export class Host<H extends object> {
   }
 
   /** Refuses a validator plugin that does not tap `validate`, since it would silently pass everything. */
-  #checkJudges(): void {
+  #checkValidators(): void {
     for (const { plugin, record } of this.#loaded) {
       if (plugin.judge === undefined) continue;
       if ([...record.hooks].some((hook) => hook.endsWith(`:${plugin.judge}`))) continue;

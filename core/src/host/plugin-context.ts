@@ -5,7 +5,7 @@ import type { HealthCheck, PluginContext, PluginDefinition, PluginHooks } from '
 import type { z } from 'zod';
 import type { ServiceKey } from '../contract/service-key.ts';
 import { METER } from '../contract/services.ts';
-import { isSync, JUDGE_KINDS, type AnyHook } from './guard.ts';
+import { isSync, VALIDATOR_KINDS, type AnyHook } from './guard.ts';
 import type { Run } from './guarded-tap.ts';
 import type { PluginRecord } from './plugin-record.ts';
 import type { RelayMeter } from './meter.ts';
@@ -87,10 +87,10 @@ function hookView(name: string, hook: AnyHook, plugin: string, record: PluginRec
   });
 }
 
-/** The `validate` hook as seen by a plugin that declares no `JudgeKind`: tapping it throws. */
+/** The `validate` hook as seen by a plugin that declares no `ValidatorKind`: tapping it throws. */
 function closedView(name: string, plugin: string): object {
   const refuse = (): never => {
-    const kinds = JUDGE_KINDS.map((kind) => `'${kind}'`).join(', ');
+    const kinds = VALIDATOR_KINDS.map((kind) => `'${kind}'`).join(', ');
     throw new PluginError('PLUGIN_API', plugin, `taps ${name} without a kind: declare \`judge\` (${kinds})`, {
       hook: name,
     });

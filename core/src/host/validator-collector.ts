@@ -1,7 +1,7 @@
 import type { FindingCollector } from '../contract/finding.ts';
 
 /** Collects the findings of one validator in one run. Findings after `finish` or `fail` are dropped. */
-export interface JudgeRecord {
+export interface ValidatorRecord {
   /** Passed to the validator. Adds its name to findings. */
   readonly collector: FindingCollector;
   finish(): void;
@@ -9,10 +9,10 @@ export interface JudgeRecord {
 }
 
 /** The collector that `validate` hooks are called with. It records which validators started, finished and failed. */
-export interface JudgeCollector extends FindingCollector {
-  open(judge: string, signal: AbortSignal | undefined): JudgeRecord;
+export interface ValidatorCollector extends FindingCollector {
+  open(judge: string, signal: AbortSignal | undefined): ValidatorRecord;
 }
 
-export function isJudgeCollector(value: unknown): value is JudgeCollector {
+export function isValidatorCollector(value: unknown): value is ValidatorCollector {
   return typeof value === 'object' && value !== null && 'open' in value && typeof value.open === 'function';
 }

@@ -1,4 +1,4 @@
-import type { Finding, Fleet, JudgeBinary } from '../contract/index.ts';
+import type { Finding, Fleet, ValidatorBinary } from '../contract/index.ts';
 
 /** `3.4` of `3.4.7`. */
 function branchOf(version: string): string {
@@ -8,7 +8,7 @@ function branchOf(version: string): string {
 /** Warns if pods run another HAProxy branch (major.minor) than the binary used for validation. */
 export async function branchRemark(
   fleet: Pick<Fleet, 'pods'> | undefined,
-  judge: JudgeBinary,
+  judge: ValidatorBinary,
 ): Promise<readonly Finding[]> {
   const versions = (fleet?.pods() ?? []).flatMap(({ haproxyVersion }) => haproxyVersion ?? []);
   const own = branchOf(await judge.version());

@@ -1,7 +1,7 @@
-import type { Candidate, Finding, JudgeKind, Rendered, RenderInput, Verdict } from '../contract/index.ts';
+import type { Candidate, Finding, ValidatorKind, Rendered, RenderInput, Verdict } from '../contract/index.ts';
 
 /** The validators that always answer before a render is deployed. */
-export const OTHER_JUDGES: readonly JudgeKind[] = Object.freeze(['external', 'custom']);
+export const OTHER_VALIDATORS: readonly ValidatorKind[] = Object.freeze(['external', 'custom']);
 
 /** The input of a render; its configuration comes from `Pipeline.prepare`. */
 export type RenderSubject = RenderInput;
@@ -19,7 +19,7 @@ export interface Evaluation {
   readonly verdict: Verdict;
   /** The verdict of HAProxy alone. */
   readonly haproxy: Verdict;
-  readonly durations: { readonly renderMs: number; readonly judgeMs: number };
+  readonly durations: { readonly renderMs: number; readonly validationMs: number };
 }
 
 /** A render that all validators but HAProxy passed. HAProxy is still to check it, before or after it is deployed. */

@@ -9,7 +9,7 @@ import {
   type Finding,
   type HookContext,
   type Hooks,
-  type JudgeKind,
+  type ValidatorKind,
   type MergedConfig,
   type Rendered,
   type Renderer,
@@ -17,14 +17,14 @@ import {
 } from '../contract/index.ts';
 import { recordingView } from '../store/index.ts';
 import {
-  OTHER_JUDGES,
+  OTHER_VALIDATORS,
   type Evaluation,
   type FirstPhase,
   type PendingCheck,
   type Rendering,
   type RenderSubject,
 } from './evaluation.ts';
-import { runJudges } from './validators.ts';
+import { runValidators } from './validators.ts';
 import { SetCollector } from './set-collector.ts';
 import { sha256 } from '../tools/sha256.ts';
 
@@ -47,17 +47,17 @@ export interface Prepared {
 /** The verdict of some validators, and the time that they took. */
 export interface Judged {
   readonly verdict: Verdict;
-  readonly judgeMs: number;
+  readonly validationMs: number;
 }
 
-interface AllJudged extends Rendering {
+interface AllValidated extends Rendering {
   readonly haproxy: Judged;
   readonly others: Judged;
 }
 
-function judgedByOthers({ candidate, findings, durations }: PendingCheck): Omit<AllJudged, 'haproxy'> {
-  const { renderMs, judgeMs } = durations;
-  return { candidate, renderMs, others: { verdict: { kind: 'passed', findings }, judgeMs } };
+function validatedByOthers({ candidate, findings, durations }: PendingCheck): Omit<AllValidated, 'haproxy'> {
+  const { renderMs, validationMs } = durations;
+  return { candidate, renderMs, others: { verdict: { kind: 'passed', findings }, validationMs } };
 }
 
 function check({ signal }: HookContext): void {
@@ -145,7 +145,7 @@ export class Pipeline {
   /** The validation step of `evaluate`. @param asked HAProxy's verdict, if the caller has it. */
   async judge(rendering: Rendering, context: HookContext, asked?: Judged): Promise<Evaluation> {
     const haproxy = asked ?? (await this.askHaproxy(rendering.candidate, context));
-    const others = await this.#judge(OTHER_JUDGES, rendering.candidate, context);
+    const others = await this.#judge(OTHER_VALIDATORS, rendering.candidate, context);
     return await this.#answer({ ...rendering, haproxy, others }, context);
   }
 
@@ -153,12 +153,12 @@ export class Pipeline {
    * Asks all validators but HAProxy. Where one of them does not pass the render HAProxy is asked too, so that all
    * errors are known at once.
    */
-  async judgeFirstPhase(rendering: Rendering, context: HookContext): Promise<FirstPhase> {
+  async validateFirstPhase(rendering: Rendering, context: HookContext): Promise<FirstPhase> {
     const { candidate, renderMs } = rendering;
-    const others = await this.#judge(OTHER_JUDGES, candidate, context);
+    const others = await this.#judge(OTHER_VALIDATORS, candidate, context);
     if (others.verdict.kind === 'passed') {
       const { findings } = others.verdict;
-      const durations = { renderMs, judgeMs: others.judgeMs };
+      const durations = { renderMs, validationMs: others.validationMs };
       return { kind: 'pending', pending: Object.freeze({ candidate, findings, durations }) };
     }
     const haproxy = await this.#judge(['haproxy'], candidate, context);
@@ -168,7 +168,7 @@ export class Pipeline {
   /** Renders and asks all validators but HAProxy. Undefined unless they pass the render. */
   async renderIfOthersPass(subject: RenderSubject, context: HookContext): Promise<Rendered | undefined> {
     const { candidate } = await this.renderCandidate(subject, context);
-    const { verdict } = await this.#judge(OTHER_JUDGES, candidate, context);
+    const { verdict } = await this.#judge(OTHER_VALIDATORS, candidate, context);
     return verdict.kind === 'passed' ? candidate.rendered : undefined;
   }
 
@@ -176,36 +176,36 @@ export class Pipeline {
   async completeCheck(pending: PendingCheck, context: HookContext): Promise<Evaluation> {
     check(context);
     const haproxy = await this.#judge(['haproxy'], pending.candidate, context);
-    return await this.#answer({ ...judgedByOthers(pending), haproxy }, context);
+    return await this.#answer({ ...validatedByOthers(pending), haproxy }, context);
   }
 
   /** Like `completeCheck`, but uses a cached `haproxy -c` result for the same plan. Only reconciles may do this. */
   recallCheck(pending: PendingCheck, verdict: Verdict, context: HookContext): Promise<Evaluation> {
-    return this.#answer({ ...judgedByOthers(pending), haproxy: { verdict, judgeMs: 0 } }, context);
+    return this.#answer({ ...validatedByOthers(pending), haproxy: { verdict, validationMs: 0 } }, context);
   }
 
   /** Reports a validation result to observers and returns it, unless the work was cancelled meanwhile. */
   async #answer(
-    { candidate: { rendered }, renderMs, haproxy, others }: AllJudged,
+    { candidate: { rendered }, renderMs, haproxy, others }: AllValidated,
     context: HookContext,
   ): Promise<Evaluation> {
     const { hooks, remarks } = this.#parts;
     const judged = combineVerdicts([haproxy.verdict, others.verdict]);
     const verdict = { ...judged, findings: [...judged.findings, ...((await remarks?.()) ?? [])] };
     check(context);
-    const judgeMs = haproxy.judgeMs + others.judgeMs;
+    const validationMs = haproxy.validationMs + others.validationMs;
     if (verdict.kind !== 'interrupted') {
-      hooks.judged.call(rendered.plan, verdict, { durationMs: judgeMs, caller: context.caller });
+      hooks.judged.call(rendered.plan, verdict, { durationMs: validationMs, caller: context.caller });
     }
-    return { rendered, verdict, haproxy: haproxy.verdict, durations: { renderMs, judgeMs } };
+    return { rendered, verdict, haproxy: haproxy.verdict, durations: { renderMs, validationMs } };
   }
 
-  async #judge(kinds: readonly JudgeKind[], candidate: Candidate, context: HookContext): Promise<Judged> {
+  async #judge(kinds: readonly ValidatorKind[], candidate: Candidate, context: HookContext): Promise<Judged> {
     const { hooks, clock } = this.#parts;
     const start = clock.now();
-    const verdict = await runJudges({ hooks }, kinds, candidate, context);
+    const verdict = await runValidators({ hooks }, kinds, candidate, context);
     check(context);
-    return { verdict, judgeMs: clock.now() - start };
+    return { verdict, validationMs: clock.now() - start };
   }
 }
 

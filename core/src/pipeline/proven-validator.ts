@@ -2,15 +2,15 @@ import type { Candidate } from '../contract/finding.ts';
 import type { HookContext, Hooks } from '../contract/hooks.ts';
 import { MAIN_CONFIG } from '../contract/paths.ts';
 import type { Rendered } from '../contract/render-plan.ts';
-import { JudgeFindings } from './validator-findings.ts';
+import { ValidatorFindings } from './validator-findings.ts';
 
-type JudgeHook = ReturnType<Hooks['validate']['for']>;
+type ValidatorHook = ReturnType<Hooks['validate']['for']>;
 
 /** Hooks whose validator has refused a deliberately invalid configuration, which shows that it really validates. */
-const proven = new WeakSet<JudgeHook>();
+const proven = new WeakSet<ValidatorHook>();
 
 /** Self-tests in progress, in which a validator must refuse an invalid configuration. Parallel validations await the same one. */
-const asking = new WeakMap<JudgeHook, Promise<unknown>>();
+const asking = new WeakMap<ValidatorHook, Promise<unknown>>();
 
 const UNLOADABLE = new TextEncoder().encode('these words are no configuration\n');
 
@@ -42,7 +42,7 @@ export function isUnloadable({ files }: Partial<Rendered>): boolean {
  * undefined.
  */
 export async function unprovenReason(
-  hook: JudgeHook,
+  hook: ValidatorHook,
   candidate: Candidate,
   context: HookContext,
 ): Promise<string | undefined> {
@@ -58,12 +58,12 @@ export async function unprovenReason(
 }
 
 async function askForProof(
-  hook: JudgeHook,
+  hook: ValidatorHook,
   candidate: Candidate,
   context: HookContext,
 ): Promise<string | undefined> {
   const rendered = unloadable(candidate.rendered);
-  const collector = new JudgeFindings('haproxy', rendered);
+  const collector = new ValidatorFindings('haproxy', rendered);
   await hook.promise(Object.freeze({ ...candidate, rendered }), collector, context);
   const names = hook.taps.map(({ name }) => name);
   const unfinished = collector.unfinished(names);

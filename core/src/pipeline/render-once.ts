@@ -1,4 +1,4 @@
-import type { Fleet, FleetFacts, Hooks, JudgeBinary, MergedConfig, Rendered } from '../contract/index.ts';
+import type { Fleet, FleetFacts, Hooks, ValidatorBinary, MergedConfig, Rendered } from '../contract/index.ts';
 import type { Clock, Log, ResourceSource, Verdict } from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
 import { Watching } from '../store/index.ts';
@@ -11,7 +11,7 @@ export interface OnceOptions {
   readonly hooks: Pick<Hooks, 'validate'>;
   readonly fleet: Fleet | undefined;
   /** Undefined without a HAProxy program. */
-  readonly judge: JudgeBinary | undefined;
+  readonly judge: ValidatorBinary | undefined;
 }
 
 /** One render over the live store. */
@@ -41,7 +41,7 @@ export async function fleetFacts({ fleet, judge }: OnceOptions): Promise<FleetFa
 export async function renderOnce(
   options: OnceOptions & { readonly source: ResourceSource },
   signal: AbortSignal,
-  isJudged: boolean,
+  isValidated: boolean,
 ): Promise<RenderedOnce> {
   const { pipeline, source, clock, log } = options;
   const context = { signal, caller: 'validate' } as const;
@@ -51,7 +51,7 @@ export async function renderOnce(
     await withDeadline(() => watching.synced(), { ms: Infinity, signal, clock });
     const { config } = pipeline.prepare(merged, ({ watch }) => watching.isServed(watch));
     const subject = { config, view: watching.view(), fleet: await fleetFacts(options) };
-    if (!isJudged) return { config, rendered: await pipeline.render(subject, context) };
+    if (!isValidated) return { config, rendered: await pipeline.render(subject, context) };
     const { rendered, verdict } = await pipeline.evaluate(subject, context);
     return { config, rendered, verdict };
   } finally {

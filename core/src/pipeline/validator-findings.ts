@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { Bug, Cancelled } from '../contract/errors.ts';
-import type { Finding, JudgeKind, ReportedFinding } from '../contract/finding.ts';
+import type { Finding, ValidatorKind, ReportedFinding } from '../contract/finding.ts';
 import { objectRefSchema } from '../contract/object.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 import { isSecretPlace, SECRET_WORDS } from '../contract/secret-parts.ts';
-import type { JudgeCollector, JudgeRecord } from '../host/validator-collector.ts';
+import type { ValidatorCollector, ValidatorRecord } from '../host/validator-collector.ts';
 
 const Reported = z.strictObject({
   judge: z.string().min(1).optional(),
@@ -24,25 +24,25 @@ export interface FindingsOptions {
 type State = 'running' | 'finished' | 'cancelled' | 'failed';
 
 /** The findings of all validators of one kind in one run, and which validators finished. */
-export class JudgeFindings implements JudgeCollector {
-  readonly #kind: JudgeKind;
+export class ValidatorFindings implements ValidatorCollector {
+  readonly #kind: ValidatorKind;
   readonly #rendered: Rendered;
   readonly #options: FindingsOptions;
   readonly #entries: Entry[] = [];
 
-  constructor(kind: JudgeKind, rendered: Rendered, options: FindingsOptions = {}) {
+  constructor(kind: ValidatorKind, rendered: Rendered, options: FindingsOptions = {}) {
     this.#kind = kind;
     this.#rendered = rendered;
     this.#options = options;
   }
 
-  open(judge: string, signal: AbortSignal | undefined): JudgeRecord {
+  open(judge: string, signal: AbortSignal | undefined): ValidatorRecord {
     const entry = new Entry(judge, { kind: this.#kind, rendered: this.#rendered, ...this.#options }, signal);
     this.#entries.push(entry);
     return entry;
   }
 
-  /** Always throws: findings must be added through a `JudgeRecord`, which attributes them to a plugin. */
+  /** Always throws: findings must be added through a `ValidatorRecord`, which attributes them to a plugin. */
   add(): never {
     throw new Bug('a finding was added past the record of its judge');
   }
@@ -51,7 +51,7 @@ export class JudgeFindings implements JudgeCollector {
     return this.#entries.flatMap((entry) => entry.findings);
   }
 
-  /** Always throws: a missing answer must be reported through a `JudgeRecord`, which attributes it to a plugin. */
+  /** Always throws: a missing answer must be reported through a `ValidatorRecord`, which attributes it to a plugin. */
   unanswered(): never {
     throw new Bug('a missing answer was noted past the record of its judge');
   }
@@ -70,11 +70,11 @@ export class JudgeFindings implements JudgeCollector {
 }
 
 interface EntryFacts extends FindingsOptions {
-  readonly kind: JudgeKind;
+  readonly kind: ValidatorKind;
   readonly rendered: Rendered;
 }
 
-class Entry implements JudgeRecord {
+class Entry implements ValidatorRecord {
   readonly findings: Finding[] = [];
   state: State = 'running';
   #foundError = false;

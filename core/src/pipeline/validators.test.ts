@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { definePlugin, z, type FindingCollector, type JudgeKind, type Rendered } from '../contract/index.ts';
+import { definePlugin, z, type FindingCollector, type ValidatorKind, type Rendered } from '../contract/index.ts';
 import { controllerRules, createHooks, Host } from '../host/index.ts';
 import { fakeClock, memoryLog, refuseUnloadable } from '../testing/index.ts';
 import { SECRET_WORDS } from '../contract/secret-parts.ts';
-import { runJudges } from './validators.ts';
+import { runValidators } from './validators.ts';
 
 type Judge = (findings: FindingCollector, signal: AbortSignal) => void | Promise<void>;
 
@@ -14,7 +14,7 @@ const rendered = {
 } as unknown as Rendered;
 const candidate = { rendered, config: {} as never, view: {} as never, fleet: {} as never };
 
-function judge(name: string, kind: JudgeKind, run: Judge) {
+function judge(name: string, kind: ValidatorKind, run: Judge) {
   return definePlugin({
     name,
     apiVersion: 1,
@@ -47,10 +47,10 @@ const finds =
     findings.add({ severity, message });
 const fine: Judge = () => {};
 
-describe('runJudges', () => {
+describe('runValidators', () => {
   it('passes when every judge finished without an error, warnings included', async () => {
     const { host } = await hostOf(judge('a', 'haproxy', fine), judge('b', 'custom', finds('warning')));
-    const verdict = await runJudges(host, ['haproxy', 'custom'], candidate, contextOf());
+    const verdict = await runValidators(host, ['haproxy', 'custom'], candidate, contextOf());
     expect(verdict).toEqual({
       kind: 'passed',
       findings: [{ judge: 'b', phase: 'custom', severity: 'warning', message: 'warning' }],
@@ -70,7 +70,7 @@ describe('runJudges', () => {
       judge('b', 'custom', noting('b', finds('error', 'second'))),
     );
     for (let run = 0; run < 2; run++) {
-      const verdict = await runJudges(host, ['haproxy', 'custom'], candidate, contextOf());
+      const verdict = await runValidators(host, ['haproxy', 'custom'], candidate, contextOf());
       expect(verdict.kind).toBe('refused');
       expect(verdict.findings.map(({ message }) => message)).toEqual(['error', 'second']);
     }
@@ -79,9 +79,9 @@ describe('runJudges', () => {
 
   it('does not pass without a haproxy judge, when its kind is asked for', async () => {
     const { host } = await hostOf(judge('b', 'custom', fine));
-    const verdict = await runJudges(host, ['haproxy', 'custom'], candidate, contextOf());
+    const verdict = await runValidators(host, ['haproxy', 'custom'], candidate, contextOf());
     expect(verdict).toMatchObject({ kind: 'interrupted', reason: 'no judge of kind haproxy is installed' });
-    expect((await runJudges(host, ['external', 'custom'], candidate, contextOf())).kind).toBe('passed');
+    expect((await runValidators(host, ['external', 'custom'], candidate, contextOf())).kind).toBe('passed');
   });
 
   it('does not pass what a haproxy judge passes that never asks HAProxy, and asks for proof once', async () => {
@@ -100,14 +100,14 @@ describe('runJudges', () => {
         },
       });
     const { host: idle } = await hostOf(asks(false));
-    expect(await runJudges(idle, ['haproxy'], candidate, contextOf())).toEqual({
+    expect(await runValidators(idle, ['haproxy'], candidate, contextOf())).toEqual({
       kind: 'interrupted',
       reason: 'a: passes files that no HAProxy loads; enable the plugin that runs haproxy -c',
       findings: [],
     });
     asked.length = 0;
     const { host } = await hostOf(asks(true));
-    const judge = () => runJudges(host, ['haproxy'], candidate, contextOf());
+    const judge = () => runValidators(host, ['haproxy'], candidate, contextOf());
     const verdicts = [...(await Promise.all([judge(), judge()])), await judge()];
     expect(verdicts.map(({ kind }) => kind)).toEqual(['passed', 'passed', 'passed']);
     expect(asked.toSorted()).toEqual(['proof', 'rendered', 'rendered', 'rendered']);
@@ -121,7 +121,7 @@ describe('runJudges', () => {
       }),
       judge('b', 'custom', () => void (asked = true)),
     );
-    const verdict = await runJudges(host, ['custom'], candidate, contextOf());
+    const verdict = await runValidators(host, ['custom'], candidate, contextOf());
     expect(asked).toBe(true);
     expect(verdict).toEqual({
       kind: 'interrupted',
@@ -135,7 +135,7 @@ describe('runJudges', () => {
       judge('a', 'custom', () => Promise.reject(new Error('boom'))),
       judge('b', 'custom', finds('error')),
     );
-    expect((await runJudges(host, ['custom'], candidate, contextOf())).kind).toBe('refused');
+    expect((await runValidators(host, ['custom'], candidate, contextOf())).kind).toBe('refused');
   });
 
   it('tells a judge whose time is up, goes on, and takes nothing from it afterwards', async () => {
@@ -150,7 +150,7 @@ describe('runJudges', () => {
       }),
       judge('b', 'custom', finds('warning')),
     );
-    const answer = runJudges(host, ['custom'], candidate, contextOf());
+    const answer = runValidators(host, ['custom'], candidate, contextOf());
     await clock.advance(10_000);
     const verdict = await answer;
     resolve();
@@ -168,7 +168,7 @@ describe('runJudges', () => {
 
   it('gives no verdict when it was called off, whatever was found', async () => {
     const { host } = await hostOf(judge('a', 'haproxy', finds('error')));
-    expect(await runJudges(host, ['haproxy'], candidate, contextOf(AbortSignal.abort()))).toEqual({
+    expect(await runValidators(host, ['haproxy'], candidate, contextOf(AbortSignal.abort()))).toEqual({
       kind: 'interrupted',
       reason: 'cancelled',
       findings: [],
@@ -180,14 +180,14 @@ describe('runJudges', () => {
         abort.abort();
       }),
     );
-    const verdict = await runJudges(other, ['haproxy'], candidate, contextOf(abort.signal));
+    const verdict = await runValidators(other, ['haproxy'], candidate, contextOf(abort.signal));
     expect(verdict).toMatchObject({ kind: 'interrupted', reason: 'cancelled' });
   });
 
   it('waits for a judge that ignores the abort no longer than a grace', async () => {
     const abort = new AbortController();
     const { host, clock } = await hostOf(judge('deaf', 'custom', () => new Promise<void>(() => {})));
-    const answer = runJudges(host, ['custom'], candidate, contextOf(abort.signal));
+    const answer = runValidators(host, ['custom'], candidate, contextOf(abort.signal));
     abort.abort();
     await clock.advance(1_000);
     expect((await answer).kind).toBe('interrupted');
@@ -209,7 +209,7 @@ describe('runJudges', () => {
         }
       }),
     );
-    const verdict = await runJudges(host, ['custom'], candidate, contextOf());
+    const verdict = await runValidators(host, ['custom'], candidate, contextOf());
     expect(verdict.kind).toBe('interrupted');
     expect(verdict.findings).toMatchObject([{ judge: 'a', severity: 'error' }]);
   });
@@ -221,7 +221,7 @@ describe('runJudges', () => {
         findings.add({ severity: 'error', message: 'y', path: 'maps/a.map', line: 3 });
       }),
     );
-    const { findings } = await runJudges(host, ['external'], candidate, contextOf());
+    const { findings } = await runValidators(host, ['external'], candidate, contextOf());
     expect(findings[0]).toMatchObject({ judge: 'waf', phase: 'external', provenance });
     expect(findings[1]).not.toHaveProperty('provenance');
   });
@@ -238,7 +238,7 @@ describe('runJudges', () => {
       }),
     );
     const said = async (caller: 'admission' | 'validate') =>
-      (await runJudges(host, ['haproxy'], candidate, { ...contextOf(), caller })).findings;
+      (await runValidators(host, ['haproxy'], candidate, { ...contextOf(), caller })).findings;
     expect(await said('admission')).toMatchObject([
       { message: SECRET_WORDS, path: 'maps/auth.map', line: 1 },
     ]);
@@ -255,13 +255,13 @@ describe('runJudges', () => {
     );
     const unanswered = { judge: 'waf', phase: 'external', severity: 'error', message: 'no socket' };
     const finding = { judge: 'style', phase: 'external', message: 'x' };
-    expect(await runJudges(host, ['external'], candidate, contextOf())).toEqual({
+    expect(await runValidators(host, ['external'], candidate, contextOf())).toEqual({
       kind: 'interrupted',
       reason: 'waf: no socket',
       findings: [unanswered, { ...finding, severity: 'warning' }],
     });
     found.severity = 'error';
-    expect(await runJudges(host, ['external'], candidate, contextOf())).toEqual({
+    expect(await runValidators(host, ['external'], candidate, contextOf())).toEqual({
       kind: 'refused',
       findings: [unanswered, { ...finding, severity: 'error' }],
     });
@@ -270,6 +270,6 @@ describe('runJudges', () => {
   it('gives no verdict once the host has stopped', async () => {
     const { host } = await hostOf(judge('a', 'haproxy', fine));
     await host.close();
-    expect((await runJudges(host, ['haproxy'], candidate, contextOf())).kind).toBe('interrupted');
+    expect((await runValidators(host, ['haproxy'], candidate, contextOf())).kind).toBe('interrupted');
   });
 });

@@ -1,10 +1,10 @@
 import { Bug } from '../contract/errors.ts';
-import type { Candidate, Finding, JudgeKind, Verdict } from '../contract/finding.ts';
+import type { Candidate, Finding, ValidatorKind, Verdict } from '../contract/finding.ts';
 import type { HookContext, Hooks } from '../contract/hooks.ts';
-import { JudgeFindings } from './validator-findings.ts';
+import { ValidatorFindings } from './validator-findings.ts';
 import { unprovenReason } from './proven-validator.ts';
 
-export interface JudgingHost {
+export interface ValidatingHost {
   readonly hooks: Pick<Hooks, 'validate'>;
 }
 
@@ -14,9 +14,9 @@ export interface JudgingHost {
  * without one. It is `interrupted` if the work was cancelled, a validator did not run or finish, or the `haproxy` validator is
  * missing or accepts a deliberately invalid configuration.
  */
-export async function runJudges(
-  host: JudgingHost,
-  kinds: readonly JudgeKind[],
+export async function runValidators(
+  host: ValidatingHost,
+  kinds: readonly ValidatorKind[],
   candidate: Candidate,
   context: HookContext,
 ): Promise<Verdict> {
@@ -30,7 +30,7 @@ export async function runJudges(
     const hook = host.hooks.validate.for(kind);
     const expected = hook.taps.map(({ name }) => name);
     if (kind === 'haproxy' && expected.length === 0) unfinished.push('no judge of kind haproxy is installed');
-    const collector = new JudgeFindings(kind, candidate.rendered, {
+    const collector = new ValidatorFindings(kind, candidate.rendered, {
       showsSecrets: context.caller === 'validate',
     });
     await hook.promise(frozen, collector, context);

@@ -36,7 +36,7 @@ interface Waiting extends Pick<PromiseWithResolvers<Checked | Error>, 'resolve'>
 const MOST_OPEN = 250;
 
 /** Proposals that the validators other than HAProxy see at once. Each holds all its files in memory. */
-const JUDGED_AT_ONCE = 4;
+const VALIDATED_AT_ONCE = 4;
 
 /**
  * Validates proposed changes of watched objects, as for admission. Each is rendered and shown to the validators by itself, except that
@@ -45,7 +45,7 @@ const JUDGED_AT_ONCE = 4;
 export class Proposals {
   readonly #options: ProposalsOptions;
   readonly #rounds: Rounds<Waiting>;
-  readonly #slots = pLimit(JUDGED_AT_ONCE);
+  readonly #slots = pLimit(VALIDATED_AT_ONCE);
   #open = 0;
 
   constructor(options: ProposalsOptions) {

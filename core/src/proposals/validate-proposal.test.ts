@@ -7,14 +7,14 @@ import {
   type ProposalAnswer,
   type RenderInput,
 } from '../contract/index.ts';
-import { controllerRig, ingress, type JudgeRun, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerRig, ingress, type ValidatorRun, type Rig } from '../../../test/core/controller-rig.ts';
 import { Store } from '../store/index.ts';
 import { Proposals } from './proposals.ts';
 
 const { signal } = new AbortController();
-const refusing: JudgeRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
 const refusingBackend =
-  (name: string): JudgeRun =>
+  (name: string): ValidatorRun =>
   async ({ rendered }, findings) => {
     if (name in rendered.plan.backends) findings.add({ severity: 'error', message: `no ${name}` });
   };

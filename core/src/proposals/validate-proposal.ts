@@ -21,7 +21,7 @@ export interface Checked {
   readonly haproxy: Judged;
 }
 
-type Judging = Pick<Pipeline, 'renderCandidate' | 'judge'>;
+type Validating = Pick<Pipeline, 'renderCandidate' | 'judge'>;
 
 /**
  * Asks the other validators, and answers. An invalid change is denied rather than quarantined.
@@ -29,7 +29,7 @@ type Judging = Pick<Pipeline, 'renderCandidate' | 'judge'>;
  * @throws Cancelled
  */
 export async function answerOf(
-  pipeline: Judging,
+  pipeline: Validating,
   proposal: Proposal,
   { served, rendering, haproxy }: Checked,
   context: HookContext,
@@ -70,7 +70,7 @@ function warningOf({ message }: PlannedEvent): Finding {
 
 /** Whether the live state has the same files, and validators refuse it too. */
 async function isRefusedAlready(
-  pipeline: Judging,
+  pipeline: Validating,
   served: RenderInput,
   proposed: Rendered,
   context: HookContext,

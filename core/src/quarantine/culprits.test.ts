@@ -3,7 +3,7 @@ import { refOf, type Rendered } from '../contract/index.ts';
 import type { Around } from './evaluate-around.ts';
 import {
   crowd,
-  judgedRender,
+  validatedRender,
   quarantineRig,
   served,
   watchedIngress,
@@ -175,7 +175,7 @@ describe('a configuration that a pod refuses', () => {
     const { subject } = (await rig.reconcile()) as Extract<Around<string[]>, { kind: 'evaluated' }>;
     const place = { snippet: 'backends', source: 'base', line: 3, objects: [refOf(watchedIngress('odd'))] };
     const loaded = {
-      ...judgedRender,
+      ...validatedRender,
       locate: (path: string, line: number) => (path === 'haproxy.cfg' && line === 12 ? place : undefined),
     } as Rendered;
     const message = "[ALERT]    (7) : config : parsing [haproxy.cfg:12] : unknown keyword 'odd'.";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   crowd,
-  judgedRender,
+  validatedRender,
   memoryStateStore,
   quarantineRig,
   served,
@@ -39,7 +39,7 @@ describe('a restart', () => {
     before.put(...crowd(), watchedIngress('odd', { bad: 'later' }));
     before.judge = async () => ({
       value: [],
-      rendered: judgedRender,
+      rendered: validatedRender,
       verdict: { kind: 'passed', findings: [] },
     });
     await before.reconcile();

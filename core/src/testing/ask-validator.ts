@@ -1,30 +1,30 @@
 import type { Candidate, Verdict, FindingCollector } from '../contract/finding.ts';
 import type { PluginDefinition } from '../contract/plugin.ts';
-import { runJudges } from '../pipeline/validators.ts';
+import { runValidators } from '../pipeline/validators.ts';
 import { startAlone, type AloneOptions } from './start-alone.ts';
 import type { ConfigSet } from '../contract/config.ts';
 import { SetCollector } from '../pipeline/set-collector.ts';
 import { isUnloadable } from '../pipeline/proven-validator.ts';
 
-export interface AskJudgeOptions extends AloneOptions {
+export interface AskValidatorOptions extends AloneOptions {
   readonly signal?: AbortSignal;
 }
 
 /** Runs one validator plugin on a render, as the pipeline does, and returns its verdict. */
-export async function askJudge(
+export async function askValidator(
   plugin: PluginDefinition,
   candidate: Candidate,
-  { signal = new AbortController().signal, ...options }: AskJudgeOptions = {},
+  { signal = new AbortController().signal, ...options }: AskValidatorOptions = {},
 ): Promise<Verdict> {
   if (plugin.judge === undefined) throw new TypeError(`${plugin.name} declares no judge kind`);
   await using host = await startAlone(plugin, options);
-  return await runJudges(host, [plugin.judge], candidate, { signal, caller: 'validate' });
+  return await runValidators(host, [plugin.judge], candidate, { signal, caller: 'validate' });
 }
 
 /** Runs a source plugin and returns its config and libraries. @throws Refused when it provides none. */
 export async function askSource(
   plugin: PluginDefinition,
-  { signal = new AbortController().signal, ...options }: AskJudgeOptions = {},
+  { signal = new AbortController().signal, ...options }: AskValidatorOptions = {},
 ): Promise<ConfigSet> {
   await using host = await startAlone(plugin, options);
   const collector = new SetCollector(plugin.name);

@@ -4,11 +4,11 @@ import {
   HOLDS,
   unjudged,
   type AssertionResult,
-  type Judgement,
+  type AssertionOutcome,
   type RenderOutcome,
 } from './outcome.ts';
 import { describeRequest } from './route-answer.ts';
-import { isMatched, judgeText } from './text-assertions.ts';
+import { isMatched, checkText } from './text-assertions.ts';
 import { isRefusedByHaproxy, verdictFailure } from './verdict-failure.ts';
 import { parseJsonPath, readJsonPath } from '../config/json-path.ts';
 import type { Json } from '../contract/object.ts';
@@ -19,22 +19,22 @@ import { targetData } from './target-text.ts';
 export interface Trials {
   /** Why HAProxy is unavailable; undefined if it is available. */
   readonly noHaproxy: string | undefined;
-  deterministic(): Promise<Judgement>;
-  route(request: RouteRequest, expect: RouteExpectation): Promise<Judgement>;
+  deterministic(): Promise<AssertionOutcome>;
+  route(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome>;
 }
 
-function judgeError(outcome: RenderOutcome, pattern: string | undefined): Judgement {
+function validatorError(outcome: RenderOutcome, pattern: string | undefined): AssertionOutcome {
   if (outcome.kind === 'rendered') return fails('it rendered without an error');
   if (pattern === undefined || isMatched(outcome.message, pattern)) return HOLDS;
   return fails(`the error does not match /${pattern}/:\n${outcome.message}`);
 }
 
 /** Evaluates an assertion that needs a successful render. */
-async function judgeRendered(
+async function validateRendered(
   assertion: Extract<Assertion, { readonly type: 'haproxy_valid' | 'deterministic' | 'routes' }>,
   outcome: RenderOutcome,
   trials: Trials,
-): Promise<Judgement> {
+): Promise<AssertionOutcome> {
   if (outcome.kind === 'refused') return fails(`rendering failed: ${outcome.message}`);
   if (assertion.type === 'deterministic') return await trials.deterministic();
   if (trials.noHaproxy !== undefined) return unjudged(trials.noHaproxy);
@@ -48,32 +48,32 @@ async function judgeRendered(
   return failure === undefined ? HOLDS : fails(failure);
 }
 
-async function judgementOf(assertion: Assertion, outcome: RenderOutcome, trials: Trials): Promise<Judgement> {
+async function assertionOutcomeOf(assertion: Assertion, outcome: RenderOutcome, trials: Trials): Promise<AssertionOutcome> {
   switch (assertion.type) {
     case 'haproxy_valid':
     case 'deterministic':
     case 'routes':
-      return await judgeRendered(assertion, outcome, trials);
+      return await validateRendered(assertion, outcome, trials);
     case 'rendering_error':
-      return judgeError(outcome, assertion.pattern);
+      return validatorError(outcome, assertion.pattern);
     case 'jsonpath':
-      return judgeData(assertion, outcome);
+      return checkData(assertion, outcome);
     case 'contains':
     case 'not_contains':
     case 'equals':
     case 'match_count':
     case 'match_order':
-      return judgeText(assertion, outcome);
+      return checkText(assertion, outcome);
   }
 }
 
 /** Evaluates an assertion against the result of a test's render. */
-export async function judgeAssertion(
+export async function checkAssertion(
   assertion: Assertion,
   outcome: RenderOutcome,
   trials: Trials,
 ): Promise<AssertionResult> {
-  const judgement = await judgementOf(assertion, outcome, trials);
+  const judgement = await assertionOutcomeOf(assertion, outcome, trials);
   return {
     type: assertion.type,
     ...(assertion.description === undefined ? {} : { description: assertion.description }),
@@ -92,10 +92,10 @@ function shown(value: Json): string {
 }
 
 /** Compares the value of a path. A path with wildcards or filters gives the list of all matches. */
-function judgeData(
+function checkData(
   assertion: Extract<Assertion, { readonly type: 'jsonpath' }>,
   outcome: RenderOutcome,
-): Judgement {
+): AssertionOutcome {
   const { target, path: text, expected } = assertion;
   const found = targetData(outcome, assertion);
   if (found.kind === 'none') return fails(found.reason);

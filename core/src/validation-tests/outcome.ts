@@ -2,7 +2,7 @@ import type { Verdict } from '../contract/finding.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 
 /** The validation result of a test's render. */
-export interface JudgedRender {
+export interface ValidatedRender {
   readonly verdict: Verdict;
   /** The files that the validators validated. */
   readonly judged: Rendered;
@@ -11,22 +11,22 @@ export interface JudgedRender {
 }
 
 export type RenderOutcome =
-  | ({ readonly kind: 'rendered'; readonly rendered: Rendered } & Omit<JudgedRender, 'notes'>)
+  | ({ readonly kind: 'rendered'; readonly rendered: Rendered } & Omit<ValidatedRender, 'notes'>)
   | { readonly kind: 'refused'; readonly message: string };
 
 /** The result of an assertion. `unjudged` means that something is missing, such as HAProxy. */
-export type Judgement =
+export type AssertionOutcome =
   | { readonly kind: 'holds' }
   | { readonly kind: 'fails'; readonly failure: string }
   | { readonly kind: 'unjudged'; readonly reason: string };
 
-export const HOLDS: Judgement = { kind: 'holds' };
+export const HOLDS: AssertionOutcome = { kind: 'holds' };
 
-export function fails(failure: string): Judgement {
+export function fails(failure: string): AssertionOutcome {
   return { kind: 'fails', failure };
 }
 
-export function unjudged(reason: string): Judgement {
+export function unjudged(reason: string): AssertionOutcome {
   return { kind: 'unjudged', reason };
 }
 

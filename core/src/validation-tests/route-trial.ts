@@ -4,7 +4,7 @@ import type { JsonObject, Json } from '../contract/object.ts';
 import type { StandIn } from '../contract/render-input.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 import type { ProbeSite, TrafficProbe } from '../contract/traffic-probe.ts';
-import { fails, HOLDS, type Judgement } from './outcome.ts';
+import { fails, HOLDS, type AssertionOutcome } from './outcome.ts';
 import { answerFailure, chooseBind } from './route-answer.ts';
 import { isJsonObject } from '../contract/merge-json.ts';
 
@@ -25,7 +25,7 @@ export interface RouteTrialOptions {
 }
 
 type Opened =
-  { readonly kind: 'open'; readonly known: readonly string[] } | Exclude<Judgement, { kind: 'holds' }>;
+  { readonly kind: 'open'; readonly known: readonly string[] } | Exclude<AssertionOutcome, { kind: 'holds' }>;
 
 /** The HAProxy that answers the requests of a test. The first request starts it. */
 export class RouteTrial implements AsyncDisposable {
@@ -39,7 +39,7 @@ export class RouteTrial implements AsyncDisposable {
     this.#addresses = parts.rendered.plan.binds.map(({ address }) => address);
   }
 
-  async judge(request: RouteRequest, expect: RouteExpectation): Promise<Judgement> {
+  async judge(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome> {
     const opened = await (this.#opened ??= this.#open());
     if (opened.kind !== 'open') return opened;
     const bind = chooseBind(this.#addresses, request);

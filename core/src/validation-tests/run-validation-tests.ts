@@ -2,15 +2,15 @@ import type { MergedConfig, ValidationTest } from '../contract/config.ts';
 import { Bug, Cancelled, Refused } from '../contract/errors.ts';
 import { RenderAwaitsContent } from '../contract/render-errors.ts';
 import { compareVersions } from '../tools/versions.ts';
-import { judgeAssertion, type Trials } from './assertions.ts';
+import { checkAssertion, type Trials } from './assertions.ts';
 import { asItsLibraryKnows } from './library-claims.ts';
 import { excuseOlderCopies } from './older-copies.ts';
-import type { AssertionResult, RenderOutcome, TestReport, TestResult, JudgedRender } from './outcome.ts';
+import type { AssertionResult, RenderOutcome, TestReport, TestResult, ValidatedRender } from './outcome.ts';
 import { prepareTest, testNames, type PreparedTest } from './prepare-test.ts';
 import type { TestStage } from './stage.ts';
 import { Trial } from './trial.ts';
 import { verdictFailure, errorsOf, isRefusedByHaproxy } from './verdict-failure.ts';
-import type { JudgeKind } from '../contract/finding.ts';
+import type { ValidatorKind } from '../contract/finding.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 
 const DEFAULT_CONCURRENCY = 4;
@@ -47,14 +47,14 @@ const NO_TRIALS: Trials = {
   route: () => Promise.reject(new Bug('nothing was rendered')),
 };
 
-async function judgeAll(
+async function validateAll(
   config: MergedConfig,
   { test }: PreparedTest,
   outcome: RenderOutcome,
   trials: Trials,
 ): Promise<Judged> {
   const results: AssertionResult[] = [];
-  for (const assertion of test.assertions) results.push(await judgeAssertion(assertion, outcome, trials));
+  for (const assertion of test.assertions) results.push(await checkAssertion(assertion, outcome, trials));
   const { assertions, notes } = excuseOlderCopies(config, test, results);
   const reason = unclaimedFailure(test, outcome);
   return {
@@ -65,17 +65,17 @@ async function judgeAll(
   };
 }
 
-async function judgeTest(stage: TestStage, name: string): Promise<Judged> {
+async function checkTest(stage: TestStage, name: string): Promise<Judged> {
   const prepared = prepareTest(stage.config, name);
   const skip = skipReason(stage, prepared);
   if (skip !== undefined) return { status: 'skipped', reason: skip, assertions: [] };
   const claims = asItsLibraryKnows(stage.config, prepared);
   const rendered = await renderOrRefusal(stage, claims);
   if (rendered instanceof Refused)
-    return await judgeAll(stage.config, prepared, { kind: 'refused', message: rendered.message }, NO_TRIALS);
+    return await validateAll(stage.config, prepared, { kind: 'refused', message: rendered.message }, NO_TRIALS);
   const whole = claims === prepared ? rendered : await renderOrRefusal(stage, prepared);
   if (!(whole instanceof Refused)) stage.observer?.rendered?.(name, whole);
-  const { verdict, judged, notes } = await judgeWhole(stage, prepared, whole);
+  const { verdict, judged, notes } = await validateWhole(stage, prepared, whole);
   await using routes = new Trial(stage, claims, rendered);
   await using repeats = whole instanceof Refused ? routes : new Trial(stage, prepared, whole);
   const trials: Trials = {
@@ -83,7 +83,7 @@ async function judgeTest(stage: TestStage, name: string): Promise<Judged> {
     deterministic: () => repeats.deterministic(),
     route: (request, expect) => routes.route(request, expect),
   };
-  const result = await judgeAll(
+  const result = await validateAll(
     stage.config,
     prepared,
     { kind: 'rendered', rendered, verdict, judged },
@@ -107,7 +107,7 @@ async function runTest(stage: TestStage, name: string): Promise<TestResult> {
   const started = stage.clock.now();
   let judged: Judged;
   try {
-    judged = await judgeTest(stage, name);
+    judged = await checkTest(stage, name);
   } catch (error) {
     if (error instanceof Cancelled) throw error;
     judged = { status: 'failed', reason: reasonOf(error), assertions: [] };
@@ -162,7 +162,7 @@ function claimsValid({ assertions }: ValidationTest): boolean {
 }
 
 /** External and custom validators see every render. `haproxy -c` costs a process, so it runs only where a test asserts `haproxy_valid`. */
-function kindsFor(test: ValidationTest, { noHaproxy }: TestStage): readonly JudgeKind[] {
+function kindsFor(test: ValidationTest, { noHaproxy }: TestStage): readonly ValidatorKind[] {
   return claimsValid(test) && noHaproxy === undefined
     ? ['haproxy', 'external', 'custom']
     : ['external', 'custom'];
@@ -179,10 +179,10 @@ async function renderOrRefusal(stage: TestStage, prepared: PreparedTest): Promis
 }
 
 /** Renders and validates a test without its fixtures. Undefined if a template or validator refuses even that. */
-async function judgeWithoutObjects(
+async function validateWithoutObjects(
   stage: TestStage,
   prepared: PreparedTest,
-): Promise<Omit<JudgedRender, 'notes'> | undefined> {
+): Promise<Omit<ValidatedRender, 'notes'> | undefined> {
   const empty = { ...prepared, fixtures: {} };
   const judged = await renderOrRefusal(stage, empty);
   if (judged instanceof Refused) return undefined;
@@ -197,15 +197,15 @@ async function judgeWithoutObjects(
  *
  * @throws Refused if the render fails for another reason than a template's `fail`.
  */
-async function judgeWhole(
+async function validateWhole(
   stage: TestStage,
   prepared: PreparedTest,
   whole: Rendered | Refused,
-): Promise<JudgedRender> {
+): Promise<ValidatedRender> {
   const { test } = prepared;
   if (whole instanceof Refused) {
     const isRule = whole.problems.every((problem) => problem.isRule === true);
-    const without = isRule ? await judgeWithoutObjects(stage, prepared) : undefined;
+    const without = isRule ? await validateWithoutObjects(stage, prepared) : undefined;
     if (without === undefined) throw whole;
     return { ...without, notes: [`templates refuse its fixtures: ${whole.message}`] };
   }
@@ -213,7 +213,7 @@ async function judgeWhole(
   const answer = { verdict, judged: whole, notes: [] };
   if (test.origin.kind === 'config' || verdict.kind !== 'refused' || isRefusedByHaproxy(verdict))
     return answer;
-  const without = await judgeWithoutObjects(stage, prepared);
+  const without = await validateWithoutObjects(stage, prepared);
   return without === undefined
     ? answer
     : { ...without, notes: [['judges refuse its fixtures:', ...errorsOf(verdict, whole)].join('\n')] };

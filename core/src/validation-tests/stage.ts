@@ -1,5 +1,5 @@
 import type { Fixtures, MergedConfig } from '../contract/config.ts';
-import type { JudgeKind, Verdict } from '../contract/finding.ts';
+import type { ValidatorKind, Verdict } from '../contract/finding.ts';
 import type { JsonObject } from '../contract/object.ts';
 import type { Clock } from '../contract/observability.ts';
 import type { StandIn } from '../contract/render-input.ts';
@@ -37,7 +37,7 @@ export interface TestStage {
   readonly judge: (
     rendered: Rendered,
     prepared: PreparedTest,
-    kinds: readonly JudgeKind[],
+    kinds: readonly ValidatorKind[],
   ) => Promise<Verdict>;
   /** Version of the validator's HAProxy. Tests for newer versions are skipped. If undefined, none are. */
   readonly haproxyVersion?: string;

@@ -4,9 +4,9 @@ import type { HookContext, Hooks } from '../contract/hooks.ts';
 import type { JsonObject } from '../contract/object.ts';
 import type { Clock } from '../contract/observability.ts';
 import type { FleetFacts } from '../contract/render-input.ts';
-import type { JudgeBinary } from '../contract/services.ts';
+import type { ValidatorBinary } from '../contract/services.ts';
 import type { Pipeline } from '../pipeline/index.ts';
-import { runJudges } from '../pipeline/validators.ts';
+import { runValidators } from '../pipeline/validators.ts';
 import { fixtureView } from '../store/index.ts';
 import { withoutAdditions } from './library-claims.ts';
 import type { TestReport } from './outcome.ts';
@@ -26,7 +26,7 @@ export interface ConfigUnderTest {
   /** The HAProxy version is that of the local binary, because tests have no pods. */
   readonly fleet: FleetFacts;
   /** Undefined if HAProxy is missing. Assertions that need it are then not judged. */
-  readonly judge: JudgeBinary | undefined;
+  readonly judge: ValidatorBinary | undefined;
   readonly only?: readonly string[];
   readonly observer?: TestObserver;
 }
@@ -99,7 +99,7 @@ function stageOf(under: ConfigUnderTest, context: HookContext): Omit<TestStage, 
     judge: (rendered, prepared, kinds) => {
       const view = fixtureView(config.watchedResources, prepared.fixtures);
       const candidate = { rendered, config: configurations.for(prepared), view, fleet };
-      return runJudges({ hooks }, kinds, candidate, context);
+      return runValidators({ hooks }, kinds, candidate, context);
     },
     ...(judge === undefined
       ? { noHaproxy: 'there is no HAProxy here' }

@@ -1,7 +1,7 @@
 import { parsePattern } from '../config/checked-text.ts';
 import type { Assertion } from '../contract/config.ts';
 import { firstDifference, lineAt, MOST_LINES, showDifference, showLine, similarLines } from './excerpts.ts';
-import { fails, HOLDS, type Judgement, type RenderOutcome } from './outcome.ts';
+import { fails, HOLDS, type AssertionOutcome, type RenderOutcome } from './outcome.ts';
 import { targetText, type TargetText } from './target-text.ts';
 
 export type TextAssertion = Extract<
@@ -97,7 +97,7 @@ function explained({ sentence, lines }: Failure, { shown }: Extract<TargetText, 
   return [sentence, ...(shown === undefined ? ['(its text is secret)'] : lines)].join('\n');
 }
 
-export function judgeText(assertion: TextAssertion, outcome: RenderOutcome): Judgement {
+export function checkText(assertion: TextAssertion, outcome: RenderOutcome): AssertionOutcome {
   const found = targetText(outcome, assertion);
   if (found.kind === 'none') return fails(found.reason);
   const failure = textFailure(assertion, { text: found.text, shown: found.shown ?? [] });

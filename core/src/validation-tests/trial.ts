@@ -2,7 +2,7 @@ import type { RouteExpectation, RouteRequest, Fixtures } from '../contract/confi
 import { Refused } from '../contract/errors.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 import type { Trials } from './assertions.ts';
-import { fails, HOLDS, unjudged, type Judgement } from './outcome.ts';
+import { fails, HOLDS, unjudged, type AssertionOutcome } from './outcome.ts';
 import type { PreparedTest } from './prepare-test.ts';
 import { RouteTrial } from './route-trial.ts';
 import type { TestRender, TestStage } from './stage.ts';
@@ -29,7 +29,7 @@ export class Trial implements Trials, AsyncDisposable {
   }
 
   /** Renders again, and once more with reordered objects and empty caches. */
-  async deterministic(): Promise<Judgement> {
+  async deterministic(): Promise<AssertionOutcome> {
     const again = await this.#difference('rendered again', {});
     if (again !== undefined) return fails(again);
     const fixtures = permuted(this.#prepared.fixtures);
@@ -37,7 +37,7 @@ export class Trial implements Trials, AsyncDisposable {
     return turned === undefined ? HOLDS : fails(turned);
   }
 
-  async route(request: RouteRequest, expect: RouteExpectation): Promise<Judgement> {
+  async route(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome> {
     const { probe, signal, render } = this.#stage;
     if (probe === undefined) return unjudged('the judge of HAProxy configurations cannot start HAProxy');
     this.#routes ??= new RouteTrial({

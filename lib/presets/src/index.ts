@@ -47,7 +47,7 @@ function measuring(where: object): PresetEntry<Hooks> {
   return { use: '@haptic/metrics', plugin: metrics, options: { ...where } };
 }
 
-export interface JudgeChoice {
+export interface ValidatorChoice {
   /** The HAProxy program. By default `haproxy` from the PATH. */
   readonly haproxy?: string | undefined;
   /** Without a HAProxy program, skip its checks instead of failing. */
@@ -80,7 +80,7 @@ function haproxyOptions(haproxy: string | undefined, optional: boolean): Readonl
  * @param dialects Other ingress controllers whose usual classes are served too.
  */
 function common(
-  { haproxy, haproxyOptional = false, skipValidators = [] }: JudgeChoice,
+  { haproxy, haproxyOptional = false, skipValidators = [] }: ValidatorChoice,
   serveWithoutClasses: boolean,
   dialects: readonly string[] = [],
 ): Entries {
@@ -146,7 +146,7 @@ export interface ClusterChoice {
 }
 
 /** `haptic run` in a cluster: configuration and objects from its API, one leader, HAProxy pods with agents. */
-export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset<Hooks> {
+export function clusterPreset(judge: ValidatorChoice, choice: ClusterChoice): Preset<Hooks> {
   const { kubeconfig, context, namespace, configName } = choice;
   const connection = {
     ...(kubeconfig !== undefined && { kubeconfig }),
@@ -179,7 +179,7 @@ export function clusterPreset(judge: JudgeChoice, choice: ClusterChoice): Preset
 }
 
 /** `haptic run` without a cluster: the host configuration names the folders and the HAProxy pods. */
-export function foldersPreset(judge: JudgeChoice, annotations?: readonly string[]): Preset<Hooks> {
+export function foldersPreset(judge: ValidatorChoice, annotations?: readonly string[]): Preset<Hooks> {
   return {
     version: packageVersion,
     plugins: [
@@ -195,7 +195,7 @@ export function foldersPreset(judge: JudgeChoice, annotations?: readonly string[
 }
 
 /** `haptic up`: folders, one agent and one HAProxy. */
-export function localPreset(judge: JudgeChoice, choice: FolderChoice, agentConfig?: string): Preset<Hooks> {
+export function localPreset(judge: ValidatorChoice, choice: FolderChoice, agentConfig?: string): Preset<Hooks> {
   const haproxy = judge.haproxy === undefined ? {} : { haproxy: judge.haproxy };
   return {
     version: packageVersion,
@@ -223,7 +223,7 @@ export function localPreset(judge: JudgeChoice, choice: FolderChoice, agentConfi
 
 /** `haptic render` and `haptic validate`: folders without a deployment. */
 export function onceOnlyPreset(
-  judge: JudgeChoice,
+  judge: ValidatorChoice,
   choice: Omit<FolderChoice, 'watch'>,
   watch = false,
 ): Preset<Hooks> {

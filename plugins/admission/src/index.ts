@@ -12,7 +12,7 @@ import {
 } from '@haptic/core/contract';
 import { FollowedCredentials } from '@haptic/tls';
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
-import { judgeReview } from './validate-review.ts';
+import { validateReview } from './validate-review.ts';
 import { createServer } from './server.ts';
 import { WebhookRegistration, type WebhookPlace } from './webhook-registration.ts';
 
@@ -70,7 +70,7 @@ export default definePlugin({
       log,
       meter,
       judge: (request, signal) =>
-        judgeReview(
+        validateReview(
           { controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } },
           request,
           signal,

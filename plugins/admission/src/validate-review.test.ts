@@ -8,7 +8,7 @@ import {
   type RenderInput,
 } from '@haptic/core/contract';
 import { describe, expect, test } from 'vitest';
-import { judgeReview } from './validate-review.ts';
+import { validateReview } from './validate-review.ts';
 import { redacted, reviewBody, reviewSchema, type ReviewRequest } from './review.ts';
 
 const watch = {
@@ -62,7 +62,7 @@ async function ask(
   };
   const interests = { isWanted: () => wanted };
   const parts = { controller, interests };
-  const said = await judgeReview(parts, review, signal ?? new AbortController().signal);
+  const said = await validateReview(parts, review, signal ?? new AbortController().signal);
   return { said, proposals };
 }
 

@@ -14,7 +14,7 @@ import {
 import { apiVersionOf, proposedObject, type ReviewAnswer, type ReviewRequest } from './review.ts';
 import { isSelected, namesItsSecret } from './selection.ts';
 
-export interface ReviewJudge {
+export interface ReviewValidator {
   readonly controller: Pick<ControllerAccess, 'served' | 'judgeProposal'>;
   /** Tells which objects belong to this installation. If undefined, all do. */
   readonly interests: Pick<ObjectInterests, 'isWanted' | 'readNamed'> | undefined;
@@ -24,8 +24,8 @@ export interface ReviewJudge {
 const ALLOWED: ReviewAnswer = Object.freeze({ allowed: true });
 
 /** Validates a change that an API server asks about. Objects that are not watched or not ours are admitted without validation. */
-export async function judgeReview(
-  { controller, interests, options }: ReviewJudge,
+export async function validateReview(
+  { controller, interests, options }: ReviewValidator,
   request: ReviewRequest,
   signal: AbortSignal,
 ): Promise<ReviewAnswer> {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
-import type { ControllerAccess, JudgeBinary, LoadedPlugin } from '@haptic/core/contract';
+import type { ControllerAccess, ValidatorBinary, LoadedPlugin } from '@haptic/core/contract';
 import type { BuildFacts } from './options.ts';
 
 /** The body of `/build`. Two processes with the same body validate configurations identically. */
@@ -15,7 +15,7 @@ export interface Build extends BuildFacts {
 
 export async function describeBuild(
   controller: Pick<ControllerAccess, 'plugins'>,
-  judge: Pick<JudgeBinary, 'version'>,
+  judge: Pick<ValidatorBinary, 'version'>,
   facts: () => Promise<BuildFacts>,
 ): Promise<Build> {
   const [build, haproxyVersion, plugins] = await Promise.all([

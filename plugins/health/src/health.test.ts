@@ -4,7 +4,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   CONTROLLER,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   type ControllerAccess,
   type ControllerStatus,
   type HealthReport,
@@ -51,7 +51,7 @@ async function world(options: object = {}): Promise<World> {
     hooks: createHooks(),
     observers: ['configAccepted'],
     log: memoryLog(),
-    services: [offer(CONTROLLER, access), offer(JUDGE_BINARY, { version: () => Promise.resolve('3.4.7') })],
+    services: [offer(CONTROLLER, access), offer(VALIDATOR_BINARY, { version: () => Promise.resolve('3.4.7') })],
     plugins: [
       {
         plugin: health,

@@ -1,5 +1,5 @@
 import type { AddressInfo } from 'node:net';
-import { CONTROLLER, definePlugin, FLEET, JUDGE_BINARY, LOCAL_PAGES } from '@haptic/core/contract';
+import { CONTROLLER, definePlugin, FLEET, VALIDATOR_BINARY, LOCAL_PAGES } from '@haptic/core/contract';
 import { describeBuild, type Build } from './build.ts';
 import { addDebugPages } from './debug/pages.ts';
 import { localPages } from './local-pages.ts';
@@ -21,7 +21,7 @@ export default definePlugin({
     const facts = build ?? (() => Promise.resolve(UNKNOWN));
     let described: Promise<Build> | undefined;
     const describe = (): Promise<Build> => {
-      described ??= describeBuild(controller, context.use(JUDGE_BINARY), facts).catch((error: unknown) => {
+      described ??= describeBuild(controller, context.use(VALIDATOR_BINARY), facts).catch((error: unknown) => {
         // Do not cache the failure: a retry may succeed, for example after a file was replaced.
         described = undefined;
         throw error;

@@ -2,7 +2,7 @@ import {
   ADMISSION_LIMITS,
   CONTROLLER,
   FLEET,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   OBJECT_FILES,
   PREVIEWS,
   redactText,
@@ -65,7 +65,7 @@ function subjectOf(context: PluginContext, { changes }: History, signal: AbortSi
       changes,
       read: async (query, limit) => (await tryUse(WORKERS)?.read(query, limit)) ?? [],
       admission: tryUse(ADMISSION_LIMITS),
-      checkMs: tryUse(JUDGE_BINARY)?.checkMs?.(),
+      checkMs: tryUse(VALIDATOR_BINARY)?.checkMs?.(),
       health: () => controller.health(),
     },
   };

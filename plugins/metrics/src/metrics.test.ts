@@ -50,7 +50,7 @@ function services(state: Pick<World, 'status' | 'pods' | 'term'>) {
 }
 
 /** A judge that takes 40 ms. */
-function slowJudge(clock: ReturnType<typeof fakeClock>) {
+function slowValidator(clock: ReturnType<typeof fakeClock>) {
   return definePlugin({
     name: 'slow',
     apiVersion: 1,
@@ -76,7 +76,7 @@ async function world(start: Partial<Pick<World, 'status' | 'pods' | 'term'>> = {
     clock,
     log: memoryLog(),
     services: services(state),
-    plugins: [{ plugin: metrics, options: { ...free, onListening } }, { plugin: slowJudge(clock) }],
+    plugins: [{ plugin: metrics, options: { ...free, onListening } }, { plugin: slowValidator(clock) }],
   });
   onTestFinished(() => host.close());
   const scrape = async (): Promise<string> => await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();

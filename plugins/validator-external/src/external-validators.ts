@@ -24,7 +24,7 @@ const REQUESTS: MetricDefinition = {
   labels: ['validator', 'result'],
 };
 
-export type JudgeOptions = Pick<PluginContext, 'clock' | 'log' | 'meter'>;
+export type ValidatorOptions = Pick<PluginContext, 'clock' | 'log' | 'meter'>;
 
 /** The result of the request about one file. */
 type Asked = { readonly file: FileEntry } & (
@@ -32,15 +32,15 @@ type Asked = { readonly file: FileEntry } & (
 );
 
 /** Asks each validator about each matching file, at every call. */
-export class ExternalJudge {
-  readonly #options: JudgeOptions;
+export class ExternalValidators {
+  readonly #options: ValidatorOptions;
   readonly #inFlight = pLimit(MOST_IN_FLIGHT);
   /** The validators that currently have metric series. */
   readonly #measured = new Set<string>();
   /** One client per validator, keyed by its name, socket path, connection limit and timeout. */
   readonly #clients = new Map<string, Client>();
 
-  constructor(options: JudgeOptions) {
+  constructor(options: ValidatorOptions) {
     this.#options = options;
   }
 
@@ -51,7 +51,7 @@ export class ExternalJudge {
     findings: FindingCollector,
     signal: AbortSignal,
   ): Promise<void> {
-    const runs = validators.map((validator) => this.#judgeBy(validator, candidate, findings, signal));
+    const runs = validators.map((validator) => this.#validateBy(validator, candidate, findings, signal));
     const outcomes = await Promise.allSettled(runs);
     this.#forgetUnused();
     if (signal.aborted)
@@ -72,7 +72,7 @@ export class ExternalJudge {
     for (const client of this.#clients.values()) client.close();
   }
 
-  async #judgeBy(
+  async #validateBy(
     validator: Validator,
     { rendered: { files }, fleet }: Pick<Candidate, 'rendered' | 'fleet'>,
     findings: FindingCollector,
@@ -179,9 +179,9 @@ function select(
   entries: readonly FileEntry[],
 ): Selection {
   const isData = anyOf(dataFiles);
-  const isJudged = anyOf(files);
+  const isValidated = anyOf(files);
   return {
-    judged: entries.filter(({ path }) => isJudged(path) && !isData(path)),
+    judged: entries.filter(({ path }) => isValidated(path) && !isData(path)),
     data: entries.filter(({ path }) => isData(path)),
   };
 }

@@ -1,5 +1,5 @@
 import { API_VERSION, definePlugin } from '@haptic/core/contract';
-import { ExternalJudge } from './external-validators.ts';
+import { ExternalValidators } from './external-validators.ts';
 import {
   options,
   LONGEST_TIMEOUT_MS,
@@ -24,7 +24,7 @@ export default definePlugin({
   config: { key: VALIDATORS_KEY, schema: validatorsSchema },
   options,
   setup({ name, hooks, clock, log, meter, health, onDispose }, { skip }) {
-    const judge = new ExternalJudge({ clock, log, meter });
+    const judge = new ExternalValidators({ clock, log, meter });
     onDispose(() => judge.close());
     let serving: readonly Validator[] = [];
     hooks.configAccepted.tap(name, (config) => {

@@ -1,4 +1,4 @@
-import { API_VERSION, definePlugin, JUDGE_BINARY, type PluginContext } from '@haptic/core/contract';
+import { API_VERSION, definePlugin, VALIDATOR_BINARY, type PluginContext } from '@haptic/core/contract';
 import { findBinary } from './binary.ts';
 import { Judge } from './validator.ts';
 import { options } from './options.ts';
@@ -7,7 +7,7 @@ import { purposeOf } from './slots.ts';
 import { removeAbandoned } from './work-folder.ts';
 
 /** Used when the HAProxy binary is missing: every validation is inconclusive. */
-function judgeNothing({ name, hooks, log }: PluginContext, reason: string): void {
+function validateNothing({ name, hooks, log }: PluginContext, reason: string): void {
   log.warn({}, reason);
   hooks.validate.tap(name, (_candidate, findings) => findings.unanswered(name, reason));
 }
@@ -23,7 +23,7 @@ export default definePlugin({
       if (optional) return error;
       throw error;
     });
-    if (binary instanceof Error) return judgeNothing(context, binary.message);
+    if (binary instanceof Error) return validateNothing(context, binary.message);
     const judge = new Judge({ binary, ...limits });
     context.onDispose(() => judge.dispose());
     const version = await judge.version();
@@ -31,7 +31,7 @@ export default definePlugin({
     context.log.info({ binary, version, abandoned }, 'checks configurations with haproxy -c');
     const probe = new HaproxyProbe({ binary, maxOutput: limits.maxOutput });
     context.onDispose(() => probe.dispose());
-    context.provide(JUDGE_BINARY, { version: () => judge.version(), checkMs: () => judge.checkMs(), probe });
+    context.provide(VALIDATOR_BINARY, { version: () => judge.version(), checkMs: () => judge.checkMs(), probe });
     // Twice the timeout, because a check may first wait in the queue for another one.
     const deadlineMs = 2 * limits.timeout + 5000;
     context.hooks.validate.tapPromise(

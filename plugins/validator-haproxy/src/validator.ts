@@ -17,7 +17,7 @@ import { Staging } from './staging.ts';
 import { parseMessages, type Message, placeOf } from './messages.ts';
 
 /** The plugin's options, with `binary` resolved to an absolute path. */
-export type JudgeOptions = Omit<Options, 'optional'>;
+export type ValidatorOptions = Omit<Options, 'optional'>;
 
 /** Signals that indicate a crash of HAProxy. A crash is reproducible, so it counts as an invalid configuration. */
 const CRASHES: ReadonlySet<NodeJS.Signals> = new Set(['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']);
@@ -26,7 +26,7 @@ const KEPT_DURATIONS = 5;
 
 /** Checks file sets with `haproxy -c`. */
 export class Judge {
-  readonly #options: JudgeOptions;
+  readonly #options: ValidatorOptions;
   readonly #staging: Staging;
   readonly #launcher: Launcher;
   readonly #slots: Slots;
@@ -36,7 +36,7 @@ export class Judge {
   #durations: readonly number[] = [];
   #version: Promise<string> | undefined;
 
-  constructor(options: JudgeOptions, staging = new Staging(), launcher = new Launcher()) {
+  constructor(options: ValidatorOptions, staging = new Staging(), launcher = new Launcher()) {
     this.#options = options;
     this.#staging = staging;
     this.#launcher = launcher;
@@ -142,7 +142,7 @@ function refuseAborted(signal: AbortSignal): void {
 }
 
 /** The parts of `Rendered` that are needed to find positions. */
-interface JudgedFiles {
+interface ValidatedFiles {
   readonly plan: Pick<RenderPlan, 'sections'>;
   readonly files: { read(path: string): Uint8Array };
 }
@@ -154,7 +154,7 @@ interface JudgedFiles {
 export function findingsOf(
   output: string,
   verdict: 'passed' | 'refused',
-  judged: JudgedFiles,
+  judged: ValidatedFiles,
 ): readonly ReportedFinding[] {
   const findings = parseMessages(output)
     .filter(({ level }) => level !== 'notice')
@@ -164,7 +164,7 @@ export function findingsOf(
   return [...findings, { severity: 'error', message: `HAProxy refused the configuration ${words}` }];
 }
 
-function toFinding(message: Message, verdict: 'passed' | 'refused', judged: JudgedFiles): ReportedFinding {
+function toFinding(message: Message, verdict: 'passed' | 'refused', judged: ValidatedFiles): ReportedFinding {
   const { text, backend, path, line, column } = placeOf(message.text);
   const severity = message.level === 'alert' && verdict === 'refused' ? 'error' : 'warning';
   const sectionLine = backend === undefined ? undefined : lineOfBackend(backend, judged);
@@ -177,7 +177,7 @@ function sectionPlace(line: number | undefined): { readonly path?: string; reado
 }
 
 /** The line number at which a backend begins in haproxy.cfg, found by adding up the lengths of the sections before it. */
-function lineOfBackend(name: string, { plan, files }: JudgedFiles): number | undefined {
+function lineOfBackend(name: string, { plan, files }: ValidatedFiles): number | undefined {
   let offset = 0;
   for (const section of plan.sections) {
     if (section.kind === 'backend' && section.name === name) {

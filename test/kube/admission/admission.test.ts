@@ -7,7 +7,7 @@ import { until } from '../../haproxy/until.ts';
 import { ingress as ingressOf, ingressClass } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
 import { servedSerial } from './asked.ts';
-import { judgedWatch, WebhookPlace } from './webhook.ts';
+import { validatedWatch, WebhookPlace } from './webhook.ts';
 
 /** A custom judge that refuses wildcard hosts. */
 const judge = {
@@ -37,7 +37,7 @@ forEachCluster(
         await controller.untilLogged('deployed a plan to a pod');
 
         await webhook.register(cluster(), `haptic-${namespace.name}`, {
-          ingresses: judgedWatch({ namespaces: [namespace.name] }),
+          ingresses: validatedWatch({ namespaces: [namespace.name] }),
         });
 
         const said = (error: Error & { readonly stderr?: string }): string => error.stderr ?? error.message;

@@ -6,7 +6,7 @@ import { tempDir } from '../../haproxy/temp-dir.ts';
 import { until } from '../../haproxy/until.ts';
 import { ingress, slice } from '../e2e/objects.ts';
 import { startAsked } from './asked.ts';
-import { judgedWatch, WebhookPlace } from './webhook.ts';
+import { validatedWatch, WebhookPlace } from './webhook.ts';
 
 /** A merge patch, and whether the API server must call the webhook for it. */
 type Change = readonly [what: string, patch: object, asked: boolean, subresource?: string];
@@ -115,7 +115,7 @@ forEachCluster((cluster) => {
       async (_kind, content, object, changes) => {
         await using namespace = await cluster().namespace();
         const { api } = cluster();
-        const watch = judgedWatch({ ...content, namespaces: [namespace.name] });
+        const watch = validatedWatch({ ...content, namespaces: [namespace.name] });
         const whileDoing = await asking({ watched: watch }, namespace.name, object);
         const path = pathOf(watch, namespace.name);
         const { name } = (object as { metadata: { name: string } }).metadata;
@@ -138,9 +138,9 @@ forEachCluster((cluster) => {
         const { api } = cluster();
         const maps = { apiVersions: ['v1'], resources: 'configmaps', namespaces: [namespace.name] };
         const watches = {
-          labelled: judgedWatch({ ...maps, labelSelector: 'app in (a, b), !old' }),
+          labelled: validatedWatch({ ...maps, labelSelector: 'app in (a, b), !old' }),
           // Two watches of the same resource have webhooks with different names.
-          named: judgedWatch({ ...maps, fieldSelector: 'metadata.name=special' }),
+          named: validatedWatch({ ...maps, fieldSelector: 'metadata.name=special' }),
         };
         const probe = configMap({ name: 'probe', labels: { app: 'a' } });
         const whileDoing = await asking(watches, namespace.name, probe);
@@ -178,8 +178,8 @@ forEachCluster((cluster) => {
         const { api } = cluster();
         const secrets = { apiVersions: ['v1'], resources: 'secrets', namespaces: [namespace.name] };
         const watches = {
-          secrets: judgedWatch(secrets),
-          opaque: judgedWatch({ ...secrets, fieldSelector: 'type=Opaque' }),
+          secrets: validatedWatch(secrets),
+          opaque: validatedWatch({ ...secrets, fieldSelector: 'type=Opaque' }),
         };
         const secret = (name: string, type: string): object => ({
           apiVersion: 'v1',

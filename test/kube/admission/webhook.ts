@@ -16,7 +16,7 @@ const configurations = {
 };
 
 /** A watch with `admission: true`, by default of Ingresses. */
-export function judgedWatch(content: Partial<WatchContent> = {}): WatchContent {
+export function validatedWatch(content: Partial<WatchContent> = {}): WatchContent {
   return {
     apiVersions: ['networking.k8s.io/v1'],
     resources: 'ingresses',

@@ -6,7 +6,7 @@ import { forEachCluster } from '../../cluster/index.ts';
 import { root } from '../../e2e/haptic-process.ts';
 import { traffic } from '../../haproxy/traffic.ts';
 import { until } from '../../haproxy/until.ts';
-import { judgedWatch, WebhookPlace } from '../admission/webhook.ts';
+import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
 import { configObject, libraryObject, testsOf } from './installation.ts';
 import { ingress, ingressClass, service, slice } from './objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
@@ -169,7 +169,7 @@ forEachCluster(
           const first = await world.startController([pod], { haproxy, plugins });
           await world.untilAnswers(pod, 'app.test', address, first);
           await webhook.register(cluster(), `haptic-${namespace.name}`, {
-            ingresses: judgedWatch({ namespaces: [namespace.name] }),
+            ingresses: validatedWatch({ namespaces: [namespace.name] }),
           });
           // API servers take a moment to follow a new webhook.
           await until(async () => (await wrongWith(world, first)).length === 0, patience);

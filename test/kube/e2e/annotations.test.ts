@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { judgedWatch, WebhookPlace } from '../admission/webhook.ts';
+import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
 import { configObject, libraryObjects } from './installation.ts';
 import { ingress, ingressClass, service, slice } from './objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
@@ -77,7 +77,7 @@ forEachCluster(
         );
 
         await webhook.register(cluster(), `haptic-${namespace.name}`, {
-          ingresses: judgedWatch({ namespaces: [namespace.name] }),
+          ingresses: validatedWatch({ namespaces: [namespace.name] }),
         });
         const propose = (annotation: string): Promise<string> =>
           world

@@ -146,7 +146,7 @@ class Published {
   }
 
   /** Waits for the verdict about the current generation of the config. */
-  async untilJudged(status: 'True' | 'False'): Promise<Readonly<Record<string, unknown>>> {
+  async untilValidated(status: 'True' | 'False'): Promise<Readonly<Record<string, unknown>>> {
     return await until(
       async () => {
         const config = (await this.get('config', 'haptic'))!;
@@ -211,18 +211,18 @@ withOwnClusters((start) => {
       await published.declare({ kept: '1', early: '1' });
       const first = await run();
       await published.untilIs({ kept: '1', early: '1' }, first);
-      await published.untilJudged('True');
+      await published.untilValidated('True');
       await published.declare({ kept: '2', doomed: '1' });
       await published.untilIs({ kept: '2', doomed: '1' }, first);
 
       await published.declare({ kept: '3' }, '{% if %}');
-      expect(await published.untilJudged('False')).toMatchObject({
+      expect(await published.untilValidated('False')).toMatchObject({
         reason: 'ConfigInvalid',
         message: expect.stringMatching(/^section-words:7:1: expected {% endif %}/) as string,
       });
       await published.untilIs({ kept: '2', doomed: '1' }, first);
       await published.declare({ kept: '2', doomed: '1' });
-      await published.untilJudged('True');
+      await published.untilValidated('True');
       await until(
         async () => (await published.notes()).some((note) => note.includes('generation 5 serves')),
         {
@@ -261,7 +261,7 @@ withOwnClusters((start) => {
       expect(await published.epoch()).toBeGreaterThan(epoch);
       expect(await published.get('configMap', 'kept')).toEqual(kept);
       expect((await published.get('cfg', 'haptic'))?.metadata.uid).toBe(cfg?.metadata.uid);
-      await published.untilJudged('True');
+      await published.untilValidated('True');
       await until(
         async () => (await published.notes()).some((note) => note.includes('generation 6 serves')),
         {

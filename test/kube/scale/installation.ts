@@ -2,7 +2,7 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, type TestCluster } from '../../cluster/index.ts';
 import { freePort } from '../../haproxy/free-port.ts';
-import { judgedWatch, WebhookPlace } from '../admission/webhook.ts';
+import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
 import { configObject, libraryObject, libraryObjects } from '../e2e/installation.ts';
 import { ingressClass } from '../e2e/objects.ts';
 import { startOrigins } from '../e2e/origins.ts';
@@ -110,6 +110,6 @@ export class Webhook {
 
   /** Changes of Ingresses are judged until the returned function is called. */
   register({ cluster }: Installation): Promise<() => Promise<unknown>> {
-    return this.#place.register(cluster.access, 'haptic', { ingresses: judgedWatch() });
+    return this.#place.register(cluster.access, 'haptic', { ingresses: validatedWatch() });
   }
 }

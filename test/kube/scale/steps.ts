@@ -85,7 +85,7 @@ export async function measureAdmission(
       });
     };
   // API servers take a moment to follow a new webhook.
-  await until(() => isJudged(installation, controller), { deadlineMs: 60_000, what: 'changes are judged' });
+  await until(() => isValidated(installation, controller), { deadlineMs: 60_000, what: 'changes are judged' });
   const one = await closedLoop({ loops: 1, count: writes }, write('one', false));
   const eight = await closedLoop({ loops: 8, count: writes * 2 }, write('eight', false));
   const dry = await closedLoop({ loops: 8, count: writes * 2 }, write('dry', true));
@@ -106,7 +106,7 @@ export async function measureAdmission(
 }
 
 /** Whether the API server asks by now. */
-async function isJudged(installation: Installation, controller: Controller): Promise<boolean> {
+async function isValidated(installation: Installation, controller: Controller): Promise<boolean> {
   const before = await counted(controller, 'haptic_webhook_requests_total');
   await writeIngress(installation, siteName(0), { host: siteHost(0), path: '/probe', dryRun: true });
   return (await counted(controller, 'haptic_webhook_requests_total')) > before;

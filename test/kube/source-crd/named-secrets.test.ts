@@ -8,7 +8,7 @@ import { leaks, random } from '../../e2e/leaks.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { request } from '../../haproxy/raw-request.ts';
 import { until } from '../../haproxy/until.ts';
-import { judgedWatch, WebhookPlace } from '../admission/webhook.ts';
+import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
 import { configObject, libraryObjects } from '../e2e/installation.ts';
 import { ingress, ingressClass, service } from '../e2e/objects.ts';
 import { World } from '../e2e/world.ts';
@@ -183,7 +183,7 @@ forEachCluster(
         await untilSays('named', 'first');
         const { admission: _admission, apiVersion, ...watch } = WATCH;
         const judged = { ...watch, apiVersions: [apiVersion], namespaces: [world.namespace] };
-        await webhook.register(scene.cluster, `haptic-${world.namespace}`, { secrets: judgedWatch(judged) });
+        await webhook.register(scene.cluster, `haptic-${world.namespace}`, { secrets: validatedWatch(judged) });
         const answerTo = (object: object): Promise<string> =>
           world.apply(object).then(
             () => 'admitted',

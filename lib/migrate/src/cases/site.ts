@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import {
   definePlugin,
   FLEET,
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   mergeJson,
   z,
   type Hooks,
@@ -58,7 +58,7 @@ export async function openSite(cases: readonly Case[], options: SiteOptions): Pr
   const pods = stack.use(new Pods(await authority.issue(['pod.test'])));
   const names = stack.use(await startNameServer(() => '127.0.0.1'));
   const { host } = stack.use(await controllerOf(options, {}));
-  const haproxy = stack.use(await host.use(JUDGE_BINARY).probe!.open(2, options.signal));
+  const haproxy = stack.use(await host.use(VALIDATOR_BINARY).probe!.open(2, options.signal));
   const [http = 0, https = 0] = haproxy.binds.map((bind) => Number(bind.split(':')[1]));
   const { controller, settings } = cases[0]!;
   const written = {

@@ -2,7 +2,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  JUDGE_BINARY,
+  VALIDATOR_BINARY,
   mergeJson,
   Retry,
   type ConfigSource,
@@ -15,9 +15,9 @@ import { validatorsOf } from '@haptic/validator-external';
 import { validatorLine, validatorStatus, type ValidatorStatus } from '@haptic/presets/validator-status';
 import type { Capabilities } from './capabilities.ts';
 import { sourcesOf, type Installation } from './installation.ts';
-import { judgingController, type JudgingOptions } from './validating-controller.ts';
+import { validatingController, type ValidatingOptions } from './validating-controller.ts';
 
-export interface GateOptions extends JudgingOptions {
+export interface GateOptions extends ValidatingOptions {
   readonly cluster: Pick<Capabilities, 'resources' | 'isAssumed'>;
   /** External validators that are left out: by name, or all that do not run here. */
   readonly skipValidators: readonly string[] | 'unreachable';
@@ -54,7 +54,7 @@ export async function passLoadGate(installation: Installation, options: GateOpti
   const { cluster, signal } = options;
   const sources = sourcesOf(installation).map(withWholeTest);
   await using folder = await mkdtempDisposable(join(tmpdir(), 'haptic-host-'));
-  await using controller = await judgingController(installation.host, sources, folder.path, options);
+  await using controller = await validatingController(installation.host, sources, folder.path, options);
   const { pipeline, host } = controller;
   const context = { signal, caller: 'preflight' } as const;
   const declared = pipeline.merge(await pipeline.load(context));
@@ -73,7 +73,7 @@ export async function passLoadGate(installation: Installation, options: GateOpti
       )
     );
   };
-  const judge = host.use(JUDGE_BINARY);
+  const judge = host.use(VALIDATOR_BINARY);
   const haproxyVersion = await judge.version();
   const fleet = { paths, haproxyVersion };
   const under = { pipeline, hooks: host.hooks, clock: systemClock, merged, served, fleet, judge };

@@ -15,7 +15,7 @@ import { CONFIG_NAME } from '@haptic/kube';
 import { compose } from '@haptic/presets/compose';
 import { clusterPreset, onceOnlyPreset, type ClusterChoice } from '@haptic/presets';
 
-export interface JudgingOptions {
+export interface ValidatingOptions {
   readonly haproxy?: string | undefined;
   readonly haproxyOptional?: boolean;
   /** For plugins of the operator that read from the cluster. Undefined without a cluster. */
@@ -34,11 +34,11 @@ const MOUNT = '/etc/haptic';
  * @param folder The ConfigMap's files are written here.
  * @throws Refused if no controller can start with these files
  */
-export async function judgingController(
+export async function validatingController(
   host: KubeObject | undefined,
   sources: readonly ConfigSource[] | undefined,
   folder: string,
-  options: JudgingOptions,
+  options: ValidatingOptions,
 ): Promise<Controller> {
   if (host === undefined) throw new Refused('the ConfigMap with the host configuration is missing');
   const files = (host['data'] ?? {}) as Readonly<Record<string, string>>;
@@ -50,7 +50,7 @@ export async function judgingController(
   for (const [name, text] of Object.entries(files))
     await writeFile(join(folder, basename(name)), name === HOST_CONFIG ? moved(text) : text);
   try {
-    const preset = judgingPreset(sources, options);
+    const preset = validatingPreset(sources, options);
     return await compose({ preset, hostConfig: join(folder, HOST_CONFIG), log: options.log });
   } catch (error) {
     const causes: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
@@ -71,9 +71,9 @@ function failsEverywhere(error: unknown, folder: string): boolean {
 }
 
 /** The plugins of `haptic run` for a dry run. Those with side effects are not started; only their options are checked. */
-export function judgingPreset(
+export function validatingPreset(
   sources: readonly ConfigSource[] | undefined,
-  { haproxy, haproxyOptional = false, connection }: JudgingOptions,
+  { haproxy, haproxyOptional = false, connection }: ValidatingOptions,
 ): Preset<Hooks> {
   const active = new Set(onceOnlyPreset({}, {}).plugins.map(({ use }) => use));
   if (connection !== undefined) active.add('@haptic/kube-connection');

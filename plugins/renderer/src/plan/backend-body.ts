@@ -1,4 +1,4 @@
-import { directiveReason, harmToServers, judgeDirective } from './backend-directives.ts';
+import { directiveReason, harmToServers, checkDirective } from './backend-directives.ts';
 
 /** The directives of a backend block, analysed. Many backends share one body. */
 export interface Body {
@@ -26,7 +26,7 @@ export function readBody(source: string): Body {
     .map((line) => line.trimStart())
     .filter((line) => line !== '' && !line.startsWith('#'));
   const consistent = lines.some((line) => /^hash-type\s+consistent(\s|$)/.test(line));
-  const verdicts = lines.map((line) => judgeDirective(line, consistent));
+  const verdicts = lines.map((line) => checkDirective(line, consistent));
   return {
     text: lines.map((line) => `    ${line}\n`).join(''),
     refusals: verdicts.flatMap((verdict) => (verdict.kind === 'refused' ? [verdict.reason] : [])),

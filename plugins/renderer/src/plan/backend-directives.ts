@@ -148,7 +148,7 @@ export function harmToServers(line: string, consistent: boolean): string | undef
 }
 
 /** @param consistent Whether the body has `hash-type consistent`. */
-export function judgeDirective(line: string, consistent: boolean): DirectiveVerdict {
+export function checkDirective(line: string, consistent: boolean): DirectiveVerdict {
   const [first = '', second, third] = words(line);
   if (reserved.has(first)) {
     return {

@@ -33,7 +33,7 @@ export interface Judged {
 const LONGEST_NAME = 195;
 
 /** Validates the certificate Secret that an object refers to. @param before The result for the previous revision of the Secret. */
-export function judgeClaim(
+export function checkClaim(
   claim: CertificateClaim,
   secret: KubeObject | undefined,
   lastGood: LastGood,
@@ -53,7 +53,7 @@ export function judgeClaim(
     const former = lastGood(secret);
     const message = `${pair.problem}; ${servedWith(former ? 'last valid' : 'default')}`;
     return {
-      ...(former && judgeClaim(claim, former, lastGood, before)),
+      ...(former && checkClaim(claim, former, lastGood, before)),
       ...warned(claim, 'CertificateInvalid', message),
     };
   }

@@ -3,7 +3,7 @@ import { Input, ListInput, WatchInput } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';
-import { judgeClaim, warned, type Judged, type Valid } from './candidate.ts';
+import { checkClaim, warned, type Judged, type Valid } from './candidate.ts';
 import type { CertificateClaim } from './claim.ts';
 import { CrtList, DEFAULT, type CrtLines, type NamedLines } from './crt-lines.ts';
 import { exceptionsIn } from './exceptions.ts';
@@ -69,7 +69,7 @@ export class CertificateTable {
   readonly #judged = this.#claims.map<Judged>((claim, before) => {
     if (claim.secret === undefined) return undefined;
     const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
-    return judgeClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
+    return checkClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);
   });
   // The certificates within their namespace's quota. A `Candidate` keeps its identity on renewal, so the crt-list is not recomputed.
   readonly #allowed = withinCertificateBudget(
