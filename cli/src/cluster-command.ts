@@ -22,6 +22,13 @@ export function addClusterFlags(command: Command, timeout: string): Command {
     .addOption(shared.output());
 }
 
+export function expectChartVersion(): Option {
+  return new Option(
+    '--expect-chart-version <version>',
+    'fail unless the chart of this program has this version',
+  );
+}
+
 /** The longest delay that timers of Node.js support. */
 const LONGEST_MS = 2 ** 31 - 1;
 

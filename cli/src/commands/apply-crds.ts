@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { connect } from '@haptic/upgrade/connect';
 import { applyDefinition, refuseForeign, shippedDefinitions, type AppliedDefinition } from '@haptic/upgrade/crds/apply';
-import { checkChartVersion, expectChartVersion } from '@haptic/upgrade/preflight/version-guard';
-import { addClusterFlags, withTimeout, type ClusterFlags } from '../cluster-command.ts';
+import { checkChartVersion } from '@haptic/upgrade/preflight/version-guard';
+import { addClusterFlags, expectChartVersion, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { examples } from '../flags.ts';
 import type { Terminal } from '../terminal.ts';
 

@@ -2,9 +2,9 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { z } from '@haptic/core/contract';
 import { deleteObject, type Resource } from '@haptic/kube';
 import { connect } from '@haptic/upgrade/connect';
-import { checkChartVersion, expectChartVersion } from '@haptic/upgrade/preflight/version-guard';
+import { checkChartVersion } from '@haptic/upgrade/preflight/version-guard';
 import { mendPorts, Service } from '@haptic/upgrade/prepare/service-ports';
-import { addClusterFlags, withTimeout, type ClusterFlags } from '../cluster-command.ts';
+import { addClusterFlags, expectChartVersion, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { examples } from '../flags.ts';
 import type { Terminal } from '../terminal.ts';
 

@@ -1,15 +1,14 @@
 import { Command, Option } from 'commander';
 import { createLogger, type LogLevel } from '@haptic/core/host';
 import { preflight, type PreflightFlags } from '@haptic/upgrade/preflight/preflight';
-import { expectChartVersion } from '@haptic/upgrade/preflight/version-guard';
-import { addClusterFlags, withTimeout } from '../cluster-command.ts';
+import { addClusterFlags, expectChartVersion, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { Negative, Unusable } from '../exit.ts';
 import { examples, shared } from '../flags.ts';
 import { Report } from '../reports/preflight.ts';
 import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 
-interface Flags extends PreflightFlags {
+interface Flags extends ClusterFlags, PreflightFlags {
   readonly logLevel: LogLevel;
 }
 

@@ -1,18 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Option } from 'commander';
 import { readYaml, Refused } from '@haptic/core/contract';
 import { shippedChart } from '@haptic/presets/shipped-chart';
 
 const REMEDY =
   'use the image that belongs to the chart, or switch the hooks off: preRolloutValidation.enabled=false, crds.apply=false';
-
-export function expectChartVersion(): Option {
-  return new Option(
-    '--expect-chart-version <version>',
-    'fail unless the chart of this program has this version',
-  );
-}
 
 /** Flux adds the commit to the version of a chart, after a `+`. */
 const withoutBuild = (version: string): string => version.split('+')[0]!;
