@@ -63,12 +63,16 @@ forEachVersion(({ binary, minor }) => {
       plugins: [{ plugin: validator, options: { binary } }],
       log: memoryLog(),
     });
-    expect(await host.use(VALIDATOR_BINARY).version()).toMatch(new RegExp(`^${minor.replace('.', '\\.')}\\.`));
+    expect(await host.use(VALIDATOR_BINARY).version()).toMatch(
+      new RegExp(`^${minor.replace('.', '\\.')}\\.`),
+    );
   });
 });
 
 test('a missing binary, and one that is not HAProxy, are start errors with the mend', async () => {
-  await expect(askValidator(validator, valid, { options: { binary: '/nonexistent/haproxy' } })).rejects.toThrow(
+  await expect(
+    askValidator(validator, valid, { options: { binary: '/nonexistent/haproxy' } }),
+  ).rejects.toThrow(
     /\/nonexistent\/haproxy is not an executable file.*name its program with .*this plugin's option 'binary'/,
   );
   const other = await script('echo nginx/1.2');

@@ -1,6 +1,11 @@
 import { Command } from 'commander';
 import { connect } from '@haptic/upgrade/connect';
-import { applyDefinition, refuseForeign, shippedDefinitions, type AppliedDefinition } from '@haptic/upgrade/crds/apply';
+import {
+  applyDefinition,
+  refuseForeign,
+  shippedDefinitions,
+  type AppliedDefinition,
+} from '@haptic/upgrade/crds/apply';
 import { checkChartVersion } from '@haptic/upgrade/preflight/version-guard';
 import { addClusterFlags, expectChartVersion, withTimeout, type ClusterFlags } from '../cluster-command.ts';
 import { examples } from '../flags.ts';

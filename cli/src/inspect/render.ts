@@ -59,7 +59,8 @@ export async function render(controller: Controller, options: RenderOptions, run
   try {
     await unlessAborted(watching.synced(), signal);
     const { config } = pipeline.prepare(merged, ({ watch }) => watching.isServed(watch));
-    const haproxyVersion = options.haproxyVersion ?? (await host.tryUse(VALIDATOR_BINARY)?.version()) ?? '3.4.0';
+    const haproxyVersion =
+      options.haproxyVersion ?? (await host.tryUse(VALIDATOR_BINARY)?.version()) ?? '3.4.0';
     const input = {
       config,
       view: watching.view(),

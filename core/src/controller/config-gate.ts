@@ -97,7 +97,9 @@ export async function passTests(
         isRefused === true ||
         assertions.some(({ type, failure }) => failure !== undefined && JUDGED.has(type)),
     );
-    throw isByValidator && error instanceof Refused ? new ConfigRefusal('LoadGateFailed', error.problems) : error;
+    throw isByValidator && error instanceof Refused
+      ? new ConfigRefusal('LoadGateFailed', error.problems)
+      : error;
   }
   return { ...candidate, config, unserved };
 }

@@ -24,7 +24,12 @@ function pipeline(...keys: readonly string[]) {
             kind: 'refused',
             findings: [{ judge: 'j', phase: 'haproxy', severity: 'error', message: `${bad} is bad` }],
           };
-    return { rendered: rendered(...keys), verdict, haproxy: verdict, durations: { renderMs: 1, validationMs: 1 } };
+    return {
+      rendered: rendered(...keys),
+      verdict,
+      haproxy: verdict,
+      durations: { renderMs: 1, validationMs: 1 },
+    };
   };
   return { evaluate, seen, breakWith: (error: Error | undefined) => (broken = error) };
 }

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Candidate } from '../contract/index.ts';
 import { controllerRig, ingress, rigSpec, type ValidatorRun } from '../../../test/core/controller-rig.ts';
 
-const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) =>
+  findings.add({ severity: 'error', message: 'no' });
 
 /** A configuration with a test that renders the Ingress `tested`. */
 function testedSpec(...assertions: readonly object[]): object {

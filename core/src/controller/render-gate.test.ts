@@ -12,7 +12,8 @@ import { controllerRig, ingress, type ValidatorRun, type Rig } from '../../../te
 const runtimePod = (name: string): Pod => ({ name, ops: OPERATION_NAMES, haproxyVersion: '3.4.7' });
 const backends = ({ rendered }: Pick<Candidate, 'rendered'>): string =>
   Object.keys(rendered.plan.backends).join();
-const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) =>
+  findings.add({ severity: 'error', message: 'no' });
 
 /** Refuses every render with this backend. */
 const refusingBackend =

@@ -188,7 +188,10 @@ export class State {
   observeFleet(): boolean {
     const { paths, haproxyVersion } = this.#options.fleet.facts();
     const known = this.fleet;
-    const fleet = { paths, haproxyVersion: haproxyVersion ?? (known.haproxyVersion || this.validatorVersion) };
+    const fleet = {
+      paths,
+      haproxyVersion: haproxyVersion ?? (known.haproxyVersion || this.validatorVersion),
+    };
     if (isDeepStrictEqual(fleet, known)) return false;
     this.fleet = Object.freeze(fleet);
     this.invalidate();

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { definePlugin, z, type FindingCollector, type ValidatorKind, type Rendered } from '../contract/index.ts';
+import {
+  definePlugin,
+  z,
+  type FindingCollector,
+  type ValidatorKind,
+  type Rendered,
+} from '../contract/index.ts';
 import { controllerRules, createHooks, Host } from '../host/index.ts';
 import { fakeClock, memoryLog, refuseUnloadable } from '../testing/index.ts';
 import { SECRET_WORDS } from '../contract/secret-parts.ts';

@@ -12,7 +12,8 @@ import { Store } from '../store/index.ts';
 import { Proposals } from './proposals.ts';
 
 const { signal } = new AbortController();
-const refusing: ValidatorRun = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+const refusing: ValidatorRun = async (_candidate, findings) =>
+  findings.add({ severity: 'error', message: 'no' });
 const refusingBackend =
   (name: string): ValidatorRun =>
   async ({ rendered }, findings) => {

@@ -48,7 +48,11 @@ async function validateRendered(
   return failure === undefined ? HOLDS : fails(failure);
 }
 
-async function assertionOutcomeOf(assertion: Assertion, outcome: RenderOutcome, trials: Trials): Promise<AssertionOutcome> {
+async function assertionOutcomeOf(
+  assertion: Assertion,
+  outcome: RenderOutcome,
+  trials: Trials,
+): Promise<AssertionOutcome> {
   switch (assertion.type) {
     case 'haproxy_valid':
     case 'deterministic':

@@ -72,7 +72,12 @@ async function checkTest(stage: TestStage, name: string): Promise<Judged> {
   const claims = asItsLibraryKnows(stage.config, prepared);
   const rendered = await renderOrRefusal(stage, claims);
   if (rendered instanceof Refused)
-    return await validateAll(stage.config, prepared, { kind: 'refused', message: rendered.message }, NO_TRIALS);
+    return await validateAll(
+      stage.config,
+      prepared,
+      { kind: 'refused', message: rendered.message },
+      NO_TRIALS,
+    );
   const whole = claims === prepared ? rendered : await renderOrRefusal(stage, prepared);
   if (!(whole instanceof Refused)) stage.observer?.rendered?.(name, whole);
   const { verdict, judged, notes } = await validateWhole(stage, prepared, whole);

@@ -195,7 +195,11 @@ export function foldersPreset(judge: ValidatorChoice, annotations?: readonly str
 }
 
 /** `haptic up`: folders, one agent and one HAProxy. */
-export function localPreset(judge: ValidatorChoice, choice: FolderChoice, agentConfig?: string): Preset<Hooks> {
+export function localPreset(
+  judge: ValidatorChoice,
+  choice: FolderChoice,
+  agentConfig?: string,
+): Preset<Hooks> {
   const haproxy = judge.haproxy === undefined ? {} : { haproxy: judge.haproxy };
   return {
     version: packageVersion,

@@ -31,7 +31,10 @@ export async function validatorStatus(
   );
 }
 
-export function validatorLine(validator: ValidatorStatus, style: (tone: 'good' | 'warn' | 'bad', text: string) => string): string {
+export function validatorLine(
+  validator: ValidatorStatus,
+  style: (tone: 'good' | 'warn' | 'bad', text: string) => string,
+): string {
   const { name, status } = validator;
   const tone = { reachable: 'good', skipped: 'warn', 'not judged': 'bad' } as const;
   const why =

@@ -51,7 +51,10 @@ async function world(options: object = {}): Promise<World> {
     hooks: createHooks(),
     observers: ['configAccepted'],
     log: memoryLog(),
-    services: [offer(CONTROLLER, access), offer(VALIDATOR_BINARY, { version: () => Promise.resolve('3.4.7') })],
+    services: [
+      offer(CONTROLLER, access),
+      offer(VALIDATOR_BINARY, { version: () => Promise.resolve('3.4.7') }),
+    ],
     plugins: [
       {
         plugin: health,

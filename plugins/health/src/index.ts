@@ -21,11 +21,13 @@ export default definePlugin({
     const facts = build ?? (() => Promise.resolve(UNKNOWN));
     let described: Promise<Build> | undefined;
     const describe = (): Promise<Build> => {
-      described ??= describeBuild(controller, context.use(VALIDATOR_BINARY), facts).catch((error: unknown) => {
-        // Do not cache the failure: a retry may succeed, for example after a file was replaced.
-        described = undefined;
-        throw error;
-      });
+      described ??= describeBuild(controller, context.use(VALIDATOR_BINARY), facts).catch(
+        (error: unknown) => {
+          // Do not cache the failure: a retry may succeed, for example after a file was replaced.
+          described = undefined;
+          throw error;
+        },
+      );
       return described;
     };
     // Reads the digests of mounted plugins early, because the files may be replaced while the program runs.

@@ -1,6 +1,24 @@
 import { Refused, type GlobalInput, type KubeObject } from '@haptic/core/contract';
-import { Input, lastResult, ListInput, NONE, optionalWatch, orEqual, perStore, WatchInput, type List } from '@haptic/collections';
-import { anyHost, objectRef, type CertificateClaim, type HostTls, type Listener, type Route, type RouteWarning } from '@haptic/routing';
+import {
+  Input,
+  lastResult,
+  ListInput,
+  NONE,
+  optionalWatch,
+  orEqual,
+  perStore,
+  WatchInput,
+  type List,
+} from '@haptic/collections';
+import {
+  anyHost,
+  objectRef,
+  type CertificateClaim,
+  type HostTls,
+  type Listener,
+  type Route,
+  type RouteWarning,
+} from '@haptic/routing';
 import { z } from 'zod';
 import { Annotator } from './annotations/annotator.ts';
 import type { PlainIngress } from './annotations/readings.ts';

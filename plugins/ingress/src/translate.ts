@@ -1,6 +1,15 @@
 import type { KubeObject, ObjectRef } from '@haptic/core/contract';
 import { NONE, orBefore } from '@haptic/collections';
-import { objectRef, parseHost, quoted, type HostPattern, type Listener, type PathPattern, type Route, type RouteWarning } from '@haptic/routing';
+import {
+  objectRef,
+  parseHost,
+  quoted,
+  type HostPattern,
+  type Listener,
+  type PathPattern,
+  type Route,
+  type RouteWarning,
+} from '@haptic/routing';
 import type { Destinations, Resolved } from './destination.ts';
 import type { IngressBackend, IngressPath, IngressSpec } from './ingress-object.ts';
 import { literalPathWarning } from './literal-path.ts';

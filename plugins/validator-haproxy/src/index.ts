@@ -31,7 +31,11 @@ export default definePlugin({
     context.log.info({ binary, version, abandoned }, 'checks configurations with haproxy -c');
     const probe = new HaproxyProbe({ binary, maxOutput: limits.maxOutput });
     context.onDispose(() => probe.dispose());
-    context.provide(VALIDATOR_BINARY, { version: () => judge.version(), checkMs: () => judge.checkMs(), probe });
+    context.provide(VALIDATOR_BINARY, {
+      version: () => judge.version(),
+      checkMs: () => judge.checkMs(),
+      probe,
+    });
     // Twice the timeout, because a check may first wait in the queue for another one.
     const deadlineMs = 2 * limits.timeout + 5000;
     context.hooks.validate.tapPromise(

@@ -85,7 +85,10 @@ export async function measureAdmission(
       });
     };
   // API servers take a moment to follow a new webhook.
-  await until(() => isValidated(installation, controller), { deadlineMs: 60_000, what: 'changes are judged' });
+  await until(() => isValidated(installation, controller), {
+    deadlineMs: 60_000,
+    what: 'changes are judged',
+  });
   const one = await closedLoop({ loops: 1, count: writes }, write('one', false));
   const eight = await closedLoop({ loops: 8, count: writes * 2 }, write('eight', false));
   const dry = await closedLoop({ loops: 8, count: writes * 2 }, write('dry', true));

@@ -183,7 +183,9 @@ forEachCluster(
         await untilSays('named', 'first');
         const { admission: _admission, apiVersion, ...watch } = WATCH;
         const judged = { ...watch, apiVersions: [apiVersion], namespaces: [world.namespace] };
-        await webhook.register(scene.cluster, `haptic-${world.namespace}`, { secrets: validatedWatch(judged) });
+        await webhook.register(scene.cluster, `haptic-${world.namespace}`, {
+          secrets: validatedWatch(judged),
+        });
         const answerTo = (object: object): Promise<string> =>
           world.apply(object).then(
             () => 'admitted',

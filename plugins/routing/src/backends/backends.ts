@@ -1,13 +1,5 @@
 import type { KubeObject, ObjectRef, Server, StoreView } from '@haptic/core/contract';
-import {
-  Input,
-  joined,
-  lastResult,
-  ListInput,
-  perObject,
-  WatchInput,
-  type List,
-} from '@haptic/collections';
+import { Input, joined, lastResult, ListInput, perObject, WatchInput, type List } from '@haptic/collections';
 import type { BackendFeatures } from '../features/backend-model.ts';
 import { featuredServers, profileFeatures, type ProfileFeatures } from '../features/profile.ts';
 import { featureKeywords } from '../features/server-keywords.ts';

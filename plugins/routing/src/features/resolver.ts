@@ -6,7 +6,16 @@ import {
   type MergedConfig,
 } from '@haptic/core/contract';
 import { z } from 'zod';
-import { Input, lastResult, ListInput, NONE, optionalWatch, sameItems, WatchInput, type List } from '@haptic/collections';
+import {
+  Input,
+  lastResult,
+  ListInput,
+  NONE,
+  optionalWatch,
+  sameItems,
+  WatchInput,
+  type List,
+} from '@haptic/collections';
 import type { RoutedBackend } from '../backends/backends.ts';
 import type { MapEntry } from '../model/map-entry.ts';
 import { compareText } from '../match/precedence.ts';

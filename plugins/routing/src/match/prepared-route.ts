@@ -1,7 +1,13 @@
 import type { ObjectRef } from '@haptic/core/contract';
 import { flatText, NONE, orBefore, perObject } from '@haptic/collections';
 import { backendName, backendProblem } from '../backends/backend.ts';
-import { asGuarding, conditionProblem, conditionText, encodeText, pathRegexText } from '../model/condition.ts';
+import {
+  asGuarding,
+  conditionProblem,
+  conditionText,
+  encodeText,
+  pathRegexText,
+} from '../model/condition.ts';
 import { digest } from '../model/digest.ts';
 import type { CompiledFeatures } from '../features/compile.ts';
 import { featuredValue, routeFeatures, type RouteFeatures } from '../features/route-features.ts';

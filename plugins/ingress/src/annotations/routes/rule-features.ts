@@ -1,5 +1,15 @@
 import { lastResult, perObject } from '@haptic/collections';
-import { guardsOf, quoted, type BackendFeatures, type Features, type PathPattern, type Rewrite, type Rule, type Target, type Text } from '@haptic/routing';
+import {
+  guardsOf,
+  quoted,
+  type BackendFeatures,
+  type Features,
+  type PathPattern,
+  type Rewrite,
+  type Rule,
+  type Target,
+  type Text,
+} from '@haptic/routing';
 import type { Model } from '../model.ts';
 import type { ReadRule } from '../readings.ts';
 import { escapeRegex } from '../value.ts';
