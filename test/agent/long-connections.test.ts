@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { render } from '../routing/site.ts';
+import { render } from '../support/proxy.ts';
 import { applyOf, planIdOf, type Files } from './plan.ts';
 import { Pod } from './pod.ts';
 

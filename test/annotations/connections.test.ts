@@ -8,11 +8,11 @@ import { CertificateAuthority } from '../cluster/certificates.ts';
 import { up } from '../e2e/haptic-process.ts';
 import { renameIntoPlace } from '../e2e/site.ts';
 import { ask, echo, echoPort, listening } from '../features/site.ts';
-import { asYaml, backend } from '../gateway/objects.ts';
+import { asYaml, backend } from '../support/gateway-objects.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { ingress, named, nginx, object, prefixed, secret, type Annotations } from './world.ts';
+import { ingress, named, nginx, object, prefixed, secret, type Annotations } from './fixtures.ts';
 
 const authority = await CertificateAuthority.create('authority');
 const pair = await authority.issue({ commonName: 'pod' });

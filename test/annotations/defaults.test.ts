@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nginx, own, read, tablesWith } from './world.ts';
+import { nginx, own, read, tablesWith } from './fixtures.ts';
 
 const withDefaults = (defaults: object) => tablesWith({ settings: { annotations: { defaults } } });
 const GLOBAL = 'http://sso.platform.svc/check';

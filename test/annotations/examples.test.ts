@@ -1,7 +1,7 @@
 import { isProblem } from '@haptic/ingress';
 import { expect, test } from 'vitest';
 import { annotationsOf, bothSpellings, dataFile, examples, readExample } from './examples.ts';
-import { own, read, tables } from './world.ts';
+import { own, read, tables } from './fixtures.ts';
 
 const rows = [...new Set(tables.rows.values())];
 const unsupported = rows.filter(({ content }) => content.unsupported && !content.values);

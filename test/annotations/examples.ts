@@ -3,7 +3,7 @@ import type { Fixtures } from '@haptic/core/contract';
 import { OWN_PREFIX, type Reading } from '@haptic/ingress';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { ingress, named, own, prefixed, read, service, tables, type Annotations } from './world.ts';
+import { ingress, named, own, prefixed, read, service, tables, type Annotations } from './fixtures.ts';
 
 /** An item of test/data/annotations/*.yaml, where names have no prefix. */
 export interface Example {

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { haproxyWords } from '../../plugins/renderer/src/testing/haproxy-words.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { hostileClasses, linesOf } from '../routing/injection.ts';
-import { writeFiles } from '../routing/site.ts';
+import { writeFiles } from '../support/proxy.ts';
 import { annotationsOf, bothSpellings, examples, objectsOf, type Example } from './examples.ts';
-import { renderer, tables } from './world.ts';
+import { renderer, tables } from './fixtures.ts';
 
 /** HAProxy reads no log format in these lines, except in header values of a check, which are host names. */
 const WITHOUT_FORMATS = /^\s*(?:server|cookie|http-check send) /;

@@ -1,7 +1,7 @@
 import { readAnnotations } from '@haptic/ingress';
 import { describe, expect, test } from 'vitest';
 import { examples } from './examples.ts';
-import { ingress, nginx, own, read, service, tables, tablesWith, type Annotations } from './world.ts';
+import { ingress, nginx, own, read, service, tables, tablesWith, type Annotations } from './fixtures.ts';
 
 const withSettings = (annotations: object) => tablesWith({ settings: { annotations } });
 

@@ -1,7 +1,7 @@
 import type { Fixtures, Rendered } from '@haptic/core/contract';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ingress, named, nginx, own, renderer, secret, service } from './world.ts';
+import { ingress, named, nginx, own, renderer, secret, service } from './fixtures.ts';
 
 const host = 'shop.test';
 const paths = ({ files }: Rendered): string => Buffer.from(files.read('maps/paths.map')).toString();

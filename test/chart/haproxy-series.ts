@@ -1,7 +1,7 @@
 import { familiesOf } from '@haptic/prometheus/testing';
 import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { freePort } from '../haproxy/free-port.ts';
-import { startSite } from '../routing/site.ts';
+import { startSite } from '../support/proxy.ts';
 
 /** The metrics that HAProxy exports of itself and its frontends, by name with their labels. */
 export async function haproxySeries(

@@ -5,7 +5,7 @@ import { main } from '@haptic/cli';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { haptic } from './haptic-process.ts';
-import { ingress } from './objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { HOST, site } from './site.ts';
 
 /** Runs a command line in this process, for commands that end while parsing. */

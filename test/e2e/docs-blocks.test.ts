@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { ingress, ingressClass, service } from '../kube/e2e/objects.ts';
+import { ingress, ingressClass, service } from '../support/objects.ts';
 import { hapticCommand } from '../program/index.ts';
 import { place, root } from './haptic-process.ts';
 
@@ -123,7 +123,7 @@ forEachVersion(
     test.each(blocks.filter(isMetadata))('the annotations of $page are known and valid', async ({ text }) => {
       const folder = await tempDir();
       const metadata = { name: 'app', ...(parse(text) as { metadata: object }).metadata };
-      const objects = [ingressClass, service('app'), { ...ingress('app', 'app.test', 'app'), metadata }];
+      const objects = [ingressClass, service('app'), { ...ingress('app', { host: 'app.test' }), metadata }];
       await writeFile(join(folder, 'app.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
       const { stdout } = await haptic('render', `--resources=${folder}`, `--out=${join(folder, 'out')}`);
       expect(stdout).toMatch(/NoEndpoints|AnnotationObjectMissing/);

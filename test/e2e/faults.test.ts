@@ -7,7 +7,7 @@ import { traffic } from '../haproxy/traffic.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { haptic, up, type LogLine, type Up } from './haptic-process.ts';
-import { ingress } from './objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { answer, HOST, site, type Site } from './site.ts';
 
 /** A configuration whose snippet adds a header. The argument is its text on line 9, from column 9. */

@@ -7,7 +7,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { leanCommand } from '../program/index.ts';
 import { root, up } from './haptic-process.ts';
-import { documents, endpoints, ingress, service } from './objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, HOST, site } from './site.ts';
 
 const soon = { deadlineMs: 20_000 };

@@ -5,7 +5,7 @@ import { traffic, type TrafficReport } from '../haproxy/traffic.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { noTrace, pidsOf, place, processesOf, up, type Place, type Up } from './haptic-process.ts';
-import { ingress } from './objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { answer, HOST, site } from './site.ts';
 
 /** The goal is 2 s on an idle machine. The limit leaves room for a busy one. */

@@ -4,7 +4,7 @@ import { origin } from '../haproxy/origin.ts';
 import { traffic } from '../haproxy/traffic.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { up } from './haptic-process.ts';
-import { documents, endpoints, ingress, service } from './objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, HOST, renameIntoPlace, site } from './site.ts';
 
 const EDITS = process.env['HAPTIC_SOAK'] === '1' ? 500 : 50;

@@ -6,7 +6,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { haptic, up } from './haptic-process.ts';
-import { documents, ingress, ingressClass, service } from './objects.ts';
+import { documents, ingress, ingressClass, service } from '../support/yaml-objects.ts';
 import { answer } from './site.ts';
 
 const endpoints = `apiVersion: v1

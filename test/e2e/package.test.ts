@@ -10,7 +10,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { exampleFlags, guarded, secret } from '../plugins/bearer-token.ts';
 import { place, root, start, untilServing } from './haptic-process.ts';
-import { documents, endpoints, ingress, service } from './objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, site } from './site.ts';
 
 /** A judge as an operator writes it, with both names under which the contract can be imported. */

@@ -5,7 +5,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { startUp, up, type Up, type UpOptions } from './haptic-process.ts';
-import { ingress } from './objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { answer, site } from './site.ts';
 
 const soon = { deadlineMs: 30_000 };

@@ -11,7 +11,7 @@ import { forEachVersion } from '../haproxy/versions.ts';
 import { answer as verdict, frame, startValidator } from '../validators/test-validator.ts';
 import { up, type LogLine, type Up } from './haptic-process.ts';
 import { filesOf, leaks, random } from './leaks.ts';
-import { ingress } from './objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { answer, site } from './site.ts';
 
 const soon = { deadlineMs: 30_000 };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { origin, seenBy, type Origin } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { documents, endpoints, ingress, ingressClass, service } from './objects.ts';
+import { documents, endpoints, ingress, ingressClass, service } from '../support/yaml-objects.ts';
 
 /** A folder of objects for one host, and its server. */
 export interface Site {

@@ -6,7 +6,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { noTrace, up } from './haptic-process.ts';
-import { documents, endpoints, ingress, service } from './objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, HOST, renameIntoPlace, site } from './site.ts';
 
 const soon = { deadlineMs: 20_000 };

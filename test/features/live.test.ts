@@ -1,7 +1,7 @@
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { expect, test } from 'vitest';
-import { ingress, nginx, secret, type Annotations } from '../annotations/world.ts';
+import { ingress, nginx, secret, type Annotations } from '../annotations/fixtures.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { up } from '../e2e/haptic-process.ts';
 import { renameIntoPlace } from '../e2e/site.ts';

@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { luaFiles, root } from '../../tools/lua/files.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { render, writeFiles } from '../routing/site.ts';
+import { render, writeFiles } from '../support/proxy.ts';
 
 // The unit tests of the Lua code run in HAProxy, which has the version of Lua and the regular expressions that requests meet.
 

@@ -1,7 +1,7 @@
 import { anyHost, type Features, type Listener, type Route } from '@haptic/routing';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { render } from '../routing/site.ts';
+import { render } from '../support/proxy.ts';
 import { from, routesOf, set, testRows, type Rows } from './row.ts';
 import { backend, echoPort, featureSite, route, siteOptions, to, type FeatureSite } from './site.ts';
 

@@ -9,7 +9,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import type { Haproxy } from '../haproxy/versions.ts';
 import { serviceObject, sliceObject } from '../routing/rules.ts';
-import { startSite, type Site, type SiteOptions } from '../routing/site.ts';
+import { startSite, type Site, type SiteOptions } from '../support/proxy.ts';
 
 export const namespace = 'shop';
 const listener = { portKey: 'i80', host: anyHost, fallThrough: 'namespace' } as const;

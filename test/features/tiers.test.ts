@@ -7,7 +7,7 @@ import { registerFeature } from '../../plugins/routing/src/features/registry.ts'
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
-import { render } from '../routing/site.ts';
+import { render } from '../support/proxy.ts';
 import { fastFeatures, featuresFrom, question, routePath } from './random-features.ts';
 import { from, set } from './row.ts';
 import { echoPort, featureSite, route, siteOptions, to, type Answer, type FeatureSite } from './site.ts';

@@ -3,8 +3,8 @@ import { httpsChanges } from '../../plugins/certificates/src/https-secret.ts';
 import { authorityInterests } from '../../plugins/gateway/src/policies/authority-interests.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
-import { core, gateway, object } from './objects.ts';
-import { rig } from './rig.ts';
+import { core, gateway, object } from '../support/gateway-objects.ts';
+import { gatewayHarness } from './harness.ts';
 
 const validation = (name: string, more = {}) => ({
   caCertificateRefs: [{ group: '', kind: 'ConfigMap', name, ...more }],
@@ -48,7 +48,7 @@ test('a port that checks clients has no session tickets, and the others keep the
   const frontend = { perPort: [{ port: 9443, tls: { validation: validation('ca') } }] };
   const ssl = { sharedSecret: 'default/https', listeners: { 'i80-tls': { bind: ':443' } } };
   const rendered = await (
-    await rig({ settings: { ssl } })
+    await gatewayHarness({ settings: { ssl } })
   )([
     gateway('main', listeners, { tls: { frontend } }),
     core('ConfigMap', 'ca', { 'ca.crt': authority.pair.cert }),

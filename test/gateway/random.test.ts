@@ -7,10 +7,10 @@ import { rawRequest } from '../haproxy/raw-request.ts';
 import { startHaproxy } from '../haproxy/start-haproxy.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { outcomeOf, writeFiles } from '../routing/site.ts';
+import { outcomeOf, writeFiles } from '../support/proxy.ts';
 import { expected, type Request, type Rule, type World } from './matcher.ts';
-import { backend, gateway, GROUP, object } from './objects.ts';
-import { rig } from './rig.ts';
+import { backend, gateway, GROUP, object } from '../support/gateway-objects.ts';
+import { gatewayHarness } from './harness.ts';
 
 const WORLDS = process.env['HAPTIC_SOAK'] === '1' ? 300 : 24;
 const SERVICES = ['s0', 's1', 's2', 's3', 's4'];
@@ -128,7 +128,7 @@ forEachVersion(({ binary, minor }) => {
     const templateSnippets = {
       'profile-name': { template: 'http-after-response set-header x-backend %[be_name]\n' },
     };
-    const load = await rig({ settings, templateSnippets }, { haproxyVersion: `${minor}.0`, dir });
+    const load = await gatewayHarness({ settings, templateSnippets }, { haproxyVersion: `${minor}.0`, dir });
     const render = (world: World) => load([...services, ...objectsOf(world, ports)]).render();
     const outcomes = new Set<string>();
     const agrees = fc.asyncProperty(

@@ -6,7 +6,7 @@ import { ask, echoPort, listening, type Question, type Seen } from '../features/
 import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { asYaml, backend, gateway, object, route, to } from './objects.ts';
+import { asYaml, backend, gateway, object, route, to } from '../support/gateway-objects.ts';
 
 /** CheckResponses in hexadecimal digits, as the protocol buffers of Envoy encode them, by a word in the question. */
 const VERDICTS = {

@@ -2,10 +2,10 @@ import { OPERATION_NAMES, type KubeObject } from '@haptic/core/contract';
 import { diff } from '@haptic/renderer/plan';
 import { expect, test } from 'vitest';
 import { sliceObject } from '../routing/rules.ts';
-import { gateway, route, to } from './objects.ts';
-import { rig } from './rig.ts';
+import { gateway, route, to } from '../support/gateway-objects.ts';
+import { gatewayHarness } from './harness.ts';
 
-const load = await rig({
+const load = await gatewayHarness({
   settings: { gateway: { services: { enabled: true, httpPorts: 4, lastPort: 20_005 } } },
   watchedResources: {
     gatewayPods: {
@@ -78,7 +78,9 @@ test('a refused Gateway keeps its Service, which leads nowhere', () => {
 
 test('a cluster without the kinds gets nothing of the library, and one with some of them is served', async () => {
   const filesWithout = async (unserved: RegExp): Promise<string> => {
-    const { files } = await (await rig({}, { unserved }))([gateway('a', [{ port: 8000 }])]).render();
+    const { files } = await (
+      await gatewayHarness({}, { unserved })
+    )([gateway('a', [{ port: 8000 }])]).render();
     return [...files.entries.map(({ path }) => path), Buffer.from(files.read('maps/hosts.map'))].join();
   };
   expect(await filesWithout(/^gateway(s|classes)$|(routes|sets|grants|policies)$/)).not.toMatch(

@@ -1,9 +1,9 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { backend, CONTROLLER, gateway, object, route, to } from './objects.ts';
-import { rig } from './rig.ts';
+import { backend, CONTROLLER, gateway, object, route, to } from '../support/gateway-objects.ts';
+import { gatewayHarness } from './harness.ts';
 
-const load = await rig();
+const load = await gatewayHarness();
 const main = gateway('main', [{ port: 8000 }]);
 const web = backend('web', 1);
 
@@ -202,7 +202,7 @@ test('a match with access checks that is too long closes a wider one', async () 
 });
 
 test('a namespace has limits for ports and for routes of connections', async () => {
-  const limited = await rig({
+  const limited = await gatewayHarness({
     controller: { budgets: { routes: 1 } },
     settings: { gateway: { services: { enabled: true, portsPerNamespace: 2 } } },
   });

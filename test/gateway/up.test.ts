@@ -17,7 +17,7 @@ import { until } from '../haproxy/until.ts';
 import { forNewestAnd } from '../haproxy/versions.ts';
 import { handshake } from '../routing/tls-client.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
-import { asYaml, backend, core, gateway, object, route, to } from './objects.ts';
+import { asYaml, backend, core, gateway, object, route, to } from '../support/gateway-objects.ts';
 
 const authority = await CertificateAuthority.create('authority');
 const issue = (commonName: string) => authority.issue({ commonName, names: ['*.a.test', 'web.a.test'] });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MAIN_CONFIG, type Rendered } from '@haptic/core/contract';
 import { createController } from '@haptic/core/controller';
-import { controllerRig, rigSpec } from '../core/controller-rig.ts';
+import { controllerHarness, rigSpec } from '../core/controller-harness.ts';
 import { httpStore } from '../../plugins/http-store/src/plugin.ts';
 import { until } from '../haproxy/until.ts';
 import { httpServer, plain, tagged } from './http-server.ts';
@@ -23,7 +23,7 @@ it('lists of two servers reach the pods, and a bad list does not', async () => {
 {% profiles %}
 `;
   const options = { allowHosts: ['127.0.0.1'], allowAddresses: ['127.0.0.0/8'] };
-  await using rig = await controllerRig(
+  await using harness = await controllerHarness(
     (parts) => {
       parts.source.spec = rigSpec(template);
       parts.judge = async ({ rendered }, findings) => {
@@ -38,24 +38,24 @@ it('lists of two servers reach the pods, and a bad list does not', async () => {
         plugins: [...plugins, { plugin: httpStore({ random: () => 0.5 }), options }],
       }),
   );
-  const deployed = (): string | undefined => comments(rig.fleet.deployments.at(-1)?.rendered);
+  const deployed = (): string | undefined => comments(harness.fleet.deployments.at(-1)?.rendered);
   const eventually = (text: string): Promise<unknown> =>
     until(
       async () => {
-        await rig.clock.advance(1_000);
+        await harness.clock.advance(1_000);
         return deployed() === text;
       },
       { deadlineMs: 30_000, what: `${text} deployed, not ${deployed()}` },
     );
 
   await eventually('allow-1,none');
-  expect(rig.fleet.deployments.map(({ rendered }) => comments(rendered))).not.toContain('none');
+  expect(harness.fleet.deployments.map(({ rendered }) => comments(rendered))).not.toContain('none');
   deny.answer = tagged('deny-1');
   await eventually('allow-1,deny-1');
   allow.answer = tagged('bad');
   await until(async () => {
-    await rig.clock.advance(1_000);
-    return rig.log.records.some(({ message }) => message.startsWith('a new content was refused'));
+    await harness.clock.advance(1_000);
+    return harness.log.records.some(({ message }) => message.startsWith('a new content was refused'));
   });
   expect(deployed()).toBe('allow-1,deny-1');
   deny.answer = tagged('deny-2');
@@ -63,8 +63,8 @@ it('lists of two servers reach the pods, and a bad list does not', async () => {
   allow.answer = tagged('allow-2');
   await eventually('allow-2,deny-2');
   await allow.close();
-  await rig.clock.advance(600_000);
+  await harness.clock.advance(600_000);
   expect(deployed()).toBe('allow-2,deny-2');
-  const health = await rig.controller.host.health();
+  const health = await harness.controller.host.health();
   expect(health.find(({ plugin }) => plugin === 'http-store')?.problem).toContain('ECONNREFUSED');
 });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { createController } from '@haptic/core/controller';
 import plugin from '@haptic/http-store';
-import { controllerRig, rigSpec } from '../core/controller-rig.ts';
+import { controllerHarness, rigSpec } from '../core/controller-harness.ts';
 
 /** The blocks of YAML of the page, in order: a template, its test, the host configuration. */
 const blocks = Array.from(
@@ -28,13 +28,13 @@ frontend http from base
 
 it('the template of the page passes the test of the page', async () => {
   const [template, tests] = blocks;
-  await using rig = await controllerRig(
+  await using harness = await controllerHarness(
     (parts) => {
       parts.source.spec = { ...rigSpec(main), ...template, ...tests };
     },
     ({ plugins, ...rest }) => createController({ ...rest, plugins: [...plugins, { plugin, options: {} }] }),
   );
-  const { report } = await rig.controller.validate(new AbortController().signal);
+  const { report } = await harness.controller.validate(new AbortController().signal);
   expect(report.tests).toMatchObject([{ name: 'denied', status: 'passed', assertions: [{}] }]);
 });
 

@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { accessibilityProblems, chromiumPath, startBrowser } from '../browser/index.ts';
 import { up, type Up } from '../e2e/haptic-process.ts';
-import { documents, endpoints, ingress, service } from '../e2e/objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion } from '../haproxy/versions.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { main } from '@haptic/cli';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { random } from '../e2e/leaks.ts';
-import { documents, endpoints, ingress, service } from '../e2e/objects.ts';
+import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { site } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';

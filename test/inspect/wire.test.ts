@@ -24,7 +24,7 @@ import { seed as firstSeed, seeded } from '../random.ts';
 import { routes as guardedRoutes } from '../requests/reading-cases.ts';
 import type { Request } from '../routing/oracle.ts';
 import { requestFor, ruleSet } from '../routing/random-rules.ts';
-import { upstream, writeFiles } from '../routing/site.ts';
+import { upstream, writeFiles } from '../support/proxy.ts';
 import { randomSite, type Pick } from './random-site.ts';
 
 const SETS = process.env['HAPTIC_SOAK'] === '1' ? 50 : 3;

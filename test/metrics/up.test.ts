@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { scrapeProblems } from '@haptic/prometheus/testing';
 import { startUp } from '../e2e/haptic-process.ts';
-import { documents, ingress } from '../e2e/objects.ts';
+import { documents, ingress } from '../support/yaml-objects.ts';
 import { answer, site } from '../e2e/site.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';

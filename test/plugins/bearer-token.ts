@@ -2,7 +2,7 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { root } from '../e2e/haptic-process.ts';
-import { ingress } from '../e2e/objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 
 export const example = (ending: string): string => join(root, `examples/plugins/bearer-token.${ending}`);
 

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, up } from '../e2e/haptic-process.ts';
-import { ingress } from '../e2e/objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { answer, HOST, site } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';

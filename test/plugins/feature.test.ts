@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { root, up } from '../e2e/haptic-process.ts';
 import { HOST, site } from '../e2e/site.ts';
-import { asYaml, gateway, object, route, to } from '../gateway/objects.ts';
+import { asYaml, gateway, object, route, to } from '../support/gateway-objects.ts';
 import { seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';

@@ -6,7 +6,7 @@ import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { apps } from './objects.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 import { secureGet } from './tls-client.ts';
 import { ingress, start as startSecure } from './tls-site.ts';
 

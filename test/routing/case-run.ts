@@ -1,6 +1,6 @@
 import { caseTable, requestBytes, type Case } from './case-table.ts';
 import { haproxyName } from './rules.ts';
-import { outcomeOf, type Site } from './site.ts';
+import { outcomeOf, type Site } from '../support/proxy.ts';
 
 const portKeyOf = { ingress: 'i80', gateway: 'g80' } as const;
 

@@ -4,7 +4,7 @@ import { caseDifferences, caseRules } from './case-run.ts';
 import { caseTable } from './case-table.ts';
 import { withoutFastPath } from './libraries.ts';
 import { ingressObjects, isIngressRule, ruleSource, servicesOf } from './rules.ts';
-import { startSite, upstream } from './site.ts';
+import { startSite, upstream } from '../support/proxy.ts';
 
 const { rules, cases } = caseTable;
 

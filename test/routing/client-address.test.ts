@@ -4,7 +4,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { ruleSource, servicesOf } from './rules.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 
 const rules: readonly Rule[] = [
   { listener: 'ingress', host: 'a.test', name: 'shop', backend: 'a', order: 0 },

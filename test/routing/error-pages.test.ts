@@ -4,7 +4,7 @@ import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { defaultNamespace as namespace, ruleSource, serviceObject } from './rules.ts';
-import { startSite } from './site.ts';
+import { startSite } from '../support/proxy.ts';
 
 const pages = { 404: '<h1>Nö: "100%"\n%[src]</h1>\n', 503: '<p>soon</p>' };
 const rules: readonly Rule[] = [

@@ -3,7 +3,7 @@ import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { withoutFastPath } from './libraries.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, upstream } from './site.ts';
+import { outcomeOf, startSite, upstream } from '../support/proxy.ts';
 
 const printable = Array.from({ length: 0x7e - 0x20 }, (_, at) => String.fromCharCode(0x21 + at));
 /** "/" separates segments, "?" begins the query, and HAProxy answers 400 to "#". */

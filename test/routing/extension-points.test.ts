@@ -7,7 +7,7 @@ import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { ruleSource, servicesOf } from './rules.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 
 const root = { type: 'prefix', value: '/' } as const;
 const rules: readonly Rule[] = [

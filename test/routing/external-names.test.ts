@@ -8,7 +8,7 @@ import { dnsServer } from '../haproxy/dns-server.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
-import { startSite } from './site.ts';
+import { startSite } from '../support/proxy.ts';
 
 const soon = { deadlineMs: 20_000 };
 const networking = 'networking.k8s.io/v1';

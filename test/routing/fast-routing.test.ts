@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
 import type { Rule } from './case-table.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, upstream, type Site } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site } from '../support/proxy.ts';
 
 const header = (name: string, value: string, match: 'exact' | 'regex' = 'exact') => ({
   headers: [{ name, match, value }],

@@ -24,7 +24,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { fixtureView, overlay, recordingView, Store } from '../../core/src/store/index.ts';
 import { WatchTable } from '../../core/src/store/watch-table.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
-import { gateway as gatewayObject, gatewayClass, route } from '../gateway/objects.ts';
+import { gateway as gatewayObject, gatewayClass, route } from '../support/gateway-objects.ts';
 import { ingressClass, site } from '../render/sites.ts';
 import { library, merged, sha256 } from './libraries.ts';
 import { gatewayObjects, ingressObjects } from './random-objects.ts';

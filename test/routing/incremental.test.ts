@@ -5,7 +5,7 @@ import { assemble, PlanMemo } from '@haptic/renderer/plan';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { overlay, recordingView, Store } from '../../core/src/store/index.ts';
-import { ingress, ingressClass, service, slice } from '../kube/e2e/objects.ts';
+import { ingress, ingressClass, service, slice } from '../support/objects.ts';
 import { library, merged } from './libraries.ts';
 import { productionPlugins, templateNames } from './plugin-globals.ts';
 
@@ -43,7 +43,9 @@ const annotations = fc.constantFrom<object>(
 const objects: Record<string, fc.Arbitrary<object>> = {
   ingresses: fc
     .tuple(name, fc.constantFrom('a.test', 'b.test', '*.test'), name, annotations)
-    .map(([name, host, to, annotations]) => withMetadata(ingress(name, host, to), { annotations })),
+    .map(([name, host, to, annotations]) =>
+      withMetadata(ingress(name, { host, service: to }), { annotations }),
+    ),
   services: fc
     .tuple(name, fc.constantFrom(80, 80, 81), annotations)
     .map(([name, port, annotations]) =>

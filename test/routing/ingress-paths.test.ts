@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { request } from '../haproxy/raw-request.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { apps, ingressOf } from './objects.ts';
-import { outcomeOf, startSite, upstream, type Site } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site } from '../support/proxy.ts';
 
 /** Rules, and for each request the Service that answers, or 404. `@` is a host that no other case has. */
 type Case = readonly [rules: readonly string[], answers: Readonly<Record<string, string | 404>>];

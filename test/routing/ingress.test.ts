@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { serviceObject, sliceObject } from './rules.ts';
-import { outcomeOf, startSite, upstream, type Site } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site } from '../support/proxy.ts';
 
 const networking = 'networking.k8s.io/v1';
 const created = (day: number): string => `2030-01-0${day}T00:00:00Z`;

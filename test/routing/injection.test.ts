@@ -7,7 +7,7 @@ import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { isSoak } from '../templates/hostile-values.ts';
 import { fuzzStrings } from './injection.ts';
 import { apps, ingressOf, namespace } from './objects.ts';
-import { siteRenderer, writeFiles } from './site.ts';
+import { siteRenderer, writeFiles } from '../support/proxy.ts';
 import { tlsSecret } from './tls-secrets.ts';
 
 const authority = await CertificateAuthority.create('authority');

@@ -7,7 +7,7 @@ import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { serviceObject, sliceObject } from './rules.ts';
-import { startSite } from './site.ts';
+import { startSite } from '../support/proxy.ts';
 import { secureGet } from './tls-client.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
 import { ingressClass, issue } from './tls-site.ts';

@@ -10,7 +10,7 @@ import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { apps } from './objects.ts';
-import { render, startSite, type Site } from './site.ts';
+import { render, startSite, type Site } from '../support/proxy.ts';
 import { echoWebSockets, openWebSocket } from './web-socket.ts';
 
 const LIMIT = 100 * 1024;

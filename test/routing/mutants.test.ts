@@ -12,7 +12,7 @@ import { mutations, type Mutation } from './mutants.ts';
 import { productionPlugins, type RoutingPlugins } from './plugin-globals.ts';
 import { randomSet } from './random-run.ts';
 import { ruleSource, servicesOf } from './rules.ts';
-import { startSite, upstream } from './site.ts';
+import { startSite, upstream } from '../support/proxy.ts';
 
 const root = join(import.meta.dirname, '../..');
 const randomSets = 10;

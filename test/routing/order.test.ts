@@ -6,7 +6,7 @@ import { seeded } from '../random.ts';
 import { isSoak } from '../templates/hostile-values.ts';
 import { ingressclasses, ingressOf } from './objects.ts';
 import { serviceObject, sliceObject } from './rules.ts';
-import { render, siteRenderer } from './site.ts';
+import { render, siteRenderer } from '../support/proxy.ts';
 import { tlsSecret } from './tls-secrets.ts';
 
 const random = seeded();

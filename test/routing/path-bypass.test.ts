@@ -5,7 +5,7 @@ import { forEachVersion } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, upstream, type Site } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site } from '../support/proxy.ts';
 
 /** What the most lenient application may take a path for: all that any of them does, done at once. */
 function readLeniently(target: string): string {

@@ -14,7 +14,7 @@ import { forEachVersion } from '../haproxy/versions.ts';
 import { noise } from '../random.ts';
 import { grpcClient, grpcServer } from './grpc-echo.ts';
 import { apps, namespace, type App } from './objects.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 import { tlsSecret } from './tls-secrets.ts';
 import { echoWebSockets, openWebSocket } from './web-socket.ts';
 

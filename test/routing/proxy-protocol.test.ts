@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { startSite } from './site.ts';
+import { startSite } from '../support/proxy.ts';
 
 const REQUEST = 'GET / HTTP/1.1\r\nhost: shop.test\r\nconnection: close\r\n\r\n';
 const BEHIND_BALANCER = `PROXY TCP4 203.0.113.7 198.51.100.1 40000 80\r\n${REQUEST}`;

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import * as fc from 'fast-check';
 import { CertificateAuthority } from '../cluster/certificates.ts';
-import { core, gateway, GROUP, object, route } from '../gateway/objects.ts';
+import { core, gateway, GROUP, object, route } from '../support/gateway-objects.ts';
 import { serviceObject, sliceObject } from './rules.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
 

@@ -5,7 +5,7 @@ import { decide, type HostTenancy, type Request } from './oracle.ts';
 import type { RoutingPlugins } from './plugin-globals.ts';
 import { requestFor, ruleSet } from './random-rules.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, type Site } from './site.ts';
+import { outcomeOf, startSite, type Site } from '../support/proxy.ts';
 
 export const requestsPerSet = 60;
 

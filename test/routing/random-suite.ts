@@ -3,7 +3,7 @@ import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { seed as first } from '../random.ts';
 import { withoutFastPath } from './libraries.ts';
 import { randomSet, requestsPerSet } from './random-run.ts';
-import { upstream } from './site.ts';
+import { upstream } from '../support/proxy.ts';
 
 /** In the short run, older versions get fewer sets. */
 const SETS_ON_OLDER = 4;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { ruleSource } from './rules.ts';
-import { startSite } from './site.ts';
+import { startSite } from '../support/proxy.ts';
 
 const redirects: Readonly<Record<string, Redirect>> = {
   '/r1': { code: 302, host: 'example.org' },

@@ -4,7 +4,7 @@ import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
 import { requestBytes, type HeaderOrQuery, type Rule } from './case-table.ts';
 import { replaceOnce } from './libraries.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, upstream, type Site, type SiteOptions } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site, type SiteOptions } from '../support/proxy.ts';
 
 const host = 'a.test';
 

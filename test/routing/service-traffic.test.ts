@@ -8,7 +8,7 @@ import { listen } from '../haproxy/listen.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { defaultNamespace as namespace, ruleSource, serviceObject, sliceObject } from './rules.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 
 const authority = await CertificateAuthority.create('authority');
 

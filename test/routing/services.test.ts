@@ -8,7 +8,7 @@ import { request } from '../haproxy/raw-request.ts';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { apps, ingressOf } from './objects.ts';
-import { startSite, type Site } from './site.ts';
+import { startSite, type Site } from '../support/proxy.ts';
 
 const named = (name: string) => createServer((_request, response) => response.end(name));
 const [a, b] = [{ port: await listen(named('a')) }, { port: await listen(named('b')) }];

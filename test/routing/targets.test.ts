@@ -4,7 +4,7 @@ import { forEachVersion } from '../haproxy/versions.ts';
 import { caseRules } from './case-run.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
-import { outcomeOf, startSite, upstream, type Site } from './site.ts';
+import { outcomeOf, startSite, upstream, type Site } from '../support/proxy.ts';
 
 const requests = 400;
 

@@ -4,7 +4,7 @@ import { CertificateAuthority, type KeyPair } from '../cluster/certificates.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import type { Haproxy } from '../haproxy/versions.ts';
 import { serviceObject, sliceObject } from './rules.ts';
-import { startSite, upstream, type Site } from './site.ts';
+import { startSite, upstream, type Site } from '../support/proxy.ts';
 import { handshake } from './tls-client.ts';
 import { tlsSecret } from './tls-secrets.ts';
 

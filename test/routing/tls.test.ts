@@ -2,7 +2,7 @@ import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
-import { render, type Site } from './site.ts';
+import { render, type Site } from '../support/proxy.ts';
 import { handshake } from './tls-client.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
 import { certificates, ingress, ingressClass, issue, SELF_SIGNED, start } from './tls-site.ts';

@@ -15,7 +15,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { haproxyName, ruleSource, serviceObject, sliceObject } from './rules.ts';
-import { startSite, type Site } from './site.ts';
+import { startSite, type Site } from '../support/proxy.ts';
 
 const web = { namespace: 'cases', name: 'web' };
 const rule: Rule = { listener: 'ingress', host: 'web.test', backend: 'web', order: 0 };

@@ -37,7 +37,7 @@ export interface IngressOptions extends Metadata {
   readonly paths?: Texts;
   readonly pathType?: string;
   /** Fields that are added to the spec or replace some of it, such as `tls` or `ingressClassName`. */
-  readonly spec?: object;
+  readonly spec?: object | undefined;
 }
 
 /** The port 80 of a Service, as an Ingress names it. */

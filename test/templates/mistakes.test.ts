@@ -1,7 +1,7 @@
 import { Refused, formatProblem } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { apps } from '../routing/objects.ts';
-import { render } from '../routing/site.ts';
+import { render } from '../support/proxy.ts';
 
 const eachIngress = (text: string): string => `{% for i in ingress.ingresses %}\n${text}\n{% endfor %}`;
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { documents, endpoints } from '../e2e/objects.ts';
+import { documents, endpoints } from '../support/yaml-objects.ts';
 import { answer, renameIntoPlace } from '../e2e/site.ts';
 import { origin } from '../haproxy/origin.ts';
 import { until } from '../haproxy/until.ts';

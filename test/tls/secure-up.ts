@@ -2,7 +2,7 @@ import type { KubeObject } from '@haptic/core/contract';
 import { parse } from 'yaml';
 import type { KeyPair } from '../cluster/certificates.ts';
 import { place, up } from '../e2e/haptic-process.ts';
-import { ingress } from '../e2e/objects.ts';
+import { ingress } from '../support/yaml-objects.ts';
 import { renameIntoPlace, site } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CertificateAuthority } from '../cluster/certificates.ts';
-import { documents, endpoints, service } from '../e2e/objects.ts';
+import { documents, endpoints, service } from '../support/yaml-objects.ts';
 import { renameIntoPlace } from '../e2e/site.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { until } from '../haproxy/until.ts';

@@ -5,7 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { Cancelled } from '@haptic/core/contract';
 import type { TestReport } from '@haptic/core/validation-tests';
-import { runTests, type TestSetup } from '../core/validation-test-rig.ts';
+import { runTests, type TestSetup } from '../core/validation-test-harness.ts';
 import { HaproxyProbe } from '../../plugins/validator-haproxy/src/probe/haproxy-probe.ts';
 import { WorkFolder } from '../../plugins/validator-haproxy/src/work-folder.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';

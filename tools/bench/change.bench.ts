@@ -3,7 +3,7 @@ import { createNames, type NameRegistry } from '@haptic/core/templates';
 import { sha256 } from '@haptic/core/tools';
 import { PlanMemo, withEndpoints } from '@haptic/renderer/plan';
 import { CertificateAuthority } from '../../test/cluster/certificates.ts';
-import { backend, gateway, gatewayClass, route, to } from '../../test/gateway/objects.ts';
+import { backend, gateway, gatewayClass, route, to } from '../../test/support/gateway-objects.ts';
 import { ingressClass, site, sites, withModels } from '../../test/render/sites.ts';
 import { sliceObject } from '../../test/routing/rules.ts';
 import { tlsSecret } from '../../test/routing/tls-secrets.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { MAIN_CONFIG } from '../contract/index.ts';
 import {
-  controllerRig,
+  controllerHarness,
   ingress,
   rigSpec,
   type ValidatorRun,
-  type Rig,
-} from '../../../test/core/controller-rig.ts';
+  type Harness,
+} from '../../../test/core/controller-harness.ts';
 import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const template = `{% section "base" %}
@@ -22,10 +22,10 @@ defaults base
 `;
 const good = { text: { value: 'x' } };
 
-async function start(prepare: Parameters<typeof controllerRig>[0] = () => {}): Promise<Rig> {
-  return await controllerRig((rig) => {
-    rig.source.spec = rigSpec(template);
-    prepare(rig);
+async function start(prepare: Parameters<typeof controllerHarness>[0] = () => {}): Promise<Harness> {
+  return await controllerHarness((harness) => {
+    harness.source.spec = rigSpec(template);
+    prepare(harness);
   }, createController);
 }
 
@@ -39,60 +39,63 @@ const placing: ValidatorRun = async ({ rendered }, findings) => {
 };
 
 const bad = (count: number) => Array.from({ length: count }, (_, index) => ingress(`bad-${index}`, good));
-const served = (rig: Rig): string =>
-  Object.keys(rig.fleet.deployments.at(-1)?.rendered.plan.backends ?? {}).join();
+const served = (harness: Harness): string =>
+  Object.keys(harness.fleet.deployments.at(-1)?.rendered.plan.backends ?? {}).join();
 
 describe('a start', () => {
   it.each(['a judge', 'a template'])('is not blocked by an object that %s refuses', async (who) => {
-    await using rig = await start((rig) => {
-      rig.judge = placing;
+    await using harness = await start((harness) => {
+      harness.judge = placing;
       const name = who === 'a judge' ? 'bad' : 'broken';
-      rig.source.objects['ingresses'] = [ingress('good', good), ingress(name, who === 'a judge' ? good : {})];
+      harness.source.objects['ingresses'] = [
+        ingress('good', good),
+        ingress(name, who === 'a judge' ? good : {}),
+      ];
     });
-    expect(rig.controller.status()).toMatchObject({
+    expect(harness.controller.status()).toMatchObject({
       phase: 'serving',
       quarantine: [{ object: { name: who === 'a judge' ? 'bad' : 'broken' }, instead: 'unavailable' }],
     });
-    expect(served(rig)).toBe('good');
-    rig.source.put('ingresses', ingress('other', good));
-    await rig.settle();
-    expect(served(rig)).toBe('good,other');
+    expect(served(harness)).toBe('good');
+    harness.source.put('ingresses', ingress('other', good));
+    await harness.settle();
+    expect(served(harness)).toBe('good,other');
   });
 
   it('is blocked where the configuration refuses many', async () => {
-    await using rig = await start((rig) => {
-      rig.judge = placing;
-      rig.source.objects['ingresses'] = bad(6);
+    await using harness = await start((harness) => {
+      harness.judge = placing;
+      harness.source.objects['ingresses'] = bad(6);
     });
-    expect(rig.controller.status()).toMatchObject({ phase: 'waiting', quarantine: [] });
-    expect(rig.controller.status().problem?.message).toMatch(
+    expect(harness.controller.status()).toMatchObject({ phase: 'waiting', quarantine: [] });
+    expect(harness.controller.status().problem?.message).toMatch(
       /unknown keyword[^]*the cause is the configuration, not an object/,
     );
-    expect(rig.fleet.deployments).toEqual([]);
+    expect(harness.fleet.deployments).toEqual([]);
   });
 });
 
 describe('a change of the configuration', () => {
   it('that refuses an object which was fine is refused, and what serves goes on', async () => {
-    await using rig = await start(({ source }) => {
+    await using harness = await start(({ source }) => {
       source.objects['ingresses'] = [ingress('bad', good)];
     });
     const second = `${template}# second\n`;
-    rig.judge = async (candidate, ...rest) => {
+    harness.judge = async (candidate, ...rest) => {
       if (candidate.config.haproxyConfig.template === second) await placing(candidate, ...rest);
     };
-    rig.source.spec = rigSpec(second);
-    rig.source.changed();
-    await rig.clock.advance(500);
-    await rig.settle();
-    expect(rig.told.at(-1)).toMatch(/^rejected haproxy.cfg:\d+: judge: unknown keyword/);
-    expect(rig.controller.status()).toMatchObject({
+    harness.source.spec = rigSpec(second);
+    harness.source.changed();
+    await harness.clock.advance(500);
+    await harness.settle();
+    expect(harness.told.at(-1)).toMatch(/^rejected haproxy.cfg:\d+: judge: unknown keyword/);
+    expect(harness.controller.status()).toMatchObject({
       phase: 'serving',
       quarantine: [],
       config: { haproxyConfig: { template } },
     });
-    rig.source.put('ingresses', ingress('other', good));
-    await rig.settle();
-    expect(served(rig)).toBe('bad,other');
+    harness.source.put('ingresses', ingress('other', good));
+    await harness.settle();
+    expect(served(harness)).toBe('bad,other');
   });
 });

@@ -9,14 +9,14 @@ import {
   type StateStore,
 } from '../contract/index.ts';
 import {
-  controllerRig,
+  controllerHarness,
   ingress,
   rigSpec,
   type ValidatorRun,
-  type Rig,
-} from '../../../test/core/controller-rig.ts';
+  type Harness,
+} from '../../../test/core/controller-harness.ts';
 import { memoryContents } from '../../../test/core/memory-contents.ts';
-import { memoryStateStore } from '../../../test/core/quarantine-rig.ts';
+import { memoryStateStore } from '../../../test/core/quarantine-harness.ts';
 import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const KEYS = 'abcdefgh'.split('');
@@ -28,17 +28,17 @@ ${KEYS.map((key) => `# {{ (outside.read("${key}") ?? "none") | word }}\n`).join(
 {% profiles %}
 `;
 
-const textOf = ({ files }: Rig['released'][number]): string =>
+const textOf = ({ files }: Harness['released'][number]): string =>
   new TextDecoder().decode(files.read(MAIN_CONFIG));
 
 /** Whether an Ingress reaches the pods without any time passing: renders of the rig take none. */
-async function goesOut(rig: Rig, name: string): Promise<boolean> {
-  rig.source.put('ingresses', ingress(name));
-  await rig.settle();
+async function goesOut(harness: Harness, name: string): Promise<boolean> {
+  harness.source.put('ingresses', ingress(name));
+  await harness.settle();
   // The debounce interval.
-  await rig.clock.advance(50);
-  await rig.settle();
-  return rig.fleet.deployments.some(({ rendered }) => textOf(rendered).includes(`ingress-${name}`));
+  await harness.clock.advance(50);
+  await harness.settle();
+  return harness.fleet.deployments.some(({ rendered }) => textOf(rendered).includes(`ingress-${name}`));
 }
 
 async function start(store: StateStore = memoryStateStore()) {
@@ -58,11 +58,11 @@ async function start(store: StateStore = memoryStateStore()) {
       });
     },
   });
-  const rig = await controllerRig(
+  const harness = await controllerHarness(
     ({ source }) => void (source.spec = rigSpec(template)),
     (options) => createController({ ...options, plugins: [...options.plugins, { plugin }] }),
   );
-  return Object.assign(rig, { contents });
+  return Object.assign(harness, { contents });
 }
 
 /** Hangs in its first run until it is called off, and answers in all others. */
@@ -76,49 +76,51 @@ function hangingOnce(): ValidatorRun {
 
 describe('a change of objects goes out within one render', () => {
   it('while changed contents are judged', async () => {
-    await using rig = await start();
-    rig.judge = async ({ rendered }, findings, signal) => {
-      await rig.clock.sleep(1_000, signal);
+    await using harness = await start();
+    harness.judge = async ({ rendered }, findings, signal) => {
+      await harness.clock.sleep(1_000, signal);
       if (textOf(rendered).includes('bad')) findings.add({ severity: 'error', message: 'bad' });
     };
-    for (const key of KEYS) rig.contents.bring(key, key === 'h' ? 'bad' : `new-${key}`);
-    await rig.clock.advance(1);
-    expect(await goesOut(rig, 'one')).toBe(true);
-    await rig.clock.advance(60_000);
-    await rig.settle();
-    expect(rig.contents.refused).toEqual(['h=bad']);
-    expect(textOf(rig.fleet.deployments.at(-1)!.rendered)).toMatch(/# new-a\n[^]*# none\n# ingress-one\n/);
+    for (const key of KEYS) harness.contents.bring(key, key === 'h' ? 'bad' : `new-${key}`);
+    await harness.clock.advance(1);
+    expect(await goesOut(harness, 'one')).toBe(true);
+    await harness.clock.advance(60_000);
+    await harness.settle();
+    expect(harness.contents.refused).toEqual(['h=bad']);
+    expect(textOf(harness.fleet.deployments.at(-1)!.rendered)).toMatch(
+      /# new-a\n[^]*# none\n# ingress-one\n/,
+    );
   });
 
   it.each(['external', 'custom'] as const)(
     'while a judge of kind %s hangs over the change before',
     async (kind) => {
-      await using rig = await start();
-      rig[kind] = hangingOnce();
-      expect(await goesOut(rig, 'one')).toBe(false);
-      expect(await goesOut(rig, 'two')).toBe(true);
+      await using harness = await start();
+      harness[kind] = hangingOnce();
+      expect(await goesOut(harness, 'one')).toBe(false);
+      expect(await goesOut(harness, 'two')).toBe(true);
     },
   );
 
   it('while HAProxy hangs over the change before', async () => {
-    await using rig = await start();
-    rig.judge = hangingOnce();
-    expect(await goesOut(rig, 'one')).toBe(true);
-    expect(await goesOut(rig, 'two')).toBe(true);
+    await using harness = await start();
+    harness.judge = hangingOnce();
+    expect(await goesOut(harness, 'one')).toBe(true);
+    expect(await goesOut(harness, 'two')).toBe(true);
   });
 
   it('while the state store answers nothing', async () => {
     const store = memoryStateStore();
-    await using rig = await start(store);
+    await using harness = await start(store);
     const { promise: hung, resolve: answer } = Promise.withResolvers<undefined>();
     store.read = () => hung;
     store.write = () => hung;
     // Quarantined objects are kept in the store.
-    rig.judge = async ({ rendered }, findings) => {
+    harness.judge = async ({ rendered }, findings) => {
       if (textOf(rendered).includes('ingress-bad')) findings.add({ severity: 'error', message: 'bad' });
     };
-    await goesOut(rig, 'bad');
-    expect(await goesOut(rig, 'one')).toBe(true);
+    await goesOut(harness, 'bad');
+    expect(await goesOut(harness, 'one')).toBe(true);
     answer(undefined);
   });
 });

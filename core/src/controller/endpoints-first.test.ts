@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, ingress, rigSpec, type Harness } from '../../../test/core/controller-harness.ts';
 import { IN_PLACE_OPS, type KubeObject, type RenderPlan } from '../contract/index.ts';
 import { createController } from '../../../cli/src/exports/create-controller.ts';
 
@@ -28,57 +28,58 @@ function summary({ backends: { app, ...others } }: RenderPlan): string {
   return [app!.servers[0]!.name, ...Object.keys(others)].join(' ');
 }
 
-const onPod = (rig: Rig): string => summary(rig.fleet.pods[0]!.baseline!);
-const sent = (rig: Rig): string[] => rig.fleet.deployments.map(({ rendered }) => summary(rendered.plan));
+const onPod = (harness: Harness): string => summary(harness.fleet.pods[0]!.baseline!);
+const sent = (harness: Harness): string[] =>
+  harness.fleet.deployments.map(({ rendered }) => summary(rendered.plan));
 
-async function move(rig: Rig, host: number): Promise<void> {
-  rig.source.put('slices', slice(host));
-  await rig.settle();
+async function move(harness: Harness, host: number): Promise<void> {
+  harness.source.put('slices', slice(host));
+  await harness.settle();
 }
 
 /** A controller in validate-first mode, whose slow HAProxy checks a new Ingress. It refuses the one named `bad`. */
-async function checking(name: string, first = slice(1)): Promise<Rig> {
-  const rig = await controllerRig(({ source, fleet }) => {
+async function checking(name: string, first = slice(1)): Promise<Harness> {
+  const harness = await controllerHarness(({ source, fleet }) => {
     source.spec = rigSpec(template);
     source.objects['slices'] = [first];
     fleet.pods = [{ name: 'a', haproxyVersion: '3.4.7', ops: [...IN_PLACE_OPS] }];
   }, createController);
-  rig.judge = async ({ rendered }, findings, signal) => {
-    await rig.clock.sleep(CHECK_MS, signal);
+  harness.judge = async ({ rendered }, findings, signal) => {
+    await harness.clock.sleep(CHECK_MS, signal);
     if ('bad' in rendered.plan.backends) findings.add({ severity: 'error', message: 'bad' });
   };
-  rig.term.current = { ...rig.term.current, epoch: 2 };
-  rig.source.put('ingresses', ingress(name));
-  await rig.clock.advance(100);
-  return rig;
+  harness.term.current = { ...harness.term.current, epoch: 2 };
+  harness.source.put('ingresses', ingress(name));
+  await harness.clock.advance(100);
+  return harness;
 }
 
 describe('endpoints, while a render waits for HAProxy,', () => {
   it('go out at once, alone, as runtime operations, and are not published', async () => {
-    await using rig = await checking('new');
+    await using harness = await checking('new');
     for (const host of [2, 3, 2, 1]) {
-      await move(rig, host);
-      expect(onPod(rig)).toBe(`s${host}`);
-      expect(rig.fleet.deployments.at(-1)).toMatchObject({
+      await move(harness, host);
+      expect(onPod(harness)).toBe(`s${host}`);
+      expect(harness.fleet.deployments.at(-1)).toMatchObject({
         validated: host === 1,
         plans: [{ mode: 'runtime' }],
       });
     }
-    expect(rig.released).toHaveLength(1);
+    expect(harness.released).toHaveLength(1);
   });
 
   it.each([
     ['new', 's4 new'],
     ['bad', 's4'],
   ])('are not taken back by the older render of the Ingress %s', async (name, last) => {
-    await using rig = await checking(name);
-    for (const host of [2, 3, 4]) await move(rig, host);
-    await rig.clock.advance(20 * CHECK_MS);
-    expect(sent(rig)).toEqual(sent(rig).toSorted());
-    expect(sent(rig).join()).not.toContain('bad');
-    expect([onPod(rig), summary(rig.released.at(-1)!.plan)]).toEqual([last, last]);
-    await move(rig, 5);
-    expect(onPod(rig)).toMatch(/^s5/);
+    await using harness = await checking(name);
+    for (const host of [2, 3, 4]) await move(harness, host);
+    await harness.clock.advance(20 * CHECK_MS);
+    expect(sent(harness)).toEqual(sent(harness).toSorted());
+    expect(sent(harness).join()).not.toContain('bad');
+    expect([onPod(harness), summary(harness.released.at(-1)!.plan)]).toEqual([last, last]);
+    await move(harness, 5);
+    expect(onPod(harness)).toMatch(/^s5/);
   });
 
   it('do not bring back a removed server when its successors need a reload', async () => {
@@ -92,110 +93,112 @@ describe('endpoints, while a render waits for HAProxy,', () => {
       }));
       return { ...slice(1), spec: { servers } };
     };
-    await using rig = await checking('new', rolled(1, 2));
+    await using harness = await checking('new', rolled(1, 2));
     for (const hosts of [
       [1, 3],
       [3, 4],
     ]) {
-      rig.source.put('slices', rolled(...hosts));
-      await rig.settle();
-      expect(rig.fleet.pods[0]!.baseline!.backends['app']!.servers.map(({ name }) => name)).toEqual(['s1']);
+      harness.source.put('slices', rolled(...hosts));
+      await harness.settle();
+      expect(harness.fleet.pods[0]!.baseline!.backends['app']!.servers.map(({ name }) => name)).toEqual([
+        's1',
+      ]);
     }
   });
 
   it.each(['external', 'custom'] as const)('stay out if a judge of kind %s refuses them', async (kind) => {
-    await using rig = await checking('new');
-    rig[kind] = async ({ rendered }, findings) => {
+    await using harness = await checking('new');
+    harness[kind] = async ({ rendered }, findings) => {
       if (summary(rendered.plan).includes('s2')) findings.add({ severity: 'error', message: 'forbidden' });
     };
-    await move(rig, 2);
-    await rig.clock.advance(20 * CHECK_MS);
-    expect(sent(rig).join()).not.toContain('s2');
+    await move(harness, 2);
+    await harness.clock.advance(20 * CHECK_MS);
+    expect(sent(harness).join()).not.toContain('s2');
   });
 
   it('are not sent again after a pod rejected them', async () => {
-    await using rig = await checking('new');
-    rig.fleet.deploy = async (_deployment, outcomes) =>
+    await using harness = await checking('new');
+    harness.fleet.deploy = async (_deployment, outcomes) =>
       outcomes.add({ pod: 'a', result: 'rejected', stage: 'reload', reasons: [], durationMs: 1 });
-    await move(rig, 2);
-    delete rig.fleet.deploy;
-    await rig.clock.advance(CHECK_MS / 2);
-    expect(sent(rig)).toEqual(['s1', 's2', 's1']);
+    await move(harness, 2);
+    delete harness.fleet.deploy;
+    await harness.clock.advance(CHECK_MS / 2);
+    expect(sent(harness)).toEqual(['s1', 's2', 's1']);
   });
 
   it('stay on the other pods when one pod has a full disk', async () => {
-    await using rig = await checking('new');
-    rig.fleet.pods.push({ ...rig.fleet.pods[0]!, name: 'full' });
-    rig.fleet.deploy = async (deployment, outcomes) => {
-      rig.fleet.take(deployment, outcomes, ['a']);
+    await using harness = await checking('new');
+    harness.fleet.pods.push({ ...harness.fleet.pods[0]!, name: 'full' });
+    harness.fleet.deploy = async (deployment, outcomes) => {
+      harness.fleet.take(deployment, outcomes, ['a']);
       if (deployment.plans.some(({ pod }) => pod === 'full'))
         outcomes.add({ pod: 'full', result: 'rejected', stage: 'stage', reasons: [], durationMs: 1 });
     };
-    await move(rig, 2);
-    await rig.clock.advance(CHECK_MS / 2);
-    expect(onPod(rig)).toBe('s2');
+    await move(harness, 2);
+    await harness.clock.advance(CHECK_MS / 2);
+    expect(onPod(harness)).toBe('s2');
   });
 
   it('stay when HAProxy refuses the deployed render below them', async () => {
-    await using rig = await checking('new');
-    await rig.clock.advance(20 * CHECK_MS);
-    rig.source.put('ingresses', ingress('bad'));
-    await rig.clock.advance(CHECK_MS / 2);
-    rig.term.current = { ...rig.term.current, epoch: 3 };
-    await move(rig, 2);
-    expect(onPod(rig)).toBe('s2 bad new');
-    await rig.clock.advance(0.7 * CHECK_MS);
-    expect(onPod(rig)).toBe('s2 new');
+    await using harness = await checking('new');
+    await harness.clock.advance(20 * CHECK_MS);
+    harness.source.put('ingresses', ingress('bad'));
+    await harness.clock.advance(CHECK_MS / 2);
+    harness.term.current = { ...harness.term.current, epoch: 3 };
+    await move(harness, 2);
+    expect(onPod(harness)).toBe('s2 bad new');
+    await harness.clock.advance(0.7 * CHECK_MS);
+    expect(onPod(harness)).toBe('s2 new');
   });
 
   it('are checked by HAProxy while a pod holds them', async () => {
-    await using rig = await checking('new');
+    await using harness = await checking('new');
     const asked: string[] = [];
-    rig.judge = async ({ rendered }, findings) => {
+    harness.judge = async ({ rendered }, findings) => {
       asked.push(summary(rendered.plan));
       if ('new' in rendered.plan.backends) findings.unanswered('haproxy', 'hangs');
     };
-    await move(rig, 2);
-    await rig.clock.advance(CHECK_MS / 2);
+    await move(harness, 2);
+    await harness.clock.advance(CHECK_MS / 2);
     expect(asked.filter((plan) => plan === 's2')).toHaveLength(1);
-    expect(rig.controller.status().gate?.pending).toEqual([]);
-    expect([onPod(rig), rig.released.length]).toEqual(['s2', 1]);
+    expect(harness.controller.status().gate?.pending).toEqual([]);
+    expect([onPod(harness), harness.released.length]).toEqual(['s2', 1]);
   });
 
   it.each([1, 30])(
     'are taken back when HAProxy refuses them, and wait for a pass (%i changes)',
     async (count) => {
-      await using rig = await checking('new');
-      await rig.clock.advance(20 * CHECK_MS);
-      const { judge } = rig;
-      rig.judge = async (_candidate, findings, signal) => {
-        await rig.clock.sleep(CHECK_MS, signal);
+      await using harness = await checking('new');
+      await harness.clock.advance(20 * CHECK_MS);
+      const { judge } = harness;
+      harness.judge = async (_candidate, findings, signal) => {
+        await harness.clock.sleep(CHECK_MS, signal);
         findings.add({ severity: 'error', message: 'no' });
       };
-      rig.term.current = { ...rig.term.current, epoch: 3 };
-      rig.source.put('ingresses', ingress('other'));
-      await rig.clock.advance(20 * CHECK_MS);
-      expect(rig.controller.status().gate).toMatchObject({ state: 'latched' });
+      harness.term.current = { ...harness.term.current, epoch: 3 };
+      harness.source.put('ingresses', ingress('other'));
+      await harness.clock.advance(20 * CHECK_MS);
+      expect(harness.controller.status().gate).toMatchObject({ state: 'latched' });
       const served: string[] = [];
       for (let step = 0; step < 30; step++) {
-        if (step < count) await move(rig, 2 + step);
-        await rig.clock.advance(CHECK_MS / 5);
-        served.push(onPod(rig));
+        if (step < count) await move(harness, 2 + step);
+        await harness.clock.advance(CHECK_MS / 5);
+        served.push(onPod(harness));
       }
       expect(served[0]).toBe('s2 new');
       expect(new Set(served.slice(10))).toEqual(new Set(['s1 new']));
-      rig.judge = judge;
-      await move(rig, 99);
-      expect(onPod(rig)).toBe('s1 new');
-      await rig.clock.advance(20 * CHECK_MS);
-      expect(onPod(rig)).toBe('s99 new other');
+      harness.judge = judge;
+      await move(harness, 99);
+      expect(onPod(harness)).toBe('s1 new');
+      await harness.clock.advance(20 * CHECK_MS);
+      expect(onPod(harness)).toBe('s99 new other');
     },
   );
 
   it('are not sent by a former leader', async () => {
-    await using rig = await checking('new');
-    rig.term.current = { ...rig.term.current, leader: false };
-    await move(rig, 2);
-    expect(sent(rig)).toEqual(['s1']);
+    await using harness = await checking('new');
+    harness.term.current = { ...harness.term.current, leader: false };
+    await move(harness, 2);
+    expect(sent(harness)).toEqual(['s1']);
   });
 });

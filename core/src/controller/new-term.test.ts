@@ -14,14 +14,14 @@ import {
 import { Revisions } from '../quarantine/identity.ts';
 import { basisOf } from '../quarantine/reference.ts';
 import {
-  controllerRig,
+  controllerHarness,
   ingress,
   rigSpec,
   type ValidatorRun,
-  type Rig,
-} from '../../../test/core/controller-rig.ts';
+  type Harness,
+} from '../../../test/core/controller-harness.ts';
 import { memoryContents, type MemoryContents } from '../../../test/core/memory-contents.ts';
-import { memoryStateStore } from '../../../test/core/quarantine-rig.ts';
+import { memoryStateStore } from '../../../test/core/quarantine-harness.ts';
 import { createController } from '../../../cli/src/exports/create-controller.ts';
 
 const template = (name: string): string => `{% section "test" %}
@@ -43,12 +43,14 @@ function shown({ files }: Rendered): string {
 }
 
 /** What was sent out. */
-function sent({ fleet }: Rig): readonly string[] {
+function sent({ fleet }: Harness): readonly string[] {
   return fleet.deployments.map(({ rendered }) => shown(rendered));
 }
 
 /** A controller that does not lead; whoever does has come to hold the Ingress `bad` since it started. */
-async function follower(): Promise<Rig & { readonly contents: MemoryContents; readonly store: StateStore }> {
+async function follower(): Promise<
+  Harness & { readonly contents: MemoryContents; readonly store: StateStore }
+> {
   const contents = memoryContents();
   const store = memoryStateStore();
   const plugin = definePlugin({
@@ -66,7 +68,7 @@ async function follower(): Promise<Rig & { readonly contents: MemoryContents; re
       });
     },
   });
-  const rig = await controllerRig(
+  const harness = await controllerHarness(
     ({ source, term }) => {
       source.spec = rigSpec(template('first'));
       source.objects['ingresses'] = [saying('bad', 'worse'), saying('good', 'fine')];
@@ -74,24 +76,24 @@ async function follower(): Promise<Rig & { readonly contents: MemoryContents; re
     },
     (options) => createController({ ...options, plugins: [...options.plugins, { plugin }] }),
   );
-  const { view, config, fleet } = rig.controller.status().input!;
+  const { view, config, fleet } = harness.controller.status().input!;
   const entry = {
     watch: 'ingresses',
     object: { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', namespace: 'ns', name: 'bad' },
     revision: new Revisions().of(view.watch('ingresses').get('ns', 'bad')!),
     reason: 'the HAProxy of a pod refused it, which no judge does',
     instead: 'nothing',
-    since: rig.clock.wall(),
-    refusedAt: rig.clock.wall(),
+    since: harness.clock.wall(),
+    refusedAt: harness.clock.wall(),
     basis: basisOf(config, fleet),
     doubtful: false,
   };
   store.documents.set('quarantine', JSON.stringify({ version: 1, entries: [entry], offences: [] }));
-  return Object.assign(rig, { contents, store });
+  return Object.assign(harness, { contents, store });
 }
 
-function lead(rig: Rig): void {
-  rig.term.current = { leader: true, epoch: 2, signal: new AbortController().signal };
+function lead(harness: Harness): void {
+  harness.term.current = { leader: true, epoch: 2, signal: new AbortController().signal };
 }
 
 /** A judge that answers this caller only when it is told to. */
@@ -106,101 +108,101 @@ function waiting(caller: string): { readonly judge: ValidatorRun; readonly answe
 }
 
 it('a term that begins while contents are judged sends out nothing that its predecessor held', async () => {
-  await using rig = await follower();
+  await using harness = await follower();
   const { judge, answer } = waiting('promotion');
-  rig.judge = judge;
+  harness.judge = judge;
   // Both are looked at in the same moment.
-  rig.contents.bring('a', 'text');
-  rig.source.put('ingresses', saying('good', 'better'));
-  await rig.settle();
-  lead(rig);
+  harness.contents.bring('a', 'text');
+  harness.source.put('ingresses', saying('good', 'better'));
+  await harness.settle();
+  lead(harness);
   answer();
-  await rig.settle();
-  expect(sent(rig)).toEqual(['first text better']);
+  await harness.settle();
+  expect(sent(harness)).toEqual(['first text better']);
 });
 
 it('nor does one that begins while a configuration is judged', async () => {
-  await using rig = await follower();
+  await using harness = await follower();
   const { judge, answer } = waiting('load-gate');
-  rig.judge = judge;
-  rig.source.spec = rigSpec(template('second'));
-  rig.source.changed();
-  await rig.clock.advance(500);
-  await rig.settle();
-  lead(rig);
+  harness.judge = judge;
+  harness.source.spec = rigSpec(template('second'));
+  harness.source.changed();
+  await harness.clock.advance(500);
+  await harness.settle();
+  lead(harness);
   answer();
-  await rig.settle();
-  expect(sent(rig)).toEqual(['second none fine']);
+  await harness.settle();
+  expect(sent(harness)).toEqual(['second none fine']);
 });
 
 it.each([1, 4])('nor does one that begins while it is judged once more, repeat %i', async (repeats) => {
-  await using rig = await follower();
+  await using harness = await follower();
   const judged: string[] = [];
   let waits = waiting('load-gate');
-  rig.contents.bring('a', 'text-0');
-  await rig.settle();
-  rig.judge = async (candidate, findings, signal, context) => {
+  harness.contents.bring('a', 'text-0');
+  await harness.settle();
+  harness.judge = async (candidate, findings, signal, context) => {
     if (context.caller === 'load-gate') judged.push(shown(candidate.rendered));
     await waits.judge(candidate, findings, signal, context);
   };
-  rig.source.spec = rigSpec(template('second'));
-  rig.source.changed();
-  await rig.clock.advance(500);
-  await rig.settle();
+  harness.source.spec = rigSpec(template('second'));
+  harness.source.changed();
+  await harness.clock.advance(500);
+  await harness.settle();
   for (let repeat = 1; repeat <= repeats; repeat++) {
     // What is accepted meanwhile is to be in it.
-    rig.contents.bring('a', `text-${repeat}`);
-    await rig.settle();
+    harness.contents.bring('a', `text-${repeat}`);
+    await harness.settle();
     const { answer } = waits;
     waits = waiting('load-gate');
     answer();
-    await rig.settle();
+    await harness.settle();
   }
-  lead(rig);
+  lead(harness);
   waits.answer();
-  await rig.settle();
+  await harness.settle();
   const text = `text-${repeats}`;
   expect(judged.slice(repeats)).toEqual([`second ${text} worse fine`, `second ${text} fine`]);
-  expect(sent(rig)).toEqual([`second ${text} fine`]);
+  expect(sent(harness)).toEqual([`second ${text} fine`]);
 });
 
 it('nor what it takes up while a configuration is judged, though nothing goes out before that has passed', async () => {
-  await using rig = await follower();
+  await using harness = await follower();
   const { judge, answer } = waiting('load-gate');
-  rig.judge = async (candidate, findings, signal, context) => {
+  harness.judge = async (candidate, findings, signal, context) => {
     if (context.caller === 'reconcile') throw new Retry('no verdict now');
     await judge(candidate, findings, signal, context);
   };
-  rig.source.spec = rigSpec(template('second'));
-  rig.source.changed();
-  await rig.clock.advance(500);
-  await rig.settle();
-  lead(rig);
-  rig.source.put('ingresses', saying('good', 'better'));
-  await rig.settle();
-  await rig.clock.advance(50);
-  await rig.settle();
-  expect(sent(rig)).toEqual([]);
-  expect(rig.controller.status().problem?.message).toContain('no verdict now');
+  harness.source.spec = rigSpec(template('second'));
+  harness.source.changed();
+  await harness.clock.advance(500);
+  await harness.settle();
+  lead(harness);
+  harness.source.put('ingresses', saying('good', 'better'));
+  await harness.settle();
+  await harness.clock.advance(50);
+  await harness.settle();
+  expect(sent(harness)).toEqual([]);
+  expect(harness.controller.status().problem?.message).toContain('no verdict now');
   answer();
-  await rig.settle();
-  expect(sent(rig)).toEqual(['second none better']);
+  await harness.settle();
+  expect(sent(harness)).toEqual(['second none better']);
 });
 
 it('a store that never answers keeps no leader from its work', async () => {
-  await using rig = await follower();
+  await using harness = await follower();
   const { promise } = Promise.withResolvers<undefined>();
-  rig.store.read = () => promise;
-  lead(rig);
-  rig.source.put('ingresses', saying('good', 'better'));
-  await rig.settle();
-  await rig.clock.advance(50);
-  await rig.settle();
-  expect(sent(rig)).toEqual([]);
-  await rig.clock.advance(5_000);
-  await rig.settle();
-  expect(sent(rig)).toEqual(['first none worse better']);
-  expect(rig.log.records.map(({ message }) => message)).toContain(
+  harness.store.read = () => promise;
+  lead(harness);
+  harness.source.put('ingresses', saying('good', 'better'));
+  await harness.settle();
+  await harness.clock.advance(50);
+  await harness.settle();
+  expect(sent(harness)).toEqual([]);
+  await harness.clock.advance(5_000);
+  await harness.settle();
+  expect(sent(harness)).toEqual(['first none worse better']);
+  expect(harness.log.records.map(({ message }) => message)).toContain(
     'cannot read the state of the previous leader',
   );
 });

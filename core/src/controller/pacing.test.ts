@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { controllerRig, ingress, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, ingress, type Harness } from '../../../test/core/controller-harness.ts';
 import { OPERATION_NAMES } from '../contract/index.ts';
 import { after, MOST_CREDIT, nextTurn, NO_HISTORY, PATIENCE_MS, pauseAfter } from './pacing.ts';
 
@@ -9,50 +9,51 @@ const SLACK_MS = 50;
 const CHECK_TIMES = [100, 300, 1_000, 3_000];
 
 interface Scene {
-  readonly rig: Rig;
+  readonly harness: Harness;
   /** The checks in the background, by their start. */
   readonly checks: { readonly at: number; readonly backends: readonly string[] }[];
 }
 
 /** A controller that has rested. Its HAProxy takes `checkMs`, and refuses backends whose names begin with `bad`. */
 async function rested(checkMs: number, pods = ['a']): Promise<Scene & AsyncDisposable> {
-  const rig = await controllerRig(({ fleet }) => {
+  const harness = await controllerHarness(({ fleet }) => {
     fleet.pods = pods.map((name) => ({ name, ops: OPERATION_NAMES, haproxyVersion: '3.4.7' }));
   });
   const checks: Scene['checks'] = [];
-  rig.fleet.lastKnownGood = rig.fleet.deployments[0]!.rendered.plan;
-  rig.judge = async ({ rendered }, findings, signal, { background }) => {
+  harness.fleet.lastKnownGood = harness.fleet.deployments[0]!.rendered.plan;
+  harness.judge = async ({ rendered }, findings, signal, { background }) => {
     const backends = Object.keys(rendered.plan.backends);
-    if (background) checks.push({ at: rig.clock.now(), backends });
-    await rig.clock.sleep(checkMs, signal);
+    if (background) checks.push({ at: harness.clock.now(), backends });
+    await harness.clock.sleep(checkMs, signal);
     if (backends.some((name) => name.startsWith('bad'))) findings.add({ severity: 'error', message: 'no' });
   };
-  rig.source.put('ingresses', ingress('first'));
-  await rig.clock.advance(10 * checkMs);
+  harness.source.put('ingresses', ingress('first'));
+  await harness.clock.advance(10 * checkMs);
   checks.length = 0;
-  return { rig, checks, [Symbol.asyncDispose]: async () => await rig[Symbol.asyncDispose]() };
+  return { harness, checks, [Symbol.asyncDispose]: async () => await harness[Symbol.asyncDispose]() };
 }
 
 let changes = 0;
 
 /** Replaces one good Ingress by another. */
-function change({ source }: Rig): void {
+function change({ source }: Harness): void {
   const deletes = [{ namespace: 'ns', name: `good-${changes}` }];
   source.watching.at(-1)!.sink.apply('ingresses', { upserts: [ingress(`good-${++changes}`)], deletes });
 }
 
-async function steadily(rig: Rig, ms: number, everyMs: number): Promise<void> {
-  for (const end = rig.clock.now() + ms; rig.clock.now() < end; await rig.clock.advance(everyMs)) change(rig);
+async function steadily(harness: Harness, ms: number, everyMs: number): Promise<void> {
+  for (const end = harness.clock.now() + ms; harness.clock.now() < end; await harness.clock.advance(everyMs))
+    change(harness);
 }
 
 /** Adds a refused Ingress, and returns for how long the pod served it. */
-async function exposure(rig: Rig, stepMs: number, meanwhile = (): void => {}): Promise<number> {
-  const isServed = (): boolean => 'bad' in (rig.fleet.pods[0]!.baseline?.backends ?? {});
-  rig.source.put('ingresses', ingress('bad'));
-  for (let waited = 0; waited < 100 && !isServed(); waited += 5) await rig.clock.advance(5);
+async function exposure(harness: Harness, stepMs: number, meanwhile = (): void => {}): Promise<number> {
+  const isServed = (): boolean => 'bad' in (harness.fleet.pods[0]!.baseline?.backends ?? {});
+  harness.source.put('ingresses', ingress('bad'));
+  for (let waited = 0; waited < 100 && !isServed(); waited += 5) await harness.clock.advance(5);
   expect(isServed()).toBe(true);
   for (let served = 0; served < 60_000; served += stepMs) {
-    await rig.clock.advance(stepMs);
+    await harness.clock.advance(stepMs);
     if (!isServed()) return served;
     meanwhile();
   }
@@ -67,25 +68,27 @@ describe.each(CHECK_TIMES)('with checks of %i ms', (checkMs) => {
     async (count) => {
       await using scene = await rested(checkMs);
       for (let made = 0; made < count; made++) {
-        change(scene.rig);
-        await scene.rig.clock.advance(made === 0 ? 60 : checkMs);
+        change(scene.harness);
+        await scene.harness.clock.advance(made === 0 ? 60 : checkMs);
       }
-      expect(await exposure(scene.rig, step)).toBeLessThanOrEqual((count === 0 ? 1 : 2) * checkMs + SLACK_MS);
+      expect(await exposure(scene.harness, step)).toBeLessThanOrEqual(
+        (count === 0 ? 1 : 2) * checkMs + SLACK_MS,
+      );
     },
   );
 
   it('a retry of quarantined objects does not lengthen that', async () => {
     await using scene = await rested(checkMs);
-    const { rig, checks } = scene;
+    const { harness, checks } = scene;
     const upserts = ['a', 'b', 'c'].map((namespace) => ({
       ...ingress('x'),
       metadata: { namespace, name: `bad-${namespace}` },
     }));
-    rig.source.watching.at(-1)!.sink.apply('ingresses', { upserts, deletes: [] });
-    while (checks.length < 2) await rig.clock.advance(step);
+    harness.source.watching.at(-1)!.sink.apply('ingresses', { upserts, deletes: [] });
+    while (checks.length < 2) await harness.clock.advance(step);
     expect(checks[1]!.backends.filter((name) => name.startsWith('bad')).length).toBeLessThan(3);
-    expect(await exposure(rig, step)).toBeLessThanOrEqual(checkMs + SLACK_MS);
-    await rig.clock.advance(30 * checkMs + 10_000);
+    expect(await exposure(harness, step)).toBeLessThanOrEqual(checkMs + SLACK_MS);
+    await harness.clock.advance(30 * checkMs + 10_000);
     for (const { metadata } of upserts)
       expect(checks.slice(1).some(({ backends }) => backends.includes(metadata.name))).toBe(true);
   });
@@ -94,18 +97,18 @@ describe.each(CHECK_TIMES)('with checks of %i ms', (checkMs) => {
     'under steady changes it serves for three checks and a pause (phase %d)',
     async (phase) => {
       await using scene = await rested(checkMs);
-      const { rig, checks } = scene;
-      while (checks.length <= MOST_CREDIT) await steadily(rig, step, step);
-      await steadily(rig, phase * (checkMs + pauseAfter(checkMs)), step);
+      const { harness, checks } = scene;
+      while (checks.length <= MOST_CREDIT) await steadily(harness, step, step);
+      await steadily(harness, phase * (checkMs + pauseAfter(checkMs)), step);
       const bound = 3 * checkMs + pauseAfter(checkMs) + SLACK_MS;
-      expect(await exposure(rig, step, () => change(rig))).toBeLessThanOrEqual(bound);
+      expect(await exposure(harness, step, () => change(harness))).toBeLessThanOrEqual(bound);
     },
   );
 
   it('steady changes get a pause after each check, once the credit is spent', async () => {
     await using scene = await rested(checkMs);
-    const { rig, checks } = scene;
-    await steadily(rig, 25 * checkMs, step);
+    const { harness, checks } = scene;
+    await steadily(harness, 25 * checkMs, step);
     const starts = checks.slice(MOST_CREDIT).map(({ at }) => at);
     const gaps = starts.slice(1).map((at, index) => Math.round(at - starts[index]!));
     expect(new Set(gaps)).toEqual(new Set([checkMs + pauseAfter(checkMs)]));
@@ -114,21 +117,21 @@ describe.each(CHECK_TIMES)('with checks of %i ms', (checkMs) => {
 
 it('steady changes starve neither an older plan of a pod nor a retry', async () => {
   await using scene = await rested(300, ['a', 'b']);
-  const { rig, checks } = scene;
-  await steadily(rig, 2_000, 200);
-  rig.source.put('ingresses', ingress('held'));
-  await rig.clock.advance(20);
-  const { deploy } = rig.fleet;
-  const held = Object.keys(rig.fleet.pods[1]!.baseline!.backends);
-  rig.fleet.deploy = async (deployment, outcomes) => rig.fleet.take(deployment, outcomes, ['a']);
-  await steadily(rig, PATIENCE_MS + 2_000, 200);
+  const { harness, checks } = scene;
+  await steadily(harness, 2_000, 200);
+  harness.source.put('ingresses', ingress('held'));
+  await harness.clock.advance(20);
+  const { deploy } = harness.fleet;
+  const held = Object.keys(harness.fleet.pods[1]!.baseline!.backends);
+  harness.fleet.deploy = async (deployment, outcomes) => harness.fleet.take(deployment, outcomes, ['a']);
+  await steadily(harness, PATIENCE_MS + 2_000, 200);
   expect(checks.map(({ backends }) => backends)).toContainEqual(held);
-  Object.assign(rig.fleet, { deploy });
+  Object.assign(harness.fleet, { deploy });
   // It is blamed together with the good Ingresses of its time, so only retries can tell them apart.
-  rig.source.put('ingresses', ingress('bad'));
-  await steadily(rig, 4_000, 200);
+  harness.source.put('ingresses', ingress('bad'));
+  await steadily(harness, 4_000, 200);
   checks.length = 0;
-  await steadily(rig, 2 * PATIENCE_MS, 200);
+  await steadily(harness, 2 * PATIENCE_MS, 200);
   expect(checks.filter(({ backends }) => backends.includes('bad'))).not.toEqual([]);
 });
 

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Candidate } from '../contract/index.ts';
-import { controllerRig, ingress, rigSpec, type ValidatorRun } from '../../../test/core/controller-rig.ts';
+import {
+  controllerHarness,
+  ingress,
+  rigSpec,
+  type ValidatorRun,
+} from '../../../test/core/controller-harness.ts';
 
 const refusing: ValidatorRun = async (_candidate, findings) =>
   findings.add({ severity: 'error', message: 'no' });
@@ -21,72 +26,72 @@ function countingTests(tests: { runs: number }): ValidatorRun {
 
 describe('a judge that changes its mind is heard although nothing changes', () => {
   it.each(['judge', 'external', 'custom'] as const)('about what serves (%s)', async (kind) => {
-    await using rig = await controllerRig(({ source }) => {
+    await using harness = await controllerHarness(({ source }) => {
       source.objects['ingresses'] = [ingress('one')];
     });
-    rig[kind] = refusing;
-    await rig.clock.advance(60_000);
-    await rig.settle();
-    expect(rig.controller.status().problem?.message).toBe(`${kind}: no`);
+    harness[kind] = refusing;
+    await harness.clock.advance(60_000);
+    await harness.settle();
+    expect(harness.controller.status().problem?.message).toBe(`${kind}: no`);
     for (let minute = 0; minute < 3; minute++) {
-      await rig.clock.advance(60_000);
-      await rig.settle();
+      await harness.clock.advance(60_000);
+      await harness.settle();
     }
     // The same refusal is reported once, and what serves stays.
-    expect(rig.told.filter((line) => line.startsWith('refused'))).toEqual(['refused validate']);
-    expect(rig.fleet.deployments).toHaveLength(1);
-    rig[kind] = undefined;
-    await rig.clock.advance(60_000);
-    await rig.settle();
-    expect(rig.controller.status().problem).toBeUndefined();
+    expect(harness.told.filter((line) => line.startsWith('refused'))).toEqual(['refused validate']);
+    expect(harness.fleet.deployments).toHaveLength(1);
+    harness[kind] = undefined;
+    await harness.clock.advance(60_000);
+    await harness.settle();
+    expect(harness.controller.status().problem).toBeUndefined();
   });
 
   it('and a slow recheck by HAProxy delays no change', async () => {
-    await using rig = await controllerRig();
+    await using harness = await controllerHarness();
     let rechecks = 0;
-    rig.judge = async (_candidate, _findings, signal, { recheck }) => {
-      if (recheck) await rig.clock.sleep(8_000 * ++rechecks, signal);
+    harness.judge = async (_candidate, _findings, signal, { recheck }) => {
+      if (recheck) await harness.clock.sleep(8_000 * ++rechecks, signal);
     };
-    await rig.clock.advance(61_000);
+    await harness.clock.advance(61_000);
     for (const name of ['one', 'two', 'three']) {
-      rig.source.put('ingresses', ingress(name));
-      await rig.clock.advance(100);
-      expect(rig.controller.status().plan?.backends).toHaveProperty(name);
+      harness.source.put('ingresses', ingress(name));
+      await harness.clock.advance(100);
+      expect(harness.controller.status().plan?.backends).toHaveProperty(name);
     }
     expect(rechecks).toBe(1);
   });
 
   it('about a configuration that it refused', async () => {
-    await using rig = await controllerRig((starting) => {
+    await using harness = await controllerHarness((starting) => {
       starting.external = refusing;
     });
     for (let minute = 0; minute < 3; minute++) {
-      await rig.clock.advance(60_000);
-      await rig.settle();
+      await harness.clock.advance(60_000);
+      await harness.settle();
     }
-    expect(rig.told.filter((line) => line.startsWith('rejected'))).toEqual(['rejected external: no']);
-    rig.external = undefined;
+    expect(harness.told.filter((line) => line.startsWith('rejected'))).toEqual(['rejected external: no']);
+    harness.external = undefined;
     // The pauses grow: one minute, two, four.
-    await rig.clock.advance(240_000);
-    await rig.settle();
-    expect(rig.told).toContain('accepted x');
+    await harness.clock.advance(240_000);
+    await harness.settle();
+    expect(harness.told).toContain('accepted x');
   });
 
   it('about a test that does not ask for a verdict', async () => {
-    await using rig = await controllerRig((starting) => {
+    await using harness = await controllerHarness((starting) => {
       starting.source.spec = testedSpec({ type: 'contains', target: 'haproxy.cfg', pattern: '^# x' });
       starting.external = refusing;
     });
-    expect(rig.told).toContainEqual(expect.stringMatching(/^rejected .*external: no/s));
-    rig.external = undefined;
-    await rig.clock.advance(60_000);
-    await rig.settle();
-    expect(rig.told).toContain('accepted x');
+    expect(harness.told).toContainEqual(expect.stringMatching(/^rejected .*external: no/s));
+    harness.external = undefined;
+    await harness.clock.advance(60_000);
+    await harness.settle();
+    expect(harness.told).toContain('accepted x');
   });
 
   it('but the own tests of the configuration run once', async () => {
     const tests = { runs: 0 };
-    await using rig = await controllerRig((starting) => {
+    await using harness = await controllerHarness((starting) => {
       starting.source.spec = testedSpec({ type: 'haproxy_valid' });
       starting.judge = countingTests(tests);
       starting.external = async (candidate, findings, ...more) => {
@@ -94,35 +99,35 @@ describe('a judge that changes its mind is heard although nothing changes', () =
       };
     });
     for (let minute = 0; minute < 3; minute++) {
-      await rig.clock.advance(60_000);
-      await rig.settle();
+      await harness.clock.advance(60_000);
+      await harness.settle();
     }
     expect(tests.runs).toBe(1);
   });
 
   it('and failed tests do not run again because objects change', async () => {
     const tests = { runs: 0 };
-    await using rig = await controllerRig((starting) => {
+    await using harness = await controllerHarness((starting) => {
       const missing = { type: 'contains', target: 'haproxy.cfg', pattern: 'no such words' };
       starting.source.spec = testedSpec({ type: 'haproxy_valid' }, missing);
       starting.judge = countingTests(tests);
     });
     for (const name of ['one', 'two', 'three']) {
-      rig.source.put('ingresses', ingress(name));
-      await rig.clock.advance(10_000);
-      await rig.settle();
+      harness.source.put('ingresses', ingress(name));
+      await harness.clock.advance(10_000);
+      await harness.settle();
     }
-    expect(rig.controller.status().phase).not.toBe('serving');
+    expect(harness.controller.status().phase).not.toBe('serving');
     expect(tests.runs).toBe(1);
   });
 
   it('and a process that does not lead asks nobody', async () => {
-    await using rig = await controllerRig(({ term }) => {
+    await using harness = await controllerHarness(({ term }) => {
       term.current = { ...term.current, leader: false };
     });
-    const { length } = rig.told;
-    await rig.clock.advance(600_000);
-    await rig.settle();
-    expect(rig.told.slice(length)).toEqual([]);
+    const { length } = harness.told;
+    await harness.clock.advance(600_000);
+    await harness.settle();
+    expect(harness.told.slice(length)).toEqual([]);
   });
 });

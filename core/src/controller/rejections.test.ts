@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Held, Retry, type ConfigVersion } from '../contract/index.ts';
-import { controllerRig, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, rigSpec, type Harness } from '../../../test/core/controller-harness.ts';
 
 const QUIET = 600;
 
@@ -12,9 +12,11 @@ const version = (generation: number): ConfigVersion => ({
 });
 
 /** What observers were told of the configuration: the generation, with the reason of a rejection. */
-async function start(prepare: (rig: Rig) => void): Promise<{ readonly rig: Rig; readonly told: string[] }> {
+async function start(
+  prepare: (harness: Harness) => void,
+): Promise<{ readonly harness: Harness; readonly told: string[] }> {
   const told: string[] = [];
-  const rig = await controllerRig((made) => {
+  const harness = await controllerHarness((made) => {
     made.source.version = version(1);
     made.source.spec = rigSpec('x');
     const { configAccepted, configRejected } = made.controller.host.hooks;
@@ -25,66 +27,67 @@ async function start(prepare: (rig: Rig) => void): Promise<{ readonly rig: Rig; 
     );
     prepare(made);
   });
-  return { rig, told };
+  return { harness, told };
 }
 
 describe('a configuration that is refused', () => {
-  it.each<[string, (rig: Rig) => void, string]>([
-    ['what does not merge', (rig) => (rig.source.spec = { unknown: 1 }), '1 ConfigInvalid'],
-    ['templates that do not compile', (rig) => (rig.source.spec = rigSpec('bad')), '1 ConfigInvalid'],
+  it.each<[string, (harness: Harness) => void, string]>([
+    ['what does not merge', (harness) => (harness.source.spec = { unknown: 1 }), '1 ConfigInvalid'],
+    ['templates that do not compile', (harness) => (harness.source.spec = rigSpec('bad')), '1 ConfigInvalid'],
     [
       'HAProxy',
-      (rig) => {
-        rig.judge = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+      (harness) => {
+        harness.judge = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
       },
       '1 HAProxyValidationFailed',
     ],
     [
       'another judge',
-      (rig) => {
-        rig.external = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
+      (harness) => {
+        harness.external = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
       },
       '1 LoadGateFailed',
     ],
     [
       'a missing library',
-      (rig) => {
-        rig.source.load = () => Promise.reject(new Held('LibraryMissing', [{ where: '', message: 'gone' }]));
+      (harness) => {
+        harness.source.load = () =>
+          Promise.reject(new Held('LibraryMissing', [{ where: '', message: 'gone' }]));
       },
       '1 LibraryMissing',
     ],
   ])('is so for a reason: %s', async (_what, prepare, expected) => {
-    const { rig, told } = await start(prepare);
-    await using _rig = rig;
+    const { harness, told } = await start(prepare);
+    await using _harness = harness;
     expect(told).toEqual([expected]);
   });
 });
 
 describe('the version of a configuration', () => {
   it('is told again when another one says the same', async () => {
-    const { rig, told } = await start(() => {});
-    await using _rig = rig;
+    const { harness, told } = await start(() => {});
+    await using _harness = harness;
     for (const generation of [1, 2]) {
-      rig.source.version = version(generation);
-      rig.source.changed();
-      await rig.clock.advance(QUIET);
-      await rig.settle();
+      harness.source.version = version(generation);
+      harness.source.changed();
+      await harness.clock.advance(QUIET);
+      await harness.settle();
     }
     expect(told).toEqual(['1 accepted', '2 accepted']);
   });
 
   it('is that of the mend, where what was wrong is taken back', async () => {
-    const { rig, told } = await start(() => {});
-    await using _rig = rig;
+    const { harness, told } = await start(() => {});
+    await using _harness = harness;
     for (const [generation, template] of [
       [2, 'bad'],
       [3, 'x'],
     ] as const) {
-      rig.source.version = version(generation);
-      rig.source.spec = rigSpec(template);
-      rig.source.changed();
-      await rig.clock.advance(QUIET);
-      await rig.settle();
+      harness.source.version = version(generation);
+      harness.source.spec = rigSpec(template);
+      harness.source.changed();
+      await harness.clock.advance(QUIET);
+      await harness.settle();
     }
     expect(told).toEqual(['1 accepted', '2 ConfigInvalid', '3 accepted']);
   });
@@ -93,45 +96,45 @@ describe('the version of a configuration', () => {
 describe('a configuration that cannot be loaded', () => {
   const UNLOADABLE = { unknown: 1 };
 
-  async function pass(rig: Rig, ms: number): Promise<void> {
-    await rig.settle();
-    await rig.clock.advance(ms);
-    await rig.settle();
+  async function pass(harness: Harness, ms: number): Promise<void> {
+    await harness.settle();
+    await harness.clock.advance(ms);
+    await harness.settle();
   }
 
-  async function change(rig: Rig, generation: number, spec: object): Promise<void> {
-    rig.source.version = version(generation);
-    rig.source.spec = spec;
-    rig.source.changed();
-    await pass(rig, QUIET);
+  async function change(harness: Harness, generation: number, spec: object): Promise<void> {
+    harness.source.version = version(generation);
+    harness.source.spec = spec;
+    harness.source.changed();
+    await pass(harness, QUIET);
   }
 
   it.each(['runs', 'awaits a retry'])('cancels the validation of its predecessor, which %s', async (how) => {
-    const { rig, told } = await start(() => {});
-    await using _rig = rig;
+    const { harness, told } = await start(() => {});
+    await using _harness = harness;
     const { promise, resolve: answer } = Promise.withResolvers<void>();
-    rig.external = () => (how === 'runs' ? promise : Promise.reject(new Retry('no answer')));
-    await change(rig, 2, rigSpec('second'));
-    await change(rig, 3, UNLOADABLE);
-    rig.external = undefined;
+    harness.external = () => (how === 'runs' ? promise : Promise.reject(new Retry('no answer')));
+    await change(harness, 2, rigSpec('second'));
+    await change(harness, 3, UNLOADABLE);
+    harness.external = undefined;
     answer();
-    await pass(rig, 120_000);
+    await pass(harness, 120_000);
     expect(told).toEqual(['1 accepted', '3 ConfigInvalid']);
-    expect(rig.controller.status().config?.haproxyConfig.template).toBe('x');
-    expect(rig.controller.status().problem?.message).toContain('unknown');
+    expect(harness.controller.status().config?.haproxyConfig.template).toBe('x');
+    expect(harness.controller.status().problem?.message).toContain('unknown');
   });
 
   it('cancels the first validation, too, and the controller waits for a valid one', async () => {
     const { promise, resolve: answer } = Promise.withResolvers<void>();
-    const { rig, told } = await start((made) => void (made.external = () => promise));
-    await using _rig = rig;
-    await change(rig, 2, UNLOADABLE);
+    const { harness, told } = await start((made) => void (made.external = () => promise));
+    await using _harness = harness;
+    await change(harness, 2, UNLOADABLE);
     answer();
-    await pass(rig, 120_000);
-    expect(rig.fleet.deployments).toEqual([]);
-    await change(rig, 3, rigSpec('x'));
+    await pass(harness, 120_000);
+    expect(harness.fleet.deployments).toEqual([]);
+    await change(harness, 3, rigSpec('x'));
     expect(told).toEqual(['2 ConfigInvalid', '3 accepted']);
-    expect(rig.controller.status().problem).toBeUndefined();
+    expect(harness.controller.status().problem).toBeUndefined();
   });
 
   it.each([
@@ -140,24 +143,24 @@ describe('a configuration that cannot be loaded', () => {
     ['after', 'passes'],
     ['after', 'is refused'],
   ])('stays reported when a kind appears %s it, and the serving one %s with it', async (when, verdict) => {
-    const { rig, told } = await start(() => {});
-    await using _rig = rig;
-    rig.external = async (_candidate, findings, _signal, { caller }) => {
+    const { harness, told } = await start(() => {});
+    await using _harness = harness;
+    harness.external = async (_candidate, findings, _signal, { caller }) => {
       if (verdict === 'is refused' && caller === 'load-gate')
         findings.add({ severity: 'error', message: 'no' });
     };
     // The generation stays, as when only a library changes.
-    if (when === 'after') await change(rig, 1, UNLOADABLE);
-    rig.source.watching[0]!.sink.replace('gateways', []);
-    if (when === 'before') await change(rig, 1, UNLOADABLE);
-    await pass(rig, 10_000);
-    const { config, problem } = rig.controller.status();
+    if (when === 'after') await change(harness, 1, UNLOADABLE);
+    harness.source.watching[0]!.sink.replace('gateways', []);
+    if (when === 'before') await change(harness, 1, UNLOADABLE);
+    await pass(harness, 10_000);
+    const { config, problem } = harness.controller.status();
     expect('gateways' in config!.watchedResources).toBe(verdict === 'passes');
     expect(problem?.message).toContain('unknown');
     expect(told.at(-1)).toBe('1 ConfigInvalid');
-    rig.external = undefined;
-    await change(rig, 1, rigSpec('x'));
+    harness.external = undefined;
+    await change(harness, 1, rigSpec('x'));
     expect(told.at(-1)).toBe('1 accepted');
-    expect(rig.controller.status().problem).toBeUndefined();
+    expect(harness.controller.status().problem).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { OPERATION_NAMES, type Deployment, type Outcome, type Pod } from '../contract/index.ts';
-import { controllerRig, ingress, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, ingress, type Harness } from '../../../test/core/controller-harness.ts';
 
 const RUNS = process.env['HAPTIC_SOAK'] === '1' ? 5_000 : 60;
 const NAMES = ['good-1', 'good-2', 'good-3', 'bad-1', 'bad-2'] as const;
@@ -43,34 +43,37 @@ interface Watched {
   away: ReadonlySet<string>;
 }
 
-function watch(rig: Omit<Rig, 'controller'>, status: () => ReturnType<Rig['controller']['status']>): Watched {
+function watch(
+  harness: Omit<Harness, 'controller'>,
+  status: () => ReturnType<Harness['controller']['status']>,
+): Watched {
   const seen: Watched = {
     passed: new Set(),
     offences: [],
     mode: { answers: true, ms: 0 },
     away: new Set(),
   };
-  rig.judge = async ({ rendered: { plan } }, findings, signal) => {
+  harness.judge = async ({ rendered: { plan } }, findings, signal) => {
     const { answers, ms } = seen.mode;
-    await rig.clock.sleep(ms, signal);
+    await harness.clock.sleep(ms, signal);
     if (!answers) return findings.unanswered('haproxy', 'away');
     const bad = Object.keys(plan.backends).find((name) => name.startsWith('bad'));
     if (bad === undefined) seen.passed.add(plan.id);
     if (bad !== undefined) findings.add({ severity: 'error', message: `no ${bad}` });
   };
-  rig.fleet.deploy = async (deployment, outcomes) => {
-    check(deployment, seen, { ...status(), verdicts: rig.verdicts });
+  harness.fleet.deploy = async (deployment, outcomes) => {
+    check(deployment, seen, { ...status(), verdicts: harness.verdicts });
     for (const { pod, reasons } of deployment.plans)
       if (seen.away.has(pod)) outcomes.add({ pod, result: 'unreachable', reasons, durationMs: 1 });
-    rig.fleet.take(
+    harness.fleet.take(
       deployment,
       outcomes,
       deployment.plans.map((plan) => plan.pod).filter((name) => !seen.away.has(name)),
     );
   };
-  rig.fleet.revert = async (plan): Promise<readonly Outcome[]> => {
+  harness.fleet.revert = async (plan): Promise<readonly Outcome[]> => {
     // A pod that is away answers later, and goes back then.
-    rig.fleet.pods = rig.fleet.pods.map((one) => {
+    harness.fleet.pods = harness.fleet.pods.map((one) => {
       if (one.applied !== plan || one.loaded === plan) return one;
       const { baseline: _, ...rest } = one;
       return { ...rest, applied: one.loaded ?? 'bootstrap' };
@@ -83,7 +86,7 @@ function watch(rig: Omit<Rig, 'controller'>, status: () => ReturnType<Rig['contr
 function check(
   { rendered: { plan }, validated }: Deployment,
   { passed, offences }: Watched,
-  { gate, verdicts }: ReturnType<Rig['controller']['status']> & Pick<Rig, 'verdicts'>,
+  { gate, verdicts }: ReturnType<Harness['controller']['status']> & Pick<Harness, 'verdicts'>,
 ): void {
   const refused = new Set(verdicts.flatMap(({ kind, planId }) => (kind === 'refused' ? planId : [])));
   if (validated && !passed.has(plan.id))
@@ -93,27 +96,27 @@ function check(
     offences.push(`an unjudged plan goes out while the gate is latched`);
 }
 
-async function run(rig: Rig, seen: Watched, steps: readonly Step[]): Promise<ReadonlySet<string>> {
+async function run(harness: Harness, seen: Watched, steps: readonly Step[]): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
-  const sink = rig.source.watching.at(-1)!.sink;
+  const sink = harness.source.watching.at(-1)!.sink;
   let epoch = 1;
   let version = 0;
   for (const one of steps) {
     if (one.kind === 'put') {
       names.add(one.name);
-      rig.source.put('ingresses', ingress(one.name, { version: ++version }));
+      harness.source.put('ingresses', ingress(one.name, { version: ++version }));
     } else if (one.kind === 'delete') {
       names.delete(one.name);
       sink.apply('ingresses', { upserts: [], deletes: [{ namespace: 'ns', name: one.name }] });
-    } else if (one.kind === 'wait') await rig.clock.advance(one.ms);
+    } else if (one.kind === 'wait') await harness.clock.advance(one.ms);
     else if (one.kind === 'judge') seen.mode = one;
     else if (one.kind === 'pod') seen.away = new Set(one.answers ? [] : ['b']);
     else if (one.kind === 'term') {
-      rig.term.current = { leader: true, epoch: ++epoch, signal: new AbortController().signal };
-      rig.controller.host.hooks.leadership.call({ leader: true, epoch });
+      harness.term.current = { leader: true, epoch: ++epoch, signal: new AbortController().signal };
+      harness.controller.host.hooks.leadership.call({ leader: true, epoch });
     }
-    await rig.settle();
-    for (const { plan } of rig.released)
+    await harness.settle();
+    for (const { plan } of harness.released)
       if (!seen.passed.has(plan.id)) seen.offences.push('a plan is released that HAProxy did not pass');
   }
   return names;
@@ -123,21 +126,21 @@ it('whatever happens, nothing refused stays out, and all that is good is served 
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
       let seen: Watched | undefined;
-      let status: () => ReturnType<Rig['controller']['status']> = () => ({ phase: 'idle' });
-      await using rig = await controllerRig((starting) => {
+      let status: () => ReturnType<Harness['controller']['status']> = () => ({ phase: 'idle' });
+      await using harness = await controllerHarness((starting) => {
         starting.fleet.pods = ['a', 'b'].map(pod);
         seen = watch(starting, () => status());
       });
-      status = () => rig.controller.status();
-      const names = await run(rig, seen!, steps);
+      status = () => harness.controller.status();
+      const names = await run(harness, seen!, steps);
       seen!.mode = { answers: true, ms: 0 };
       seen!.away = new Set();
       for (let minute = 0; minute < 60; minute++) {
-        await rig.clock.advance(60_000);
-        await rig.settle();
+        await harness.clock.advance(60_000);
+        await harness.settle();
       }
       expect(seen!.offences).toEqual([]);
-      const { gate, plan, dispatched, quarantine, problem } = rig.controller.status();
+      const { gate, plan, dispatched, quarantine, problem } = harness.controller.status();
       const good = [...names].filter((name) => name.startsWith('good')).sort();
       expect(Object.keys(plan!.backends).sort()).toEqual(good);
       expect(quarantine!.map(({ object }) => object.name).sort()).toEqual(
@@ -148,7 +151,7 @@ it('whatever happens, nothing refused stays out, and all that is good is served 
         dispatched: plan!.id,
         problem: undefined,
       });
-      expect(rig.fleet.pods.map(({ applied }) => applied)).toEqual([plan!.id, plan!.id]);
+      expect(harness.fleet.pods.map(({ applied }) => applied)).toEqual([plan!.id, plan!.id]);
     }),
     {
       numRuns: RUNS,

@@ -7,7 +7,12 @@ import {
   type Pod,
   type Refusal,
 } from '../contract/index.ts';
-import { controllerRig, ingress, type ValidatorRun, type Rig } from '../../../test/core/controller-rig.ts';
+import {
+  controllerHarness,
+  ingress,
+  type ValidatorRun,
+  type Harness,
+} from '../../../test/core/controller-harness.ts';
 
 const runtimePod = (name: string): Pod => ({ name, ops: OPERATION_NAMES, haproxyVersion: '3.4.7' });
 const backends = ({ rendered }: Pick<Candidate, 'rendered'>): string =>
@@ -48,192 +53,194 @@ function slowValidator(): {
   };
 }
 
-async function start(pods = ['a']): Promise<Rig> {
-  return await controllerRig(({ fleet, source }) => {
+async function start(pods = ['a']): Promise<Harness> {
+  return await controllerHarness(({ fleet, source }) => {
     fleet.pods = pods.map(runtimePod);
     source.objects['ingresses'] = [ingress('one')];
   });
 }
 
 /** Puts an Ingress and lets the debounce pass. */
-async function put(rig: Rig, name: string, spec: object = {}): Promise<void> {
-  rig.source.put('ingresses', ingress(name, spec));
-  await rig.settle();
-  await rig.clock.advance(50);
-  await rig.settle();
+async function put(harness: Harness, name: string, spec: object = {}): Promise<void> {
+  harness.source.put('ingresses', ingress(name, spec));
+  await harness.settle();
+  await harness.clock.advance(50);
+  await harness.settle();
 }
 
-const planOf = (rig: Rig, index: number) => rig.fleet.deployments.at(index)!.rendered.plan;
-const sent = (rig: Rig): string[] => rig.fleet.deployments.map(backends);
+const planOf = (harness: Harness, index: number) => harness.fleet.deployments.at(index)!.rendered.plan;
+const sent = (harness: Harness): string[] => harness.fleet.deployments.map(backends);
 
 describe('while the gate is open', () => {
   it.each(['passed', 'refused'])(
     'the verdict "%s" counts however many plans followed during its check',
     async (kind) => {
-      await using rig = await start();
+      await using harness = await start();
       const judge = slowValidator();
-      rig.judge = judge.run;
-      for (let count = 0; count < 40; count++) await put(rig, `site-${count}`);
+      harness.judge = judge.run;
+      for (let count = 0; count < 40; count++) await put(harness, `site-${count}`);
       await judge.answer(kind === 'refused' ? refusing : undefined);
-      await rig.settle();
-      if (kind === 'refused') expect(rig.controller.status().gate).toMatchObject({ reason: 'refused' });
-      else expect(backends({ rendered: rig.released.at(-1)! })).toBe('one,site-0');
+      await harness.settle();
+      if (kind === 'refused') expect(harness.controller.status().gate).toMatchObject({ reason: 'refused' });
+      else expect(backends({ rendered: harness.released.at(-1)! })).toBe('one,site-0');
     },
   );
 
   it('later deployments name the plan that is being checked, and then its success', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    for (const name of ['two', 'three']) await put(rig, name);
-    const { id } = planOf(rig, 1);
-    expect(rig.fleet.deployments.at(-1)!.checks).toEqual({ begun: id });
+    harness.judge = judge.run;
+    for (const name of ['two', 'three']) await put(harness, name);
+    const { id } = planOf(harness, 1);
+    expect(harness.fleet.deployments.at(-1)!.checks).toEqual({ begun: id });
     await judge.answer();
-    await put(rig, 'four');
-    expect(rig.fleet.deployments.at(-1)!.checks).toMatchObject({ passed: id });
+    await put(harness, 'four');
+    expect(harness.fleet.deployments.at(-1)!.checks).toMatchObject({ passed: id });
   });
 
   it('changes that arrive together on several connections are rendered together', async () => {
-    await using rig = await start();
-    for (const name of ['three', 'two']) setImmediate(() => rig.source.put('ingresses', ingress(name)));
-    await rig.settle();
-    expect(sent(rig)).toEqual(['one', 'one,three,two']);
+    await using harness = await start();
+    for (const name of ['three', 'two']) setImmediate(() => harness.source.put('ingresses', ingress(name)));
+    await harness.settle();
+    expect(sent(harness)).toEqual(['one', 'one,three,two']);
   });
 
   it('a render goes out before HAProxy has judged it, and is released when it has', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'two');
-    expect(sent(rig)).toEqual(['one', 'one,two']);
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({ validated: false });
-    expect(rig.controller.status()).toMatchObject({
-      gate: { state: 'open', pending: [planOf(rig, -1).id] },
-      plan: { id: planOf(rig, 0).id },
-      dispatched: planOf(rig, -1).id,
+    harness.judge = judge.run;
+    await put(harness, 'two');
+    expect(sent(harness)).toEqual(['one', 'one,two']);
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({ validated: false });
+    expect(harness.controller.status()).toMatchObject({
+      gate: { state: 'open', pending: [planOf(harness, -1).id] },
+      plan: { id: planOf(harness, 0).id },
+      dispatched: planOf(harness, -1).id,
     });
-    expect(rig.released.map((rendered) => backends({ rendered }))).toEqual(['one']);
-    expect(rig.told.at(-1)).toBe('applied a=runtime');
+    expect(harness.released.map((rendered) => backends({ rendered }))).toEqual(['one']);
+    expect(harness.told.at(-1)).toBe('applied a=runtime');
     await judge.answer();
-    await rig.settle();
-    expect(rig.told.at(-1)).toBe('judged reconcile passed');
-    expect(rig.released.map((rendered) => backends({ rendered }))).toEqual(['one', 'one,two']);
-    expect(rig.fleet.confirmations).toMatchObject([{ validated: true, plans: [{ pod: 'a', mode: 'noop' }] }]);
-    expect(rig.controller.status()).toMatchObject({
+    await harness.settle();
+    expect(harness.told.at(-1)).toBe('judged reconcile passed');
+    expect(harness.released.map((rendered) => backends({ rendered }))).toEqual(['one', 'one,two']);
+    expect(harness.fleet.confirmations).toMatchObject([
+      { validated: true, plans: [{ pod: 'a', mode: 'noop' }] },
+    ]);
+    expect(harness.controller.status()).toMatchObject({
       gate: { pending: [] },
-      plan: { id: planOf(rig, -1).id },
+      plan: { id: planOf(harness, -1).id },
     });
   });
 
   it('what passes late is told at once to pods that had it while another one came', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'two');
-    rig.fleet.pods = [...rig.fleet.pods, runtimePod('b')];
-    rig.fleet.changed();
-    await rig.settle();
-    expect(rig.told.at(-1)).toBe('applied a=noop,b=reload');
+    harness.judge = judge.run;
+    await put(harness, 'two');
+    harness.fleet.pods = [...harness.fleet.pods, runtimePod('b')];
+    harness.fleet.changed();
+    await harness.settle();
+    expect(harness.told.at(-1)).toBe('applied a=noop,b=reload');
     await judge.answer();
-    await rig.settle();
-    expect(rig.fleet.confirmations.at(-1)?.plans.map(({ pod }) => pod)).toContain('a');
+    await harness.settle();
+    expect(harness.fleet.confirmations.at(-1)?.plans.map(({ pod }) => pod)).toContain('a');
   });
 
   it('everybody else judges first, and where one refuses HAProxy is asked at once', async () => {
-    await using rig = await start();
-    rig.external = refusing;
+    await using harness = await start();
+    harness.external = refusing;
     const asked: string[] = [];
-    rig.judge = async (candidate) => void asked.push(backends(candidate));
-    await put(rig, 'two');
-    expect(sent(rig)).toEqual(['one']);
+    harness.judge = async (candidate) => void asked.push(backends(candidate));
+    await put(harness, 'two');
+    expect(sent(harness)).toEqual(['one']);
     expect(asked[0]).toBe('one,two');
-    expect(rig.controller.status().problem?.message).toBe('external: no');
+    expect(harness.controller.status().problem?.message).toBe('external: no');
   });
 
   it('the newest is judged first, and what it superseded only where a pod holds it', async () => {
-    await using rig = await start(['a', 'b']);
+    await using harness = await start(['a', 'b']);
     const judge = slowValidator();
-    rig.judge = judge.run;
+    harness.judge = judge.run;
     const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
     using _hung = { [Symbol.dispose]: unhang };
-    await put(rig, 'two');
-    rig.fleet.deploy = async (deployment, outcomes) => {
-      rig.fleet.take(deployment, outcomes, ['a']);
+    await put(harness, 'two');
+    harness.fleet.deploy = async (deployment, outcomes) => {
+      harness.fleet.take(deployment, outcomes, ['a']);
       await hung;
     };
-    await put(rig, 'three');
-    delete rig.fleet.deploy;
-    await put(rig, 'four');
-    await put(rig, 'five');
+    await put(harness, 'three');
+    delete harness.fleet.deploy;
+    await put(harness, 'four');
+    await put(harness, 'five');
     expect(judge.asked).toEqual(['one,two']);
     await judge.answer();
-    await rig.settle();
-    await rig.clock.advance(5_000);
-    await rig.settle();
+    await harness.settle();
+    await harness.clock.advance(5_000);
+    await harness.settle();
     expect(judge.asked).toEqual(['one,two', 'five,four,one,three,two']);
     await judge.answer();
-    await rig.clock.advance(40_000);
-    await rig.settle();
+    await harness.clock.advance(40_000);
+    await harness.settle();
     // Pod b still reports "two", which is judged; nobody holds "three" and "four".
     expect(judge.asked).toHaveLength(2);
-    expect(rig.controller.status().gate).toMatchObject({ state: 'open' });
+    expect(harness.controller.status().gate).toMatchObject({ state: 'open' });
   });
 
   it('a superseded plan that a pod still reports is judged', async () => {
-    await using rig = await start(['a', 'b']);
+    await using harness = await start(['a', 'b']);
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'two');
-    await put(rig, 'three');
+    harness.judge = judge.run;
+    await put(harness, 'two');
+    await put(harness, 'three');
     // Pod b does not answer any more; it holds what it reported last.
-    rig.fleet.pods = rig.fleet.pods.map((pod) =>
-      pod.name === 'b' ? { ...runtimePod('b'), applied: planOf(rig, -1).id } : pod,
+    harness.fleet.pods = harness.fleet.pods.map((pod) =>
+      pod.name === 'b' ? { ...runtimePod('b'), applied: planOf(harness, -1).id } : pod,
     );
-    rig.fleet.deploy = async (deployment, outcomes) => rig.fleet.take(deployment, outcomes, ['a']);
-    await put(rig, 'four');
+    harness.fleet.deploy = async (deployment, outcomes) => harness.fleet.take(deployment, outcomes, ['a']);
+    await put(harness, 'four');
     await judge.answer();
-    await rig.clock.advance(1_000);
+    await harness.clock.advance(1_000);
     await judge.answer();
-    await rig.clock.advance(3_000);
+    await harness.clock.advance(3_000);
     expect(judge.asked).toEqual(['one,two', 'four,one,three,two', 'one,three,two']);
   });
 
   it('an identical render during the check is the same question', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'two');
-    rig.source.put('slices', { ...ingress('slice', { status: 'new' }), kind: 'EndpointSlice' });
-    await rig.settle();
+    harness.judge = judge.run;
+    await put(harness, 'two');
+    harness.source.put('slices', { ...ingress('slice', { status: 'new' }), kind: 'EndpointSlice' });
+    await harness.settle();
     await judge.answer();
-    await rig.settle();
+    await harness.settle();
     expect(judge.asked).toEqual(['one,two']);
-    expect(rig.released.at(-1)!.plan.statuses).toEqual([{ status: 'new' }]);
+    expect(harness.released.at(-1)!.plan.statuses).toEqual([{ status: 'new' }]);
   });
 
   it('a content that HAProxy has judged is not asked about again, and others are', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
     const others: string[] = [];
-    rig.judge = judge.run;
-    rig.external = async (candidate) => void others.push(backends(candidate));
+    harness.judge = judge.run;
+    harness.external = async (candidate) => void others.push(backends(candidate));
     for (const spec of [{}, { a: 1 }, { a: 2 }]) {
-      await put(rig, 'two', spec);
+      await put(harness, 'two', spec);
       if (judge.asked.length > others.length - 1) await judge.answer();
-      await rig.settle();
+      await harness.settle();
     }
     expect(judge.asked).toEqual(['one,two']);
     expect(others).toEqual(['one,two', 'one,two', 'one,two']);
-    expect(rig.told.filter((line) => line === 'judged reconcile passed')).toHaveLength(3);
+    expect(harness.told.filter((line) => line === 'judged reconcile passed')).toHaveLength(3);
   });
 
   it('its checks say that nobody waits for them; those of others do not', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const asked: unknown[] = [];
-    rig.judge = async (_candidate, _findings, _signal, { caller, background }) =>
+    harness.judge = async (_candidate, _findings, _signal, { caller, background }) =>
       void asked.push([caller, background]);
-    await put(rig, 'two');
-    await rig.controller.renderOnce(new AbortController().signal);
+    await put(harness, 'two');
+    await harness.controller.renderOnce(new AbortController().signal);
     expect(asked).toEqual([
       ['reconcile', true],
       ['validate', undefined],
@@ -243,58 +250,58 @@ describe('while the gate is open', () => {
 
 describe('when HAProxy refuses what is out', () => {
   it('a pod that loads the plan after the refusal is not polled without a pause', async () => {
-    await using rig = await start(['a']);
+    await using harness = await start(['a']);
     const reloaded = Promise.withResolvers<void>();
-    rig.fleet.deploy = async (deployment, outcomes) => {
+    harness.fleet.deploy = async (deployment, outcomes) => {
       await reloaded.promise;
       const plans = deployment.plans.map((plan) => ({ ...plan, mode: 'reload' as const }));
-      rig.fleet.take({ ...deployment, plans }, outcomes);
+      harness.fleet.take({ ...deployment, plans }, outcomes);
     };
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'bad');
+    harness.judge = judge.run;
+    await put(harness, 'bad');
     await judge.answer(refusing);
-    await rig.settle();
+    await harness.settle();
     reloaded.resolve();
-    await rig.settle();
-    let { pods } = rig.fleet;
+    await harness.settle();
+    let { pods } = harness.fleet;
     let reads = 0;
-    Object.defineProperty(rig.fleet, 'pods', {
+    Object.defineProperty(harness.fleet, 'pods', {
       // A loop that spins would never return to the test. It ends when the pod is gone.
       get: () => (++reads > 1_000 ? [] : pods),
       set(next: Pod[]) {
         pods = next;
       },
     });
-    await rig.clock.advance(40_000);
+    await harness.clock.advance(40_000);
     expect(reads).toBeLessThan(100);
   });
 
   it('pods that did not load it go back, those whose own HAProxy did are left, and the next render waits', async () => {
-    await using rig = await start(['a', 'b']);
-    const accepted = rig.fleet.deployments[0]!.rendered.plan;
-    rig.fleet.lastKnownGood = accepted;
-    rig.fleet.deploy = async (deployment, outcomes) => {
-      rig.fleet.take(deployment, outcomes);
+    await using harness = await start(['a', 'b']);
+    const accepted = harness.fleet.deployments[0]!.rendered.plan;
+    harness.fleet.lastKnownGood = accepted;
+    harness.fleet.deploy = async (deployment, outcomes) => {
+      harness.fleet.take(deployment, outcomes);
       const { id } = deployment.rendered.plan;
       const isLoaded = ({ name, applied }: Pod): boolean => name === 'b' && applied === id;
-      rig.fleet.pods = rig.fleet.pods.map((pod) => (isLoaded(pod) ? { ...pod, loaded: id } : pod));
+      harness.fleet.pods = harness.fleet.pods.map((pod) => (isLoaded(pod) ? { ...pod, loaded: id } : pod));
     };
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'bad');
-    const { id: bad } = planOf(rig, -1);
+    harness.judge = judge.run;
+    await put(harness, 'bad');
+    const { id: bad } = planOf(harness, -1);
     await judge.answer(refusing);
-    await rig.settle();
-    expect(rig.fleet.reverts).toEqual([bad]);
-    expect(rig.fleet.pods.map(({ applied }) => applied)).toEqual([accepted.id, bad]);
-    expect(rig.controller.status()).toMatchObject({
+    await harness.settle();
+    expect(harness.fleet.reverts).toEqual([bad]);
+    expect(harness.fleet.pods.map(({ applied }) => applied)).toEqual([accepted.id, bad]);
+    expect(harness.controller.status()).toMatchObject({
       gate: { state: 'latched', reason: 'refused' },
       plan: { id: accepted.id },
       dispatched: accepted.id,
       problem: { message: 'judge: no' },
     });
-    expect(rig.told.slice(-4)).toEqual([
+    expect(harness.told.slice(-4)).toEqual([
       'judged reconcile refused',
       'refused validate',
       'applied a=noop',
@@ -302,99 +309,102 @@ describe('when HAProxy refuses what is out', () => {
     ]);
     // The repeated render is without the culprit, and waits for its verdict.
     expect(judge.asked).toEqual(['bad,one', 'one']);
-    await rig.clock.advance(1_000);
-    expect(sent(rig)).toEqual(['one', 'bad,one', 'one']);
-    expect(rig.released).toHaveLength(1);
+    await harness.clock.advance(1_000);
+    expect(sent(harness)).toEqual(['one', 'bad,one', 'one']);
+    expect(harness.released).toHaveLength(1);
     await judge.answer();
-    await rig.settle();
-    expect(rig.controller.status()).toMatchObject({
+    await harness.settle();
+    expect(harness.controller.status()).toMatchObject({
       gate: { state: 'open' },
       quarantine: [{ object: { name: 'bad' }, reason: 'no' }],
     });
-    expect(rig.fleet.pods.map(({ applied }) => applied)).toEqual([accepted.id, accepted.id]);
+    expect(harness.fleet.pods.map(({ applied }) => applied)).toEqual([accepted.id, accepted.id]);
   });
 
   it('pods get what was accepted last, whoever judges what comes next', async () => {
-    await using rig = await start();
-    rig.fleet.lastKnownGood = rig.fleet.deployments[0]!.rendered.plan;
+    await using harness = await start();
+    harness.fleet.lastKnownGood = harness.fleet.deployments[0]!.rendered.plan;
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'bad');
+    harness.judge = judge.run;
+    await put(harness, 'bad');
     await judge.answer(refusing);
-    await rig.settle();
+    await harness.settle();
     // HAProxy is being asked about the render without the culprit.
     expect(judge.asked).toEqual(['bad,one', 'one']);
-    rig.fleet.pods = [...rig.fleet.pods, runtimePod('new')];
-    rig.fleet.changed();
-    await rig.settle();
-    expect(rig.fleet.pods.map(({ applied }) => applied)).toEqual([planOf(rig, 0).id, planOf(rig, 0).id]);
+    harness.fleet.pods = [...harness.fleet.pods, runtimePod('new')];
+    harness.fleet.changed();
+    await harness.settle();
+    expect(harness.fleet.pods.map(({ applied }) => applied)).toEqual([
+      planOf(harness, 0).id,
+      planOf(harness, 0).id,
+    ]);
     expect(judge.asked).toEqual(['bad,one', 'one']);
   });
 
   it('a pass opens it, and brings everybody what passed', async () => {
-    await using rig = await start();
-    rig.fleet.lastKnownGood = rig.fleet.deployments[0]!.rendered.plan;
-    rig.judge = refusing;
-    await put(rig, 'two');
+    await using harness = await start();
+    harness.fleet.lastKnownGood = harness.fleet.deployments[0]!.rendered.plan;
+    harness.judge = refusing;
+    await put(harness, 'two');
     // Nobody is to blame: without the object it is refused as well.
-    expect(rig.controller.status()).toMatchObject({ gate: { state: 'latched', reason: 'refused' } });
-    await put(rig, 'three');
-    expect(sent(rig)).not.toContain('one,three,two');
-    rig.judge = undefined;
-    await put(rig, 'four');
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({ validated: true });
-    expect(sent(rig).at(-1)).toBe('four,one,three,two');
-    expect(rig.fleet.pods).toMatchObject([{ applied: planOf(rig, -1).id }]);
-    expect(rig.controller.status()).toMatchObject({ gate: { state: 'open' } });
-    expect(rig.controller.status().problem).toBeUndefined();
-    await put(rig, 'five');
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({ validated: false });
+    expect(harness.controller.status()).toMatchObject({ gate: { state: 'latched', reason: 'refused' } });
+    await put(harness, 'three');
+    expect(sent(harness)).not.toContain('one,three,two');
+    harness.judge = undefined;
+    await put(harness, 'four');
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({ validated: true });
+    expect(sent(harness).at(-1)).toBe('four,one,three,two');
+    expect(harness.fleet.pods).toMatchObject([{ applied: planOf(harness, -1).id }]);
+    expect(harness.controller.status()).toMatchObject({ gate: { state: 'open' } });
+    expect(harness.controller.status().problem).toBeUndefined();
+    await put(harness, 'five');
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({ validated: false });
   });
 
   it('a render that is under way does not follow it unjudged', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'bad');
+    harness.judge = judge.run;
+    await put(harness, 'bad');
     const { promise, resolve } = Promise.withResolvers<void>();
-    rig.custom = () => promise;
-    await put(rig, 'next');
+    harness.custom = () => promise;
+    await put(harness, 'next');
     await judge.answer(refusing);
     resolve();
-    await rig.settle();
-    expect(sent(rig)).toEqual(['one', 'bad,one', 'one']);
+    await harness.settle();
+    expect(sent(harness)).toEqual(['one', 'bad,one', 'one']);
     // Nobody says which of the two is to blame, so both are held.
     expect(judge.asked).toEqual(['bad,one', 'one']);
     await judge.answer();
-    await rig.settle();
-    expect(sent(rig).at(-1)).toBe('one');
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({ validated: true });
+    await harness.settle();
+    expect(sent(harness).at(-1)).toBe('one');
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({ validated: true });
   });
 
   it('objects that are held in doubt are tried by themselves, and let in that are good', async () => {
-    await using rig = await start();
-    rig.judge = refusingBackend('bad');
-    rig.source.watching.at(-1)!.sink.apply('ingresses', {
+    await using harness = await start();
+    harness.judge = refusingBackend('bad');
+    harness.source.watching.at(-1)!.sink.apply('ingresses', {
       upserts: [ingress('bad'), ingress('good')],
       deletes: [],
     });
-    await rig.settle();
-    await rig.clock.advance(50);
-    await rig.settle();
+    await harness.settle();
+    await harness.clock.advance(50);
+    await harness.settle();
     for (let second = 0; second < 10; second++) {
-      await rig.clock.advance(1_000);
-      await rig.settle();
+      await harness.clock.advance(1_000);
+      await harness.settle();
     }
-    expect(sent(rig).at(-1)).toBe('good,one');
-    expect(rig.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' } }]);
-    expect(rig.controller.status().gate).toMatchObject({ state: 'open' });
+    expect(sent(harness).at(-1)).toBe('good,one');
+    expect(harness.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' } }]);
+    expect(harness.controller.status().gate).toMatchObject({ state: 'open' });
   });
 
   it('retries of quarantined objects and checks of deployed plans take turns', async () => {
-    await using rig = await start();
+    await using harness = await start();
     let refusals = 0;
-    rig.judge = async (candidate, findings, signal) => {
-      await rig.clock.sleep(300, signal);
+    harness.judge = async (candidate, findings, signal) => {
+      await harness.clock.sleep(300, signal);
       if (!backends(candidate).includes('bad')) return;
       refusals++;
       findings.add({ severity: 'error', message: 'no' });
@@ -403,40 +413,40 @@ describe('when HAProxy refuses what is out', () => {
       ...ingress('bad'),
       metadata: { namespace, name: `bad-${namespace}` },
     }));
-    rig.source.watching.at(-1)!.sink.apply('ingresses', { upserts, deletes: [] });
-    await rig.clock.advance(1_000);
-    expect(rig.controller.status().quarantine).toHaveLength(5);
-    await put(rig, 'two');
-    expect(rig.controller.status().gate?.pending).toHaveLength(1);
-    await rig.clock.advance(5_000);
-    expect(rig.controller.status().gate?.pending).toEqual([]);
-    await rig.clock.advance(15_000);
+    harness.source.watching.at(-1)!.sink.apply('ingresses', { upserts, deletes: [] });
+    await harness.clock.advance(1_000);
+    expect(harness.controller.status().quarantine).toHaveLength(5);
+    await put(harness, 'two');
+    expect(harness.controller.status().gate?.pending).toHaveLength(1);
+    await harness.clock.advance(5_000);
+    expect(harness.controller.status().gate?.pending).toEqual([]);
+    await harness.clock.advance(15_000);
     // The refused plan, and one retry of each object.
     expect(refusals).toBeGreaterThanOrEqual(6);
   });
 
   it('a plan that a pod did not load leads to whom it is about', async () => {
-    await using rig = await start();
-    rig.fleet.deploy = async (deployment, outcomes) => {
-      if (!('bad' in deployment.rendered.plan.backends)) return rig.fleet.take(deployment, outcomes);
+    await using harness = await start();
+    harness.fleet.deploy = async (deployment, outcomes) => {
+      if (!('bad' in deployment.rendered.plan.backends)) return harness.fleet.take(deployment, outcomes);
       for (const { pod } of deployment.plans)
         outcomes.add({ pod, result: 'rejected', stage: 'reload', reasons: [], message: 'no', durationMs: 1 });
     };
-    await put(rig, 'bad');
-    await put(rig, 'good');
-    expect(rig.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' }, reason: 'no' }]);
-    expect(rig.fleet.pods).toMatchObject([{ applied: planOf(rig, -1).id }]);
-    expect(sent(rig).at(-1)).toBe('good,one');
+    await put(harness, 'bad');
+    await put(harness, 'good');
+    expect(harness.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' }, reason: 'no' }]);
+    expect(harness.fleet.pods).toMatchObject([{ applied: planOf(harness, -1).id }]);
+    expect(sent(harness).at(-1)).toBe('good,one');
   });
 
   it.each(['a retry released the object', 'the object was deleted and created again'])(
     'a pod that refuses the same plan again gets the object quarantined again: %s',
     async (how) => {
-      await using rig = await start();
+      await using harness = await start();
       const refused: string[] = [];
-      rig.fleet.deploy = async (deployment, outcomes) => {
+      harness.fleet.deploy = async (deployment, outcomes) => {
         const { files, plan } = deployment.rendered;
-        if (!('bad' in plan.backends)) return rig.fleet.take(deployment, outcomes);
+        if (!('bad' in plan.backends)) return harness.fleet.take(deployment, outcomes);
         refused.push(plan.id);
         const lines = new TextDecoder().decode(files.read(MAIN_CONFIG)).split('\n');
         const message = `[${MAIN_CONFIG}:${lines.findIndex((line) => line.startsWith('backend bad')) + 1}] : no`;
@@ -445,127 +455,127 @@ describe('when HAProxy refuses what is out', () => {
       // The rig's backends name objects of this namespace as their origin.
       const metadata = { namespace: 'default', name: 'bad' };
       const apply = async (upserts: KubeObject[], deletes: (typeof metadata)[] = []): Promise<void> => {
-        rig.source.watching[0]!.sink.apply('ingresses', { upserts, deletes });
-        await rig.settle();
-        await rig.clock.advance(5_000);
-        await rig.settle();
+        harness.source.watching[0]!.sink.apply('ingresses', { upserts, deletes });
+        await harness.settle();
+        await harness.clock.advance(5_000);
+        await harness.settle();
       };
       await apply([{ ...ingress('bad'), metadata }]);
-      expect(rig.controller.status().quarantine).toMatchObject([{ object: metadata }]);
-      if (how.startsWith('a retry')) await rig.clock.advance(11 * 60_000);
+      expect(harness.controller.status().quarantine).toMatchObject([{ object: metadata }]);
+      if (how.startsWith('a retry')) await harness.clock.advance(11 * 60_000);
       else {
         await apply([], [metadata]);
         await apply([{ ...ingress('bad'), metadata }]);
       }
-      await rig.settle();
-      expect(rig.controller.status().quarantine).toMatchObject([{ object: metadata }]);
+      await harness.settle();
+      expect(harness.controller.status().quarantine).toMatchObject([{ object: metadata }]);
       expect(refused).toEqual([refused[0], refused[0]]);
-      expect(sent(rig).at(-1)).toBe('one');
+      expect(sent(harness).at(-1)).toBe('one');
     },
   );
 
   it('whoever looks on is told that it is taken back, and what it was about', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const refusals: Refusal[] = [];
-    rig.controller.host.hooks.refused.tap('test', (refusal) => void refusals.push(refusal));
-    rig.judge = refusingBackend('bad');
-    await put(rig, 'bad');
+    harness.controller.host.hooks.refused.tap('test', (refusal) => void refusals.push(refusal));
+    harness.judge = refusingBackend('bad');
+    await put(harness, 'bad');
     expect(refusals).toMatchObject([
       { stage: 'validate', takenBack: { changes: ['added ingresses ns/bad'] } },
     ]);
   });
 
   it('a content that it refused does not go out again', async () => {
-    await using rig = await start();
+    await using harness = await start();
     let unawaited = 0;
-    rig.judge = async (candidate, findings, signal, context) => {
+    harness.judge = async (candidate, findings, signal, context) => {
       if (context.background === true && backends(candidate) === 'bad,one') unawaited++;
       await refusingBackend('bad')(candidate, findings, signal, context);
     };
-    await put(rig, 'bad');
-    const sink = rig.source.watching.at(-1)!.sink;
+    await put(harness, 'bad');
+    const sink = harness.source.watching.at(-1)!.sink;
     sink.apply('ingresses', { upserts: [], deletes: [{ namespace: 'ns', name: 'bad' }] });
-    await rig.clock.advance(50);
-    await rig.settle();
-    expect(rig.controller.status()).toMatchObject({ gate: { state: 'open' } });
-    const { length } = sent(rig);
-    await put(rig, 'bad');
-    expect(sent(rig)).toHaveLength(length);
+    await harness.clock.advance(50);
+    await harness.settle();
+    expect(harness.controller.status()).toMatchObject({ gate: { state: 'open' } });
+    const { length } = sent(harness);
+    await put(harness, 'bad');
+    expect(sent(harness)).toHaveLength(length);
     expect(unawaited).toBe(1);
-    expect(rig.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' } }]);
+    expect(harness.controller.status().quarantine).toMatchObject([{ object: { name: 'bad' } }]);
   });
 
   it('new pods get the last accepted plan', async () => {
-    await using rig = await start();
-    rig.judge = refusingBackend('bad');
-    await put(rig, 'bad');
-    rig.fleet.pods = [...rig.fleet.pods, runtimePod('new')];
-    rig.fleet.changed();
-    await rig.settle();
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({
+    await using harness = await start();
+    harness.judge = refusingBackend('bad');
+    await put(harness, 'bad');
+    harness.fleet.pods = [...harness.fleet.pods, runtimePod('new')];
+    harness.fleet.changed();
+    await harness.settle();
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({
       validated: true,
       plans: [
         { pod: 'a', mode: 'noop' },
         { pod: 'new', mode: 'reload' },
       ],
     });
-    expect(sent(rig).at(-1)).toBe('one');
+    expect(sent(harness).at(-1)).toBe('one');
   });
 
   it('who is being taken back gets nothing else meanwhile', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
+    harness.judge = judge.run;
     const { promise, resolve } = Promise.withResolvers<readonly []>();
-    rig.fleet.revert = () => promise;
-    await put(rig, 'bad');
+    harness.fleet.revert = () => promise;
+    await put(harness, 'bad');
     await judge.answer(refusing);
-    await rig.settle();
-    await put(rig, 'good');
+    await harness.settle();
+    await put(harness, 'good');
     await judge.answer();
-    await rig.settle();
-    await rig.clock.advance(200);
+    await harness.settle();
+    await harness.clock.advance(200);
     await judge.answer();
-    await rig.settle();
-    expect(sent(rig)).toEqual(['one', 'bad,one']);
+    await harness.settle();
+    expect(sent(harness)).toEqual(['one', 'bad,one']);
     resolve([]);
-    await rig.settle();
-    expect(sent(rig).at(-1)).toBe('good,one');
+    await harness.settle();
+    expect(sent(harness).at(-1)).toBe('good,one');
   });
 });
 
 describe('without a verdict on what is out', () => {
   it('pods keep it, everything else waits, and HAProxy is asked again', async () => {
-    await using rig = await start();
+    await using harness = await start();
     let answers = false;
-    rig.judge = async (_candidate, findings) => {
+    harness.judge = async (_candidate, findings) => {
       if (!answers) findings.unanswered('haproxy', 'still running after 8000 ms');
     };
-    await put(rig, 'two');
-    expect(rig.fleet.reverts).toEqual([]);
-    expect(rig.fleet.pods).toMatchObject([{ applied: planOf(rig, -1).id }]);
-    expect(rig.controller.status()).toMatchObject({
-      gate: { state: 'latched', reason: 'no-verdict', pending: [planOf(rig, -1).id] },
+    await put(harness, 'two');
+    expect(harness.fleet.reverts).toEqual([]);
+    expect(harness.fleet.pods).toMatchObject([{ applied: planOf(harness, -1).id }]);
+    expect(harness.controller.status()).toMatchObject({
+      gate: { state: 'latched', reason: 'no-verdict', pending: [planOf(harness, -1).id] },
       problem: { message: expect.stringContaining('still running') },
     });
-    await put(rig, 'three');
-    expect(sent(rig)).toEqual(['one', 'one,two']);
+    await put(harness, 'three');
+    expect(sent(harness)).toEqual(['one', 'one,two']);
     answers = true;
-    await rig.clock.advance(1_000);
-    await rig.settle();
-    expect(rig.controller.status()).toMatchObject({ gate: { state: 'open', pending: [] } });
-    expect(sent(rig).at(-1)).toBe('one,three,two');
-    expect(rig.controller.status().problem).toBeUndefined();
+    await harness.clock.advance(1_000);
+    await harness.settle();
+    expect(harness.controller.status()).toMatchObject({ gate: { state: 'open', pending: [] } });
+    expect(sent(harness).at(-1)).toBe('one,three,two');
+    expect(harness.controller.status().problem).toBeUndefined();
   });
 
   it('the waits grow', async () => {
-    await using rig = await start();
+    await using harness = await start();
     let asked = 0;
-    rig.judge = async (_candidate, findings) => {
+    harness.judge = async (_candidate, findings) => {
       asked++;
       findings.unanswered('haproxy', 'hangs');
     };
-    await put(rig, 'two');
+    await put(harness, 'two');
     for (const [wait, times] of [
       [900, 1],
       [100, 2],
@@ -574,62 +584,62 @@ describe('without a verdict on what is out', () => {
       [3_900, 3],
       [100, 4],
     ] as const) {
-      await rig.clock.advance(wait);
-      await rig.settle();
+      await harness.clock.advance(wait);
+      await harness.settle();
       expect(asked).toBe(times);
     }
   });
 });
 
 describe('a term', () => {
-  const term = (rig: Rig, epoch: number): AbortController => {
+  const term = (harness: Harness, epoch: number): AbortController => {
     const ending = new AbortController();
-    rig.term.current = { leader: true, epoch, signal: ending.signal };
-    rig.controller.host.hooks.leadership.call({ leader: true, epoch });
+    harness.term.current = { leader: true, epoch, signal: ending.signal };
+    harness.controller.host.hooks.leadership.call({ leader: true, epoch });
     return ending;
   };
 
   it('has its first render judged before it goes out', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    rig.source.put('ingresses', ingress('two'));
-    term(rig, 2);
-    await rig.settle();
+    harness.judge = judge.run;
+    harness.source.put('ingresses', ingress('two'));
+    term(harness, 2);
+    await harness.settle();
     expect(judge.asked).toEqual(['one,two']);
-    expect(sent(rig)).toEqual(['one']);
-    expect(rig.controller.status().gate).toMatchObject({ state: 'latched', reason: 'first-render' });
+    expect(sent(harness)).toEqual(['one']);
+    expect(harness.controller.status().gate).toMatchObject({ state: 'latched', reason: 'first-render' });
     await judge.answer();
-    await rig.settle();
-    expect(sent(rig).at(-1)).toBe('one,two');
-    expect(rig.fleet.deployments.at(-1)).toMatchObject({ validated: true });
+    await harness.settle();
+    expect(sent(harness).at(-1)).toBe('one,two');
+    expect(harness.fleet.deployments.at(-1)).toMatchObject({ validated: true });
   });
 
   it.each(['pass', 'refuse'] as const)('that ended tells nobody of a verdict, be it to %s', async (what) => {
-    await using rig = await start();
-    const ending = term(rig, 2);
-    await rig.settle();
+    await using harness = await start();
+    const ending = term(harness, 2);
+    await harness.settle();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    await put(rig, 'two');
-    const [told, released] = [rig.told.length, rig.released.length];
-    rig.term.current = { leader: false, epoch: 2, signal: ending.signal };
+    harness.judge = judge.run;
+    await put(harness, 'two');
+    const [told, released] = [harness.told.length, harness.released.length];
+    harness.term.current = { leader: false, epoch: 2, signal: ending.signal };
     ending.abort();
     await judge.answer(what === 'refuse' ? refusing : undefined);
-    await rig.clock.advance(5_000);
-    await rig.settle();
-    expect(rig.told.slice(told)).toEqual([]);
-    expect(rig.released).toHaveLength(released);
-    expect(rig.fleet.reverts).toEqual([]);
-    expect(rig.fleet.confirmations).toEqual([]);
+    await harness.clock.advance(5_000);
+    await harness.settle();
+    expect(harness.told.slice(told)).toEqual([]);
+    expect(harness.released).toHaveLength(released);
+    expect(harness.fleet.reverts).toEqual([]);
+    expect(harness.fleet.confirmations).toEqual([]);
   });
 
   it('of somebody else asks HAProxy nothing', async () => {
-    await using rig = await start();
+    await using harness = await start();
     const judge = slowValidator();
-    rig.judge = judge.run;
-    rig.term.current = { ...rig.term.current, leader: false };
-    await put(rig, 'two');
+    harness.judge = judge.run;
+    harness.term.current = { ...harness.term.current, leader: false };
+    await put(harness, 'two');
     expect(judge.asked).toEqual([]);
   });
 });

@@ -12,12 +12,12 @@ import {
 } from '../contract/index.ts';
 import { Quarantine, SecurityFieldsOfKinds } from '../quarantine/index.ts';
 import {
-  controllerRig,
+  controllerHarness,
   ingress,
   rigSpec,
   type ValidatorRun,
-  type Rig,
-} from '../../../test/core/controller-rig.ts';
+  type Harness,
+} from '../../../test/core/controller-harness.ts';
 import { passLiveObjects, passTests } from './config-gate.ts';
 import { FetchedContents } from './contents.ts';
 import { Watching } from '../store/index.ts';
@@ -63,7 +63,7 @@ const OF_A_TERM: Row = [
 ];
 
 interface Scene {
-  readonly rig: Rig;
+  readonly harness: Harness;
   /** Begins to misbehave. */
   readonly arm: () => void;
   /** Aborts when the event is to call the work off. */
@@ -96,7 +96,7 @@ const TABLE: Readonly<Record<string, CallerRows>> = {
     haproxy: OF_A_TERM,
     others: OF_A_TERM,
     async ask(scene) {
-      latch(scene.rig);
+      latch(scene.harness);
       return await reconcile(scene);
     },
   },
@@ -135,31 +135,31 @@ describe.each(Object.keys(TABLE))('%s', (caller) => {
       const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
       const asked = new Set<ValidatorKind>();
       let isArmed = false;
-      await using rig = await controllerRig(({ source }) => {
+      await using harness = await controllerHarness(({ source }) => {
         source.spec = configuration('first');
         source.objects['ingresses'] = [ingress('one')];
       });
       const ending = new AbortController();
-      rig.term.current = { leader: true, epoch: 1, signal: ending.signal };
+      harness.term.current = { leader: true, epoch: 1, signal: ending.signal };
       const events = misbehaviours(
         hung,
         () => off.abort(),
-        () => loseTerm(rig, ending),
+        () => loseTerm(harness, ending),
       );
       for (const each of ['haproxy', 'external', 'custom'] as const) {
-        rig[PROPERTY[each]] = async (...call) => {
+        harness[PROPERTY[each]] = async (...call) => {
           if (!isArmed) return;
           asked.add(each);
           if (each === kind) await events[event](...call);
         };
       }
       // The first render of this term.
-      rig.source.put('slices', { ...ingress('slice'), kind: 'EndpointSlice' });
-      await rig.settle();
+      harness.source.put('slices', { ...ingress('slice'), kind: 'EndpointSlice' });
+      await harness.settle();
       const later = new AsyncDisposableStack();
       try {
         const arm = (): void => void (isArmed = true);
-        const outcome = await ask({ rig, arm, signal: off.signal, later });
+        const outcome = await ask({ harness, arm, signal: off.signal, later });
         expect(outcome).toBe(wanted);
         const isOff = wanted === 'nothing' || event === 'abort' || event === 'term lost';
         if (!isOff || outcome === 'published')
@@ -195,44 +195,48 @@ function configuration(template: string): object {
   return rigSpec(template, { validationTests });
 }
 
-function loseTerm(rig: Rig, ending: AbortController): void {
-  rig.term.current = { leader: false, epoch: 1, signal: ending.signal };
+function loseTerm(harness: Harness, ending: AbortController): void {
+  harness.term.current = { leader: false, epoch: 1, signal: ending.signal };
   ending.abort();
 }
 
 /** Another term begins: its first render is judged before it goes out. */
-function latch(rig: Rig): void {
-  rig.term.current = { ...rig.term.current, epoch: 2 };
+function latch(harness: Harness): void {
+  harness.term.current = { ...harness.term.current, epoch: 2 };
 }
 
 /** Lets time pass until everybody's patience is over, in steps that judge and back-off need. */
-async function wait(rig: Rig, ms = 30_000): Promise<void> {
+async function wait(harness: Harness, ms = 30_000): Promise<void> {
   for (let passed = 0; passed < ms; passed += 5_000) {
-    await rig.clock.advance(5_000);
-    await rig.settle();
+    await harness.clock.advance(5_000);
+    await harness.settle();
   }
 }
 
-async function reconcile({ rig, arm, signal }: Scene): Promise<Outcome> {
-  const before = { out: rig.fleet.deployments.length, released: rig.released.length, told: rig.told.length };
-  await rig.clock.advance(50);
+async function reconcile({ harness, arm, signal }: Scene): Promise<Outcome> {
+  const before = {
+    out: harness.fleet.deployments.length,
+    released: harness.released.length,
+    told: harness.told.length,
+  };
+  await harness.clock.advance(50);
   arm();
-  signal.addEventListener('abort', () => void rig.stop());
-  rig.source.put('ingresses', ingress('two'));
-  await rig.settle();
+  signal.addEventListener('abort', () => void harness.stop());
+  harness.source.put('ingresses', ingress('two'));
+  await harness.settle();
   // Not longer than a judge may take: what goes on then is another try.
-  await rig.clock.advance(10_000);
-  await rig.settle();
-  const told = rig.told.slice(before.told);
-  const isOut = rig.fleet.deployments
+  await harness.clock.advance(10_000);
+  await harness.settle();
+  const told = harness.told.slice(before.told);
+  const isOut = harness.fleet.deployments
     .slice(before.out)
     .some(({ rendered }) => 'two' in rendered.plan.backends);
-  const isReleased = rig.released.slice(before.released).some(({ plan }) => 'two' in plan.backends);
+  const isReleased = harness.released.slice(before.released).some(({ plan }) => 'two' in plan.backends);
   if (isReleased) return 'published';
-  if (rig.fleet.reverts.length > 0) return 'taken back';
+  if (harness.fleet.reverts.length > 0) return 'taken back';
   if (isOut) return 'out, unreleased';
   if (told.some((line) => line.startsWith('refused'))) return 'refused';
-  const isTriedAgain = rig.controller.status().problem instanceof Retry;
+  const isTriedAgain = harness.controller.status().problem instanceof Retry;
   expect(told.filter((line) => !line.startsWith('rendered'))).toEqual([]);
   return isTriedAgain ? 'no verdict' : 'nothing';
 }
@@ -245,56 +249,56 @@ function failure(error: unknown): Outcome {
 }
 
 /** Waits for an answer while time passes. */
-async function answer(rig: Rig, asking: Promise<Outcome>): Promise<Outcome> {
+async function answer(harness: Harness, asking: Promise<Outcome>): Promise<Outcome> {
   const answers: Outcome[] = [];
   void asking.then((outcome) => answers.push(outcome)).catch(() => {});
   for (let tries = 0; answers.length === 0 && tries < 20; tries++) {
-    await rig.clock.advance(5_000);
-    await rig.settle();
+    await harness.clock.advance(5_000);
+    await harness.settle();
   }
   return await asking;
 }
 
-async function admission({ rig, arm, signal }: Scene): Promise<Outcome> {
+async function admission({ harness, arm, signal }: Scene): Promise<Outcome> {
   arm();
   const object = ingress('two');
-  const asking = rig.controller
+  const asking = harness.controller
     .judgeProposal({ watch: 'ingresses', object }, signal)
     .then((answer): Outcome => (answer.allowed ? 'published' : failure(answer.error)), failure);
-  return await answer(rig, asking);
+  return await answer(harness, asking);
 }
 
-async function liveGate({ rig, arm, signal }: Scene): Promise<Outcome> {
+async function liveGate({ harness, arm, signal }: Scene): Promise<Outcome> {
   arm();
-  signal.addEventListener('abort', () => void rig.stop());
-  const before = rig.told.length;
-  rig.source.spec = configuration('second');
-  rig.source.changed();
-  await rig.clock.advance(500);
-  await rig.settle();
-  await wait(rig, 20_000);
-  const told = rig.told.slice(before);
-  expect(rig.controller.status().config?.haproxyConfig.template).toBe(
+  signal.addEventListener('abort', () => void harness.stop());
+  const before = harness.told.length;
+  harness.source.spec = configuration('second');
+  harness.source.changed();
+  await harness.clock.advance(500);
+  await harness.settle();
+  await wait(harness, 20_000);
+  const told = harness.told.slice(before);
+  expect(harness.controller.status().config?.haproxyConfig.template).toBe(
     told.includes('accepted second') ? 'second' : 'first',
   );
   if (told.includes('accepted second')) return 'published';
-  return unaccepted(rig, told);
+  return unaccepted(harness, told);
 }
 
-function unaccepted(rig: Rig, told: readonly string[]): Outcome {
+function unaccepted(harness: Harness, told: readonly string[]): Outcome {
   if (told.some((line) => line.startsWith('rejected'))) return 'refused';
-  return rig.controller.status().problem instanceof Retry ? 'no verdict' : 'nothing';
+  return harness.controller.status().problem instanceof Retry ? 'no verdict' : 'nothing';
 }
 
 /** As at a start, over a rig of its own that begins with this judge. */
-async function loadGate({ rig, arm, signal, later }: Scene): Promise<Outcome> {
+async function loadGate({ harness, arm, signal, later }: Scene): Promise<Outcome> {
   arm();
-  const starting = await controllerRig((next) => {
+  const starting = await controllerHarness((next) => {
     next.source.spec = configuration('first');
     next.source.objects['ingresses'] = [ingress('one')];
-    next.judge = rig.judge;
-    next.external = rig.external;
-    next.custom = rig.custom;
+    next.judge = harness.judge;
+    next.external = harness.external;
+    next.custom = harness.custom;
     signal.addEventListener('abort', () => void next.stop());
   });
   later.use(starting);
@@ -304,15 +308,15 @@ async function loadGate({ rig, arm, signal, later }: Scene): Promise<Outcome> {
   return unaccepted(starting, starting.told);
 }
 
-async function preflight({ rig, arm, signal }: Scene): Promise<Outcome> {
+async function preflight({ harness, arm, signal }: Scene): Promise<Outcome> {
   arm();
-  const { pipeline, host } = rig.controller;
+  const { pipeline, host } = harness.controller;
   const context = { signal, caller: 'preflight' } as const;
   const merged = { ...pipeline.merge(await pipeline.load(context)), validationTests: {} };
-  const watching = new Watching(host.use(RESOURCE_SOURCE), merged.watchedResources, rig.log);
+  const watching = new Watching(host.use(RESOURCE_SOURCE), merged.watchedResources, harness.log);
   const quarantine = new Quarantine({
-    clock: rig.clock,
-    log: rig.log,
+    clock: harness.clock,
+    log: harness.log,
     security: new SecurityFieldsOfKinds(),
     store: undefined,
     onChange() {},
@@ -321,23 +325,23 @@ async function preflight({ rig, arm, signal }: Scene): Promise<Outcome> {
     pipeline,
     hooks: host.hooks,
     judge: host.use(VALIDATOR_BINARY),
-    clock: rig.clock,
-    contents: new FetchedContents(undefined, rig.clock),
+    clock: harness.clock,
+    contents: new FetchedContents(undefined, harness.clock),
     quarantine,
   };
-  const { fleet } = rig.controller.status().input!;
+  const { fleet } = harness.controller.status().input!;
   const asking = passTests(parts, { merged, watching }, { fleet }, context)
     .then((prepared) => passLiveObjects(parts, prepared, { fleet }, context))
     .then((): Outcome => 'published', failure);
-  return await answer(rig, asking).finally(() => watching.stop());
+  return await answer(harness, asking).finally(() => watching.stop());
 }
 
-async function validate({ rig, arm, signal }: Scene): Promise<Outcome> {
+async function validate({ harness, arm, signal }: Scene): Promise<Outcome> {
   arm();
-  const asking = rig.controller
+  const asking = harness.controller
     .validate(signal)
     .then(({ report }): Outcome => (report.failed > 0 ? 'refused' : 'published'), failure);
-  return await answer(rig, asking);
+  return await answer(harness, asking);
 }
 
 /** A source with one content that nobody has judged. */
@@ -361,14 +365,14 @@ function contentSource(): ContentSource & { isAccepted: boolean; isRefused: bool
   };
 }
 
-async function promotion({ rig, arm, signal }: Scene): Promise<Outcome> {
+async function promotion({ harness, arm, signal }: Scene): Promise<Outcome> {
   const source = contentSource();
-  const fetched = new FetchedContents(source, rig.clock);
+  const fetched = new FetchedContents(source, harness.clock);
   fetched.setRequests('serving', { requests: [{ key: 'list', options: {}, place: 'x:1:1' }] });
-  const input: RenderInput = rig.controller.status().input!;
-  const { pipeline } = rig.controller;
+  const input: RenderInput = harness.controller.status().input!;
+  const { pipeline } = harness.controller;
   arm();
-  const term = rig.term.current.signal;
+  const term = harness.term.current.signal;
   const context = { signal: AbortSignal.any([signal, term]), caller: 'promotion' } as const;
   const asking = fetched
     .judge((contents) => {
@@ -380,5 +384,5 @@ async function promotion({ rig, arm, signal }: Scene): Promise<Outcome> {
       if (source.isAccepted) return 'published';
       return judged.undecided instanceof Refused ? 'refused' : 'no verdict';
     }, failure);
-  return await answer(rig, asking);
+  return await answer(harness, asking);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { definePlugin, STATE_STORE, z, type StateStore } from '../contract/index.ts';
-import { controllerRig, ingress, rigSpec, type Rig } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, ingress, rigSpec, type Harness } from '../../../test/core/controller-harness.ts';
 import { composeController } from '../../../cli/src/exports/create-controller.ts';
 
 const { signal } = new AbortController();
@@ -15,14 +15,14 @@ function memoryStore(): StateStore & { readonly documents: Map<string, string> }
   };
 }
 
-async function start(store: StateStore, template: string): Promise<Rig> {
+async function start(store: StateStore, template: string): Promise<Harness> {
   const plugin = definePlugin({
     name: 'store',
     apiVersion: 1,
     options: z.strictObject({}),
     setup: ({ provide }) => provide(STATE_STORE, store),
   });
-  return await controllerRig(
+  return await controllerHarness(
     ({ source }) => {
       source.objects['ingresses'] = [ingress('one')];
       source.spec = rigSpec(template);
@@ -31,9 +31,9 @@ async function start(store: StateStore, template: string): Promise<Rig> {
   );
 }
 
-async function answer(rig: Rig, name: string, spec: object = {}): Promise<string> {
+async function answer(harness: Harness, name: string, spec: object = {}): Promise<string> {
   const proposal = { watch: 'ingresses', object: ingress(name, spec) };
-  const answered = await rig.controller.judgeProposal(proposal, signal);
+  const answered = await harness.controller.judgeProposal(proposal, signal);
   return answered.allowed ? 'allowed' : answered.error.message;
 }
 
@@ -41,22 +41,25 @@ describe('a controller that starts on a refused configuration', () => {
   it('validates changes with the configuration that was accepted before, and deploys nothing', async () => {
     const store = memoryStore();
     await (await start(store, 'x'))[Symbol.asyncDispose]();
-    await using rig = await start(store, 'bad');
-    expect(rig.controller.status()).toMatchObject({ phase: 'waiting', problem: { message: 'bad template' } });
-    rig.judge = async ({ rendered }, findings) => {
+    await using harness = await start(store, 'bad');
+    expect(harness.controller.status()).toMatchObject({
+      phase: 'waiting',
+      problem: { message: 'bad template' },
+    });
+    harness.judge = async ({ rendered }, findings) => {
       if ('three' in rendered.plan.backends) findings.add({ severity: 'error', message: 'no three' });
     };
-    expect(await answer(rig, 'two')).toBe('allowed');
-    expect(await answer(rig, 'three')).toBe('judge: no three');
-    expect(await answer(rig, 'two', { fail: true })).toBe('two fails');
-    expect(rig.fleet.deployments).toEqual([]);
+    expect(await answer(harness, 'two')).toBe('allowed');
+    expect(await answer(harness, 'three')).toBe('judge: no three');
+    expect(await answer(harness, 'two', { fail: true })).toBe('two fails');
+    expect(harness.fleet.deployments).toEqual([]);
 
-    rig.source.spec = rigSpec('y');
-    rig.source.changed();
-    await rig.clock.advance(600);
-    await rig.settle();
-    expect(rig.controller.status()).toMatchObject({ phase: 'serving' });
-    expect(rig.controller.served()?.config.haproxyConfig.template).toBe('y');
+    harness.source.spec = rigSpec('y');
+    harness.source.changed();
+    await harness.clock.advance(600);
+    await harness.settle();
+    expect(harness.controller.status()).toMatchObject({ phase: 'serving' });
+    expect(harness.controller.served()?.config.haproxyConfig.template).toBe('y');
     expect(store.documents.get('config')).toContain('"template":"y"');
   });
 
@@ -67,7 +70,7 @@ describe('a controller that starts on a refused configuration', () => {
   ])('has no answer when %s', async (_, document) => {
     const store = memoryStore();
     if (document !== undefined) store.documents.set('config', document);
-    await using rig = await start(store, 'bad');
-    await expect(answer(rig, 'two')).rejects.toThrow('no configuration serves yet');
+    await using harness = await start(store, 'bad');
+    await expect(answer(harness, 'two')).rejects.toThrow('no configuration serves yet');
   });
 });

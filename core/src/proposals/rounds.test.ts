@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Cancelled, Retry } from '../contract/index.ts';
-import { controllerRig, ingress } from '../../../test/core/controller-rig.ts';
+import { controllerHarness, ingress } from '../../../test/core/controller-harness.ts';
 
 /** A controller whose HAProxy answers a check of proposals only when the test says so. */
 async function held() {
-  const rig = await controllerRig();
+  const rig = await controllerHarness();
   const checks: { readonly names: string; readonly signal: AbortSignal; readonly pass: () => void }[] = [];
   rig.judge = async ({ rendered }, _findings, signal, { caller }) => {
     if (caller !== 'admission') return;
@@ -83,7 +83,7 @@ describe('proposals that arrive during a check', () => {
 });
 
 it('a shared check without a verdict admits none of its proposals', async () => {
-  await using rig = await controllerRig();
+  await using rig = await controllerHarness();
   rig.judge = () => Promise.reject(new Error('away'));
   const { signal } = new AbortController();
   const asked = ['a', 'b', 'c'].map((name) =>
@@ -95,7 +95,7 @@ it('a shared check without a verdict admits none of its proposals', async () => 
 });
 
 it('two proposals that are valid alone and invalid together are both admitted: the render gate decides', async () => {
-  await using rig = await controllerRig();
+  await using rig = await controllerHarness();
   rig.judge = async ({ rendered: { plan } }, findings) => {
     if ('b' in plan.backends && 'c' in plan.backends) findings.add({ severity: 'error', message: 'no' });
   };

@@ -1,76 +1,77 @@
 import { describe, expect, it } from 'vitest';
-import { crowd, quarantineRig, served, watchedIngress } from '../../../test/core/quarantine-rig.ts';
+import { crowd, quarantineHarness, served, watchedIngress } from '../../../test/core/quarantine-harness.ts';
 import { Offenders } from './offenders.ts';
 
 describe('a namespace with repeated refusals', () => {
   it('is validated apart from others, with a longer wait after each refusal', async () => {
-    const rig = quarantineRig();
-    rig.put(...crowd(), watchedIngress('flap', { version: 0 }, 'noisy'));
-    await rig.reconcile();
+    const harness = quarantineHarness();
+    harness.put(...crowd(), watchedIngress('flap', { version: 0 }, 'noisy'));
+    await harness.reconcile();
     for (let turn = 1; turn <= 3; turn++) {
-      rig.put(watchedIngress('flap', { bad: `x${turn}` }, 'noisy'));
-      await rig.reconcile();
+      harness.put(watchedIngress('flap', { bad: `x${turn}` }, 'noisy'));
+      await harness.reconcile();
     }
-    const { attempts } = rig;
-    rig.put(watchedIngress('flap', { bad: 'x5' }, 'noisy'), watchedIngress('good-1', { version: 2 }));
-    await rig.reconcile();
-    expect(rig.attempts - attempts, 'others take no longer').toBe(1);
-    expect(await rig.onTheSide(), 'it waits').toBe(false);
-    expect(rig.quarantine.nextRetry(rig.subject())).toBe(1_000);
-    await rig.clock.advance(1_000);
-    expect(await rig.onTheSide()).toBe(true);
-    expect(rig.quarantine.held).toMatchObject([{ reason: "unknown keyword 'x5'" }]);
-    rig.put(watchedIngress('flap', { version: 2 }, 'noisy'));
-    expect(rig.quarantine.nextRetry(rig.subject())).toBe(2_000);
-    await rig.clock.advance(2_000);
-    expect(await rig.onTheSide()).toBe(true);
-    expect(rig.held()).toEqual([]);
-    await rig.reconcile();
-    expect(rig.quarantine.effective(rig.subject()).watch('ingresses').get('noisy', 'flap')?.['spec']).toEqual(
-      {
-        version: 2,
-      },
-    );
+    const { attempts } = harness;
+    harness.put(watchedIngress('flap', { bad: 'x5' }, 'noisy'), watchedIngress('good-1', { version: 2 }));
+    await harness.reconcile();
+    expect(harness.attempts - attempts, 'others take no longer').toBe(1);
+    expect(await harness.onTheSide(), 'it waits').toBe(false);
+    expect(harness.quarantine.nextRetry(harness.subject())).toBe(1_000);
+    await harness.clock.advance(1_000);
+    expect(await harness.onTheSide()).toBe(true);
+    expect(harness.quarantine.held).toMatchObject([{ reason: "unknown keyword 'x5'" }]);
+    harness.put(watchedIngress('flap', { version: 2 }, 'noisy'));
+    expect(harness.quarantine.nextRetry(harness.subject())).toBe(2_000);
+    await harness.clock.advance(2_000);
+    expect(await harness.onTheSide()).toBe(true);
+    expect(harness.held()).toEqual([]);
+    await harness.reconcile();
+    expect(
+      harness.quarantine.effective(harness.subject()).watch('ingresses').get('noisy', 'flap')?.['spec'],
+    ).toEqual({
+      version: 2,
+    });
   });
 
   it('does not serve a deleted object while a new one of that name waits', async () => {
-    const rig = quarantineRig();
-    rig.put(...crowd(), watchedIngress('flap', { version: 0 }, 'noisy'));
-    await rig.reconcile();
+    const harness = quarantineHarness();
+    harness.put(...crowd(), watchedIngress('flap', { version: 0 }, 'noisy'));
+    await harness.reconcile();
     for (let turn = 1; turn <= 3; turn++) {
-      rig.put(watchedIngress('flap', { bad: `x${turn}` }, 'noisy'));
-      await rig.reconcile();
+      harness.put(watchedIngress('flap', { bad: `x${turn}` }, 'noisy'));
+      await harness.reconcile();
     }
-    const shown = () => rig.quarantine.effective(rig.subject()).watch('ingresses').get('noisy', 'flap');
+    const shown = () =>
+      harness.quarantine.effective(harness.subject()).watch('ingresses').get('noisy', 'flap');
     expect(shown()?.['spec']).toEqual({ version: 0 });
-    rig.put(watchedIngress('flap', { version: 1 }, 'noisy', 'another'));
-    await rig.reconcile();
+    harness.put(watchedIngress('flap', { version: 1 }, 'noisy', 'another'));
+    await harness.reconcile();
     expect(shown()).toBeUndefined();
-    await rig.clock.advance(1_000);
-    await rig.onTheSide();
-    expect(served(await rig.reconcile())).toContain('flap');
-    expect(rig.held()).toEqual([]);
+    await harness.clock.advance(1_000);
+    await harness.onTheSide();
+    expect(served(await harness.reconcile())).toContain('flap');
+    expect(harness.held()).toEqual([]);
   });
 
   it('has all changes of that kind validated apart, until it had no refusal for some time', async () => {
-    const rig = quarantineRig();
-    rig.put(...crowd());
-    await rig.reconcile();
+    const harness = quarantineHarness();
+    harness.put(...crowd());
+    await harness.reconcile();
     for (let turn = 1; turn <= 3; turn++) {
-      rig.put(watchedIngress(`new-${turn}`, { bad: 'x' }, 'noisy'));
-      await rig.reconcile();
+      harness.put(watchedIngress(`new-${turn}`, { bad: 'x' }, 'noisy'));
+      await harness.reconcile();
     }
-    const { attempts } = rig;
-    rig.put(watchedIngress('new-5', { bad: 'x' }, 'noisy'), watchedIngress('fine', {}, 'noisy'));
-    expect(served(await rig.reconcile())).toHaveLength(100);
-    expect(rig.attempts - attempts).toBe(1);
-    await rig.clock.advance(1_000);
-    await rig.onTheSide();
-    expect(served(await rig.reconcile())).toContain('fine');
-    expect(rig.held()).toContain('new-5 unavailable');
-    await rig.clock.advance(20 * 60_000);
-    rig.put(watchedIngress('late', {}, 'noisy'));
-    expect(served(await rig.reconcile())).toContain('late');
+    const { attempts } = harness;
+    harness.put(watchedIngress('new-5', { bad: 'x' }, 'noisy'), watchedIngress('fine', {}, 'noisy'));
+    expect(served(await harness.reconcile())).toHaveLength(100);
+    expect(harness.attempts - attempts).toBe(1);
+    await harness.clock.advance(1_000);
+    await harness.onTheSide();
+    expect(served(await harness.reconcile())).toContain('fine');
+    expect(harness.held()).toContain('new-5 unavailable');
+    await harness.clock.advance(20 * 60_000);
+    harness.put(watchedIngress('late', {}, 'noisy'));
+    expect(served(await harness.reconcile())).toContain('late');
   });
 
   it.each([
@@ -84,23 +85,23 @@ describe('a namespace with repeated refusals', () => {
       (turn: number) => watchedIngress('flap', { fail: String(turn) }, 'noisy'),
     ],
   ])('does not slow down others with %s', async (_what, next) => {
-    const rig = quarantineRig();
-    rig.put(...crowd());
-    await rig.reconcile();
+    const harness = quarantineHarness();
+    harness.put(...crowd());
+    await harness.reconcile();
     const rounds: number[] = [];
     for (let turn = 1; turn <= 300; turn++) {
-      const { attempts } = rig;
-      rig.put(next(turn), watchedIngress(`good-${turn % 100}`, { version: turn }));
-      expect(served(await rig.reconcile())).toContain(`good-${turn % 100}`);
-      rounds.push(rig.attempts - attempts);
-      await rig.clock.advance(500);
-      await rig.onTheSide();
+      const { attempts } = harness;
+      harness.put(next(turn), watchedIngress(`good-${turn % 100}`, { version: turn }));
+      expect(served(await harness.reconcile())).toContain(`good-${turn % 100}`);
+      rounds.push(harness.attempts - attempts);
+      await harness.clock.advance(500);
+      await harness.onTheSide();
     }
     const sorted = rounds.toSorted((a, b) => a - b);
     expect(sorted[Math.floor(sorted.length * 0.99) - 1]).toBeLessThanOrEqual(2);
     expect(rounds.filter((count) => count > 1).length).toBeLessThanOrEqual(3);
     expect(
-      rig.quarantine.effective(rig.subject()).watch('ingresses').get('shop', 'good-0')?.['spec'],
+      harness.quarantine.effective(harness.subject()).watch('ingresses').get('shop', 'good-0')?.['spec'],
     ).toEqual({
       version: 300,
     });

@@ -3,24 +3,24 @@ import {
   crowd,
   validatedRender,
   memoryStateStore,
-  quarantineRig,
+  quarantineHarness,
   served,
   watchedIngress,
-} from '../../../test/core/quarantine-rig.ts';
+} from '../../../test/core/quarantine-harness.ts';
 
 const { signal } = new AbortController();
 
 describe('a restart', () => {
   it('keeps bad objects in quarantine, and serves their accepted revisions from the first render on', async () => {
     const store = memoryStateStore();
-    const before = quarantineRig(store);
+    const before = quarantineHarness(store);
     before.put(...crowd(), watchedIngress('bad', { version: 1 }));
     await before.reconcile();
     before.put(watchedIngress('bad', { bad: 'bogus' }));
     await before.reconcile();
     await before.quarantine.close();
 
-    const after = quarantineRig(store);
+    const after = quarantineHarness(store);
     await after.quarantine.restore(signal);
     after.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
     expect(served(await after.reconcile())).toHaveLength(101);
@@ -35,7 +35,7 @@ describe('a restart', () => {
 
   it('with a configuration that refuses an accepted object deploys nothing', async () => {
     const store = memoryStateStore();
-    const before = quarantineRig(store);
+    const before = quarantineHarness(store);
     before.put(...crowd(), watchedIngress('odd', { bad: 'later' }));
     before.judge = async () => ({
       value: [],
@@ -45,7 +45,7 @@ describe('a restart', () => {
     await before.reconcile();
     await before.quarantine.close();
 
-    const after = quarantineRig(store);
+    const after = quarantineHarness(store);
     await after.quarantine.restore(signal);
     after.digest = 'second';
     after.put(...crowd(), watchedIngress('odd', { bad: 'later' }));
@@ -59,38 +59,38 @@ describe('a restart', () => {
     const store = memoryStateStore();
     store.documents.set('quarantine', '{"version":1,"entries":[{}],"offences":[]}');
     store.documents.set('accepted', '\0garbage');
-    const rig = quarantineRig(store);
-    await rig.quarantine.restore(signal);
-    rig.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
-    expect(served(await rig.reconcile())).toHaveLength(100);
-    expect(rig.log.records.filter(({ level }) => level === 'error')).toHaveLength(2);
-    await rig.quarantine.close();
+    const harness = quarantineHarness(store);
+    await harness.quarantine.restore(signal);
+    harness.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
+    expect(served(await harness.reconcile())).toHaveLength(100);
+    expect(harness.log.records.filter(({ level }) => level === 'error')).toHaveLength(2);
+    await harness.quarantine.close();
     expect(store.documents.get('quarantine-broken')).toContain('{}');
   });
 
   it('logs the version of a document of a newer release, and validates all objects again', async () => {
     const store = memoryStateStore();
     store.documents.set('quarantine', '{"version":2,"held":{}}');
-    const rig = quarantineRig(store);
-    await rig.quarantine.restore(signal);
-    rig.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
-    expect(served(await rig.reconcile())).toHaveLength(100);
-    const error = rig.log.records.find(({ level }) => level === 'error');
+    const harness = quarantineHarness(store);
+    await harness.quarantine.restore(signal);
+    harness.put(...crowd(), watchedIngress('bad', { bad: 'bogus' }));
+    expect(served(await harness.reconcile())).toHaveLength(100);
+    const error = harness.log.records.find(({ level }) => level === 'error');
     expect(error?.fields).toMatchObject({ document: 'quarantine' });
     expect(String(error?.fields['err'])).toContain(
       'a newer release wrote it: this one does not read version 2',
     );
-    await rig.quarantine.close();
+    await harness.quarantine.close();
     expect([...store.documents.keys()]).not.toContain('quarantine-broken');
   });
 
   it('is not needed to get the quarantine of the previous leader', async () => {
     const store = memoryStateStore();
-    const [leader, follower] = [quarantineRig(store), quarantineRig(store)];
-    for (const rig of [leader, follower]) {
-      await rig.quarantine.restore(signal);
-      rig.put(...crowd(), watchedIngress('bad', { version: 1 }));
-      await rig.reconcile();
+    const [leader, follower] = [quarantineHarness(store), quarantineHarness(store)];
+    for (const harness of [leader, follower]) {
+      await harness.quarantine.restore(signal);
+      harness.put(...crowd(), watchedIngress('bad', { version: 1 }));
+      await harness.reconcile();
     }
     // The HAProxy of a pod refused the object, so only the leader has it in quarantine.
     leader.put(watchedIngress('bad', { bad: 'bogus' }));
@@ -114,7 +114,7 @@ describe('a restart', () => {
 
   it('of the leader makes its successor serve the revisions that the leader accepted last', async () => {
     const store = memoryStateStore();
-    const leader = quarantineRig(store);
+    const leader = quarantineHarness(store);
     await leader.quarantine.restore(signal);
     leader.put(...crowd(), watchedIngress('bad', { version: 1 }));
     await leader.reconcile();
@@ -122,7 +122,7 @@ describe('a restart', () => {
     await leader.reconcile();
     await leader.clock.advance(1_000);
 
-    const follower = quarantineRig(store);
+    const follower = quarantineHarness(store);
     await follower.quarantine.restore(signal);
     expect(follower.held()).toEqual(['bad accepted']);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failureOf, service } from '../../../test/core/validation-test-rig.ts';
+import { failureOf, service } from '../../../test/core/validation-test-harness.ts';
 
 const broken = { fixtures: { services: [service('broken')] } };
 

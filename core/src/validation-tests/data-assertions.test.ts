@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failureOf, runTests } from '../../../test/core/validation-test-rig.ts';
+import { failureOf, runTests } from '../../../test/core/validation-test-harness.ts';
 
 const template = `{% section "global" %}
 global

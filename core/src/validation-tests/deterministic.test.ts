@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TemplateHelper } from '../contract/services.ts';
-import { failureOf, service } from '../../../test/core/validation-test-rig.ts';
+import { failureOf, service } from '../../../test/core/validation-test-harness.ts';
 
 function helper(call: TemplateHelper['call']): TemplateHelper {
   return { name: 'odd', signature: 'odd(value?) → text', doc: '', minArgs: 0, maxArgs: 1, call };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ReportedFinding } from '../contract/finding.ts';
-import { runTests, service, type TestSetup } from '../../../test/core/validation-test-rig.ts';
+import { runTests, service, type TestSetup } from '../../../test/core/validation-test-harness.ts';
 
 /** The main template of the configuration under test, with an extension point. */
 const template = `{% section "global" %}

@@ -9,7 +9,7 @@ import {
   runTests,
   service,
   type TestSetup,
-} from '../../../test/core/validation-test-rig.ts';
+} from '../../../test/core/validation-test-harness.ts';
 import { refuseFailures } from './refuse-failures.ts';
 import { runValidationTests } from './run-validation-tests.ts';
 

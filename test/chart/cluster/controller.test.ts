@@ -6,7 +6,7 @@ import { currentMinor, forEachCluster, withOwnClusters, type ClusterAccess } fro
 import { root, start, untilServing } from '../../e2e/haptic-process.ts';
 import { until } from '../../haproxy/until.ts';
 import { sharedDefinitions } from '../../kube/definitions.ts';
-import { World } from '../../kube/e2e/world.ts';
+import { Installation } from '../../support/installation.ts';
 import { chart, helm } from '../helm.ts';
 import { podSpec, type Manifest } from '../manifests.ts';
 import { hapticCommand } from '../../program/index.ts';
@@ -48,7 +48,11 @@ async function expectWorkingRelease(
   scope: (namespace: string) => object,
 ): Promise<void> {
   await using namespace = await cluster.namespace();
-  const world = await World.open(cluster, (await kubePrograms(currentMinor)).kubectl, namespace.name);
+  const installation = await Installation.open(
+    cluster,
+    (await kubePrograms(currentMinor)).kubectl,
+    namespace.name,
+  );
   const name = `haptic-${namespace.name}`;
   const address = { host: '127.0.0.1', port: 0 };
   // There are no pods, so the controller runs on this machine.
@@ -67,24 +71,24 @@ async function expectWorkingRelease(
   };
   await helm(['install', name, chart, '--no-hooks', `--namespace=${namespace.name}`], {
     values,
-    kubeconfig: world.kubeconfig,
+    kubeconfig: installation.kubeconfig,
   });
   const get = async (what: string): Promise<Manifest> =>
-    JSON.parse(await world.kubectlRun(['get', what, '--output=json'])) as Manifest;
+    JSON.parse(await installation.kubectlRun(['get', what, '--output=json'])) as Manifest;
 
   // The files of the container are below a folder of this test.
-  const local = (text: string): string => text.replaceAll(/\/(?:etc|run)\/haptic/g, world.at.dir);
-  const maps = await world.kubectlRun(['get', 'configmaps', '--output=name']);
+  const local = (text: string): string => text.replaceAll(/\/(?:etc|run)\/haptic/g, installation.at.dir);
+  const maps = await installation.kubectlRun(['get', 'configmaps', '--output=name']);
   const { data } = await get(/.*-host-.*/.exec(maps)![0]);
-  await mountConfigMap(data, world.at.dir, local);
+  await mountConfigMap(data, installation.at.dir, local);
   const [container] = podSpec(await get(`deployment/${name}-controller`))!.containers;
-  const token = await world.kubectlRun(['create', 'token', `${name}-controller`]);
-  const kubeconfig = join(world.at.dir, 'account');
+  const token = await installation.kubectlRun(['create', 'token', `${name}-controller`]);
+  const kubeconfig = join(installation.at.dir, 'account');
   await writeFile(kubeconfig, asAccount(cluster.adminKubeconfig, token.trim()));
   const [node, ...program] = hapticCommand;
   const flags = [`--kubeconfig=${kubeconfig}`, `--haproxy=${await haproxyBinary('3.4')}`];
   const args = [...container!.args.map(local), ...flags];
-  const controller = start(node, [...program, ...args], world.at);
+  const controller = start(node, [...program, ...args], installation.at);
   await untilServing(controller, () => controller.stdout().includes('answers probes'));
   const [, port] = /"port":(\d+)[^\n]*"msg":"answers probes"/.exec(controller.stdout()) ?? [];
   const build = await fetch(`http://127.0.0.1:${port}/build`);
@@ -102,14 +106,20 @@ async function expectWorkingRelease(
     return (found.webhooks ?? []).length > 0;
   };
   await until(registered, { ...WAIT, what: 'the webhooks are registered' });
-  await world.kubectlRun(['get', 'secret', `${name}-agent-tls`, `${name}-controller-tls`, `${name}-https`]);
+  await installation.kubectlRun([
+    'get',
+    'secret',
+    `${name}-agent-tls`,
+    `${name}-controller-tls`,
+    `${name}-https`,
+  ]);
   expect(controller.stdout()).not.toMatch(/forbidden/);
 
   process.kill(controller.pid, 'SIGTERM');
   await controller.ended;
-  await helm(['uninstall', name, `--namespace=${namespace.name}`], { kubeconfig: world.kubeconfig });
+  await helm(['uninstall', name, `--namespace=${namespace.name}`], { kubeconfig: installation.kubeconfig });
   const left = (): Promise<string> =>
-    world.kubectlRun(['get', 'configmaps,secrets,leases,htplcfg,htpllib,hpcfg', '--output=name']);
+    installation.kubectlRun(['get', 'configmaps,secrets,leases,htplcfg,htpllib,hpcfg', '--output=name']);
   // Kubernetes itself makes this one in every namespace.
   const isEmpty = async (): Promise<boolean> => (await left()).trim() === 'configmap/kube-root-ca.crt';
   await until(isEmpty, { ...WAIT, what: 'nothing is left of the release' }).catch(async (error: Error) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { releases } from '../../releases/index.ts';
 import { onNodes } from '../node-cluster.ts';
 import { byHelm } from './deliveries.ts';
-import { marked, Scene } from './scene.ts';
+import { marked, UpgradeHarness } from './harness.ts';
 
 const plugin = `
 import { definePlugin, TEMPLATE_NAMES, z } from '@haptic/core/contract';
@@ -16,21 +16,23 @@ const nowhere = { topologyKey: 'nowhere', maxSkew: 1, whenUnsatisfiable: 'DoNotS
 
 onNodes('a release that changes plugins', (cluster) => {
   test('old controllers outlive a stuck rollout of a plugin and its template', async () => {
-    const scene = new Scene(cluster(), byHelm, 1);
-    await scene.install(releases.at(-1)!);
-    await scene.step('a restart with the own host configuration', async () => {
-      await scene.apply({
+    const harness = new UpgradeHarness(cluster(), byHelm, 1);
+    await harness.install(releases.at(-1)!);
+    await harness.step('a restart with the own host configuration', async () => {
+      await harness.apply({
         ...marked('former'),
         controller: { ...controller, topologySpreadConstraints: [nowhere] },
       });
-      const old = (await scene.release.pods('controller')).find(({ status }) => status.phase === 'Running')!;
-      await scene.release.killContainer(old, 'controller');
+      const old = (await harness.release.pods('controller')).find(
+        ({ status }) => status.phase === 'Running',
+      )!;
+      await harness.release.killContainer(old, 'controller');
       const build = await fetch(`http://${old.status.podIP}:8080/build`);
       expect(await build.text()).not.toContain('own.mjs');
     });
     const next = { ...controller, pluginFiles: { 'own.mjs': `${plugin}// 2` } };
-    await scene.step('a template that needs the plugin', () =>
-      scene.expectQuietUpgrade({ ...marked('{{ ownWord() }}'), controller: next }, 'extended'),
+    await harness.step('a template that needs the plugin', () =>
+      harness.expectQuietUpgrade({ ...marked('{{ ownWord() }}'), controller: next }, 'extended'),
     );
   });
 });

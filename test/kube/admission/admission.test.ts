@@ -4,8 +4,8 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { root } from '../../e2e/haptic-process.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress as ingressOf, ingressClass } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { ingress as ingressOf, ingressClass } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { servedSerial } from './asked.ts';
 import { validatedWatch, WebhookPlace } from './webhook.ts';
 
@@ -15,7 +15,8 @@ const judge = {
   options: { allow: ['*.shop.test'] },
 };
 
-const ingress = (name: string, host: string, spec: object = {}): object => ingressOf(name, host, 'app', spec);
+const ingress = (name: string, host: string, spec: object = {}): object =>
+  ingressOf(name, { host, service: 'app', spec });
 
 forEachCluster(
   (cluster, programs) => {
@@ -23,17 +24,20 @@ forEachCluster(
       test('validates changes of our objects, and ignores all others', async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        const webhook = await WebhookPlace.open(world.at.dir);
-        await world.install();
-        await world.apply(ingressClass);
-        const pod = await world.startPod('haproxy-0', haproxy);
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        const webhook = await WebhookPlace.open(installation.at.dir);
+        await installation.install();
+        await installation.apply(ingressClass);
+        const pod = await installation.startPod('haproxy-0', haproxy);
         const admission = {
           use: '@haptic/admission',
           enabled: true,
           options: { host: '127.0.0.1', port: webhook.port, tls: webhook.tls },
         };
-        const controller = await world.startController([pod], { haproxy, plugins: [judge, admission] });
+        const controller = await installation.startController([pod], {
+          haproxy,
+          plugins: [judge, admission],
+        });
         await controller.untilLogged('deployed a plan to a pod');
 
         await webhook.register(cluster(), `haptic-${namespace.name}`, {
@@ -41,7 +45,8 @@ forEachCluster(
         });
 
         const said = (error: Error & { readonly stderr?: string }): string => error.stderr ?? error.message;
-        const refusal = (object: object): Promise<string> => world.apply(object).then(() => 'admitted', said);
+        const refusal = (object: object): Promise<string> =>
+          installation.apply(object).then(() => 'admitted', said);
 
         // API servers take a moment to follow a new webhook.
         await until(async () => (await refusal(ingress('probe', '*.example.org'))) !== 'admitted', {
@@ -63,7 +68,7 @@ forEachCluster(
         expect(await refusal(ingress('good', '*.example.org', { ingressClassName: 'other' }))).toBe(
           'admitted',
         );
-        await world.kubectlRun(['delete', 'ingress', 'foreign', 'good']);
+        await installation.kubectlRun(['delete', 'ingress', 'foreign', 'good']);
 
         // Renewed certificates cause no failed connection.
         const former = await servedSerial(webhook);
@@ -78,7 +83,7 @@ forEachCluster(
         expect(await refusal(ingress('other', 'x.example.org', { ingressClassName: 'other' }))).toBe(
           'admitted',
         );
-        expect(await world.kubectlRun(['delete', 'ingress', 'good'])).toContain('deleted');
+        expect(await installation.kubectlRun(['delete', 'ingress', 'good'])).toContain('deleted');
       });
     });
   },

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { forEachCluster } from '../../cluster/index.ts';
 import { tempDir } from '../../haproxy/temp-dir.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, slice } from '../e2e/objects.ts';
+import { ingress, slice } from '../../support/objects.ts';
 import { startAsked } from './asked.ts';
 import { validatedWatch, WebhookPlace } from './webhook.ts';
 
@@ -36,7 +36,7 @@ const kinds: readonly (readonly [
   [
     'Ingress',
     {},
-    ingress('x', 'a.test', 'app'),
+    ingress('x', { host: 'a.test', service: 'app' }),
     [
       ['its spec', { spec: { rules: [{ host: 'b.test' }] } }, true],
       ['its status', { status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } }, false, 'status'],

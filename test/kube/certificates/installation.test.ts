@@ -9,8 +9,8 @@ import { root } from '../../e2e/haptic-process.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, ingressClass } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { ingress, ingressClass } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { withoutResources } from '../rbac/missing-rights.ts';
 
@@ -41,24 +41,24 @@ async function pluginsFor(
 
 /** An installation whose chart made the object for the webhooks. */
 async function openWorld(cluster: ClusterAccess, kubectl: string, namespace: string) {
-  const world = await World.open(cluster, kubectl, namespace);
+  const installation = await Installation.open(cluster, kubectl, namespace);
   const configuration = `haptic-${namespace}`;
   const object = {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
     metadata: { name: configuration },
   };
-  await world.install();
-  await world.apply(ingressClass, object);
+  await installation.install();
+  await installation.apply(ingressClass, object);
   onCleanup(async () => {
-    await world.kubectlRun(['delete', 'validatingwebhookconfiguration', configuration]);
+    await installation.kubectlRun(['delete', 'validatingwebhookconfiguration', configuration]);
   });
   const rules = controllerRules(undefined, {
     also: ['certificates', 'admission'],
     webhook: configuration,
   });
   const registered = async (): Promise<string> => {
-    const text = await world.kubectlRun([
+    const text = await installation.kubectlRun([
       'get',
       'validatingwebhookconfiguration',
       configuration,
@@ -67,13 +67,13 @@ async function openWorld(cluster: ClusterAccess, kubectl: string, namespace: str
     return ((JSON.parse(text) as Webhooks).webhooks ?? []).map(({ name }) => name).join();
   };
   return {
-    world,
+    installation,
     configuration,
     object,
     registered,
     haproxy: await haproxyBinary('3.4'),
-    kubeconfig: await world.controllerKubeconfig(rules),
-    folder: join(world.at.dir, 'tls'),
+    kubeconfig: await installation.controllerKubeconfig(rules),
+    folder: join(installation.at.dir, 'tls'),
   };
 }
 
@@ -84,22 +84,22 @@ forEachCluster(
     describe('a controller with the plugin for certificates', () => {
       test('makes them, registers its webhook, and restores what others change', async () => {
         await using namespace = await cluster().namespace();
-        const { world, registered, object, ...own } = await openWorld(
+        const { installation, registered, object, ...own } = await openWorld(
           cluster(),
           programs.kubectl,
           namespace.name,
         );
         const { haproxy, kubeconfig, folder, configuration } = own;
-        const pod = await world.startPod('haproxy-0', haproxy);
+        const pod = await installation.startPod('haproxy-0', haproxy);
         const plugins = await pluginsFor(folder, configuration, { port: await freePort() });
-        const controller = await world.startController([pod], { haproxy, plugins, kubeconfig });
+        const controller = await installation.startController([pod], { haproxy, plugins, kubeconfig });
         const untilRegistered = (): Promise<unknown> =>
           until(async () => (await registered()) === OURS, WAIT).catch((error: Error) => {
             throw new Error(`${error.message}\n${controller.stdout()}`, { cause: error });
           });
         await untilRegistered();
         const refusal = (): Promise<string> =>
-          world.apply(ingress('bad', '*.example.org', 'app')).then(
+          installation.apply(ingress('bad', { host: '*.example.org', service: 'app' })).then(
             () => 'admitted',
             (error: { readonly stderr: string }) => error.stderr,
           );
@@ -107,7 +107,7 @@ forEachCluster(
 
         // `kubectl replace` removes the webhooks, as Helm and Argo CD do when they are told to replace objects.
         const replacing = JSON.stringify(object);
-        await world.kubectlRun(['replace', '-f', '-'], replacing);
+        await installation.kubectlRun(['replace', '-f', '-'], replacing);
         await untilRegistered();
 
         const value = {
@@ -118,16 +118,19 @@ forEachCluster(
         };
         const added = JSON.stringify([{ op: 'add', path: '/webhooks/-', value }]);
         const kind = 'validatingwebhookconfiguration';
-        await world.kubectlRun(['patch', kind, configuration, '--type=json', '-p', added]);
+        await installation.kubectlRun(['patch', kind, configuration, '--type=json', '-p', added]);
         await untilRegistered();
 
         // Applying the object of the chart again, as an upgrade does, leaves them.
-        await world.apply(object);
-        await world.kubectlRun(['apply', '--server-side', '--field-manager=helm', '-f', '-'], replacing);
+        await installation.apply(object);
+        await installation.kubectlRun(
+          ['apply', '--server-side', '--field-manager=helm', '-f', '-'],
+          replacing,
+        );
         expect(await registered()).toBe(OURS);
 
-        await world.kubectlRun(['delete', 'secret', 'haptic-controller-tls']);
-        await until(() => world.kubectlRun(['get', 'secret', 'haptic-controller-tls']), WAIT);
+        await installation.kubectlRun(['delete', 'secret', 'haptic-controller-tls']);
+        await until(() => installation.kubectlRun(['get', 'secret', 'haptic-controller-tls']), WAIT);
 
         const watch = {
           apiVersion: 'networking.k8s.io/v1',
@@ -135,7 +138,7 @@ forEachCluster(
           namespaces: [namespace.name],
         };
         const spec = { watchedResources: { ingresses: watch } };
-        await world.kubectlRun([
+        await installation.kubectlRun([
           'patch',
           'htplcfg',
           'haptic',
@@ -149,10 +152,14 @@ forEachCluster(
 
       test('is asked although it is not ready, while the configuration is refused', async () => {
         await using namespace = await cluster().namespace();
-        const { world, registered, ...own } = await openWorld(cluster(), programs.kubectl, namespace.name);
+        const { installation, registered, ...own } = await openWorld(
+          cluster(),
+          programs.kubectl,
+          namespace.name,
+        );
         const { haproxy, kubeconfig, folder, configuration } = own;
         const ports = [{ port: 443 }];
-        await world.apply({
+        await installation.apply({
           apiVersion: 'v1',
           kind: 'Service',
           metadata: { name: 'haptic-webhook' },
@@ -160,11 +167,11 @@ forEachCluster(
         });
         const isAsked = async (): Promise<boolean> => {
           const field = '--output=jsonpath={.spec.publishNotReadyAddresses}';
-          return (await world.kubectlRun(['get', 'service', 'haptic-webhook', field])) === 'true';
+          return (await installation.kubectlRun(['get', 'service', 'haptic-webhook', field])) === 'true';
         };
         const setTemplate = (own: object | null): Promise<string> => {
           const spec = { templateSnippets: { own } };
-          return world.kubectlRun([
+          return installation.kubectlRun([
             'patch',
             'htplcfg',
             'haptic',
@@ -173,16 +180,16 @@ forEachCluster(
             JSON.stringify({ spec }),
           ]);
         };
-        const pod = await world.startPod('haproxy-0', haproxy);
+        const pod = await installation.startPod('haproxy-0', haproxy);
         const plugins = await pluginsFor(folder, configuration, { service: 'haptic-webhook' });
-        const first = await world.startController([pod], { haproxy, plugins, kubeconfig });
+        const first = await installation.startController([pod], { haproxy, plugins, kubeconfig });
         await until(async () => (await registered()) === OURS, WAIT);
         expect(await isAsked()).toBe(false);
         process.kill(first.pid, 'SIGTERM');
         await first.ended;
 
         await setTemplate({ template: '{% if %}' });
-        await world.startController([pod], { haproxy, plugins, kubeconfig });
+        await installation.startController([pod], { haproxy, plugins, kubeconfig });
         await until(isAsked, WAIT);
         await setTemplate(null);
         await until(async () => !(await isAsked()), WAIT);
@@ -191,17 +198,17 @@ forEachCluster(
       test('names a missing right, and starts when it is granted', async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        await world.install();
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        await installation.install();
         const rules = controllerRules(undefined, { also: ['certificates'] });
-        const kubeconfig = await world.controllerKubeconfig({
+        const kubeconfig = await installation.controllerKubeconfig({
           ...rules,
           namespace: withoutResources(rules.namespace, 'secrets'),
         });
-        const folder = join(world.at.dir, 'tls');
+        const folder = join(installation.at.dir, 'tls');
         const options = { name: 'haptic', folder };
         const plugins = [{ use: '@haptic/certificates', enabled: true, options }];
-        const controller = await world.startController([], { haproxy, plugins, kubeconfig });
+        const controller = await installation.startController([], { haproxy, plugins, kubeconfig });
         const problem = async (): Promise<string | undefined> => {
           const { checks } = JSON.parse((await controller.health('/readyz')).body) as {
             readonly checks: readonly { readonly plugin: string; readonly problem?: string }[];
@@ -210,30 +217,32 @@ forEachCluster(
         };
         await controller.untilLogged('answers probes');
         await until(async () => /secrets .*forbidden.*grant this right/.test((await problem()) ?? ''), WAIT);
-        const [role = ''] = (await world.kubectlRun(['get', 'roles', '--output=name'])).trim().split('\n');
+        const [role = ''] = (await installation.kubectlRun(['get', 'roles', '--output=name']))
+          .trim()
+          .split('\n');
         const granted = JSON.stringify({ rules: rules.namespace });
-        await world.kubectlRun(['patch', role, '--type=merge', '-p', granted]);
+        await installation.kubectlRun(['patch', role, '--type=merge', '-p', granted]);
         await until(async () => (await problem()) === undefined, WAIT);
       });
 
       test('uses the Secrets of another issuer without writing any', async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        await world.install();
-        const folder = join(world.at.dir, 'tls');
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        await installation.install();
+        const folder = join(installation.at.dir, 'tls');
         const options = { name: 'haptic', folder, issuer: 'secrets' };
         const plugins = [{ use: '@haptic/certificates', enabled: true, options }];
         const rules = controllerRules(undefined, { also: ['certificates-external'] });
-        const kubeconfig = await world.controllerKubeconfig(rules);
-        const controller = await world.startController([], { haproxy, plugins, kubeconfig });
+        const kubeconfig = await installation.controllerKubeconfig(rules);
+        const controller = await installation.startController([], { haproxy, plugins, kubeconfig });
         await controller.untilLogged('the certificates are not complete');
         expect(controller.stdout()).toContain('the Secret haptic-controller-tls does not exist yet');
         const issuer = await CertificateAuthority.create('cert-manager');
         const { cert, key, ca } = await tlsContents(issuer, CONTROLLER);
         const stringData = { 'tls.crt': cert, 'tls.key': key, 'ca.crt': ca };
         const metadata = { name: 'haptic-controller-tls' };
-        await world.apply({
+        await installation.apply({
           apiVersion: 'v1',
           kind: 'Secret',
           type: 'kubernetes.io/tls',
@@ -241,7 +250,7 @@ forEachCluster(
           stringData,
         });
         await until(async () => (await readFile(join(folder, 'tls.crt'), 'utf8')) === cert, WAIT);
-        const secrets = await world.kubectlRun(['get', 'secrets', '--output=name']);
+        const secrets = await installation.kubectlRun(['get', 'secrets', '--output=name']);
         // The controller also stores its state in a Secret, sooner or later.
         const others = secrets
           .trim()

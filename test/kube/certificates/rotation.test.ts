@@ -19,7 +19,7 @@ import { forEachCluster } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { tempDir } from '../../haproxy/temp-dir.ts';
 import { until } from '../../haproxy/until.ts';
-import { World } from '../e2e/world.ts';
+import { Installation } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 
 const DAY = 86_400_000;
@@ -91,9 +91,9 @@ forEachCluster(
     describe('certificates of two controllers', () => {
       test('are renewed while no apply fails, although agents read them late', async () => {
         await using namespace = await cluster().namespace();
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        await world.install();
-        const kubeconfig = await world.controllerKubeconfig(
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        await installation.install();
+        const kubeconfig = await installation.controllerKubeconfig(
           controllerRules(undefined, { also: ['certificates'] }),
         );
         const api = new KubeApi(loadKubeConfig({ file: kubeconfig }));
@@ -154,10 +154,10 @@ forEachCluster(
         expect(authoritiesOf(last)).toBe(1);
         expect(isSignedBy(last, last)).toBe(true);
 
-        await world.kubectlRun(['delete', 'secret', 'haptic-ca']);
+        await installation.kubectlRun(['delete', 'secret', 'haptic-ca']);
         expect(authoritiesOf(await changes())).toBe(2);
         const { cert } = await controllers.agentSecret();
-        await world.kubectlRun(['delete', 'secret', 'haptic-agent-tls']);
+        await installation.kubectlRun(['delete', 'secret', 'haptic-agent-tls']);
         await controllers.renew();
         const recreated = await controllers.agentSecret();
         expect(recreated.cert).not.toBe(cert);

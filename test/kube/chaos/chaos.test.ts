@@ -4,7 +4,7 @@ import { seeded } from '../../random.ts';
 import { whyNoOrigins } from '../e2e/origins.ts';
 import { faults } from './faults.ts';
 import { outlive } from './outlive.ts';
-import { Scene } from './scene.ts';
+import { ChaosHarness } from './harness.ts';
 
 const soak = process.env['HAPTIC_SOAK'] === '1';
 /** How often each fault is tried. The short run tries it once, with one, two or three controllers. */
@@ -22,8 +22,8 @@ withOwnClusters((start) => {
         // The same order in all three tests, so that the short run can divide the faults among them.
         const places = seeded();
         const cluster = await start({ controllers: false });
-        const scene = await Scene.open(cluster, count, random);
-        const prober = scene.probe();
+        const harness = await ChaosHarness.open(cluster, count, random);
+        const prober = harness.probe();
         const only = process.env['HAPTIC_FAULT'];
         const chosen = Object.entries(faults).filter(([words]) => only === undefined || words.includes(only));
         let slowest = 0;
@@ -33,11 +33,11 @@ withOwnClusters((start) => {
             .toSorted((a, b) => a.place - b.place)
             .filter((_, index) => soak || only !== undefined || index % 3 === count - 1);
           for (const { fault } of shuffled) {
-            slowest = Math.max(slowest, await outlive(scene, prober, fault));
+            slowest = Math.max(slowest, await outlive(harness, prober, fault));
           }
         }
         console.log(
-          `${count} controllers: slowest to catch up ${Math.round(slowest)} ms, ${prober.answers} answers, ${scene.ledger.size} applies, ${scene.highestEpoch} terms`,
+          `${count} controllers: slowest to catch up ${Math.round(slowest)} ms, ${prober.answers} answers, ${harness.ledger.size} applies, ${harness.highestEpoch} terms`,
         );
       });
     },

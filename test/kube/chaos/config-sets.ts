@@ -1,4 +1,4 @@
-import { configObject, libraryObject } from '../e2e/installation.ts';
+import { configObject, libraryObject } from '../../support/config-objects.ts';
 
 /** Duration of the Lease, a fifth of the default. A controller that is suspended for longer loses it. */
 export const leaseMs = 3_000;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../haproxy/until.ts';
 import { leaseMs } from './config-sets.ts';
-import type { Replica, Scene } from './scene.ts';
+import type { Replica, ChaosHarness } from './harness.ts';
 import { withTooManyRequests } from './too-many-requests.ts';
 
 /** Longer than the Lease and all timeouts. */
@@ -9,7 +9,7 @@ const LONG_MS = leaseMs + 1_500;
 const HOUR_MS = 3_600_000;
 
 /** Causes a fault and ends it. `write` is called once during the fault; the written object must be served eventually. */
-type Fault = (scene: Scene, write: () => Promise<void>) => Promise<void>;
+type Fault = (harness: ChaosHarness, write: () => Promise<void>) => Promise<void>;
 
 export const faults: Readonly<Record<string, Fault>> = {
   async 'the API server is killed'({ cluster }, write) {
@@ -48,12 +48,12 @@ export const faults: Readonly<Record<string, Fault>> = {
     for (const { proxy } of cutting) proxy.cut();
   },
 
-  async 'nothing passes between the leader and the API server'(scene, write) {
-    const { proxy } = await scene.leader();
-    const before = scene.highestEpoch;
+  async 'nothing passes between the leader and the API server'(harness, write) {
+    const { proxy } = await harness.leader();
+    const before = harness.highestEpoch;
     proxy.silence(true);
     await write();
-    if (scene.replicas.length > 1) await scene.untilNewTerm(before);
+    if (harness.replicas.length > 1) await harness.untilNewTerm(before);
     else await sleep(LONG_MS);
     proxy.silence(false);
   },
@@ -65,16 +65,16 @@ export const faults: Readonly<Record<string, Fault>> = {
     for (const { proxy } of replicas) proxy.slow(0);
   },
 
-  async 'the API server has too many requests'(scene, write) {
-    await withTooManyRequests(scene.cluster.access, scene.world.namespace, async () => {
-      for (const { proxy } of scene.replicas) proxy.cut();
+  async 'the API server has too many requests'(harness, write) {
+    await withTooManyRequests(harness.cluster.access, harness.installation.namespace, async () => {
+      for (const { proxy } of harness.replicas) proxy.cut();
       await write();
       await sleep(LONG_MS);
     });
   },
 
-  async 'the leader stands still for long'(scene, write) {
-    const { pid } = (await scene.leader()).controller;
+  async 'the leader stands still for long'(harness, write) {
+    const { pid } = (await harness.leader()).controller;
     process.kill(pid, 'SIGSTOP');
     await write();
     await sleep(LONG_MS);
@@ -89,63 +89,63 @@ export const faults: Readonly<Record<string, Fault>> = {
     for (const pid of pids) process.kill(pid, 'SIGCONT');
   },
 
-  async 'the wall clock of the leader is set forward'(scene, write) {
-    await clockStepped(await scene.leader(), HOUR_MS, write);
+  async 'the wall clock of the leader is set forward'(harness, write) {
+    await clockStepped(await harness.leader(), HOUR_MS, write);
   },
 
-  async 'the wall clock of the leader is set back'(scene, write) {
-    await clockStepped(await scene.leader(), -HOUR_MS, write);
+  async 'the wall clock of the leader is set back'(harness, write) {
+    await clockStepped(await harness.leader(), -HOUR_MS, write);
   },
 
-  async 'the Lease is stolen in the middle of an apply'(scene, write) {
-    await amidApply(scene, write, () => scene.hand.holder('thief'));
+  async 'the Lease is stolen in the middle of an apply'(harness, write) {
+    await amidApply(harness, write, () => harness.hand.holder('thief'));
   },
 
-  async 'the Lease is deleted in the middle of an apply'(scene, write) {
-    await amidApply(scene, write, () => scene.hand.delete());
+  async 'the Lease is deleted in the middle of an apply'(harness, write) {
+    await amidApply(harness, write, () => harness.hand.delete());
   },
 
-  async 'an old Lease is restored in the middle of an apply'(scene, write) {
-    await amidApply(scene, write, () => scene.hand.restore());
+  async 'an old Lease is restored in the middle of an apply'(harness, write) {
+    await amidApply(harness, write, () => harness.hand.restore());
   },
 
-  async 'the leader is killed, and another one joins'(scene, write) {
-    const leader = await scene.leader();
-    await scene.remove(leader, 'SIGKILL');
+  async 'the leader is killed, and another one joins'(harness, write) {
+    const leader = await harness.leader();
+    await harness.remove(leader, 'SIGKILL');
     await write();
-    await scene.join();
+    await harness.join();
   },
 
-  async 'the leader hands over, and another one joins'(scene, write) {
-    const leader = await scene.leader();
+  async 'the leader hands over, and another one joins'(harness, write) {
+    const leader = await harness.leader();
     await write();
-    await scene.remove(leader, 'SIGTERM');
-    await scene.join();
+    await harness.remove(leader, 'SIGTERM');
+    await harness.join();
   },
 
-  async 'a configuration is written object by object'(scene, write) {
-    await writeSlowly(scene, scene.nextSet());
+  async 'a configuration is written object by object'(harness, write) {
+    await writeSlowly(harness, harness.nextSet());
     await write();
   },
 
-  async 'a configuration is written while connections are cut'(scene, write) {
+  async 'a configuration is written while connections are cut'(harness, write) {
     const cut = (): void => {
-      for (const { proxy } of scene.replicas) proxy.cut();
+      for (const { proxy } of harness.replicas) proxy.cut();
     };
-    await writeSlowly(scene, scene.nextSet(), cut);
+    await writeSlowly(harness, harness.nextSet(), cut);
     await write();
   },
 
-  async 'a broken configuration is written, and mended'(scene, write) {
-    await writeSlowly(scene, scene.nextSet(true));
+  async 'a broken configuration is written, and mended'(harness, write) {
+    await writeSlowly(harness, harness.nextSet(true));
     await write();
-    await writeSlowly(scene, scene.nextSet());
+    await writeSlowly(harness, harness.nextSet());
   },
 };
 
 /** Writes the objects one by one in random order, so that the set is incomplete for a while. */
 async function writeSlowly(
-  { world, random }: Scene,
+  { installation, random }: ChaosHarness,
   objects: readonly object[],
   between: () => void = () => undefined,
 ): Promise<void> {
@@ -154,7 +154,7 @@ async function writeSlowly(
     .toSorted((a, b) => a.place - b.place)
     .map(({ object }) => object);
   for (const object of order) {
-    await world.apply(object);
+    await installation.apply(object);
     between();
     await sleep(random() * 300);
   }
@@ -178,34 +178,34 @@ async function clockStepped(replica: Replica, ms: number, work: () => Promise<vo
 
 /** Suspends an agent during an apply until another term has begun. */
 async function amidApply(
-  scene: Scene,
+  harness: ChaosHarness,
   write: () => Promise<void>,
   meddle: () => Promise<void>,
 ): Promise<void> {
-  const agent = scene.pods[0]!.agent.pid;
-  const hosts = await suspendDuringApply(scene, agent);
-  const before = scene.highestEpoch;
+  const agent = harness.pods[0]!.agent.pid;
+  const hosts = await suspendDuringApply(harness, agent);
+  const before = harness.highestEpoch;
   try {
     await write();
     await meddle();
-    await Promise.race([scene.untilNewTerm(before), sleep(2 * LONG_MS)]);
+    await Promise.race([harness.untilNewTerm(before), sleep(2 * LONG_MS)]);
   } finally {
     process.kill(agent, 'SIGCONT');
   }
-  for (const host of hosts) await scene.delete(host);
+  for (const host of hosts) await harness.delete(host);
 }
 
 /** Returns the hosts that were written for it. */
-async function suspendDuringApply(scene: Scene, agent: number): Promise<readonly string[]> {
+async function suspendDuringApply(harness: ChaosHarness, agent: number): Promise<readonly string[]> {
   const hosts: string[] = [];
   for (let attempt = 1; ; attempt += 1) {
     // The first change of a leader waits for the health of the pods, so one is written before.
-    hosts.push(await scene.write());
-    await scene.untilServed(hosts.at(-1)!);
+    hosts.push(await harness.write());
+    await harness.untilServed(hosts.at(-1)!);
     process.kill(agent, 'SIGSTOP');
     try {
-      hosts.push(await scene.write());
-      const isPending = (): boolean => scene.replicas.some(({ relays }) => relays[0]!.pending > 0);
+      hosts.push(await harness.write());
+      const isPending = (): boolean => harness.replicas.some(({ relays }) => relays[0]!.pending > 0);
       await until(isPending, { deadlineMs: 10_000, what: 'an apply is under way' });
       return hosts;
     } catch (error) {

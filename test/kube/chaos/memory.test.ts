@@ -4,7 +4,7 @@ import { seeded } from '../../random.ts';
 import { whyNoOrigins } from '../e2e/origins.ts';
 import { faults } from './faults.ts';
 import { outlive } from './outlive.ts';
-import { Scene } from './scene.ts';
+import { ChaosHarness } from './harness.ts';
 
 const soak = process.env['HAPTIC_SOAK'] === '1';
 const rounds = soak ? 30 : 3;
@@ -30,15 +30,15 @@ withOwnClusters((start) => {
     () => {
       test(`of one process is the same after ${rounds} rounds of faults`, { timeout: LONG }, async () => {
         const cluster = await start({ controllers: false });
-        const scene = await Scene.open(cluster, 1, seeded(1));
-        const prober = scene.probe();
-        const [replica] = scene.replicas;
+        const harness = await ChaosHarness.open(cluster, 1, seeded(1));
+        const prober = harness.probe();
+        const [replica] = harness.replicas;
         const heaps: number[] = [];
         for (let round = 0; round < rounds; round += 1) {
-          for (const name of names) await outlive(scene, prober, [name, faults[name]!]);
+          for (const name of names) await outlive(harness, prober, [name, faults[name]!]);
           heaps.push(await replica!.heap());
         }
-        expect(scene.replicas).toEqual([replica]);
+        expect(harness.replicas).toEqual([replica]);
         console.log(`heap MiB after each round: ${heaps.map((bytes) => (bytes / MIB).toFixed(1)).join(' ')}`);
         // The first round is left out: it fills caches.
         const [, ...warm] = heaps;

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { until } from '../../haproxy/until.ts';
 import type { faults } from './faults.ts';
 import type { Prober } from './prober.ts';
-import type { Scene } from './scene.ts';
+import type { ChaosHarness } from './harness.ts';
 
 export type Fault = readonly [words: string, harm: (typeof faults)[keyof typeof faults]];
 
@@ -10,23 +10,23 @@ export type Fault = readonly [words: string, harm: (typeof faults)[keyof typeof 
  * Runs a fault. All answers during it must be correct, and objects written during it must be served afterwards. Returns the time that this
  * took after the fault ended. Milliseconds.
  */
-export async function outlive(scene: Scene, prober: Prober, [words, harm]: Fault): Promise<number> {
+export async function outlive(harness: ChaosHarness, prober: Prober, [words, harm]: Fault): Promise<number> {
   let host = '';
   const write = async (): Promise<void> => {
-    host = await scene.write();
+    host = await harness.write();
   };
   try {
-    await harm(scene, write);
+    await harm(harness, write);
     const mended = performance.now();
-    await scene.untilServed(host);
-    await until(() => prober.set === scene.set, { deadlineMs: 90_000, what: 'the last set serves' });
+    await harness.untilServed(host);
+    await until(() => prober.set === harness.set, { deadlineMs: 90_000, what: 'the last set serves' });
     const ms = performance.now() - mended;
-    await scene.expectConsistent();
+    await harness.expectConsistent();
     expect(prober.wrong, 'answers to who asks all the time').toEqual([]);
-    await scene.delete(host);
-    await scene.untilGone(host);
+    await harness.delete(host);
+    await harness.untilGone(host);
     return ms;
   } catch (cause) {
-    throw new Error(`after: ${words}\n${String(cause)}\n${scene.words()}`, { cause });
+    throw new Error(`after: ${words}\n${String(cause)}\n${harness.words()}`, { cause });
   }
 }

@@ -3,7 +3,7 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { World, type Controller } from '../e2e/world.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 
 const SLOW = 240_000;
 
@@ -16,17 +16,17 @@ withOwnClusters((start) => {
         const cluster = await start({ controllers: false });
         await using namespace = await cluster.access.namespace();
         const { kubectl } = await kubePrograms(currentMinor);
-        const world = await World.open(cluster.access, kubectl, namespace.name);
-        await world.install({}, 'all');
-        const kubeconfig = await world.controllerKubeconfig();
+        const installation = await Installation.open(cluster.access, kubectl, namespace.name);
+        await installation.install({}, 'all');
+        const kubeconfig = await installation.controllerKubeconfig();
         const haproxy = await haproxyBinary('3.4');
         await cluster.apiServer.kill();
 
-        const stopped = await waiting(world, { haproxy, kubeconfig });
+        const stopped = await waiting(installation, { haproxy, kubeconfig });
         process.kill(stopped.pid, 'SIGTERM');
         expect(await stopped.ended).toBe(0);
 
-        const controller = await waiting(world, { haproxy, kubeconfig });
+        const controller = await waiting(installation, { haproxy, kubeconfig });
         await cluster.startApiServer();
         await until(async () => (await controller.health('/readyz')).status === 200, {
           deadlineMs: 60_000,
@@ -43,10 +43,10 @@ withOwnClusters((start) => {
 
 /** Starts a controller and waits until it has failed to reach the API server more than once. */
 async function waiting(
-  world: World,
+  installation: Installation,
   options: { readonly haproxy: string; readonly kubeconfig: string },
 ): Promise<Controller> {
-  const controller = await world.startController([], { ...options, args: ['--log-level=debug'] });
+  const controller = await installation.startController([], { ...options, args: ['--log-level=debug'] });
   await controller.untilLogged(/^the controller waits until the API server lists/);
   await controller.untilLogged('answers probes');
   await controller.untilLogged('discovery failed and is tried again');

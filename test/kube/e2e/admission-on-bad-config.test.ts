@@ -7,10 +7,10 @@ import { root } from '../../e2e/haptic-process.ts';
 import { traffic } from '../../haproxy/traffic.ts';
 import { until } from '../../haproxy/until.ts';
 import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
-import { configObject, libraryObject, testsOf } from './installation.ts';
-import { ingress, ingressClass, service, slice } from './objects.ts';
+import { configObject, libraryObject, testsOf } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
-import { World, type Controller, type HaproxyPod } from './world.ts';
+import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
 
 const noOrigins = await whyNoOrigins();
 const SLOW = 360_000;
@@ -49,17 +49,20 @@ const refused: readonly Refused[] = [
 ];
 
 /** The objects of an installation, with or without the fault. */
-function objects(world: World, { config = {}, snippets = {} }: Partial<Refused> = {}): readonly object[] {
-  const { spec } = libraryObject(world.namespace, 'base');
+function objects(
+  installation: Installation,
+  { config = {}, snippets = {} }: Partial<Refused> = {},
+): readonly object[] {
+  const { spec } = libraryObject(installation.namespace, 'base');
   const { templateSnippets } = spec as { readonly templateSnippets: object };
-  const base = libraryObject(world.namespace, 'base', {
+  const base = libraryObject(installation.namespace, 'base', {
     // They notice what HAProxy refuses.
     ...testsOf('base'),
     templateSnippets: { ...templateSnippets, ...snippets },
   });
-  const libraries = [base, libraryObject(world.namespace, 'ingress')];
-  const settings = { listeners: { i80: { bind: `127.0.0.1:${world.port}` } } };
-  return [...libraries, configObject(world.namespace, libraries, { settings, ...config })];
+  const libraries = [base, libraryObject(installation.namespace, 'ingress')];
+  const settings = { listeners: { i80: { bind: `127.0.0.1:${installation.port}` } } };
+  return [...libraries, configObject(installation.namespace, libraries, { settings, ...config })];
 }
 
 interface ConfigObject {
@@ -75,10 +78,10 @@ interface ConfigObject {
 }
 
 /** Waits until the status of the newest version of the config has this reason, and returns the status. */
-async function untilSays(world: World, reason: string): Promise<string> {
+async function untilSays(installation: Installation, reason: string): Promise<string> {
   return until(
     async () => {
-      const text = await world.kubectlRun(['get', 'htplcfg', 'haptic', '-o', 'json']);
+      const text = await installation.kubectlRun(['get', 'htplcfg', 'haptic', '-o', 'json']);
       const { metadata, status } = JSON.parse(text) as ConfigObject;
       const said = status?.conditions.find(({ type }) => type === 'Validated');
       if (said?.reason !== reason || said.observedGeneration !== metadata.generation) {
@@ -91,21 +94,21 @@ async function untilSays(world: World, reason: string): Promise<string> {
 }
 
 /** Returns `admitted` or the error of kubectl, for a dry run. */
-async function answer(world: World, host: string): Promise<string> {
-  const object = ingress('proposed', host, 'app');
+async function answer(installation: Installation, host: string): Promise<string> {
+  const object = ingress('proposed', { host, service: 'app' });
   const flags = ['create', '--dry-run=server', '-f', '-'];
-  return world.kubectlRun(flags, JSON.stringify(object)).then(
+  return installation.kubectlRun(flags, JSON.stringify(object)).then(
     () => 'admitted',
     (error: Error & { readonly stderr?: string }) => error.stderr ?? error.message,
   );
 }
 
 /** Problems of the controller: it must be ready, allow a valid change and deny an invalid one. */
-async function wrongWith(world: World, controller: Controller): Promise<readonly string[]> {
+async function wrongWith(installation: Installation, controller: Controller): Promise<readonly string[]> {
   const [{ status, body }, good, bad] = await Promise.all([
     controller.health('/readyz'),
-    answer(world, 'good.test'),
-    answer(world, '*.bad.test'),
+    answer(installation, 'good.test'),
+    answer(installation, '*.bad.test'),
   ]);
   return [
     ...(status === 200 ? [] : [`/readyz ${status}: ${body}`]),
@@ -115,13 +118,17 @@ async function wrongWith(world: World, controller: Controller): Promise<readonly
 }
 
 /** Checks the controller repeatedly during an action, and once more afterwards. */
-async function steadyWhile(world: World, controller: Controller, work: () => Promise<void>): Promise<void> {
+async function steadyWhile(
+  installation: Installation,
+  controller: Controller,
+  work: () => Promise<void>,
+): Promise<void> {
   const wrong: string[] = [];
   let isOver = false;
   const looking = (async () => {
     for (let isLast = false; !isLast;) {
       isLast = isOver;
-      wrong.push(...(await wrongWith(world, controller)));
+      wrong.push(...(await wrongWith(installation, controller)));
       await sleep(200);
     }
   })();
@@ -152,60 +159,60 @@ forEachCluster(
         test.each(refused)('goes on with $what', { timeout: SLOW }, async ({ reason, words, ...content }) => {
           await using namespace = await cluster().namespace();
           const haproxy = await haproxyBinary('3.4');
-          const world = await World.open(cluster(), programs.kubectl, namespace.name);
+          const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
           const { addresses, port } = await startOrigins(1);
           const [address = ''] = addresses;
-          await world.install();
-          await world.apply(
+          await installation.install();
+          await installation.apply(
             ingressClass,
-            ingress('app', 'app.test', 'app'),
+            ingress('app', { host: 'app.test' }),
             service('app'),
             slice('app', [address], port),
           );
-          const pod = await world.startPod('haproxy-0', haproxy);
-          const webhook = await WebhookPlace.open(world.at.dir);
+          const pod = await installation.startPod('haproxy-0', haproxy);
+          const webhook = await WebhookPlace.open(installation.at.dir);
           const options = { host: '127.0.0.1', port: webhook.port, tls: webhook.tls };
           const plugins = [judge, { use: '@haptic/admission', enabled: true, options }];
-          const first = await world.startController([pod], { haproxy, plugins });
-          await world.untilAnswers(pod, 'app.test', address, first);
+          const first = await installation.startController([pod], { haproxy, plugins });
+          await installation.untilAnswers(pod, 'app.test', address, first);
           await webhook.register(cluster(), `haptic-${namespace.name}`, {
             ingresses: validatedWatch({ namespaces: [namespace.name] }),
           });
           // API servers take a moment to follow a new webhook.
-          await until(async () => (await wrongWith(world, first)).length === 0, patience);
+          await until(async () => (await wrongWith(installation, first)).length === 0, patience);
 
           // The invalid configuration arrives while the previous one serves.
           await served(pod, () =>
-            steadyWhile(world, first, async () => {
-              await world.apply(...objects(world, content));
-              expect(await untilSays(world, reason)).toMatch(words);
+            steadyWhile(installation, first, async () => {
+              await installation.apply(...objects(installation, content));
+              expect(await untilSays(installation, reason)).toMatch(words);
             }),
           );
-          await world.apply(ingress('second', 'second.test', 'app'));
-          await world.untilAnswers(pod, 'second.test', address, first);
+          await installation.apply(ingress('second', { host: 'second.test', service: 'app' }));
+          await installation.untilAnswers(pod, 'second.test', address, first);
 
           // After a restart the former configuration still validates changes, and the pods keep serving.
           const again = await served(pod, async () => {
             process.kill(first.pid, 'SIGTERM');
             expect(await first.ended).toBe(0);
-            const controller = await world.startController([pod], { haproxy, plugins });
+            const controller = await installation.startController([pod], { haproxy, plugins });
             await controller.untilLogged('a configuration was rejected');
             expect((await controller.health('/livez')).status).toBe(200);
             expect((await controller.health('/readyz')).status).toBe(503);
-            await until(async () => (await answer(world, 'good.test')) === 'admitted', patience);
-            expect(await answer(world, '*.bad.test')).toContain('the host *.bad.test is not allowed');
+            await until(async () => (await answer(installation, 'good.test')) === 'admitted', patience);
+            expect(await answer(installation, '*.bad.test')).toContain('the host *.bad.test is not allowed');
             return controller;
           });
-          expect(await world.answer(pod, 'second.test')).toBe(address);
+          expect(await installation.answer(pod, 'second.test')).toBe(address);
 
           // The configuration is corrected without a restart.
           await served(pod, async () => {
-            await world.apply(...objects(world));
-            await untilSays(world, 'ValidationSucceeded');
-            await until(async () => (await wrongWith(world, again)).length === 0, patience);
+            await installation.apply(...objects(installation));
+            await untilSays(installation, 'ValidationSucceeded');
+            await until(async () => (await wrongWith(installation, again)).length === 0, patience);
           });
-          await world.apply(ingress('third', 'third.test', 'app'));
-          await world.untilAnswers(pod, 'third.test', address, again);
+          await installation.apply(ingress('third', { host: 'third.test', service: 'app' }));
+          await installation.untilAnswers(pod, 'third.test', address, again);
         });
       },
     );

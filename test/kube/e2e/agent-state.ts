@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { request, type IncomingMessage } from 'node:http';
 import { stateSchema, type AgentState } from '@haptic/agent/protocol';
-import type { HaproxyPod } from './world.ts';
+import type { HaproxyPod } from '../../support/installation.ts';
 
 /** Reads the state of an agent. With `verify` the agent reads its files again and lists those that differ from the applied plan. */
 export async function agentState(

@@ -3,10 +3,10 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
-import { configObject, libraryObjects } from './installation.ts';
-import { ingress, ingressClass, service, slice } from './objects.ts';
+import { configObject, libraryObjects } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
-import { World } from './world.ts';
+import { Installation } from '../../support/installation.ts';
 
 const LIBRARIES = [
   'base',
@@ -20,7 +20,7 @@ const LIBRARIES = [
 const noOrigins = await whyNoOrigins();
 
 function annotated(annotations: object): object {
-  return { ...ingress('app', 'app.test', 'app'), metadata: { name: 'app', annotations } };
+  return { ...ingress('app', { host: 'app.test' }), metadata: { name: 'app', annotations } };
 }
 
 forEachCluster(
@@ -31,13 +31,13 @@ forEachCluster(
       async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        const webhook = await WebhookPlace.open(world.at.dir);
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        const webhook = await WebhookPlace.open(installation.at.dir);
         const { addresses, port } = await startOrigins(1);
         const configure = (names: readonly string[]): Promise<unknown> => {
           const libraries = libraryObjects(namespace.name, 'its own', names);
-          const settings = { listeners: { i80: { bind: `127.0.0.1:${world.port}` } } };
-          return world.apply(...libraries, configObject(namespace.name, libraries, { settings }));
+          const settings = { listeners: { i80: { bind: `127.0.0.1:${installation.port}` } } };
+          return installation.apply(...libraries, configObject(namespace.name, libraries, { settings }));
         };
         const secret = {
           apiVersion: 'v1',
@@ -49,30 +49,32 @@ forEachCluster(
           'nginx.ingress.kubernetes.io/auth-type': 'basic',
           'nginx.ingress.kubernetes.io/auth-secret': 'users',
         };
-        await world.install();
+        await installation.install();
         await configure(LIBRARIES);
-        await world.apply(
+        await installation.apply(
           ingressClass,
           annotated(auth),
           secret,
           service('app'),
           slice('app', addresses, port),
         );
-        const pod = await world.startPod('haproxy-0', haproxy);
+        const pod = await installation.startPod('haproxy-0', haproxy);
         const options = { host: '127.0.0.1', port: webhook.port, tls: webhook.tls };
-        const controller = await world.startController([pod], {
+        const controller = await installation.startController([pod], {
           haproxy,
           plugins: [{ use: '@haptic/admission', enabled: true, options }],
         });
-        const answers = (wanted: string | number) => world.untilAnswers(pod, 'app.test', wanted, controller);
+        const answers = (wanted: string | number) =>
+          installation.untilAnswers(pod, 'app.test', wanted, controller);
         await answers(addresses[0]!);
 
         await configure([...LIBRARIES, 'annotations-ingress-nginx']);
         await answers(401);
-        await world.kubectlRun(['delete', 'secret', 'users']);
+        await installation.kubectlRun(['delete', 'secret', 'users']);
         await answers(503);
         await until(
-          async () => /AnnotationObjectMissing.*no Secret/.test(await world.kubectlRun(['get', 'events'])),
+          async () =>
+            /AnnotationObjectMissing.*no Secret/.test(await installation.kubectlRun(['get', 'events'])),
           { what: 'the Event', deadlineMs: 60_000 },
         );
 
@@ -80,7 +82,7 @@ forEachCluster(
           ingresses: validatedWatch({ namespaces: [namespace.name] }),
         });
         const propose = (annotation: string): Promise<string> =>
-          world
+          installation
             .kubectlRun([
               'annotate',
               'ingress',
@@ -100,7 +102,7 @@ forEachCluster(
         );
         expect(await propose('haproxy-haptic.org/timeout-server=60s')).toMatch(/^Warning: .*no Secret/);
 
-        await world.apply(secret);
+        await installation.apply(secret);
         await answers(401);
       },
     );

@@ -2,16 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { configObject, libraryObject } from './installation.ts';
-import { ingress, ingressClass, service, slice } from './objects.ts';
+import { configObject, libraryObject } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
-import { World, type Controller, type HaproxyPod } from './world.ts';
+import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
 
 const noOrigins = await whyNoOrigins();
 const SLOW = 240_000;
 
 interface Installed {
-  readonly world: World;
+  readonly installation: Installation;
   readonly haproxy: string;
   readonly pod: HaproxyPod;
   readonly address: string;
@@ -22,17 +22,17 @@ forEachCluster(
     /** An installation with one route and no controller yet. */
     async function installed(namespace: string): Promise<Installed> {
       const haproxy = await haproxyBinary('3.4');
-      const world = await World.open(cluster(), programs.kubectl, namespace);
+      const installation = await Installation.open(cluster(), programs.kubectl, namespace);
       const { addresses, port } = await startOrigins(1);
       const [address = ''] = addresses;
-      await world.install();
-      await world.apply(
+      await installation.install();
+      await installation.apply(
         ingressClass,
-        ingress('app', 'app.test', 'app'),
+        ingress('app', { host: 'app.test' }),
         service('app'),
         slice('app', [address], port),
       );
-      return { world, haproxy, pod: await world.startPod('haproxy-0', haproxy), address };
+      return { installation, haproxy, pod: await installation.startPod('haproxy-0', haproxy), address };
     }
 
     const rejections = (controller: Controller): readonly string[] =>
@@ -56,30 +56,33 @@ forEachCluster(
           { timeout: SLOW },
           async (_, order) => {
             await using namespace = await cluster().namespace();
-            const { world, haproxy, pod, address } = await installed(namespace.name);
-            const controller = await world.startController([pod], { haproxy });
-            await world.untilAnswers(pod, 'app.test', address, controller);
+            const { installation, haproxy, pod, address } = await installed(namespace.name);
+            const controller = await installation.startController([pod], { haproxy });
+            await installation.untilAnswers(pod, 'app.test', address, controller);
 
-            const base = libraryObject(world.namespace, 'base', { templateSnippets: undefined });
-            const { spec } = libraryObject(world.namespace, 'base');
+            const base = libraryObject(installation.namespace, 'base', { templateSnippets: undefined });
+            const { spec } = libraryObject(installation.namespace, 'base');
             const { templateSnippets } = spec as { templateSnippets?: object };
-            const more = libraryObject(world.namespace, 'base', {
+            const more = libraryObject(installation.namespace, 'base', {
               templateSnippets: {
                 ...templateSnippets,
                 greeting: { template: '# greetings from another library\n' },
               },
             });
-            const routes = libraryObject(world.namespace, 'ingress', {
+            const routes = libraryObject(installation.namespace, 'ingress', {
               templateSnippets: { 'uses-it': { template: '{% include "greeting" %}' } },
             });
             expect(base.metadata.name).toBe(more.metadata.name);
-            const settings = { listeners: { i80: { bind: `127.0.0.1:${world.port}` } }, changed: true };
-            const change = [more, routes, configObject(world.namespace, [more, routes], { settings })];
+            const settings = {
+              listeners: { i80: { bind: `127.0.0.1:${installation.port}` } },
+              changed: true,
+            };
+            const change = [more, routes, configObject(installation.namespace, [more, routes], { settings })];
             const before = accepted(controller);
-            for (const index of order) await world.apply(change[index]!);
+            for (const index of order) await installation.apply(change[index]!);
             await until(() => accepted(controller) > before, { deadlineMs: 60_000 });
             expect(rejections(controller).filter((text) => !/revision|missing/.test(text))).toEqual([]);
-            await world.untilAnswers(pod, 'app.test', address, controller);
+            await installation.untilAnswers(pod, 'app.test', address, controller);
           },
         );
 
@@ -88,13 +91,13 @@ forEachCluster(
           { timeout: SLOW },
           async () => {
             await using namespace = await cluster().namespace();
-            const { world, haproxy, pod, address } = await installed(namespace.name);
-            const first = await world.startController([pod], { haproxy });
-            await world.untilAnswers(pod, 'app.test', address, first);
+            const { installation, haproxy, pod, address } = await installed(namespace.name);
+            const first = await installation.startController([pod], { haproxy });
+            await installation.untilAnswers(pod, 'app.test', address, first);
             expect((await first.health('/readyz')).status).toBe(200);
 
             const snippet = (template: string): Promise<string> =>
-              world.kubectlRun([
+              installation.kubectlRun([
                 'patch',
                 'htplcfg',
                 'haptic',
@@ -108,22 +111,22 @@ forEachCluster(
               status: 200,
               body: expect.stringContaining('own') as string,
             });
-            expect(await world.answer(pod, 'app.test')).toBe(address);
+            expect(await installation.answer(pod, 'app.test')).toBe(address);
 
             // Both replicas restart with the invalid configuration: they deploy nothing, HAProxy continues to serve, and no process
             // restarts in a loop.
             process.kill(first.pid, 'SIGTERM');
             expect(await first.ended).toBe(0);
             const replicas = [
-              await world.startController([pod], { haproxy }),
-              await world.startController([pod], { haproxy }),
+              await installation.startController([pod], { haproxy }),
+              await installation.startController([pod], { haproxy }),
             ];
             for (const replica of replicas) {
               await replica.untilLogged('a configuration was rejected');
               expect((await replica.health('/readyz')).status).toBe(503);
               expect((await replica.health('/livez')).status).toBe(200);
             }
-            expect(await world.answer(pod, 'app.test')).toBe(address);
+            expect(await installation.answer(pod, 'app.test')).toBe(address);
 
             await snippet('# mended');
             for (const replica of replicas) {
@@ -131,8 +134,8 @@ forEachCluster(
                 deadlineMs: 60_000,
               });
             }
-            await world.apply(ingress('second', 'second.test', 'app'));
-            await world.untilAnswers(pod, 'second.test', address, replicas[0]);
+            await installation.apply(ingress('second', { host: 'second.test', service: 'app' }));
+            await installation.untilAnswers(pod, 'second.test', address, replicas[0]);
           },
         );
       },

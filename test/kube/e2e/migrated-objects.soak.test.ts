@@ -10,7 +10,7 @@ import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { root } from '../../e2e/haptic-process.ts';
 import { ingress, NGINX, plan } from '../../migrate/plan.ts';
-import { World } from './world.ts';
+import { Installation } from '../../support/installation.ts';
 
 const nginx = (annotations: Record<string, string>): object =>
   Object.fromEntries(Object.entries(annotations).map(([name, value]) => [NGINX + name, value]));
@@ -67,7 +67,7 @@ withOwnClusters((start) => {
 
     const { access } = await start({ controllers: false });
     const { kubectl } = await kubePrograms(currentMinor);
-    const world = await World.open(access, kubectl, '');
+    const installation = await Installation.open(access, kubectl, '');
     const { definitions } = await conformanceSuite();
     const files = [
       'gateways',
@@ -77,13 +77,16 @@ withOwnClusters((start) => {
       'tlsroutes',
       'backendtlspolicies',
     ].map((name) => join(definitions, `gateway.networking.k8s.io_${name}.yaml`));
-    await world.kubectlRun([
+    await installation.kubectlRun([
       'create',
       '-f',
       [...files, join(root, 'chart/crds/haproxyroutepolicies.yaml')].join(),
     ]);
-    await world.kubectlRun(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']);
-    const created = await world.kubectlRun(['create', '--validate=strict', '-f', '-'], toYaml(...objects));
+    await installation.kubectlRun(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']);
+    const created = await installation.kubectlRun(
+      ['create', '--validate=strict', '-f', '-'],
+      toYaml(...objects),
+    );
     expect(created.split('\n')).toHaveLength(objects.length);
   });
 });

@@ -6,8 +6,8 @@ import { forEachCluster } from '../../cluster/index.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { until } from '../../haproxy/until.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
-import { LIBRARIES } from './installation.ts';
-import { World, type Controller } from './world.ts';
+import { LIBRARIES } from '../../support/config-objects.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 
 const SLOW = 180_000;
 const authority = await CertificateAuthority.create('agents');
@@ -31,28 +31,35 @@ forEachCluster(
   (cluster, programs) => {
     test('/readyz says why there is no pod to deploy to', { timeout: SLOW }, async () => {
       await using namespace = await cluster().namespace();
-      const world = await World.open(cluster(), programs.kubectl, namespace.name);
-      await world.install();
+      const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+      await installation.install();
       const labels = { app: 'haproxy' };
       const spec = { podSelector: { matchLabels: labels }, agent: { port: await freePort() } };
-      await world.kubectlRun(['patch', 'htplcfg', 'haptic', '--type=merge', '-p', JSON.stringify({ spec })]);
+      await installation.kubectlRun([
+        'patch',
+        'htplcfg',
+        'haptic',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ spec }),
+      ]);
       const haproxy = await haproxyBinary('3.4');
       const { files: tls } = await MountedSecret.create(await tlsContents(authority, CONTROLLER));
       const deployAgent = { mode: 'discover', tls };
 
       const rules = controllerRules(LIBRARIES);
       const blind = rules.namespace.filter(({ resources }) => !resources.includes('pods'));
-      const kubeconfig = await world.controllerKubeconfig({ ...rules, namespace: blind });
-      const refused = await world.startController([], { haproxy, kubeconfig, deployAgent });
+      const kubeconfig = await installation.controllerKubeconfig({ ...rules, namespace: blind });
+      const refused = await installation.startController([], { haproxy, kubeconfig, deployAgent });
       await refused.untilLogged('answers probes');
       await untilSaid(refused, 'cannot list resource "pods"');
       process.kill(refused.pid, 'SIGTERM');
       await refused.ended;
 
-      const controller = await world.startController([], { haproxy, deployAgent });
+      const controller = await installation.startController([], { haproxy, deployAgent });
       await controller.untilLogged('answers probes');
       await untilSaid(controller, 'no pod with app=haproxy has an address');
-      await world.apply({
+      await installation.apply({
         apiVersion: 'v1',
         kind: 'Pod',
         metadata: { name: 'haproxy-0', labels },
@@ -60,7 +67,7 @@ forEachCluster(
       });
       const status = JSON.stringify({ status: { phase: 'Running', podIP: '127.0.0.1' } });
       const flags = ['--subresource=status', '--type=merge', '-p', status];
-      await world.kubectlRun(['patch', 'pod', 'haproxy-0', ...flags]);
+      await installation.kubectlRun(['patch', 'pod', 'haproxy-0', ...flags]);
       await untilSaid(controller, undefined);
       expect((await controller.health('/livez')).status).toBe(200);
     });

@@ -11,9 +11,9 @@ import { eventsOf } from '../publish/publishing.ts';
 import { Witness } from '../publish/witness.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { agentState } from './agent-state.ts';
-import { configObject, libraryObject } from './installation.ts';
-import { ingress, ingressClass, service } from './objects.ts';
-import { World, type Controller, type HaproxyPod } from './world.ts';
+import { configObject, libraryObject } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
 
 const SLOW = 180_000;
 const patience = { deadlineMs: 60_000 };
@@ -69,18 +69,18 @@ function statusOf(object: KubeObject | undefined): Status | undefined {
 
 /** An installation whose config declares objects, with helpers that read the published state. */
 class Published {
-  readonly world: World;
+  readonly installation: Installation;
   readonly #api: KubeApi;
   readonly #pod: HaproxyPod;
   readonly #witnesses: Readonly<Record<'ingress' | 'service' | 'cfg' | 'config', Witness>>;
 
-  constructor(world: World, pod: HaproxyPod) {
-    this.world = world;
+  constructor(installation: Installation, pod: HaproxyPod) {
+    this.installation = installation;
     this.#pod = pod;
-    this.#api = world.cluster.api;
+    this.#api = installation.cluster.api;
     const watched = ({ apiVersion, resource }: Resource): Witness => {
       const start = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
-      return Witness.of(this.#api, `${start}/namespaces/${world.namespace}/${resource}`);
+      return Witness.of(this.#api, `${start}/namespaces/${installation.namespace}/${resource}`);
     };
     this.#witnesses = {
       ingress: watched(kinds.ingress),
@@ -92,7 +92,7 @@ class Published {
 
   /** Writes the config with these declared ConfigMaps, one of which exists and belongs to another owner. */
   async declare(published: Readonly<Record<string, string>>, broken = ''): Promise<void> {
-    const { namespace, port } = this.world;
+    const { namespace, port } = this.installation;
     const libraries = ['base', 'ingress'].map((name) => libraryObject(namespace, name));
     const settings = {
       listeners: { i80: { bind: `127.0.0.1:${port}` } },
@@ -106,15 +106,15 @@ class Published {
       publish: { interval: '1s' },
       leaderElection: { leaseDuration: '6s', renewDeadline: '4s', retryPeriod: '1s' },
     };
-    await this.world.apply(...libraries, configObject(namespace, libraries, content));
+    await this.installation.apply(...libraries, configObject(namespace, libraries, content));
   }
 
   get(kind: keyof typeof kinds, name: string): Promise<KubeObject | undefined> {
-    return getObject(this.#api, { resource: kinds[kind], namespace: this.world.namespace, name });
+    return getObject(this.#api, { resource: kinds[kind], namespace: this.installation.namespace, name });
   }
 
   async epoch(): Promise<number> {
-    const { namespace } = this.world;
+    const { namespace } = this.installation;
     const lease = await getObject(this.#api, { resource: leaseResource, namespace, name: 'haptic-leader' });
     return Number(lease?.metadata.annotations?.['haproxy-haptic.org/epoch']);
   }
@@ -122,7 +122,7 @@ class Published {
   /** Waits until exactly the declared ConfigMaps exist besides the foreign one, and all statuses are published. */
   async untilIs(published: Readonly<Record<string, string>>, controller: Controller): Promise<void> {
     const isSo = async (): Promise<boolean> => {
-      const path = `/api/v1/namespaces/${this.world.namespace}/configmaps`;
+      const path = `/api/v1/namespaces/${this.installation.namespace}/configmaps`;
       const { items } = (await this.#api.json({ path })) as { readonly items: readonly KubeObject[] };
       const found = items
         .filter(({ metadata }) => metadata.name !== 'kube-root-ca.crt')
@@ -163,7 +163,7 @@ class Published {
 
   /** As `kubectl get events` shows them. */
   async notes(): Promise<readonly string[]> {
-    const events = await eventsOf(this.#api, this.world.namespace);
+    const events = await eventsOf(this.#api, this.installation.namespace);
     return events
       .map(({ type, reason, note, regarding }) => `${type} ${reason} ${regarding.name}: ${note}`)
       .toSorted();
@@ -193,20 +193,21 @@ withOwnClusters((start) => {
       const { name: namespace } = await access.namespace();
       const { kubectl } = await kubePrograms(currentMinor);
       const haproxy = await haproxyBinary('3.4');
-      const world = await World.open(access, kubectl, namespace);
-      await world.install({}, 'all');
-      await world.apply(ingressClass, service('app'), ingress('app', 'app.test', 'app'));
-      await world.apply(ingress('bad', '*.bad.test', 'app'));
-      await world.kubectlRun(['create', 'configmap', 'theirs', '--from-literal=value=theirs']);
-      const pod = await world.startPod('haproxy-0', haproxy);
-      const published = new Published(world, pod);
+      const installation = await Installation.open(access, kubectl, namespace);
+      await installation.install({}, 'all');
+      await installation.apply(ingressClass, service('app'), ingress('app', { host: 'app.test' }));
+      await installation.apply(ingress('bad', { host: '*.bad.test', service: 'app' }));
+      await installation.kubectlRun(['create', 'configmap', 'theirs', '--from-literal=value=theirs']);
+      const pod = await installation.startPod('haproxy-0', haproxy);
+      const published = new Published(installation, pod);
       const rules = controllerRules();
       const own = [...declaredRules('', 'configmaps'), ...conditionRules('', 'services')];
-      const kubeconfig = await world.controllerKubeconfig({
+      const kubeconfig = await installation.controllerKubeconfig({
         ...rules,
         namespace: [...rules.namespace, ...own],
       });
-      const run = (): Promise<Controller> => world.startController([pod], { haproxy, kubeconfig, plugins });
+      const run = (): Promise<Controller> =>
+        installation.startController([pod], { haproxy, kubeconfig, plugins });
 
       await published.declare({ kept: '1', early: '1' });
       const first = await run();

@@ -5,9 +5,9 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { request } from '../../haproxy/raw-request.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingressClass, slice } from './objects.ts';
+import { ingressClass, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
-import { World } from './world.ts';
+import { Installation } from '../../support/installation.ts';
 
 const noOrigins = await whyNoOrigins();
 const SLOW = 180_000;
@@ -34,18 +34,18 @@ forEachCluster(
         test('works in a cluster as with folders', { timeout: SLOW }, async () => {
           await using namespace = await cluster().namespace();
           const haproxy = await haproxyBinary('3.4');
-          const world = await World.open(cluster(), programs.kubectl, namespace.name);
+          const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
           const { addresses, port } = await startOrigins(3);
           const [hello = '', shop = '', cart = ''] = addresses;
-          await world.install();
-          const pod = await world.startPod('haproxy-0', haproxy);
-          const controller = await world.startController([pod], { haproxy });
+          await installation.install();
+          const pod = await installation.startPod('haproxy-0', haproxy);
+          const controller = await installation.startController([pod], { haproxy });
           const named = {
             ...slice('hello', [hello], port),
             ports: [{ name: 'http', port, protocol: 'TCP' }],
           };
-          await world.apply(ingressClass, ...resources());
-          await world.apply(named, slice('shop', [shop], port), slice('cart', [cart], port));
+          await installation.apply(ingressClass, ...resources());
+          await installation.apply(named, slice('shop', [shop], port), slice('cart', [cart], port));
 
           const answers = (wanted: Readonly<Record<string, string | number>>): Promise<unknown> =>
             until(
@@ -72,16 +72,16 @@ forEachCluster(
             'unknown.localhost/': 404,
           });
 
-          await world.apply(...resources((text) => text.replace('path: /cart', 'path: /basket')));
+          await installation.apply(...resources((text) => text.replace('path: /cart', 'path: /basket')));
           await answers({ 'shop.localhost/basket': cart, 'shop.localhost/cart': shop });
 
-          await world.apply(...resources((text) => text.replace('name: cart\n', 'name: nobody\n')));
+          await installation.apply(...resources((text) => text.replace('name: cart\n', 'name: nobody\n')));
           await answers({ 'shop.localhost/cart': 503, 'shop.localhost/': shop, 'hello.localhost/': hello });
 
           const copied = resources((text) => text.replace('hello.localhost', 'copy.localhost'))
             .filter(({ kind, metadata: { name } }) => kind === 'Ingress' && name === 'hello')
             .map((object) => ({ ...object, metadata: { name: 'copy' } }));
-          await world.apply(...copied);
+          await installation.apply(...copied);
           await answers({ 'copy.localhost/': hello, 'hello.localhost/': hello });
         });
       },

@@ -7,8 +7,8 @@ import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { haptic, root } from '../../e2e/haptic-process.ts';
 import { until } from '../../haproxy/until.ts';
 import { WebhookPlace } from '../admission/webhook.ts';
-import { ingress, ingressClass, service } from './objects.ts';
-import { World, type Controller } from './world.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 
 const patience = { deadlineMs: 30_000 };
 const [theirs, ours] = [{ ip: '192.0.2.1' }, { ip: '192.0.2.44' }];
@@ -25,9 +25,13 @@ const ROUTED = 503;
 withOwnClusters((start) => {
   test('the class nginx is reported on, served beside its controller, adopted and given back', async () => {
     const [{ kubectl }, haproxy] = [await kubePrograms(currentMinor), await haproxyBinary('3.4')];
-    const world = await World.open((await start({ controllers: false })).access, kubectl, 'default');
+    const installation = await Installation.open(
+      (await start({ controllers: false })).access,
+      kubectl,
+      'default',
+    );
     const field = (name: string, path: string): Promise<string> =>
-      world.kubectlRun(['get', 'ingress', name, '-o', `jsonpath={${path}}`]);
+      installation.kubectlRun(['get', 'ingress', name, '-o', `jsonpath={${path}}`]);
     const untilAddress = (name: string, address: object): Promise<boolean> =>
       until(
         async () => (await field(name, '.status.loadBalancer.ingress')) === JSON.stringify([address]),
@@ -35,7 +39,7 @@ withOwnClusters((start) => {
       );
     // What ingress-nginx does to an Ingress.
     const writeStatus = (...addresses: object[]): Promise<string> =>
-      world.kubectlRun([
+      installation.kubectlRun([
         'patch',
         'ingress/shop',
         '--subresource=status',
@@ -44,29 +48,29 @@ withOwnClusters((start) => {
         JSON.stringify({ status: { loadBalancer: { ingress: addresses } } }),
       ]);
     const admission = (spec: object): Promise<string> =>
-      world
+      installation
         .kubectlRun(
           ['create', '--dry-run=server', '-f', '-'],
-          JSON.stringify(ingress('bad', '*.bad.test', 'app', spec)),
+          JSON.stringify(ingress('bad', { host: '*.bad.test', service: 'app', spec })),
         )
         .then(() => 'admitted', String);
     const untilDenied = (spec: object): Promise<boolean> =>
       until(async () => (await admission(spec)).includes('is not allowed'), patience);
 
-    await world.install();
-    await world.apply(
+    await installation.install();
+    await installation.apply(
       {
         apiVersion: 'admissionregistration.k8s.io/v1',
         kind: 'ValidatingWebhookConfiguration',
         metadata: { name: 'haptic' },
       },
-      ingress('classless', 'classless.test', 'app', { ingressClassName: undefined }),
+      ingress('classless', { host: 'classless.test', service: 'app', spec: { ingressClassName: undefined } }),
       ingressClass,
       nginxClass,
       service('app'),
-      ingress('shop', 'shop.test', 'app', ofNginx),
-      ingress('third', 'third.test', 'app', { ingressClassName: 'traefik' }),
-      ingress('with-us', 'own.test', 'app'),
+      ingress('shop', { host: 'shop.test', service: 'app', spec: ofNginx }),
+      ingress('third', { host: 'third.test', service: 'app', spec: { ingressClassName: 'traefik' } }),
+      ingress('with-us', { host: 'own.test', service: 'app' }),
     );
     await writeStatus(theirs);
     const version = await field('shop', '.metadata.resourceVersion');
@@ -74,7 +78,7 @@ withOwnClusters((start) => {
     const report = await haptic([
       'migrate',
       '--kubeconfig',
-      world.kubeconfig,
+      installation.kubeconfig,
       '--no-requests',
       '--output',
       'json',
@@ -84,20 +88,22 @@ withOwnClusters((start) => {
       skipped: [{ name: 'third' }, { name: 'with-us' }],
     });
 
-    const pod = await world.startPod('haproxy-0', haproxy);
-    const plugins = await pluginsOf(world);
+    const pod = await installation.startPod('haproxy-0', haproxy);
+    const plugins = await pluginsOf(installation);
     const run = (options: object): Promise<Controller> =>
-      world.startController([pod], {
+      installation.startController([pod], {
         haproxy,
-        kubeconfig: world.kubeconfig,
+        kubeconfig: installation.kubeconfig,
         plugins: [...plugins, { use: '@haptic/ingress', options }],
       });
 
     const beside = await run({ shadowClasses: ['nginx'] });
-    await world.untilAnswers(pod, 'own.test', ROUTED, beside);
+    await installation.untilAnswers(pod, 'own.test', ROUTED, beside);
     await untilAddress('with-us', ours);
     await untilDenied({});
-    const answers = ['shop.test', 'classless.test', 'third.test'].map((host) => world.answer(pod, host));
+    const answers = ['shop.test', 'classless.test', 'third.test'].map((host) =>
+      installation.answer(pod, host),
+    );
     expect(await Promise.all(answers)).toEqual([ROUTED, ROUTED, 404]);
     await stop(beside);
     // Not even an outage of HAPTIC disturbs the users of the other controller.
@@ -113,11 +119,11 @@ withOwnClusters((start) => {
     await run({ shadowClasses: ['nginx'] });
     await untilAddress('shop', theirs);
     await until(async () => (await admission(ofNginx)) === 'admitted', patience);
-    expect(await world.answer(pod, 'shop.test')).toBe(ROUTED);
+    expect(await installation.answer(pod, 'shop.test')).toBe(ROUTED);
   });
 });
 
-async function pluginsOf({ at }: World): Promise<object[]> {
+async function pluginsOf({ at }: Installation): Promise<object[]> {
   const { port, tls, ca } = await WebhookPlace.open(at.dir);
   const register = {
     configuration: 'haptic',

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
-import { ingress, ingressClass, service, slice } from './objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
-import { World } from './world.ts';
+import { Installation } from '../../support/installation.ts';
 
 const noOrigins = await whyNoOrigins();
 
@@ -17,35 +17,35 @@ forEachCluster(
         test('serves applied objects and their changes', { timeout: SLOW }, async () => {
           await using namespace = await cluster().namespace();
           const haproxy = await haproxyBinary('3.4');
-          const world = await World.open(cluster(), programs.kubectl, namespace.name);
+          const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
           const { addresses, port } = await startOrigins(2);
           const [first = '', second = ''] = addresses;
-          await world.install({}, 'all');
-          const pod = await world.startPod('haproxy-0', haproxy);
-          const controller = await world.startController([pod], { haproxy });
+          await installation.install({}, 'all');
+          const pod = await installation.startPod('haproxy-0', haproxy);
+          const controller = await installation.startController([pod], { haproxy });
           // All namespaces are watched, so the host names must be unique.
           const [app, renamed] = ['app', 'renamed'].map((name) => `${name}.${namespace.name}`) as [
             string,
             string,
           ];
           const untilAnswers = (host: string, wanted: string | number): Promise<void> =>
-            world.untilAnswers(pod, host, wanted, controller);
+            installation.untilAnswers(pod, host, wanted, controller);
 
-          await world.apply(
+          await installation.apply(
             ingressClass,
-            ingress('app', app, 'app'),
+            ingress('app', { host: app }),
             service('app'),
             slice('app', [first], port),
           );
           await untilAnswers(app, first);
           await untilAnswers(`other.${namespace.name}`, 404);
 
-          await world.apply(slice('app', [second], port));
+          await installation.apply(slice('app', [second], port));
           await untilAnswers(app, second);
-          await world.apply(ingress('app', renamed, 'app'));
+          await installation.apply(ingress('app', { host: renamed }));
           await untilAnswers(renamed, second);
           await untilAnswers(app, 404);
-          await world.kubectlRun(['delete', 'ingress', 'app']);
+          await installation.kubectlRun(['delete', 'ingress', 'app']);
           await untilAnswers(renamed, 404);
 
           const errors = controller.log().filter(({ level }) => level === 'error');

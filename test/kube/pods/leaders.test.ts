@@ -4,10 +4,10 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster, type ClusterAccess } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
 import { whyNoOrigins as whyNoNetworks } from '../e2e/origins.ts';
-import type { Controller } from '../e2e/world.ts';
-import { PodWorld, type Machine } from './pod-world.ts';
+import type { Controller } from '../../support/installation.ts';
+import { PodHarness, type Machine } from './harness.ts';
 
 const SLOW = 400_000;
 
@@ -42,15 +42,15 @@ function stopped({ agent: { pid } }: Machine): () => void {
 forEachCluster(
   (cluster, programs) => {
     describe.skipIf(noNetworks !== undefined)(`pods and their leaders ${noNetworks ?? ''}`, () => {
-      async function open(namespace: string, count: number): Promise<[PodWorld, Machine[], string]> {
+      async function open(namespace: string, count: number): Promise<[PodHarness, Machine[], string]> {
         const haproxy = await haproxyBinary('3.4');
-        const pods = await PodWorld.open(cluster(), programs, namespace, { leaderElection });
+        const pods = await PodHarness.open(cluster(), programs, namespace, { leaderElection });
         const machines: Machine[] = [];
         for (let index = 0; index < count; index += 1) {
           machines.push(await pods.startMachine(haproxy));
           await pods.createPod(`haproxy-${index}`, machines[index]!);
         }
-        await pods.world.apply(ingressClass, service('app'), ingress('app', 'one.test', 'app'));
+        await pods.installation.apply(ingressClass, service('app'), ingress('app', { host: 'one.test' }));
         return [pods, machines, haproxy];
       }
 
@@ -70,7 +70,7 @@ forEachCluster(
           expect(await epochOf(machines[1]!)).toBe(before);
 
           const goOn = stopped(machines[1]!);
-          await pods.world.apply(ingress('app', 'two.test', 'app'));
+          await pods.installation.apply(ingress('app', { host: 'two.test' }));
           const two = await pods.agreed([machines[0]!], [one], first);
           process.kill(first.pid, 'SIGKILL');
           await first.ended;
@@ -79,7 +79,7 @@ forEachCluster(
           await until(() => leads(second), { deadlineMs: 90_000, what: 'the other one leads' });
           // It may be another plan that serves the same: profiles of late are kept half a minute behind what happens.
           const taken = await pods.agreed(machines, [one], second);
-          await pods.world.apply(ingress('app', 'three.test', 'app'));
+          await pods.installation.apply(ingress('app', { host: 'three.test' }));
           await pods.agreed(machines, [one, two, taken], second);
           for (const machine of machines) expect(await epochOf(machine)).toBeGreaterThan(before);
           expect(await holder(cluster(), namespace.name)).toBeDefined();
@@ -96,7 +96,7 @@ forEachCluster(
         for (const host of ['two.test', 'three.test', 'four.test']) {
           const controller = await pods.startController(haproxy);
           await until(() => leads(controller), { deadlineMs: 90_000, what: 'it leads' });
-          await pods.world.apply(ingress('app', host, 'app'));
+          await pods.installation.apply(ingress('app', { host }));
           last = await pods.agreed(machines, last === undefined ? [] : [last], controller);
           process.kill(controller.pid, 'SIGTERM');
           await controller.ended;
@@ -105,12 +105,12 @@ forEachCluster(
         expect(high).toBeGreaterThanOrEqual(3);
 
         // Nobody can ask the pod while the new leader takes office, so it begins anew.
-        await pods.world.kubectlRun(['delete', 'lease', 'haptic-leader']);
+        await pods.installation.kubectlRun(['delete', 'lease', 'haptic-leader']);
         const goOn = stopped(pod);
         const controller = await pods.startController(haproxy);
         await until(() => leads(controller), { deadlineMs: 90_000, what: 'it leads' });
         expect(controller.log().find(({ msg }) => msg === 'this process leads')).toMatchObject({ epoch: 1 });
-        await pods.world.apply(ingress('app', 'five.test', 'app'));
+        await pods.installation.apply(ingress('app', { host: 'five.test' }));
         goOn();
         // The plan alone does not tell: the one before may have sent another as it ended.
         const risen = { deadlineMs: 90_000, what: `the pod has seen an epoch above ${high}` };

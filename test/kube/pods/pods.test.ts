@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, ingressClass, service, slice } from '../e2e/objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { whyNoOrigins as whyNoNetworks } from '../e2e/origins.ts';
-import { LABELS, PodWorld, type Machine } from './pod-world.ts';
+import { LABELS, PodHarness, type Machine } from './harness.ts';
 
 const noNetworks = await whyNoNetworks();
 
@@ -19,14 +19,14 @@ forEachCluster(
         await using namespace = await cluster().namespace();
         await using other = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const pods = await PodWorld.open(cluster(), programs, namespace.name);
-        const { world } = pods;
+        const pods = await PodHarness.open(cluster(), programs, namespace.name);
+        const { installation } = pods;
         const [first, second, foreign] = [
           await pods.startMachine(haproxy),
           await pods.startMachine(haproxy),
           await pods.startMachine(haproxy),
         ];
-        await world.apply(ingressClass, service('app'), ingress('app', 'one.test', 'app'));
+        await installation.apply(ingressClass, service('app'), ingress('app', { host: 'one.test' }));
         await pods.createPod('first', first);
         await pods.createPod('second', second, { labels: { app: 'something' } });
         await pods.createPod('first', foreign, { namespace: other.name });
@@ -41,7 +41,7 @@ forEachCluster(
         // Without the label it is nobody's: it keeps what it has.
         await pods.label('second', ...Object.keys(LABELS).map((key) => `${key}-`));
         await until(() => podsFound(controller.log()).at(-1)?.length === 1, { deadlineMs: 60_000 });
-        await world.apply(ingress('app', 'two.test', 'app'));
+        await installation.apply(ingress('app', { host: 'two.test' }));
         const two = await pods.agreed([first], [one], controller);
         expect(await applied(second)).toBe(one);
 
@@ -50,13 +50,13 @@ forEachCluster(
         expect(await pods.agreed([first, second], [one], controller)).toBe(two);
 
         await second.restartAgent();
-        await world.apply(ingress('app', 'three.test', 'app'));
+        await installation.apply(ingress('app', { host: 'three.test' }));
         const three = await pods.agreed([first, second], [one, two], controller);
 
         // Its address may be another pod's by now.
         await pods.setStatus('second', second, { phase: 'Failed' });
         await until(() => podsFound(controller.log()).at(-1)?.length === 1, { deadlineMs: 60_000 });
-        await world.apply(ingress('app', 'four.test', 'app'));
+        await installation.apply(ingress('app', { host: 'four.test' }));
         await pods.agreed([first], [three], controller);
         expect(await applied(second)).toBe(three);
 
@@ -69,14 +69,14 @@ forEachCluster(
       test('may be replaced under the same name with another version', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const [older, newer] = [await haproxyBinary('3.2'), await haproxyBinary('3.4')];
-        const pods = await PodWorld.open(cluster(), programs, namespace.name);
-        const { world } = pods;
+        const pods = await PodHarness.open(cluster(), programs, namespace.name);
+        const { installation } = pods;
         const [a, b, c] = [
           await pods.startMachine(newer),
           await pods.startMachine(older),
           await pods.startMachine(newer),
         ];
-        await world.apply(ingressClass, service('app'), ingress('app', 'one.test', 'app'));
+        await installation.apply(ingressClass, service('app'), ingress('app', { host: 'one.test' }));
         await pods.createPod('haproxy-0', a);
         await pods.createPod('haproxy-1', b);
         const controller = await pods.startController(newer);
@@ -86,7 +86,7 @@ forEachCluster(
         await pods.deletePod('haproxy-0');
         await pods.createPod('haproxy-0', c);
         expect(await pods.agreed([b, c], [], controller)).toBe(one);
-        await world.apply(ingress('app', 'two.test', 'app'));
+        await installation.apply(ingress('app', { host: 'two.test' }));
         await pods.agreed([b, c], [one], controller);
         expect(await applied(a)).toBe(one);
         expect(controller.log().filter(({ level }) => level === 'error')).toEqual([]);
@@ -95,10 +95,10 @@ forEachCluster(
       test('may change in number', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const pods = await PodWorld.open(cluster(), programs, namespace.name);
-        const { world } = pods;
+        const pods = await PodHarness.open(cluster(), programs, namespace.name);
+        const { installation } = pods;
         const machines = await Promise.all(Array.from({ length: 5 }, () => pods.startMachine(haproxy)));
-        await world.apply(ingressClass, service('app'), ingress('app', 'one.test', 'app'));
+        await installation.apply(ingressClass, service('app'), ingress('app', { host: 'one.test' }));
         await pods.createPod('haproxy-0', machines[0]!);
         const controller = await pods.startController(haproxy);
         const one = await pods.agreed(machines.slice(0, 1), [], controller);
@@ -107,12 +107,12 @@ forEachCluster(
         expect(await pods.agreed(machines, [], controller)).toBe(one);
 
         // In the middle of what all of them are to get.
-        await world.apply(ingress('app', 'two.test', 'app'));
+        await installation.apply(ingress('app', { host: 'two.test' }));
         for (const index of [0, 1, 2]) await pods.deletePod(`haproxy-${index}`);
         const two = await pods.agreed(machines.slice(3), [one], controller);
         await until(() => podsFound(controller.log()).at(-1)?.length === 2, { deadlineMs: 60_000 });
         const before = await Promise.all(machines.slice(0, 3).map((machine) => machine.state()));
-        await world.apply(ingress('app', 'three.test', 'app'));
+        await installation.apply(ingress('app', { host: 'three.test' }));
         await pods.agreed(machines.slice(3), [one, two], controller);
         const after = await Promise.all(machines.slice(0, 3).map((machine) => machine.state()));
         expect(after.map(({ token }) => token)).toEqual(before.map(({ token }) => token));
@@ -122,10 +122,10 @@ forEachCluster(
       test('that do not answer keep their last known version', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const pods = await PodWorld.open(cluster(), programs, namespace.name);
-        const { world } = pods;
+        const pods = await PodHarness.open(cluster(), programs, namespace.name);
+        const { installation } = pods;
         const machine = await pods.startMachine(haproxy);
-        await world.apply(ingressClass, service('app'), ingress('app', 'one.test', 'app'));
+        await installation.apply(ingressClass, service('app'), ingress('app', { host: 'one.test' }));
         await pods.createPod('haproxy-0', machine);
         const controller = await pods.startController(haproxy);
         const one = await pods.agreed([machine], [], controller);
@@ -133,7 +133,7 @@ forEachCluster(
         await machine.killAgent();
         await controller.untilLogged('the agent does not answer');
         const before = planIds(controller.log());
-        await world.apply(ingress('app', 'two.test', 'app'));
+        await installation.apply(ingress('app', { host: 'two.test' }));
         const two = await until(() => planIds(controller.log())[before.length], { deadlineMs: 60_000 });
         await machine.startAgent();
         expect(await pods.agreed([machine], [one], controller)).toBe(two);
@@ -144,14 +144,14 @@ forEachCluster(
       test('do not reload while they terminate, but get endpoints', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
-        const pods = await PodWorld.open(cluster(), programs, namespace.name);
-        const { world } = pods;
+        const pods = await PodHarness.open(cluster(), programs, namespace.name);
+        const { installation } = pods;
         const [stays, stops] = [await pods.startMachine(haproxy), await pods.startMachine(haproxy)];
-        await world.apply(
+        await installation.apply(
           ingressClass,
           service('app'),
           slice('app', ['198.18.0.1'], 80),
-          ingress('app', 'one.test', 'app'),
+          ingress('app', { host: 'one.test' }),
         );
         await pods.createPod('stays', stays);
         await pods.createPod('stops', stops);
@@ -162,7 +162,7 @@ forEachCluster(
         await pods.deletePod('stops', { gone: false });
         // Another listener needs a reload.
         const listeners = { i81: { bind: '0.0.0.0:8081' } };
-        await world.kubectlRun([
+        await installation.kubectlRun([
           'patch',
           'htplcfg',
           'haptic',
@@ -171,7 +171,7 @@ forEachCluster(
           JSON.stringify({ spec: { settings: { listeners } } }),
         ]);
         const two = await pods.agreed([stays], [one], controller);
-        await world.apply(slice('app', ['198.18.0.2'], 80));
+        await installation.apply(slice('app', ['198.18.0.2'], 80));
         await until(async () => (await stops.servers()).includes('198.18.0.2'), { deadlineMs: 60_000 });
         const three = await pods.agreed([stays], [one, two], controller);
         expect((await stops.state()).worker?.pid).toBe(before);

@@ -16,23 +16,23 @@ withOwnClusters((start) => {
   describe('what is published', () => {
     test('is written exactly once despite failures', { timeout: LONG }, async () => {
       const random = seeded();
-      const scene = await Disturbed.open(await start({ controllers: false }));
-      await scene.prepare();
-      scene.tell();
-      await scene.untilAsTold();
-      const { sent } = scene.way;
+      const harness = await Disturbed.open(await start({ controllers: false }));
+      await harness.prepare();
+      harness.tell();
+      await harness.untilAsTold();
+      const { sent } = harness.way;
       for (let round = 0; round < rounds; round += 1) {
         for (const [words, harm] of Object.entries(faults)) {
           if (!words.includes(only)) continue;
-          scene.isolate();
-          await scene.prepare();
+          harness.isolate();
+          await harness.prepare();
           const [before, since] = [sent.tried, performance.now()];
           try {
-            await harm(scene, random);
+            await harm(harness, random);
             sent.onWrite = {};
-            await scene.way.publishing.clock.fastDuring(scene.untilAsTold());
+            await harness.way.publishing.clock.fastDuring(harness.untilAsTold());
           } catch (cause) {
-            const log = scene.way.publishing.log.records.map(
+            const log = harness.way.publishing.log.records.map(
               ({ message, fields }) => `${message} ${String(fields['err'])}`,
             );
             throw new Error(`after: ${words}\n${String(cause)}\n${log.slice(-40).join('\n')}`, { cause });
@@ -43,33 +43,33 @@ withOwnClusters((start) => {
           expect(tried, words).toBeLessThan(MOST_OF_A_ROUND + MOST_A_SECOND * seconds);
         }
       }
-      expect((await scene.notes()).toSorted()).toEqual(scene.expectedNotes().toSorted());
+      expect((await harness.notes()).toSorted()).toEqual(harness.expectedNotes().toSorted());
     });
 
     test('is completed by the next leader after an interruption', { timeout: LONG }, async () => {
-      const scene = await Disturbed.open(await start({ controllers: false }));
-      await scene.prepare();
-      scene.tell();
-      await scene.untilAsTold();
+      const harness = await Disturbed.open(await start({ controllers: false }));
+      await harness.prepare();
+      harness.tell();
+      await harness.untilAsTold();
       for (const changes of [1, 4, 8]) {
-        scene.isolate();
-        await scene.prepare();
-        const { proxy, sent } = scene.way;
+        harness.isolate();
+        await harness.prepare();
+        const { proxy, sent } = harness.way;
         let seen = 0;
         sent.onWrite = {
           written() {
             seen += 1;
-            if (seen === changes) scene.isolate();
+            if (seen === changes) harness.isolate();
           },
         };
         proxy.refuse(false);
-        scene.tell();
+        harness.tell();
         await until(() => seen >= changes, { deadlineMs: 90_000, what: `${changes} changes` });
         // Objects that the first leader created must not remain.
-        await scene.prepare();
-        await scene.succeed();
-        scene.tell();
-        await scene.untilAsTold();
+        await harness.prepare();
+        await harness.succeed();
+        harness.tell();
+        await harness.untilAsTold();
       }
     });
   });

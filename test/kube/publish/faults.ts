@@ -6,7 +6,7 @@ import { configKey } from './publishing.ts';
 import type { Disturbed } from './disturbed.ts';
 
 /** Causes a fault, reports the desired state meanwhile, and ends the fault. */
-type Fault = (scene: Disturbed, random: () => number) => Promise<void>;
+type Fault = (harness: Disturbed, random: () => number) => Promise<void>;
 
 const DEADLINE = { deadlineMs: 90_000 };
 /** Number of changes in a round. */
@@ -15,39 +15,39 @@ const CHANGES = 12;
 const CARRIED_OUT_MS = 150;
 
 export const faults: Readonly<Record<string, Fault>> = {
-  async 'the API server is not there at first'(scene) {
-    const { cluster, way } = scene;
+  async 'the API server is not there at first'(harness) {
+    const { cluster, way } = harness;
     await cluster.apiServer.kill();
     way.proxy.refuse(false);
-    scene.tell();
-    await untilFailed(scene, 15);
+    harness.tell();
+    await untilFailed(harness, 15);
     await cluster.startApiServer();
   },
 
-  async 'the API server is killed in the middle'(scene, random) {
-    const { cluster, way } = scene;
-    const killed = atChange(scene, random, () => cluster.apiServer.kill());
+  async 'the API server is killed in the middle'(harness, random) {
+    const { cluster, way } = harness;
+    const killed = atChange(harness, random, () => cluster.apiServer.kill());
     way.proxy.refuse(false);
-    scene.tell();
+    harness.tell();
     await killed;
-    await untilFailed(scene, 8);
+    await untilFailed(harness, 8);
     await cluster.startApiServer();
   },
 
-  async 'the API server and etcd are killed in the middle'(scene, random) {
-    const { cluster, way } = scene;
-    const killed = atChange(scene, random, async () => {
+  async 'the API server and etcd are killed in the middle'(harness, random) {
+    const { cluster, way } = harness;
+    const killed = atChange(harness, random, async () => {
       await Promise.all([cluster.etcd.program.kill(), cluster.apiServer.kill()]);
     });
     way.proxy.refuse(false);
-    scene.tell();
+    harness.tell();
     await killed;
     await cluster.startEtcd();
     await cluster.startApiServer();
   },
 
-  async 'the connection is cut with each change on it'(scene) {
-    const { way } = scene;
+  async 'the connection is cut with each change on it'(harness) {
+    const { way } = harness;
     const cut = new Set<string>();
     way.sent.onWrite = {
       written(what) {
@@ -57,14 +57,14 @@ export const faults: Readonly<Record<string, Fault>> = {
       },
     };
     way.proxy.refuse(false);
-    scene.tell();
+    harness.tell();
     await way.publishing.clock.fastDuring(
       until(() => cut.size >= CHANGES, { ...DEADLINE, what: 'every change was cut' }),
     );
   },
 
-  async 'the answer to each change is lost'(scene) {
-    const { way } = scene;
+  async 'the answer to each change is lost'(harness) {
+    const { way } = harness;
     const lost = new Set<string>();
     let losing: Promise<void> | undefined;
     const lose = async (): Promise<void> => {
@@ -82,18 +82,18 @@ export const faults: Readonly<Record<string, Fault>> = {
       },
     };
     way.proxy.refuse(false);
-    scene.tell();
+    harness.tell();
     await until(() => lost.size >= CHANGES && losing === undefined, {
       ...DEADLINE,
       what: 'the answer to every change was lost',
     });
   },
 
-  async 'the API server has too many requests'(scene) {
-    const { cluster, namespace, way } = scene;
+  async 'the API server has too many requests'(harness) {
+    const { cluster, namespace, way } = harness;
     await withTooManyRequests(cluster.access, namespace, async () => {
       way.proxy.refuse(false);
-      scene.tell();
+      harness.tell();
       const before = way.sent.answers.get(429) ?? 0;
       await until(() => (way.sent.answers.get(429) ?? 0) - before >= 10, {
         ...DEADLINE,
@@ -102,12 +102,12 @@ export const faults: Readonly<Record<string, Fault>> = {
     });
   },
 
-  async 'history is forgotten'(scene) {
-    const { cluster, namespace, way } = scene;
-    scene.tell();
+  async 'history is forgotten'(harness) {
+    const { cluster, namespace, way } = harness;
+    harness.tell();
     const options = { fieldManager: 'user' };
     for (let time = 0; time < 5; time += 1) {
-      const metadata = { annotations: { time: `${scene.round}-${time}` } };
+      const metadata = { annotations: { time: `${harness.round}-${time}` } };
       await mergeObject(cluster.access.api, configKey(namespace), { metadata }, options);
     }
     await cluster.etcd.compact();

@@ -36,43 +36,43 @@ const WRITES: Readonly<Record<string, (round: number) => string>> = {
 withOwnClusters((start) => {
   describe('late requests of a former leader', () => {
     test('change nothing that its successor wrote', { timeout: SLOW }, async () => {
-      const scene = await Disturbed.open(await start({ controllers: false }));
-      const { api } = scene.cluster.access;
-      await scene.prepare();
-      scene.tell();
-      await scene.untilAsTold();
+      const harness = await Disturbed.open(await start({ controllers: false }));
+      const { api } = harness.cluster.access;
+      await harness.prepare();
+      harness.tell();
+      await harness.untilAsTold();
       for (const [what, request] of Object.entries(WRITES)) {
-        await scene.prepare();
-        const { proxy } = scene.way;
-        const late = `only-${scene.round}`;
-        await holdAt(scene, request(scene.round), what);
-        await scene.prepare();
-        await scene.succeed();
-        scene.tell();
-        await scene.untilAsTold();
-        const before = await versionsOf(api, scene.namespace);
+        await harness.prepare();
+        const { proxy } = harness.way;
+        const late = `only-${harness.round}`;
+        await holdAt(harness, request(harness.round), what);
+        await harness.prepare();
+        await harness.succeed();
+        harness.tell();
+        await harness.untilAsTold();
+        const before = await versionsOf(api, harness.namespace);
         await proxy.deliverRequests();
-        const after = await versionsOf(api, scene.namespace);
+        const after = await versionsOf(api, harness.namespace);
         // Several writers run side by side, so the request that creates the resource may be late in every round.
         const isCreated = after.delete(late);
         if (what === 'a declared resource that is new') expect(isCreated).toBe(true);
         expect(after, what).toEqual(before);
-        if (isCreated) await untilDeletedAgain(scene, late);
+        if (isCreated) await untilDeletedAgain(harness, late);
       }
     });
   });
 }, currentMinor);
 
 /** Reports the next round, and delays everything from this request on. */
-async function holdAt(scene: Disturbed, request: string, what: string): Promise<void> {
-  const { proxy, sent } = scene.way;
+async function holdAt(harness: Disturbed, request: string, what: string): Promise<void> {
+  const { proxy, sent } = harness.way;
   const [method = '', path = ''] = request.split(' ');
   sent.onWrite = {
     begun: (words) => {
       if (words.startsWith(method) && words.endsWith(path)) proxy.holdRequests();
     },
   };
-  scene.tell();
+  harness.tell();
   await until(() => proxy.heldRequests > 0, { ...patience, what: `${what} is on its way` });
   sent.onWrite = {};
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { granting, untilReadyz, withoutResources } from '../rbac/missing-rights.ts';
 
@@ -15,16 +15,20 @@ forEachCluster(
       { timeout: 600_000 },
       async () => {
         await using namespace = await cluster().namespace();
-        const world = await World.open(cluster(), programs.kubectl, namespace.name);
-        await world.install();
-        await world.apply(ingressClass, service('app'), ingress('one', `one.${namespace.name}`, 'app'));
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+        await installation.install();
+        await installation.apply(
+          ingressClass,
+          service('app'),
+          ingress('one', { host: `one.${namespace.name}`, service: 'app' }),
+        );
         const rules = controllerRules();
-        const kubeconfig = await world.controllerKubeconfig({
+        const kubeconfig = await installation.controllerKubeconfig({
           cluster: withoutResources(rules.cluster, 'ingresses/status'),
           namespace: withoutResources(rules.namespace, 'secrets'),
         });
-        const grant = await granting(world);
-        const controller = await world.startController([], {
+        const grant = await granting(installation);
+        const controller = await installation.startController([], {
           haproxy: await haproxyBinary('3.4'),
           kubeconfig,
           plugins,
@@ -43,7 +47,12 @@ forEachCluster(
         await untilSaid({});
         expect((await controller.health('/readyz')).status).toBe(200);
         const address = '{.status.loadBalancer.ingress[*].ip}';
-        const published = await world.kubectlRun(['get', 'ingress', 'one', `--output=jsonpath=${address}`]);
+        const published = await installation.kubectlRun([
+          'get',
+          'ingress',
+          'one',
+          `--output=jsonpath=${address}`,
+        ]);
         expect(published).toBe('192.0.2.1');
       },
     );

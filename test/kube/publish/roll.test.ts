@@ -4,8 +4,8 @@ import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { configKey } from './publishing.ts';
 import { haproxyCfgs, ingresses } from '../kinds.ts';
 import { Witness } from './witness.ts';
@@ -23,13 +23,13 @@ withOwnClusters((start) => {
       const { name } = await access.namespace();
       const { kubectl } = await kubePrograms(currentMinor);
       const haproxy = await haproxyBinary('3.4');
-      const world = await World.open(access, kubectl, name);
-      await world.install({}, 'all');
-      const own = (app: string) => ingress(app, `${app}.test`, 'app');
-      await world.apply(ingressClass, service('app'), own('one'));
+      const installation = await Installation.open(access, kubectl, name);
+      await installation.install({}, 'all');
+      const own = (app: string) => ingress(app, { host: `${app}.test`, service: 'app' });
+      await installation.apply(ingressClass, service('app'), own('one'));
       const plugins = [{ use: '@haptic/publish', options: { addresses: [ours] } }];
-      const pod = await world.startPod('haproxy-0', haproxy);
-      const first = await world.startController([pod], { haproxy, plugins });
+      const pod = await installation.startPod('haproxy-0', haproxy);
+      const first = await installation.startController([pod], { haproxy, plugins });
 
       const addressesIn = (live: object | undefined): unknown =>
         (live as { status?: { loadBalancer?: { ingress?: unknown } } })?.status?.loadBalancer?.ingress;
@@ -59,14 +59,14 @@ withOwnClusters((start) => {
         },
       });
 
-      const second = await world.startController([pod], { haproxy, plugins });
+      const second = await installation.startController([pod], { haproxy, plugins });
       await second.untilLogged('accepted a configuration');
       const witness = Witness.of(api, `/apis/networking.k8s.io/v1/namespaces/${name}/ingresses`);
       const seen = (app: string): readonly unknown[] => witness.versionsOf(app).map(addressesIn);
       await until(() => seen('one').length > 0, { ...patience, what: 'every version is seen' });
       process.kill(first.pid, 'SIGTERM');
       expect(await first.ended).toBe(0);
-      await world.apply(own('two'));
+      await installation.apply(own('two'));
       await untilHasAddress('two');
       await until(async () => {
         const now = await cfg();

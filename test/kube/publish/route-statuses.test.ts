@@ -8,8 +8,8 @@ import { expect, test } from 'vitest';
 import { StatusWriter } from '../../../plugins/publish/src/publications/status-writer.ts';
 import { conformanceSuite } from '../../../tools/conformance/index.ts';
 import { withOwnClusters } from '../../cluster/index.ts';
-import { backend, gateway, GROUP, route, to } from '../../gateway/objects.ts';
-import { rig } from '../../gateway/rig.ts';
+import { backend, gateway, GROUP, route, to } from '../../support/gateway-objects.ts';
+import { gatewayHarness } from '../../gateway/harness.ts';
 import { until } from '../../haproxy/until.ts';
 import { SentRequests } from './sent-requests.ts';
 import { parse } from 'yaml';
@@ -43,7 +43,7 @@ withOwnClusters((start) => {
       );
     }
 
-    const load = await rig();
+    const load = await gatewayHarness();
     const sent = SentRequests.to(apiServerPort);
     const { signal } = new AbortController();
     const newWriter = () => new StatusWriter({ kube: { api, discovery }, clock, log });

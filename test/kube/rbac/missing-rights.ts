@@ -1,7 +1,7 @@
 import type { AccessRule } from '@haptic/kube';
 import { expect } from 'vitest';
 import { until } from '../../haproxy/until.ts';
-import type { Controller, World } from '../e2e/world.ts';
+import type { Controller, Installation } from '../../support/installation.ts';
 
 /** All rules but those for these resources. */
 export function withoutResources(
@@ -15,11 +15,11 @@ export function withoutResources(
 
 /** Replaces the rights of a controller. */
 export async function granting(
-  world: World,
+  installation: Installation,
 ): Promise<(kind: 'role' | 'clusterrole', rules: readonly AccessRule[]) => Promise<string>> {
-  const role = (await world.kubectlRun(['get', 'roles', '--output=name'])).trim().split('/')[1]!;
+  const role = (await installation.kubectlRun(['get', 'roles', '--output=name'])).trim().split('/')[1]!;
   return (kind, rules) =>
-    world.kubectlRun(['patch', kind, role, '--type=merge', '-p', JSON.stringify({ rules })]);
+    installation.kubectlRun(['patch', kind, role, '--type=merge', '-p', JSON.stringify({ rules })]);
 }
 
 interface Readyz {

@@ -11,9 +11,9 @@ import { CertificateAuthority } from '../../cluster/certificates.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { root } from '../../e2e/haptic-process.ts';
 import { until } from '../../haproxy/until.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { LIBRARIES } from '../e2e/installation.ts';
-import { World } from '../e2e/world.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { LIBRARIES } from '../../support/config-objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { storedDocuments } from '../state/stored.ts';
 import { controllerRules, shippedRules } from './controller-rules.ts';
 import { missedTogether, singleRights, without, type SingleRight } from './single-rights.ts';
@@ -86,26 +86,31 @@ forEachCluster(
       );
       const groups = someOf([...missedTogether(tried)]);
 
-      async function everything(namespace: string): Promise<World> {
-        const world = await World.open(cluster(), programs.kubectl, namespace);
-        await world.install({}, 'all');
+      async function everything(namespace: string): Promise<Installation> {
+        const installation = await Installation.open(cluster(), programs.kubectl, namespace);
+        await installation.install({}, 'all');
         const selecting = JSON.stringify({ spec: { podSelector: { matchLabels: { app: 'haproxy' } } } });
-        await world.kubectlRun(['patch', 'htplcfg', 'haptic', '--type=merge', '-p', selecting]);
-        const good = ingress('good', `good.${namespace}`, 'app');
-        await world.apply(ingressClass, service('app'), ingress('first', `*.${namespace}`, 'app'), good);
-        return world;
+        await installation.kubectlRun(['patch', 'htplcfg', 'haptic', '--type=merge', '-p', selecting]);
+        const good = ingress('good', { host: `good.${namespace}`, service: 'app' });
+        await installation.apply(
+          ingressClass,
+          service('app'),
+          ingress('first', { host: `*.${namespace}`, service: 'app' }),
+          good,
+        );
+        return installation;
       }
 
       test('are sufficient: no request is refused', async () => {
         await using namespace = await cluster().namespace();
-        const world = await everything(namespace.name);
+        const installation = await everything(namespace.name);
         const haproxy = await haproxyBinary('3.4');
-        const pod = await world.startPod('haproxy-0', haproxy);
-        const controller = await world.startController([pod], { haproxy, args, plugins });
+        const pod = await installation.startPod('haproxy-0', haproxy);
+        const controller = await installation.startController([pod], { haproxy, args, plugins });
         await controller.untilLogged('deployed a plan to a pod');
-        await kept(world, 'first');
-        await world.apply(ingress('second', `*.second.${namespace.name}`, 'app'));
-        await kept(world, 'second');
+        await kept(installation, 'first');
+        await installation.apply(ingress('second', { host: `*.second.${namespace.name}`, service: 'app' }));
+        await kept(installation, 'second');
         process.kill(controller.pid, 'SIGTERM');
         expect(await controller.ended).toBe(0);
         expect(controller.stdout()).not.toContain('forbidden');
@@ -113,13 +118,13 @@ forEachCluster(
 
       test.each(groups)('are needed: %s', async (_, missing) => {
         await using namespace = await cluster().namespace();
-        const world = await everything(namespace.name);
+        const installation = await everything(namespace.name);
         const haproxy = await haproxyBinary('3.4');
-        const kubeconfig = await world.controllerKubeconfig(without(rules, missing));
+        const kubeconfig = await installation.controllerKubeconfig(without(rules, missing));
         const looksForPods = missing.some(({ resource }) => resource === 'pods');
         const { files: tls } = await MountedSecret.create(await tlsContents(authority, CONTROLLER));
-        const controller = await world.startController(
-          looksForPods ? [] : [await world.startPod('haproxy-0', haproxy)],
+        const controller = await installation.startController(
+          looksForPods ? [] : [await installation.startPod('haproxy-0', haproxy)],
           {
             haproxy,
             kubeconfig,
@@ -129,8 +134,8 @@ forEachCluster(
           },
         );
         if (missing.some(({ verb, resource }) => verb === 'patch' && resource === 'secrets')) {
-          await kept(world, 'first');
-          await world.apply(ingress('second', `*.second.${namespace.name}`, 'app'));
+          await kept(installation, 'first');
+          await installation.apply(ingress('second', { host: `*.second.${namespace.name}`, service: 'app' }));
         }
         await until(
           () => {
@@ -158,10 +163,10 @@ function isRefused({ rule, verb, resource }: SingleRight, said: string): boolean
 }
 
 /** The state that is kept names the object. */
-async function kept(world: World, name: string): Promise<void> {
+async function kept(installation: Installation, name: string): Promise<void> {
   await until(
     async () => {
-      const text = await world.kubectlRun(['get', 'secret', 'haptic-state', '--output=json']);
+      const text = await installation.kubectlRun(['get', 'secret', 'haptic-state', '--output=json']);
       return JSON.stringify(storedDocuments(JSON.parse(text) as KubeObject)).includes(name);
     },
     { deadlineMs: 60_000, what: `${name} is kept` },

@@ -1,4 +1,4 @@
-import type { Controller } from '../e2e/world.ts';
+import type { Controller } from '../../support/installation.ts';
 
 /** The sum over all labels of what a controller counts under a name; 0 before it counts anything. */
 export async function counted(controller: Controller, name: string): Promise<number> {

@@ -2,7 +2,7 @@ import { mergeJson, type JsonObject } from '@haptic/core/contract';
 import type { KubeApi, Resource } from '@haptic/kube';
 import { collectionPath, createObject } from '@haptic/kube';
 import { CertificateAuthority } from '../../cluster/certificates.ts';
-import { ingress, service, slice } from '../e2e/objects.ts';
+import { ingress, service, slice } from '../../support/objects.ts';
 
 export const resources = {
   ingresses: { apiVersion: 'networking.k8s.io/v1', resource: 'ingresses', kind: 'Ingress', namespaced: true },
@@ -67,7 +67,7 @@ export async function createSites(
       mergeJson(service(name) as JsonObject, headless ? { spec: { clusterIP: 'None' } } : {}),
     );
     await create(resources.slices, slice(name, [address], port));
-    await create(resources.ingresses, ingress(name, host, name, tls));
+    await create(resources.ingresses, ingress(name, { host, spec: tls }));
   });
 }
 
@@ -80,7 +80,7 @@ export function secret(name: string, type: string, data: Readonly<Record<string,
 export async function createForeignIngresses(api: KubeApi, namespace: string, count: number): Promise<void> {
   await manyAtOnce(count, async (index) => {
     const name = `foreign-${index}`;
-    const object = ingress(name, `${name}.test`, name, { ingressClassName: 'other' });
+    const object = ingress(name, { host: `${name}.test`, spec: { ingressClassName: 'other' } });
     const path = collectionPath(resources.ingresses, namespace);
     await api.json({ method: 'POST', path, body: { ...object, metadata: { name, namespace } } });
   });

@@ -13,9 +13,9 @@ import { installedCommand } from '../../program/index.ts';
 import { handshake } from '../../routing/tls-client.ts';
 import { tlsSecret } from '../../routing/tls-secrets.ts';
 import { issue } from '../../routing/tls-site.ts';
-import { configObject, libraryObjects } from '../e2e/installation.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { configObject, libraryObjects } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { percentile, tell, timeUntil } from './measure.ts';
 import { manyAtOnce, resources, siteHost, siteName } from './objects.ts';
 import { expectNotFarAbove } from './steps.ts';
@@ -33,11 +33,15 @@ async function secretOf(namespace: string, index: number, commonName: string) {
   return { index, object: tlsSecret(namespace, siteName(index), pair) };
 }
 
-async function createHosts(cluster: World['cluster']): Promise<string> {
+async function createHosts(cluster: Installation['cluster']): Promise<string> {
   const { name: namespace } = await cluster.namespace();
   await manyAtOnce(SITES, async (index) => {
     const name = siteName(index);
-    const object = ingress(name, siteHost(index), 'app', { tls: [{ secretName: name }] });
+    const object = ingress(name, {
+      host: siteHost(index),
+      service: 'app',
+      spec: { tls: [{ secretName: name }] },
+    });
     const secret = (await secretOf(namespace, index, 'first')).object;
     await createObject(cluster.api, resources.secrets, { ...secret, metadata: { namespace, name } });
     await createObject(cluster.api, resources.ingresses, { ...object, metadata: { namespace, name } });
@@ -46,15 +50,15 @@ async function createHosts(cluster: World['cluster']): Promise<string> {
 }
 
 /** Starts a controller and two pods, which share their port. */
-async function serve(world: World, haproxy: string) {
-  const { namespace } = world;
+async function serve(installation: Installation, haproxy: string) {
+  const { namespace } = installation;
   const port = await freePort();
   // An agent refuses a port that the other pod holds, but does not try ranges.
-  const listeners = { i80: { bind: `127.0.0.1:${world.port}-${world.port}` } };
+  const listeners = { i80: { bind: `127.0.0.1:${installation.port}-${installation.port}` } };
   const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${port}-${port}` } } };
   const libraries = libraryObjects(namespace, 'all', ['base', 'ingress', 'ssl']);
-  await world.install();
-  await world.apply(
+  await installation.install();
+  await installation.apply(
     ingressClass,
     service('app'),
     ...libraries,
@@ -64,22 +68,28 @@ async function serve(world: World, haproxy: string) {
     }),
   );
   const pods = await Promise.all(
-    ['a', 'b'].map((name) => world.startPod(name, haproxy, { ofSeveral: true, haptic: installedCommand })),
+    ['a', 'b'].map((name) =>
+      installation.startPod(name, haproxy, { ofSeveral: true, haptic: installedCommand }),
+    ),
   );
-  const controller = await world.startController(pods, { haproxy, haptic: installedCommand });
+  const controller = await installation.startController(pods, { haproxy, haptic: installedCommand });
   const askAll = (command: string): Promise<string[]> =>
     Promise.all(
       pods.map(({ socketPath }) => runtimeCommand(join(dirname(socketPath), 'worker.sock'), command)),
     );
   await until(async () => (await askAll('show ssl crt-list')).every((text) => text.includes('https')), WAIT);
-  return { world, pods, controller, askAll };
+  return { installation, pods, controller, askAll };
 }
 
 type Serving = Awaited<ReturnType<typeof serve>>;
 
 /** Milliseconds from the last answer of the API server until both pods serve the certificate that was written last. */
-async function renew({ world, pods, controller }: Serving, first: number, count: number): Promise<number> {
-  const { namespace, cluster } = world;
+async function renew(
+  { installation, pods, controller }: Serving,
+  first: number,
+  count: number,
+): Promise<number> {
+  const { namespace, cluster } = installation;
   const renewed = await Promise.all(
     Array.from({ length: count }, (_, at) => secretOf(namespace, first + at, 'renewed')),
   );
@@ -114,7 +124,10 @@ withOwnClusters((start) => {
         start({ controllers: false }),
         kubePrograms(currentMinor),
       ]);
-      const serving = await serve(await World.open(access, kubectl, await createHosts(access)), binary);
+      const serving = await serve(
+        await Installation.open(access, kubectl, await createHosts(access)),
+        binary,
+      );
       const workers = async (): Promise<unknown> =>
         (await serving.askAll('show info')).map((text) => /^Pid: \d+/m.exec(text)![0]);
       const before = await workers();

@@ -1,7 +1,7 @@
 import { describe, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { whyNoOrigins } from '../e2e/origins.ts';
-import { Installation, Webhook } from './installation.ts';
+import { ScaleHarness, Webhook } from './harness.ts';
 import { cpuSeconds, MIB, residentMemory, tell } from './measure.ts';
 import {
   expectNotFarAbove,
@@ -30,9 +30,9 @@ withOwnClusters((start) => {
         ['with one certificate each', true] as const,
       ])('are served soon after a start, %s', { timeout: LONG }, async (_, certificates) => {
         const cluster = await start({ controllers: false });
-        const installation = await Installation.open(cluster, { sites: size.sites, certificates });
-        const webhook = await Webhook.prepare(installation);
-        const { controller, ms } = await installation.coldStart([webhook.plugin]);
+        const harness = await ScaleHarness.open(cluster, { sites: size.sites, certificates });
+        const webhook = await Webhook.prepare(harness);
+        const { controller, ms } = await harness.coldStart([webhook.plugin]);
         const { peak } = await residentMemory(controller.pid);
         const { own, children } = await cpuSeconds(controller.pid);
         tell(`cold start with ${size.sites} sites`, {
@@ -44,14 +44,14 @@ withOwnClusters((start) => {
         expectNotFarAbove('seconds to serving', ms / 1_000, 8);
         expectNotFarAbove('peak RSS, MiB', peak / MIB, 400);
 
-        await measureChanges(installation, size.changes);
+        await measureChanges(harness, size.changes);
         const goals = certificates ? { oneWriter: 1_000 } : { oneWriter: 300, eightWriters: 1_500 };
-        await measureAdmission(installation, controller, { webhook, writes: size.writes, goals });
+        await measureAdmission(harness, controller, { webhook, writes: size.writes, goals });
         const { peak: inAll } = await residentMemory(controller.pid);
         tell('after changes and admission', { 'peak RSS, MiB': inAll / MIB });
         // Without certificates no Secrets are watched.
-        if (certificates) await measureForeign(installation, controller, size);
-        await measureHandOver(installation, controller);
+        if (certificates) await measureForeign(harness, controller, size);
+        await measureHandOver(harness, controller);
       });
     },
   );

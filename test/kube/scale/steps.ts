@@ -4,8 +4,8 @@ import { objectPath } from '@haptic/kube';
 import { expect } from 'vitest';
 import { until } from '../../haproxy/until.ts';
 import { agentState } from '../e2e/agent-state.ts';
-import type { Controller } from '../e2e/world.ts';
-import type { Installation, Webhook } from './installation.ts';
+import type { Controller } from '../../support/installation.ts';
+import type { ScaleHarness, Webhook } from './harness.ts';
 import { closedLoop, MIB, percentile, residentMemory, tell, timeUntil } from './measure.ts';
 import { counted } from './metrics.ts';
 import { createForeignIngresses, createReleases, resources, siteHost, siteName } from './objects.ts';
@@ -19,7 +19,7 @@ export function expectNotFarAbove(what: string, value: number, goal: number): vo
 
 /** A change of a host's path, which is another plan each time. */
 function writeIngress(
-  { cluster, world }: Installation,
+  { cluster, installation }: ScaleHarness,
   name: string,
   {
     host,
@@ -30,7 +30,7 @@ function writeIngress(
   const backend = { service: { name, port: { number: 80 } } };
   return cluster.access.api.json({
     method: 'PATCH',
-    path: objectPath(resources.ingresses, world.namespace, name),
+    path: objectPath(resources.ingresses, installation.namespace, name),
     query: { fieldManager: 'writer', ...(dryRun && { dryRun: 'All' }) },
     contentType: 'application/merge-patch+json',
     body: { spec: { rules: [{ host, http: { paths: [{ path, pathType: 'Prefix', backend }] } }] } },
@@ -38,13 +38,13 @@ function writeIngress(
 }
 
 /** From the moment a change is sent to the API server until HAProxy answers by it, one change after the other. */
-export async function measureChanges(installation: Installation, changes: number): Promise<void> {
+export async function measureChanges(harness: ScaleHarness, changes: number): Promise<void> {
   const latencies: number[] = [];
   for (let change = 0; change < changes; change += 1) {
     const host = `changed-${change}.test`;
     const since = performance.now();
-    await writeIngress(installation, siteName(change % installation.sites), { host });
-    latencies.push(await timeUntil(() => installation.serves(host), { since, deadlineMs: 60_000 }));
+    await writeIngress(harness, siteName(change % harness.sites), { host });
+    latencies.push(await timeUntil(() => harness.serves(host), { since, deadlineMs: 60_000 }));
   }
   tell(`${changes} changes from the write to the wire, ms`, {
     p50: percentile(latencies, 0.5),
@@ -68,31 +68,31 @@ export interface AdmissionRun {
 
 /** Writes that are judged, by one writer and by eight that each wait for their answer; and HAProxy's check alone beside it. */
 export async function measureAdmission(
-  installation: Installation,
+  harness: ScaleHarness,
   controller: Controller,
   { webhook, writes, goals }: AdmissionRun,
 ): Promise<void> {
-  const remove = await webhook.register(installation);
-  const { sites } = installation;
+  const remove = await webhook.register(harness);
+  const { sites } = harness;
   const write =
     (round: string, dryRun: boolean) =>
     (index: number): Promise<unknown> => {
       const site = index % sites;
-      return writeIngress(installation, siteName(site), {
+      return writeIngress(harness, siteName(site), {
         host: siteHost(site),
         path: `/${round}${index}`,
         dryRun,
       });
     };
   // API servers take a moment to follow a new webhook.
-  await until(() => isValidated(installation, controller), {
+  await until(() => isValidated(harness, controller), {
     deadlineMs: 60_000,
     what: 'changes are judged',
   });
   const one = await closedLoop({ loops: 1, count: writes }, write('one', false));
   const eight = await closedLoop({ loops: 8, count: writes * 2 }, write('eight', false));
   const dry = await closedLoop({ loops: 8, count: writes * 2 }, write('dry', true));
-  const bare = await closedLoop({ loops: 8, count: writes * 2 }, await bareCheck(installation));
+  const bare = await closedLoop({ loops: 8, count: writes * 2 }, await bareCheck(harness));
   await remove();
   const figures = {
     'p99 of one writer, ms': percentile(one.latencies, 0.99),
@@ -109,14 +109,14 @@ export async function measureAdmission(
 }
 
 /** Whether the API server asks by now. */
-async function isValidated(installation: Installation, controller: Controller): Promise<boolean> {
+async function isValidated(harness: ScaleHarness, controller: Controller): Promise<boolean> {
   const before = await counted(controller, 'haptic_webhook_requests_total');
-  await writeIngress(installation, siteName(0), { host: siteHost(0), path: '/probe', dryRun: true });
+  await writeIngress(harness, siteName(0), { host: siteHost(0), path: '/probe', dryRun: true });
   return (await counted(controller, 'haptic_webhook_requests_total')) > before;
 }
 
 /** What the judge runs, on what is deployed. */
-async function bareCheck({ pod, haproxy }: Installation): Promise<() => Promise<unknown>> {
+async function bareCheck({ pod, haproxy }: ScaleHarness): Promise<() => Promise<unknown>> {
   const { paths } = await agentState(pod);
   return () => execa(haproxy, ['-c', '-dr', '-C', paths.base, '-f', 'haproxy.cfg'], { stdin: 'ignore' });
 }
@@ -130,12 +130,12 @@ export interface ForeignSize {
 
 /** Creates foreign objects, which must cause no render and take no memory. */
 export async function measureForeign(
-  { cluster, world }: Installation,
+  { cluster, installation }: ScaleHarness,
   controller: Controller,
   { ingresses, releases, bytes }: ForeignSize,
 ): Promise<void> {
   const { api } = cluster.access;
-  const { namespace } = world;
+  const { namespace } = installation;
   await settled(controller);
   const begun = performance.now();
   const before = await residentMemory(controller.pid);
@@ -176,20 +176,20 @@ async function settled({ pid }: Controller): Promise<void> {
 }
 
 /** From the end of a leader to the beginning of the next term, and until a change made at that moment is served: planned, and by a kill. */
-export async function measureHandOver(installation: Installation, first: Controller): Promise<void> {
+export async function measureHandOver(harness: ScaleHarness, first: Controller): Promise<void> {
   const follow = async (): Promise<Controller> => {
-    const controller = await installation.startController();
+    const controller = await harness.startController();
     await controller.untilLogged('accepted a configuration');
     return controller;
   };
   const second = await follow();
   tell('a follower beside all that', { 'peak RSS, MiB': (await residentMemory(second.pid)).peak / MIB });
-  const planned = await succeed(installation, second, {
+  const planned = await succeed(harness, second, {
     end: () => process.kill(first.pid, 'SIGTERM'),
     host: 'handed-over.test',
   });
   const third = await follow();
-  const lost = await succeed(installation, third, {
+  const lost = await succeed(harness, third, {
     end: () => process.kill(-second.pid, 'SIGKILL'),
     host: 'lost.test',
   });
@@ -203,14 +203,14 @@ export async function measureHandOver(installation: Installation, first: Control
 }
 
 async function succeed(
-  installation: Installation,
+  harness: ScaleHarness,
   next: Controller,
   { end, host }: { readonly end: () => void; readonly host: string },
 ): Promise<{ readonly leads: number; readonly serves: number }> {
   const [since, clock] = [performance.now(), Date.now()];
   end();
-  await writeIngress(installation, siteName(0), { host });
-  const serves = await timeUntil(() => installation.serves(host), { since, deadlineMs: 60_000 });
+  await writeIngress(harness, siteName(0), { host });
+  const serves = await timeUntil(() => harness.serves(host), { since, deadlineMs: 60_000 });
   // The previous leader may have deployed the change itself.
   await next.untilLogged('this process leads');
   const line = next.log().find(({ msg }) => msg === 'this process leads');

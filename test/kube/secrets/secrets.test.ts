@@ -6,9 +6,9 @@ import { CertificateAuthority, type KeyPair } from '../../cluster/certificates.t
 import { currentMinor, withOwnClusters } from '../../cluster/index.ts';
 import { filesOf, leaks, random } from '../../e2e/leaks.ts';
 import { until } from '../../haproxy/until.ts';
-import { configObject, libraryObject } from '../e2e/installation.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { World, type Controller } from '../e2e/world.ts';
+import { configObject, libraryObject } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { secrets as secretsResource, storedDocuments } from '../state/stored.ts';
 
@@ -70,7 +70,7 @@ withOwnClusters((start) => {
       const { access } = await start();
       const { name } = await access.namespace();
       const [{ kubectl }, haproxy] = await Promise.all([kubePrograms(currentMinor), haproxyBinary('3.4')]);
-      const world = await World.open(access, kubectl, name);
+      const installation = await Installation.open(access, kubectl, name);
       const { pair } = await CertificateAuthority.create('shop');
       const secrets = {
         key: pair.key,
@@ -79,39 +79,39 @@ withOwnClusters((start) => {
         broken: `${random()} ${random()}`,
         word: `${random()} ${random()}`,
       };
-      await world.install({}, 'all');
+      await installation.install({}, 'all');
       const libraries = [libraryObject(name, 'base'), libraryObject(name, 'ingress')];
       const config = configObject(name, libraries, {
-        settings: { listeners: { i80: { bind: `127.0.0.1:${world.port}` } } },
+        settings: { listeners: { i80: { bind: `127.0.0.1:${installation.port}` } } },
         publish: { content: true, interval: '1s' },
         watchedResources: { secrets: { apiVersion: 'v1', resources: 'secrets' } },
         maps: { tokens: { match: 'str', value: 'str', layer: 'leaf', secret: true } },
         templateSnippets: { 'section-secrets': { template: TEMPLATE } },
       });
-      await world.apply(
+      await installation.apply(
         secret('tls', pair),
         secret('token', pair, { token: secrets.token }),
         secret('users', pair, { hash: secrets.hash }),
         ingressClass,
         service('app'),
-        ingress('app', 'app.test', 'app'),
+        ingress('app', { host: 'app.test' }),
         config,
       );
-      const pod = await world.startPod('haproxy-0', haproxy);
-      const controller = await world.startController([pod], {
+      const pod = await installation.startPod('haproxy-0', haproxy);
+      const controller = await installation.startController([pod], {
         haproxy,
-        kubeconfig: await world.controllerKubeconfig(controllerRules()),
+        kubeconfig: await installation.controllerKubeconfig(controllerRules()),
         args: ['--log-level=debug'],
         plugins: [
           { use: '@haptic/publish', options: { addresses: [{ ip: '192.0.2.44' }] } },
           { use: '@haptic/state-kube', options: {} },
         ],
       });
-      await world.untilAnswers(pod, 'app.test', 503, controller);
+      await installation.untilAnswers(pod, 'app.test', 503, controller);
       const events = async (): Promise<string> =>
         JSON.stringify(await access.api.json({ path: `/apis/events.k8s.io/v1/namespaces/${name}/events` }));
       // Messages about refused renders are checked, too.
-      await world.apply(
+      await installation.apply(
         secret('broken', pair, { hash: secrets.broken }),
         secret('word', pair, { word: secrets.word }),
       );
@@ -144,7 +144,7 @@ withOwnClusters((start) => {
       expect(await controller.ended).toBe(0);
       texts.set('log', controller.stdout() + controller.stderr());
       texts.set('log of the agent', pod.agent.stdout() + pod.agent.stderr());
-      for (const [file, text] of await filesOf(world.at.dir)) {
+      for (const [file, text] of await filesOf(installation.at.dir)) {
         if (!file.startsWith('haproxy-0/')) texts.set(file, text);
       }
 
@@ -152,7 +152,9 @@ withOwnClusters((start) => {
       expect(texts.get('HAProxyCfg')).toContain('"content"');
       expect(texts.get('the state')).toContain('"quarantine"');
       expect(texts.get('Ingresses')).toContain('192.0.2.44');
-      const served = new Map([...(await filesOf(world.at.dir))].filter(([file]) => file.includes('/trees/')));
+      const served = new Map(
+        [...(await filesOf(installation.at.dir))].filter(([file]) => file.includes('/trees/')),
+      );
       for (const one of ['key', 'token', 'hash'] as const)
         expect(leaks(served, { [one]: secrets[one] }), one).not.toEqual([]);
       expect(leaks(texts, secrets)).toEqual([]);

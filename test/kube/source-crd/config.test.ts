@@ -4,31 +4,31 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { forEachCluster, proxyTo } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { configs, libraries, sharedDefinitions } from '../definitions.ts';
-import { openWorld, type SourceWorld as World } from './world.ts';
+import { sourceHarness, type SourceHarness as World } from './harness.ts';
 
 const refs = (...names: readonly string[]): object => ({
   libraryRefs: names.map((name) => ({ name, revision: `${name}-1` })),
 });
 
-async function library(world: World, name: string, spec: object = {}): Promise<KubeObject> {
-  const metadata = { name, namespace: world.namespace };
-  return createObject(world.api, libraries, { metadata, spec: { revision: `${name}-1`, ...spec } });
+async function library(harness: World, name: string, spec: object = {}): Promise<KubeObject> {
+  const metadata = { name, namespace: harness.namespace };
+  return createObject(harness.api, libraries, { metadata, spec: { revision: `${name}-1`, ...spec } });
 }
 
-async function config(world: World, spec: object, name = 'haptic'): Promise<KubeObject> {
-  return createObject(world.api, configs, { metadata: { name, namespace: world.namespace }, spec });
+async function config(harness: World, spec: object, name = 'haptic'): Promise<KubeObject> {
+  return createObject(harness.api, configs, { metadata: { name, namespace: harness.namespace }, spec });
 }
 
-async function edit(world: World, resource: typeof configs, name: string, spec: object): Promise<void> {
-  const key = { resource, namespace: world.namespace, name };
-  const live = await getObject(world.api, key);
-  await replaceObject(world.api, key, { ...live, spec });
+async function edit(harness: World, resource: typeof configs, name: string, spec: object): Promise<void> {
+  const key = { resource, namespace: harness.namespace, name };
+  const live = await getObject(harness.api, key);
+  await replaceObject(harness.api, key, { ...live, spec });
 }
 
 forEachCluster((cluster) => {
   beforeAll(() => sharedDefinitions(cluster().api));
 
-  const world = (): Promise<World & AsyncDisposable> => openWorld(cluster());
+  const harness = (): Promise<World & AsyncDisposable> => sourceHarness(cluster());
 
   /** The config set of the source, or its error. */
   const loaded = async ({ source }: World): Promise<readonly string[] | string> =>
@@ -37,10 +37,10 @@ forEachCluster((cluster) => {
       (error: Error & { reason?: string }) => `${error.reason ?? error.name}: ${error.message}`,
     );
 
-  const untilLoaded = (world: World, wanted: readonly string[] | RegExp): Promise<unknown> =>
+  const untilLoaded = (harness: World, wanted: readonly string[] | RegExp): Promise<unknown> =>
     until(
       async () => {
-        const answer = await loaded(world);
+        const answer = await loaded(harness);
         expect(answer).toEqual(wanted instanceof RegExp ? expect.stringMatching(wanted) : wanted);
         return true;
       },
@@ -49,7 +49,7 @@ forEachCluster((cluster) => {
 
   describe('the config set', () => {
     test('has the libraries in the order of the references, and the config last', async () => {
-      await using here = await world();
+      await using here = await harness();
       for (const name of ['a', 'b', 'unused']) await library(here, name);
       await config(here, refs('b', 'a'));
       await config(here, refs('a'), 'of-another-installation');
@@ -57,7 +57,7 @@ forEachCluster((cluster) => {
     });
 
     test('does not report the first lists as a change', async () => {
-      await using here = await world();
+      await using here = await harness();
       await untilLoaded(here, /there is no HAProxyTemplateConfig/);
       expect(here.source.configChanges()).toBe(0);
       await config(here, refs('a'));
@@ -65,7 +65,7 @@ forEachCluster((cluster) => {
     });
 
     test('names missing libraries', async () => {
-      await using here = await world();
+      await using here = await harness();
       await untilLoaded(here, /^Refused: there is no HAProxyTemplateConfig "haptic" in the namespace test-/);
       await library(here, 'base');
       await config(here, refs('bas'));
@@ -76,7 +76,7 @@ forEachCluster((cluster) => {
     });
 
     test('is incomplete until every library has the referenced revision', async () => {
-      await using here = await world();
+      await using here = await harness();
       await library(here, 'a');
       await library(here, 'b');
       await config(here, refs('a', 'b'));
@@ -95,7 +95,7 @@ forEachCluster((cluster) => {
     });
 
     test('accepts a manual edit under the same revision', async () => {
-      await using here = await world();
+      await using here = await harness();
       await library(here, 'a');
       await config(here, refs('a'));
       await untilLoaded(here, ['library a', 'config haptic']);
@@ -110,7 +110,7 @@ forEachCluster((cluster) => {
 
     test('counts restarted watches', async () => {
       const { proxy, through } = await proxyTo(cluster());
-      await using here = await openWorld(cluster(), { through });
+      await using here = await sourceHarness(cluster(), { through });
       await library(here, 'a');
       await config(here, refs('a'));
       await untilLoaded(here, ['library a', 'config haptic']);
@@ -128,7 +128,7 @@ forEachCluster((cluster) => {
     });
 
     test('ignores changes of the status', async () => {
-      await using here = await world();
+      await using here = await harness();
       await config(here, { ...refs('a') });
       await untilLoaded(here, /^LibraryMissing/);
       const before = here.source.configChanges();

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { configs, libraries, sharedDefinitions } from '../definitions.ts';
-import { definitions, openWorld, type SourceWorld } from './world.ts';
+import { definitions, sourceHarness, type SourceHarness } from './harness.ts';
 
 const patience = { deadlineMs: 60_000 };
 
-const loaded = ({ source }: SourceWorld): Promise<string> =>
+const loaded = ({ source }: SourceHarness): Promise<string> =>
   source.load().then(
     (sources) => sources.map(({ name }) => name).join(),
     (error: Error) => error.message,
@@ -16,7 +16,7 @@ const loaded = ({ source }: SourceWorld): Promise<string> =>
 withOwnClusters((start) => {
   test('a source waits for its CustomResourceDefinitions and the objects', async () => {
     const { access } = await start({ controllers: false });
-    await using here = await openWorld(access);
+    await using here = await sourceHarness(access);
     expect(await loaded(here)).toMatch(/not installed: apply the definitions of the chart/);
     const before = here.source.configChanges();
     await sharedDefinitions(access.api);

@@ -9,9 +9,9 @@ import { freePort } from '../../haproxy/free-port.ts';
 import { request } from '../../haproxy/raw-request.ts';
 import { until } from '../../haproxy/until.ts';
 import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
-import { configObject, libraryObjects } from '../e2e/installation.ts';
-import { ingress, ingressClass, service } from '../e2e/objects.ts';
-import { World } from '../e2e/world.ts';
+import { configObject, libraryObjects } from '../../support/config-objects.ts';
+import { ingress, ingressClass, service } from '../../support/objects.ts';
+import { Installation } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { Recorder } from './recorder.ts';
 
@@ -46,13 +46,13 @@ function secret(name: string, token: string, more: object = {}): object {
 }
 
 function naming(name: string, secretName?: string): object {
-  const object = ingress(name, `${name}.test`, 'app') as { readonly metadata: object };
+  const object = ingress(name, { host: `${name}.test`, service: 'app' }) as { readonly metadata: object };
   const annotations = secretName === undefined ? {} : { [ANNOTATION]: secretName };
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 interface Scene extends AsyncDisposable {
-  readonly world: World;
+  readonly installation: Installation;
   readonly recorder: Recorder;
   readonly webhook: WebhookPlace;
   readonly cluster: ClusterAccess;
@@ -67,23 +67,23 @@ forEachCluster(
     async function open(...objects: readonly object[]): Promise<Scene> {
       const namespace = await cluster().namespace();
       const haproxy = await haproxyBinary('3.4');
-      const world = await World.open(cluster(), programs.kubectl, namespace.name);
-      const webhook = await WebhookPlace.open(world.at.dir);
+      const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+      const webhook = await WebhookPlace.open(installation.at.dir);
       const port = await freePort();
-      await world.install();
+      await installation.install();
       const libraries = libraryObjects(namespace.name);
       const config = configObject(namespace.name, libraries, {
         settings: {
-          listeners: { i80: { bind: `127.0.0.1:${world.port}` } },
+          listeners: { i80: { bind: `127.0.0.1:${installation.port}` } },
           namedBind: `127.0.0.1:${port}`,
         },
         watchedResources: { secrets: { ...WATCH, namespaces: [namespace.name] } },
         templateSnippets: { 'section-named': { template: TEMPLATE } },
       });
-      await world.apply(ingressClass, service('app'), ...objects, config);
+      await installation.apply(ingressClass, service('app'), ...objects, config);
       const rules = controllerRules();
       const granted = [{ apiGroups: [''], resources: ['secrets'], verbs: ['list', 'watch'] }];
-      const file = await world.controllerKubeconfig({
+      const file = await installation.controllerKubeconfig({
         ...rules,
         namespace: [...rules.namespace, ...granted],
       });
@@ -92,10 +92,10 @@ forEachCluster(
         cluster().address.ca.cert,
       );
       await writeFile(file, kubeconfig);
-      const pod = await world.startPod('haproxy-0', haproxy);
+      const pod = await installation.startPod('haproxy-0', haproxy);
       const options = { host: '127.0.0.1', port: webhook.port, tls: webhook.tls };
       const admission = { use: '@haptic/admission', enabled: true, options };
-      const controller = await world.startController([pod], {
+      const controller = await installation.startController([pod], {
         haproxy,
         kubeconfig: file,
         plugins: [plugin, admission],
@@ -115,7 +115,7 @@ forEachCluster(
           { deadlineMs: 60_000, what: `${name} says ${wanted}` },
         );
       return {
-        world,
+        installation,
         recorder,
         webhook,
         cluster: cluster(),
@@ -138,28 +138,28 @@ forEachCluster(
           naming('web', 'named'),
           naming('shop', 'cert'),
         );
-        const { world, recorder, untilSays } = scene;
+        const { installation, recorder, untilSays } = scene;
         await untilSays('named', 'first');
-        await world.apply(secret('named', 'second'));
+        await installation.apply(secret('named', 'second'));
         await untilSays('named', 'second');
-        await world.kubectlRun(['delete', 'secret', 'named']);
+        await installation.kubectlRun(['delete', 'secret', 'named']);
         await untilSays('named', 404);
-        await world.apply(secret('named', 'third'));
+        await installation.apply(secret('named', 'third'));
         await untilSays('named', 'third');
         expect(await scene.says('nobodys')).toBe(404);
 
         // Three cases: a Secret that existed before it was named, one that does not exist yet, and one that is not named any longer.
-        await world.apply(secret('other', 'other'), naming('shop', 'other'));
+        await installation.apply(secret('other', 'other'), naming('shop', 'other'));
         await untilSays('other', 'other');
-        await world.apply(naming('web', 'not-yet'));
+        await installation.apply(naming('web', 'not-yet'));
         await untilSays('named', 404);
-        await world.apply(secret('not-yet', 'there'));
+        await installation.apply(secret('not-yet', 'there'));
         await untilSays('not-yet', 'there');
-        await world.apply(secret('named', canaries.later));
-        await world.apply(secret('not-yet', 'changed'));
+        await installation.apply(secret('named', canaries.later));
+        await installation.apply(secret('not-yet', 'changed'));
         await untilSays('not-yet', 'changed');
 
-        const place = `/api/v1/namespaces/${world.namespace}/secrets`;
+        const place = `/api/v1/namespaces/${installation.namespace}/secrets`;
         const byName = (name: string): string =>
           `${place}?metadata.name=${name},type!=kubernetes.io/tls,${NEVER}`;
         expect(recorder.lists('secrets')).toEqual([
@@ -179,15 +179,15 @@ forEachCluster(
       test('are validated before they change, and no others', async () => {
         const broken = { stringData: { token: 'x', status: 'none' } };
         await using scene = await open(secret('named', 'first'), naming('web', 'named'));
-        const { world, webhook, untilSays } = scene;
+        const { installation, webhook, untilSays } = scene;
         await untilSays('named', 'first');
         const { admission: _admission, apiVersion, ...watch } = WATCH;
-        const judged = { ...watch, apiVersions: [apiVersion], namespaces: [world.namespace] };
-        await webhook.register(scene.cluster, `haptic-${world.namespace}`, {
+        const judged = { ...watch, apiVersions: [apiVersion], namespaces: [installation.namespace] };
+        await webhook.register(scene.cluster, `haptic-${installation.namespace}`, {
           secrets: validatedWatch(judged),
         });
         const answerTo = (object: object): Promise<string> =>
-          world.apply(object).then(
+          installation.apply(object).then(
             () => 'admitted',
             (error: Error & { readonly stderr?: string }) => error.stderr ?? error.message,
           );

@@ -11,14 +11,14 @@ import {
   definition,
   definitions,
   names,
-  openWorld,
+  sourceHarness,
   put,
   thingRules,
   thingsOf,
   untilNames,
-  type SourceWorld,
-  type SourceWorldOptions,
-} from './world.ts';
+  type SourceHarness,
+  type SourceHarnessOptions,
+} from './harness.ts';
 
 const networking = 'networking.k8s.io/v1';
 const ingresses: Resource = {
@@ -34,12 +34,12 @@ const classes: Resource = {
   namespaced: false,
 };
 forEachCluster((cluster) => {
-  const world = (options?: SourceWorldOptions): Promise<SourceWorld & AsyncDisposable> =>
-    openWorld(cluster(), options);
+  const harness = (options?: SourceHarnessOptions): Promise<SourceHarness & AsyncDisposable> =>
+    sourceHarness(cluster(), options);
 
   describe('a watch', () => {
     test('fills a store and updates it, except for ignored fields', async () => {
-      await using here = await world();
+      await using here = await harness();
       const { namespace } = here;
       await put(here, configMaps, 'a', { data: { x: '1' } });
       const filled = await here.source.filled({
@@ -55,7 +55,7 @@ forEachCluster((cluster) => {
     });
 
     test('supports namespaces and selectors', async () => {
-      await using here = await world();
+      await using here = await harness();
       await using other = await cluster().namespace();
       await using third = await cluster().namespace();
       for (const namespace of [here.namespace, other.name, third.name]) {
@@ -74,7 +74,7 @@ forEachCluster((cluster) => {
     });
 
     test('is shared by equal selections', async () => {
-      await using here = await world();
+      await using here = await harness();
       await put(here, configMaps, 'a');
       const watch = { maps: { namespaces: [here.namespace] } };
       const [first, second] = [await here.source.filled(watch), await here.source.filled(watch)];
@@ -87,7 +87,7 @@ forEachCluster((cluster) => {
     });
 
     test('of a kind that is required and not served is refused, with the nearest name', async () => {
-      await using here = await world();
+      await using here = await harness();
       await expect(
         here.source.filled({
           web: { apiVersions: [networking], resources: 'ingress' },
@@ -103,7 +103,7 @@ forEachCluster((cluster) => {
   describe('kinds that come and go', () => {
     test('fill an optional watch with the first served version', async () => {
       const group = `${uniqueName('g')}.example.org`;
-      await using here = await world({ watching: thingRules(group) });
+      await using here = await harness({ watching: thingRules(group) });
       const filled = await here.source.filled({
         things: { apiVersions: [`${group}/v2`, `${group}/v1`], resources: 'things', optional: true },
       });
@@ -149,7 +149,7 @@ forEachCluster((cluster) => {
     };
 
     test('are dropped, and read once they are ours', async () => {
-      await using here = await world({ interests: [interest] });
+      await using here = await harness({ interests: [interest] });
       const [ours, later] = [`ours-${here.namespace}`, `later-${here.namespace}`];
       const classOf = (name: string) =>
         createObject(here.api, classes, { metadata: { name }, spec: { controller: 'test.org/ours' } });

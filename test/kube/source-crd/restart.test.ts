@@ -2,7 +2,7 @@ import { createObject } from '@haptic/kube';
 import { expect, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { definition, definitions, names, openWorld, put, thingRules, thingsOf } from './world.ts';
+import { definition, definitions, names, sourceHarness, put, thingRules, thingsOf } from './harness.ts';
 
 const GROUP = 'optional.example.org';
 /** Each definition delays the moment at which a starting server lists the last kind. */
@@ -21,7 +21,7 @@ withOwnClusters((start) => {
       }
       await createObject(access.api, definitions, definition(GROUP, ['v1']));
       const things = thingsOf(GROUP);
-      await using here = await openWorld(access, {
+      await using here = await sourceHarness(access, {
         watching: thingRules(GROUP),
         // Short interval, since a kind is missing in discovery only briefly.
         discoveryInterval: 10,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { World, type Controller } from '../e2e/world.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { granting, untilReadyz, withoutResources } from '../rbac/missing-rights.ts';
 
@@ -22,17 +22,17 @@ forEachCluster(
   (cluster, programs) => {
     test('/readyz names the missing right, and the log has it once', { timeout: SLOW }, async () => {
       await using namespace = await cluster().namespace();
-      const world = await World.open(cluster(), programs.kubectl, namespace.name);
-      await world.install();
+      const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+      await installation.install();
       const rules = controllerRules();
       const [ours, theirs] = [['haproxytemplateconfigs', 'haproxytemplatelibraries'], 'ingresses'];
-      const kubeconfig = await world.controllerKubeconfig({
+      const kubeconfig = await installation.controllerKubeconfig({
         cluster: withoutResources(rules.cluster, theirs),
         namespace: withoutResources(rules.namespace, ...ours, 'configmaps'),
       });
-      const grant = await granting(world);
+      const grant = await granting(installation);
 
-      const controller = await world.startController([], {
+      const controller = await installation.startController([], {
         haproxy: await haproxyBinary('3.4'),
         kubeconfig,
       });

@@ -3,7 +3,16 @@ import { deleteObject } from '@haptic/kube';
 import { describe, expect, test } from 'vitest';
 import { forEachCluster, proxyTo } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
-import { change, configMaps, names, openWorld, put, secrets, untilNames, type SourceWorld } from './world.ts';
+import {
+  change,
+  configMaps,
+  names,
+  sourceHarness,
+  put,
+  secrets,
+  untilNames,
+  type SourceHarness,
+} from './harness.ts';
 import type { FilledStore } from './source.ts';
 
 const tls = { type: 'kubernetes.io/tls', data: { 'tls.crt': 'eA==', 'tls.key': 'eA==' } };
@@ -24,7 +33,7 @@ const LATENCY_MS = 300;
 const BETWEEN_NAMES_MS = 150;
 const MOST_NAMES = 200;
 
-const filledBoth = ({ source, namespace }: SourceWorld): Promise<FilledStore> =>
+const filledBoth = ({ source, namespace }: SourceHarness): Promise<FilledStore> =>
   source.filled({
     maps: { namespaces: [namespace] },
     secrets: { resources: 'secrets', namespaces: [namespace] },
@@ -33,7 +42,7 @@ const filledBoth = ({ source, namespace }: SourceWorld): Promise<FilledStore> =>
 forEachCluster((cluster) => {
   describe('Secrets', () => {
     test('are read by type and by reference, never all', async () => {
-      await using here = await openWorld(cluster(), { interests: [interest] });
+      await using here = await sourceHarness(cluster(), { interests: [interest] });
       await put(here, secrets, 'tls', tls);
       await put(here, secrets, 'named', opaque);
       await put(here, secrets, 'later', opaque);
@@ -57,7 +66,7 @@ forEachCluster((cluster) => {
         resourceNames: ['mine'],
         verbs: ['list', 'watch'],
       };
-      await using here = await openWorld(cluster(), { objects: [rights] });
+      await using here = await sourceHarness(cluster(), { objects: [rights] });
       await put(here, secrets, 'mine', opaque);
       await put(here, secrets, 'other', opaque);
       const watch = {
@@ -74,7 +83,7 @@ forEachCluster((cluster) => {
     });
 
     test('are read for many names, and for more than have separate watches', async () => {
-      await using here = await openWorld(cluster(), { interests: [interest] });
+      await using here = await sourceHarness(cluster(), { interests: [interest] });
       const wanted = Array.from({ length: 120 }, (_, index) => `secret-${index}`).toSorted();
       for (const name of wanted) {
         await put(here, configMaps, name, { data: { secret: name } });
@@ -99,7 +108,7 @@ forEachCluster((cluster) => {
 
     test('are updated while new names arrive faster than lists complete', async () => {
       const { proxy, through } = await proxyTo(cluster());
-      await using here = await openWorld(cluster(), { interests: [interest], through });
+      await using here = await sourceHarness(cluster(), { interests: [interest], through });
       await put(here, secrets, 'cert', tls);
       const filled = await filledBoth(here);
       proxy.slow(LATENCY_MS);

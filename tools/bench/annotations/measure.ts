@@ -1,5 +1,5 @@
 import type { Fixtures } from '@haptic/core/contract';
-import { ingress, nginx, renderer, type Annotations } from '../../../test/annotations/world.ts';
+import { ingress, nginx, renderer, type Annotations } from '../../../test/annotations/fixtures.ts';
 import { cleanUp } from '../../../test/haproxy/cleanup.ts';
 import { serviceObject, sliceObject } from '../../../test/routing/rules.ts';
 import { middleOf } from '../bench.ts';

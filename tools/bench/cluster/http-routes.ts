@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectionPath, type Resource } from '@haptic/kube';
-import { gateway, gatewayClass, GROUP, route, to } from '../../../test/gateway/objects.ts';
+import { gateway, gatewayClass, GROUP, route, to } from '../../../test/support/gateway-objects.ts';
 import { cleanUp } from '../../../test/haproxy/cleanup.ts';
 import { until } from '../../../test/haproxy/until.ts';
-import { configObject, libraryObject } from '../../../test/kube/e2e/installation.ts';
-import { service, slice } from '../../../test/kube/e2e/objects.ts';
+import { configObject, libraryObject } from '../../../test/support/config-objects.ts';
+import { service, slice } from '../../../test/support/objects.ts';
 import { controllerRules } from '../../../test/kube/rbac/controller-rules.ts';
 import { percentile, timeUntil } from '../../../test/kube/scale/measure.ts';
 import { counted } from '../../../test/kube/scale/metrics.ts';
@@ -24,11 +24,11 @@ const httpRoutes = { apiVersion: `${GROUP}/v1`, resource: 'httproutes', kind: 'H
 await using stack = new AsyncDisposableStack();
 stack.defer(cleanUp);
 const sites = await Sites.open(0, 'example.test/none');
-const { world, origins } = sites;
+const { installation, origins } = sites;
 const {
   namespace,
   cluster: { api },
-} = world;
+} = installation;
 
 const create = (resource: Resource, body: object) =>
   api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
@@ -39,12 +39,19 @@ const addRoute = (site: number) =>
   );
 
 async function install(): Promise<void> {
-  await world.kubectlRun(['apply', '--server-side', '-f', (await conformanceSuite()).definitions]);
-  await world.install();
+  await installation.kubectlRun(['apply', '--server-side', '-f', (await conformanceSuite()).definitions]);
+  await installation.install();
   const libraries = LIBRARIES.map((name) => libraryObject(namespace, name));
-  const settings = { listeners: { i80: { bind: `127.0.0.2:${world.port}` } } };
-  const main = gateway(`${namespace}/main`, [{ port: world.port }], { addresses: [{ value: '127.0.0.1' }] });
-  await world.apply(...libraries, configObject(namespace, libraries, { settings }), gatewayClass, main);
+  const settings = { listeners: { i80: { bind: `127.0.0.2:${installation.port}` } } };
+  const main = gateway(`${namespace}/main`, [{ port: installation.port }], {
+    addresses: [{ value: '127.0.0.1' }],
+  });
+  await installation.apply(
+    ...libraries,
+    configObject(namespace, libraries, { settings }),
+    gatewayClass,
+    main,
+  );
   await manyAtOnce(SERVICES, async (site) => {
     await create(resources.services, service(siteName(site)));
     await create(resources.slices, slice(siteName(site), origins.addresses, origins.port));
@@ -60,9 +67,9 @@ async function hasStatus(name: string): Promise<boolean> {
 
 await install();
 const haproxy = await haproxyBinary('3.4');
-const kubeconfig = await world.controllerKubeconfig(controllerRules(LIBRARIES, { also: ['gateway'] }));
-const controller = await world.startController(
-  [await world.startPod('haproxy-0', haproxy, { haptic: installedCommand })],
+const kubeconfig = await installation.controllerKubeconfig(controllerRules(LIBRARIES, { also: ['gateway'] }));
+const controller = await installation.startController(
+  [await installation.startPod('haproxy-0', haproxy, { haptic: installedCommand })],
   {
     haptic: installedCommand,
     haproxy,

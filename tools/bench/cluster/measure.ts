@@ -55,7 +55,7 @@ export async function measure(subject: Subject, options: MeasureOptions): Promis
   const { scenarios, routes, certificates } = options;
   const name = certificates ? `${subject.name}, TLS` : subject.name;
   const sites = await Sites.open(routes, subject.classController, { certificates });
-  const start = await subject.prepare(sites.world);
+  const start = await subject.prepare(sites.installation);
   let started!: Started;
   const first = await coldStart(sites, async () => (started = await start())).catch((cause: unknown) => {
     throw new Error(

@@ -1,6 +1,6 @@
 import { objectPath } from '@haptic/kube';
-import { slice } from '../../../test/kube/e2e/objects.ts';
-import type { World } from '../../../test/kube/e2e/world.ts';
+import { slice } from '../../../test/support/objects.ts';
+import type { Installation } from '../../../test/support/installation.ts';
 import type { ApplicationPods } from '../../../test/kube/scale/application-pods.ts';
 import { resources, siteName } from '../../../test/kube/scale/objects.ts';
 
@@ -9,13 +9,13 @@ const PORTS = 100;
 
 /** The only pod of the first site. Each replacement has another address and another port. */
 export class MovingPod {
-  readonly #world: World;
+  readonly #installation: Installation;
   readonly #pods: ApplicationPods;
   readonly #running = new Set<number>();
   #number = 0;
 
-  constructor(world: World, pods: ApplicationPods) {
-    this.#world = world;
+  constructor(installation: Installation, pods: ApplicationPods) {
+    this.#installation = installation;
     this.#pods = pods;
   }
 
@@ -29,7 +29,7 @@ export class MovingPod {
 
   /** Writes the replacement into the EndpointSlice. */
   async write(): Promise<void> {
-    const { cluster, namespace } = this.#world;
+    const { cluster, namespace } = this.#installation;
     const [address, port] = this.#endpoint(this.#number % PORTS);
     await cluster.api.json({
       method: 'PATCH',

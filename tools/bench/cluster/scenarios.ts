@@ -81,7 +81,7 @@ export function moveEndpoints({ pod }: Sites): AsyncDisposable {
 /** From the start of the controller to the first 200 of the last site. The floor is one list of all objects. */
 export async function coldStart(sites: Sites, start: () => Promise<unknown>): Promise<Sample> {
   const { services, slices, ingresses } = resources;
-  const { cluster, namespace } = sites.world;
+  const { cluster, namespace } = sites.installation;
   const listed = performance.now();
   await Promise.all(
     [services, slices, ingresses].map((kind) =>

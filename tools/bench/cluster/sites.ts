@@ -3,9 +3,9 @@ import { Pool } from 'undici';
 import { CertificateAuthority } from '../../../test/cluster/certificates.ts';
 import { currentMinor, TestCluster } from '../../../test/cluster/index.ts';
 import { onCleanup } from '../../../test/haproxy/cleanup.ts';
-import { ingress, ingressClass, service, slice } from '../../../test/kube/e2e/objects.ts';
+import { ingress, ingressClass, service, slice } from '../../../test/support/objects.ts';
 import type { Origins } from '../../../test/kube/e2e/origins.ts';
-import { World } from '../../../test/kube/e2e/world.ts';
+import { Installation } from '../../../test/support/installation.ts';
 import { applicationPods, type ApplicationPods } from '../../../test/kube/scale/application-pods.ts';
 import { manyAtOnce, resources, secret, siteHost, siteName } from '../../../test/kube/scale/objects.ts';
 import { kubePrograms } from '../../kube/index.ts';
@@ -15,20 +15,24 @@ const PORT = 8080;
 
 /** A cluster of its own with numbered sites: a Service, an EndpointSlice and an Ingress each. Servers answer with their addresses. */
 export class Sites {
-  readonly world: World;
+  readonly installation: Installation;
   readonly origins: Origins;
   readonly pod: MovingPod;
   readonly #authority: CertificateAuthority | undefined;
   readonly #client: Pool;
   count = 0;
 
-  private constructor(world: World, pods: ApplicationPods, authority: CertificateAuthority | undefined) {
+  private constructor(
+    installation: Installation,
+    pods: ApplicationPods,
+    authority: CertificateAuthority | undefined,
+  ) {
     this.#authority = authority;
-    this.#client = new Pool(`http://127.0.0.1:${world.port}`, { headersTimeout: 10_000 });
+    this.#client = new Pool(`http://127.0.0.1:${installation.port}`, { headersTimeout: 10_000 });
     onCleanup(() => this.#client.destroy());
-    this.world = world;
+    this.installation = installation;
     this.origins = { addresses: pods.addresses.slice(0, 1), port: PORT };
-    this.pod = new MovingPod(world, pods);
+    this.pod = new MovingPod(installation, pods);
   }
 
   static async open(count: number, classController: string, { certificates = false } = {}): Promise<Sites> {
@@ -36,12 +40,12 @@ export class Sites {
     const cluster = await TestCluster.start({ minor: currentMinor, programs, controllers: false });
     onCleanup(() => cluster[Symbol.asyncDispose]());
     const { name } = await cluster.access.namespace();
-    const world = await World.open(cluster.access, programs.kubectl, name);
-    await world.apply({ ...ingressClass, spec: { controller: classController } });
+    const installation = await Installation.open(cluster.access, programs.kubectl, name);
+    await installation.apply({ ...ingressClass, spec: { controller: classController } });
     const authority = certificates ? await CertificateAuthority.create('sites') : undefined;
     const pods = await applicationPods(2);
     await pods.start(pods.addresses[0]!, PORT);
-    const sites = new Sites(world, pods, authority);
+    const sites = new Sites(installation, pods, authority);
     // The API server would take minutes to find thousands of free addresses.
     await manyAtOnce(count, () => sites.add({}, { clusterIP: 'None' }));
     return sites;
@@ -57,8 +61,8 @@ export class Sites {
       const data = { 'tls.crt': pair.cert, 'tls.key': pair.key };
       await this.#create(resources.secrets, secret(name, 'kubernetes.io/tls', data));
     }
-    const routes = ingress(name, host, name, pair && { tls: [{ hosts: [host], secretName: name }] });
-    await this.#create(resources.services, service(name, serviceSpec));
+    const routes = ingress(name, { host, spec: pair && { tls: [{ hosts: [host], secretName: name }] } });
+    await this.#create(resources.services, service(name, { spec: serviceSpec }));
     await this.#create(resources.slices, slice(name, this.origins.addresses, PORT));
     await this.#create(resources.ingresses, { ...routes, metadata: { name, annotations } });
     return site;
@@ -93,12 +97,12 @@ export class Sites {
   }
 
   async #create(resource: Resource, body: object): Promise<void> {
-    const { cluster, namespace } = this.world;
+    const { cluster, namespace } = this.installation;
     await cluster.api.json({ method: 'POST', path: collectionPath(resource, namespace), body });
   }
 
   async #delete(resource: Resource, name: string): Promise<void> {
-    const { cluster, namespace } = this.world;
+    const { cluster, namespace } = this.installation;
     await cluster.api.json({ method: 'DELETE', path: objectPath(resource, namespace, name) });
   }
 }

@@ -2,8 +2,8 @@ import { dirname, join } from 'node:path';
 import type { Running } from '../../../test/e2e/haptic-process.ts';
 import { freePort } from '../../../test/haproxy/free-port.ts';
 import { runtimeCommand } from '../../../test/haproxy/runtime-command.ts';
-import { configObject, libraryObject, testsOf } from '../../../test/kube/e2e/installation.ts';
-import type { World } from '../../../test/kube/e2e/world.ts';
+import { configObject, libraryObject, testsOf } from '../../../test/support/config-objects.ts';
+import type { Installation } from '../../../test/support/installation.ts';
 import { counted } from '../../../test/kube/scale/metrics.ts';
 import { installedCommand } from '../../../test/program/index.ts';
 import { haproxyBinary } from '../../haproxy/index.ts';
@@ -15,7 +15,7 @@ export interface Subject {
   /** `spec.controller` of its IngressClass. */
   readonly classController: string;
   /** Does everything that does not count as the start of the controller. */
-  prepare(world: World): Promise<() => Promise<Started>>;
+  prepare(installation: Installation): Promise<() => Promise<Started>>;
 }
 
 export interface Started {
@@ -27,18 +27,18 @@ export interface Started {
 const LIBRARIES =
   'base features features-access features-backends features-http ingress ssl annotations'.split(' ');
 
-async function install(world: World, more: object = {}): Promise<void> {
-  const libraries = LIBRARIES.map((name) => libraryObject(world.namespace, name, testsOf(name)));
+async function install(installation: Installation, more: object = {}): Promise<void> {
+  const libraries = LIBRARIES.map((name) => libraryObject(installation.namespace, name, testsOf(name)));
   const settings = {
-    listeners: { i80: { bind: `127.0.0.1:${world.port}` } },
+    listeners: { i80: { bind: `127.0.0.1:${installation.port}` } },
     ssl: {
       listeners: { 'i80-tls': { bind: `127.0.0.1:${await freePort()}` } },
       redirect: { enabled: false },
     },
     ...more,
   };
-  await world.install();
-  await world.apply(...libraries, configObject(world.namespace, libraries, { settings }));
+  await installation.install();
+  await installation.apply(...libraries, configObject(installation.namespace, libraries, { settings }));
 }
 
 interface Additions {
@@ -51,17 +51,17 @@ export function haptic(version: string, { settings, ...additions }: Additions = 
   return {
     name: `HAPTIC, HAProxy ${version}`,
     classController: 'haproxy-haptic.org/ingress-controller',
-    async prepare(world) {
+    async prepare(installation) {
       const haproxy = await haproxyBinary(version);
-      await install(world, settings);
-      const pod = await world.startPod('haproxy-0', haproxy, { haptic: installedCommand });
-      const kubeconfig = await world.controllerKubeconfig();
+      await install(installation, settings);
+      const pod = await installation.startPod('haproxy-0', haproxy, { haptic: installedCommand });
+      const kubeconfig = await installation.controllerKubeconfig();
       const reload = async (): Promise<void> => {
         const answer = await runtimeCommand(join(dirname(pod.socketPath), 'master.sock'), 'reload');
         if (!answer.includes('Success=1')) throw new Error(`HAProxy did not reload: ${answer}`);
       };
       return async () => {
-        const controller = await world.startController([pod], {
+        const controller = await installation.startController([pod], {
           haproxy,
           kubeconfig,
           haptic: installedCommand,

@@ -7,7 +7,7 @@ import { get } from '../../../test/install/answer.ts';
 import { openNodeCluster, type NodeCluster } from '../../../test/install/node-cluster.ts';
 import { Release } from '../../../test/install/release.ts';
 import { ingress as webIngress, webApplication } from '../../../test/install/web.ts';
-import { ingress, service, slice } from '../../../test/kube/e2e/objects.ts';
+import { ingress, service, slice } from '../../../test/support/objects.ts';
 import { createSites, manyAtOnce, resources } from '../../../test/kube/scale/objects.ts';
 import { testImage } from '../../image/index.ts';
 
@@ -78,8 +78,7 @@ export class Installation {
   async newServices(count: number): Promise<readonly string[]> {
     const names = Array.from({ length: count }, () => `new-${this.#named++}`);
     await manyAtOnce(count, async (index) => {
-      const { spec, ...rest } = service(names[index]!) as { readonly spec: object };
-      await this.#create('services', { ...rest, spec: { ...spec, clusterIP: 'None' } });
+      await this.#create('services', service(names[index]!, { spec: { clusterIP: 'None' } }));
       await this.#create('slices', slice(names[index]!, [this.#origin], PORT));
     });
     return names;
@@ -88,7 +87,7 @@ export class Installation {
   /** Creates the Ingress for a Service. @throws Error if it is denied */
   async write(name: string, annotations: object = {}): Promise<void> {
     await this.#create('ingresses', {
-      ...ingress(name, `${name}.test`, name),
+      ...ingress(name, { host: `${name}.test` }),
       metadata: { name, annotations },
     });
   }
@@ -100,7 +99,7 @@ export class Installation {
         method: 'POST',
         path: collectionPath(resources.ingresses, NAMESPACE),
         query: { dryRun: 'All' },
-        body: { ...ingress(name, `${name}.test`, name), metadata: { name, annotations } },
+        body: { ...ingress(name, { host: `${name}.test` }), metadata: { name, annotations } },
       });
     const askAll = (): Promise<unknown> =>
       Promise.all(Array.from({ length: 20 }, (_, index) => ask(`dry-${index}`)));

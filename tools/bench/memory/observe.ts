@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { objectPath } from '@haptic/kube';
 import type { Running } from '../../../test/e2e/haptic-process.ts';
 import { until } from '../../../test/haproxy/until.ts';
-import { slice } from '../../../test/kube/e2e/objects.ts';
+import { slice } from '../../../test/support/objects.ts';
 import { startOrigins, type Origins } from '../../../test/kube/e2e/origins.ts';
 import { cpuSeconds, MIB, residentMemory } from '../../../test/kube/scale/measure.ts';
 import { resources, siteName } from '../../../test/kube/scale/objects.ts';
@@ -33,7 +33,7 @@ export async function* observe(options: ObserveOptions): AsyncGenerator<Row> {
   });
   const sites = await Sites.open(routes, subject.classController, { certificates });
   const pods = await startOrigins(2);
-  const start = await subject.prepare(sites.world);
+  const start = await subject.prepare(sites.installation);
   const { controller } = await start();
   const since = performance.now();
   const verdict = () =>
@@ -68,10 +68,10 @@ async function change(sites: Sites, pods: Origins, routes: number, index: number
   if (added > routes) await sites.removeAll(added - 1);
 }
 
-async function move({ world }: Sites, site: number, address: string, port: number): Promise<void> {
-  await world.cluster.api.json({
+async function move({ installation }: Sites, site: number, address: string, port: number): Promise<void> {
+  await installation.cluster.api.json({
     method: 'PATCH',
-    path: objectPath(resources.slices, world.namespace, `${siteName(site)}-1`),
+    path: objectPath(resources.slices, installation.namespace, `${siteName(site)}-1`),
     contentType: 'application/merge-patch+json',
     body: slice(siteName(site), [address], port),
   });

@@ -1,13 +1,13 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { coreWatch, object, openScene } from '../../../../test/kube/source-crd/scripted-scene.ts';
+import { coreWatch, object, scriptedHarness } from '../../../../test/kube/source-crd/scripted-harness.ts';
 import { Interests } from './interests.ts';
 
 const resource = { group: '', version: 'v1', resource: 'secrets' };
 const secret = (name: string, type = 'Opaque'): KubeObject => object(name, { type });
 
 test('Secrets are needed by type or by reference, for all watches', async () => {
-  const here = await openScene({ maps: coreWatch('configmaps'), secrets: coreWatch('secrets') });
+  const here = await scriptedHarness({ maps: coreWatch('configmaps'), secrets: coreWatch('secrets') });
   here.collections['/api/v1/configmaps'] = [object('a', { data: { secret: 'named' } })];
   await here.subscription.fill();
   const wanted = (one: KubeObject): boolean => here.interests.isWanted(resource, one);

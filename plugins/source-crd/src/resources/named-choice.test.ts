@@ -4,10 +4,10 @@ import { status } from '../../../../lib/kube/src/testing/scripted-api.ts';
 import {
   coreWatch,
   object,
-  openScene,
+  scriptedHarness,
   soon,
-  type Scene,
-} from '../../../../test/kube/source-crd/scripted-scene.ts';
+  type ScriptedHarness,
+} from '../../../../test/kube/source-crd/scripted-harness.ts';
 
 const [MAPS, SECRETS, IN_N] = ['/api/v1/configmaps', '/api/v1/secrets', '/api/v1/namespaces/n/secrets'];
 const TLS = 'kubernetes.io/tls';
@@ -19,13 +19,13 @@ const secret = (name: string, type = 'Opaque'): KubeObject => object(name, { typ
 const naming = (name: string, of: string): KubeObject => object(name, { data: { secret: of } });
 
 /** The Secrets that every list returns. */
-function have({ collections }: Scene, ...secrets: readonly KubeObject[]): void {
+function have({ collections }: ScriptedHarness, ...secrets: readonly KubeObject[]): void {
   collections[SECRETS] = secrets;
   collections[IN_N] = secrets;
 }
 
-async function open(content: object = {}, ...maps: readonly KubeObject[]): Promise<Scene> {
-  const here = await openScene({
+async function open(content: object = {}, ...maps: readonly KubeObject[]): Promise<ScriptedHarness> {
+  const here = await scriptedHarness({
     maps: coreWatch('configmaps'),
     secrets: { ...coreWatch('secrets'), ...content },
   });
@@ -34,10 +34,10 @@ async function open(content: object = {}, ...maps: readonly KubeObject[]): Promi
 }
 
 /** Sends an event once a watch is open. */
-const emit = (here: Scene, ...event: Parameters<Scene['event']>): Promise<void> =>
+const emit = (here: ScriptedHarness, ...event: Parameters<ScriptedHarness['event']>): Promise<void> =>
   vi.waitFor(() => here.event(...event), soon);
 
-const untilTold = ({ told }: Scene, ...words: readonly string[]): Promise<void> =>
+const untilTold = ({ told }: ScriptedHarness, ...words: readonly string[]): Promise<void> =>
   vi.waitFor(() => expect(told.slice(-words.length)).toEqual(words), soon);
 
 test('is requested by type, or by name if it has another type', async () => {
@@ -85,7 +85,7 @@ test('arrives before the object that names it; a missing Secret does not block t
 });
 
 test('does not block an object when its plugin fails, nor for ever when the server does not answer', async () => {
-  const here = await openScene(
+  const here = await scriptedHarness(
     { maps: coreWatch('configmaps'), secrets: coreWatch('secrets') },
     {
       secrets({ metadata: { name } }) {
@@ -111,7 +111,7 @@ test('is dropped when the object that names it becomes foreign', async () => {
     rule: ({ length }) => ({ key: `${length}`, keep: () => length > 0 }),
   };
   const watches = { maps: coreWatch('configmaps'), secrets: coreWatch('secrets') };
-  const here = await openScene(watches, { own });
+  const here = await scriptedHarness(watches, { own });
   here.collections[MAPS] = [naming('a', 'other')];
   here.collections['/api/v1/namespaces'] = [object('n')];
   have(here, secret('other'));
@@ -197,7 +197,7 @@ test('is read before admission judges the first object that names it', async () 
 
 test.each([1, 101])('of ConfigMaps, a watch with onlyNamed has the %i that objects name', async (count) => {
   const names = Array.from({ length: count }, (_, index) => `map-${index}`);
-  const here = await openScene(
+  const here = await scriptedHarness(
     { owners: coreWatch('namespaces'), maps: { ...coreWatch('configmaps'), onlyNamed: true } },
     { resources: 'namespaces', configMaps: ({ metadata }) => [{ namespace: 'n', name: metadata.name }] },
   );
@@ -217,7 +217,7 @@ test.each([1, 101])('of ConfigMaps, a watch with onlyNamed has the %i that objec
 
 test('objects and their Secrets come and go with the labels of their namespace', async () => {
   const selected = { namespaceSelector: 'ingress=public' };
-  const here = await openScene({
+  const here = await scriptedHarness({
     maps: { ...coreWatch('configmaps'), ...selected },
     secrets: { ...coreWatch('secrets'), ...selected },
   });

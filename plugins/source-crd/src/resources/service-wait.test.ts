@@ -2,7 +2,7 @@ import type { ObjectInterest } from '@haptic/core/contract';
 import { Store } from '@haptic/core/store';
 import { fakeClock, memoryLog } from '@haptic/core/testing';
 import { expect, test } from 'vitest';
-import { coreWatch } from '../../../../test/kube/source-crd/scripted-scene.ts';
+import { coreWatch } from '../../../../test/kube/source-crd/scripted-harness.ts';
 import { routeInterests } from '../../../gateway/src/api/route-interests.ts';
 import { ingressInterest } from '../../../ingress/src/ingress-class.ts';
 import { Interests } from './interests.ts';

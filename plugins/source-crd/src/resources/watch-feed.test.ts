@@ -3,17 +3,17 @@ import { expect, test, vi } from 'vitest';
 import { status } from '../../../../lib/kube/src/testing/scripted-api.ts';
 import {
   object,
-  openScene,
+  scriptedHarness,
   served,
   soon,
   unset,
-  type Scene,
-} from '../../../../test/kube/source-crd/scripted-scene.ts';
+  type ScriptedHarness,
+} from '../../../../test/kube/source-crd/scripted-harness.ts';
 
 const things: WatchContent = { ...unset, apiVersions: ['a.example/v1'], resources: 'things', optional: true };
 
 /** Refreshes discovery and resolves the kinds again. */
-async function look({ discovery, subscription }: Scene): Promise<void> {
+async function look({ discovery, subscription }: ScriptedHarness): Promise<void> {
   await discovery.refresh();
   subscription.resolve();
 }
@@ -21,7 +21,7 @@ async function look({ discovery, subscription }: Scene): Promise<void> {
 const THINGS = '/apis/a.example/v1/things';
 
 test('a kind that discovery does not list stays until its collection is gone', async () => {
-  const here = await openScene({ things });
+  const here = await scriptedHarness({ things });
   here.groups = [served('a.example', ['things'])];
   here.collections[THINGS] = [object('a')];
   await here.discovery.refresh();
@@ -47,7 +47,7 @@ test('a kind that discovery does not list stays until its collection is gone', a
 });
 
 test('a kind that discovery lists again meanwhile keeps its objects', async () => {
-  const here = await openScene({ things });
+  const here = await scriptedHarness({ things });
   const groups = [served('a.example', ['things'])];
   here.groups = groups;
   here.collections[THINGS] = [object('a')];
@@ -67,7 +67,7 @@ test('a kind that discovery lists again meanwhile keeps its objects', async () =
 });
 
 test('an optional kind that was never listed is absent only after the server confirms it', async () => {
-  const here = await openScene({ things });
+  const here = await scriptedHarness({ things });
   here.answer = () => [500, status(500, 'InternalError')];
   const filling = here.subscription.fill();
   await vi.waitFor(() => expect(here.lists(THINGS)).toBeGreaterThan(1), soon);
@@ -78,7 +78,7 @@ test('an optional kind that was never listed is absent only after the server con
 });
 
 test('an optional kind that is neither listed nor readable is absent', async () => {
-  const here = await openScene({ things });
+  const here = await scriptedHarness({ things });
   here.answer = () => [403, status(403, 'Forbidden')];
   await here.subscription.fill();
   expect(here.told).toEqual(['things gone']);

@@ -14,14 +14,14 @@ import { controllerRules } from '../rbac/controller-rules.ts';
 import { startSource, type FilledStore, type SourceOptions, type StartedSource } from './source.ts';
 
 /** A namespace with the two plugins over it. */
-export interface SourceWorld {
+export interface SourceHarness {
   /** As administrator. */
   readonly api: KubeApi;
   readonly namespace: string;
   readonly source: StartedSource;
 }
 
-export interface SourceWorldOptions extends Partial<SourceOptions> {
+export interface SourceHarnessOptions extends Partial<SourceOptions> {
   /** Rights for watches of the test, which users grant themselves. */
   readonly watching?: readonly AccessRule[];
   /** Instead of all ConfigMaps and Secrets. */
@@ -35,10 +35,10 @@ const allObjects: readonly AccessRule[] = [
 ];
 
 /** Starts the plugins with the rights of a controller in the chart, and those for watches of the test. */
-export async function openWorld(
+export async function sourceHarness(
   cluster: ClusterAccess,
-  { watching = [], objects = allObjects, through = cluster, ...options }: SourceWorldOptions = {},
-): Promise<SourceWorld & AsyncDisposable> {
+  { watching = [], objects = allObjects, through = cluster, ...options }: SourceHarnessOptions = {},
+): Promise<SourceHarness & AsyncDisposable> {
   const namespace = await cluster.namespace();
   const rules = controllerRules();
   const kubeconfig = await through.user({
@@ -58,7 +58,7 @@ export async function openWorld(
 }
 
 export function put(
-  { api, namespace }: SourceWorld,
+  { api, namespace }: SourceHarness,
   resource: Resource,
   name: string,
   fields: { readonly metadata?: object; readonly [field: string]: unknown } = {},
@@ -67,7 +67,7 @@ export function put(
 }
 
 export async function change(
-  { api, namespace }: SourceWorld,
+  { api, namespace }: SourceHarness,
   resource: Resource,
   name: string,
   fields: object,

@@ -18,10 +18,10 @@ import { resolveRequires } from '../../core/src/config/index.ts';
 import { Store } from '../../core/src/store/index.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
 import { library, merged, sha256 } from '../routing/libraries.ts';
-import { gatewayClass } from './objects.ts';
+import { gatewayClass } from '../support/gateway-objects.ts';
 
 /** The shipped libraries and plugins with one store and warm caches. The result takes all objects, and gives what comes of them. */
-export async function rig(
+export async function gatewayHarness(
   spec: object = {},
   { haproxyVersion = '3.4.7', dir = '/etc/haproxy', unserved = /^$/ } = {},
 ) {

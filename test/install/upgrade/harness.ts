@@ -34,7 +34,7 @@ export const marked = (mark: string): JsonObject =>
   snippet(`http-after-response set-header X-Release ${mark}`);
 
 /** An installation of a released version under 300 requests a second. It ends with the test. */
-export class Scene {
+export class UpgradeHarness {
   readonly release: Release;
   readonly delivery: Delivery;
   readonly #cluster: NodeCluster;

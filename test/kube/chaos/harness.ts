@@ -8,9 +8,9 @@ import { ChaosProxy, ClusterAccess, currentMinor, type TestCluster } from '../..
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { until } from '../../haproxy/until.ts';
 import { agentState } from '../e2e/agent-state.ts';
-import { ingress, ingressClass, service, slice } from '../e2e/objects.ts';
+import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins } from '../e2e/origins.ts';
-import { World, type Controller, type HaproxyPod } from '../e2e/world.ts';
+import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
 import { Hand } from '../lease/hand.ts';
 import { AgentRelay } from './agent-relay.ts';
 import { configSet } from './config-sets.ts';
@@ -44,9 +44,9 @@ export interface Replica {
 }
 
 /** An installation for fault tests: its own cluster, two HAProxy pods, controllers behind proxies, and records of all applies. */
-export class Scene {
+export class ChaosHarness {
   readonly cluster: TestCluster;
-  readonly world: World;
+  readonly installation: Installation;
   readonly pods: readonly HaproxyPod[];
   readonly hand: Hand;
   readonly ledger = new Ledger();
@@ -61,40 +61,43 @@ export class Scene {
   #set = 0;
 
   private constructor(
-    parts: Pick<Scene, 'cluster' | 'world' | 'pods' | 'random'> & { haproxy: string; address: string },
+    parts: Pick<ChaosHarness, 'cluster' | 'installation' | 'pods' | 'random'> & {
+      haproxy: string;
+      address: string;
+    },
   ) {
     this.cluster = parts.cluster;
-    this.world = parts.world;
+    this.installation = parts.installation;
     this.pods = parts.pods;
     this.random = parts.random;
     this.#haproxy = parts.haproxy;
     this.#address = parts.address;
-    this.hand = new Hand(parts.cluster.access.api, parts.world.namespace, 'haptic-leader');
+    this.hand = new Hand(parts.cluster.access.api, parts.installation.namespace, 'haptic-leader');
   }
 
   /** Resolves when all pods serve. */
-  static async open(cluster: TestCluster, replicas: number, random: () => number): Promise<Scene> {
+  static async open(cluster: TestCluster, replicas: number, random: () => number): Promise<ChaosHarness> {
     const [{ kubectl }, haproxy] = await Promise.all([kubePrograms(currentMinor), haproxyBinary('3.4')]);
     const { name } = await cluster.access.namespace();
-    const world = await World.open(cluster.access, kubectl, name);
+    const installation = await Installation.open(cluster.access, kubectl, name);
     const { addresses, port } = await startOrigins(1);
     const [address = ''] = addresses;
-    await world.install({}, 'all');
-    await world.apply(ingressClass, service('app'), slice('app', [address], port));
-    await world.apply(ingress('steady', STEADY, 'app'));
+    await installation.install({}, 'all');
+    await installation.apply(ingressClass, service('app'), slice('app', [address], port));
+    await installation.apply(ingress('steady', { host: STEADY, service: 'app' }));
     const ofSeveral = true;
     const pods = [
-      await world.startPod('haproxy-0', haproxy, { ofSeveral }),
-      await world.startPod('haproxy-1', haproxy, { ofSeveral }),
+      await installation.startPod('haproxy-0', haproxy, { ofSeveral }),
+      await installation.startPod('haproxy-1', haproxy, { ofSeveral }),
     ];
-    const scene = new Scene({ cluster, world, pods, random, haproxy, address });
-    for (const object of scene.nextSet()) await world.apply(object);
-    for (let replica = 0; replica < replicas; replica += 1) await scene.join();
-    await scene.untilServed(STEADY);
+    const harness = new ChaosHarness({ cluster, installation, pods, random, haproxy, address });
+    for (const object of harness.nextSet()) await installation.apply(object);
+    for (let replica = 0; replica < replicas; replica += 1) await harness.join();
+    await harness.untilServed(STEADY);
     // A pod without a plan does not listen, so it gets no requests.
-    await scene.untilAgreed();
-    await scene.hand.backUp();
-    return scene;
+    await harness.untilAgreed();
+    await harness.hand.backUp();
+    return harness;
   }
 
   /** The running controllers. */
@@ -104,27 +107,27 @@ export class Scene {
 
   async join(): Promise<Replica> {
     const name = `controller-${(this.#started += 1)}`;
-    const { world, cluster, pods } = this;
+    const { installation, cluster, pods } = this;
     const proxy = await ChaosProxy.start(cluster.apiServerPort);
     onCleanup(() => proxy.stop());
     const through = await ClusterAccess.open({
       ...cluster.address,
       server: `https://127.0.0.1:${proxy.port}`,
     });
-    const kubeconfig = await world.controllerKubeconfig(undefined, through);
+    const kubeconfig = await installation.controllerKubeconfig(undefined, through);
     await through.close();
     const relays = await Promise.all(
       pods.map((pod) =>
         AgentRelay.open(
-          { socketPath: join(world.at.dir, `${name}.${pod.name}`), agent: pod.socketPath },
+          { socketPath: join(installation.at.dir, `${name}.${pod.name}`), agent: pod.socketPath },
           { controller: name, pod: pod.name },
           this.ledger.note,
         ),
       ),
     );
     const reached = pods.map((pod, index) => ({ ...pod, socketPath: relays[index]!.socketPath }));
-    const instrument = join(world.at.dir, `${name}.instrument`);
-    const controller = await world.startController(reached, {
+    const instrument = join(installation.at.dir, `${name}.instrument`);
+    const controller = await installation.startController(reached, {
       haproxy: this.#haproxy,
       kubeconfig,
       nodeArgs: instrumentFlags(instrument),
@@ -179,15 +182,15 @@ export class Scene {
   async write(): Promise<string> {
     const name = `site-${(this.#hosts += 1)}`;
     const host = `${name}.test`;
-    const { metadata: _, ...rest } = ingress(name, host, 'app') as { metadata: object };
-    const object = { ...rest, metadata: { name, namespace: this.world.namespace } };
+    const { metadata: _, ...rest } = ingress(name, { host, service: 'app' }) as { metadata: object };
+    const object = { ...rest, metadata: { name, namespace: this.installation.namespace } };
     await createObject(this.cluster.access.api, ingresses, object);
     return host;
   }
 
   async delete(host: string): Promise<void> {
     const [name = ''] = host.split('.');
-    const { namespace } = this.world;
+    const { namespace } = this.installation;
     await deleteObject(this.cluster.access.api, { resource: ingresses, namespace, name });
   }
 
@@ -201,7 +204,7 @@ export class Scene {
 
   /** The next configuration; both of its libraries differ from the previous ones. */
   nextSet(broken = false): readonly object[] {
-    const { namespace, port } = this.world;
+    const { namespace, port } = this.installation;
     // Written as a range so that no check binds the port: the test pods share one address.
     const settings = { listeners: { i80: { bind: `127.0.0.1:${port}-${port}` } } };
     return configSet(namespace, { number: (this.#set += 1), settings, broken });
@@ -214,7 +217,7 @@ export class Scene {
 
   /** Starts a client that sends requests until the test ends. */
   probe(): Prober {
-    const prober = new Prober(this.world.port, STEADY);
+    const prober = new Prober(this.installation.port, STEADY);
     onCleanup(() => prober.stop());
     return prober;
   }
@@ -268,7 +271,7 @@ export class Scene {
     await until(
       async () => {
         for (let asked = 0; asked < ASKED_OF_ALL; asked += 1) {
-          const answer = await this.world.answer(pod!, host);
+          const answer = await this.installation.answer(pod!, host);
           if (answer !== wanted) throw new Error(`it answers ${answer}`);
         }
         return true;

@@ -47,7 +47,7 @@ function config(digest: string): MergedConfig {
 }
 
 /** A quarantine over a store of Ingresses. An Ingress with `bad` is refused as by HAProxy, one with `fail` as by a template. */
-export function quarantineRig(store?: StateStore) {
+export function quarantineHarness(store?: StateStore) {
   const clock = fakeClock();
   const log = memoryLog();
   const changes: QuarantineChange[] = [];

@@ -12,7 +12,7 @@ import { freePort } from '../../haproxy/free-port.ts';
 import { runtimeCommand } from '../../haproxy/runtime-command.ts';
 import { until } from '../../haproxy/until.ts';
 import { hapticCommand } from '../../program/index.ts';
-import { World, type Controller } from '../e2e/world.ts';
+import { Installation, type Controller } from '../../support/installation.ts';
 
 export const LABELS = { 'app.kubernetes.io/name': 'haproxy' };
 
@@ -37,8 +37,8 @@ export interface Machine {
 }
 
 /** An installation whose HAProxy pods are found: there is no kubelet, so its Pod objects are written by the test. */
-export class PodWorld {
-  readonly world: World;
+export class PodHarness {
+  readonly installation: Installation;
   readonly cluster: ClusterAccess;
   readonly #port: number;
   readonly #authority: CertificateAuthority;
@@ -47,16 +47,16 @@ export class PodWorld {
   readonly #mountPoint: string;
 
   private constructor(
-    world: World,
+    installation: Installation,
     cluster: ClusterAccess,
     port: number,
     authority: CertificateAuthority,
     controller: { readonly contents: TlsContents; readonly files: TlsContents },
   ) {
-    this.world = world;
+    this.installation = installation;
     this.cluster = cluster;
     this.#port = port;
-    this.#mountPoint = join(world.at.dir, 'pod');
+    this.#mountPoint = join(installation.at.dir, 'pod');
     this.#authority = authority;
     this.#controller = controller.contents;
     this.#controllerFiles = controller.files;
@@ -67,22 +67,29 @@ export class PodWorld {
     programs: KubePrograms,
     namespace: string,
     spec: object = {},
-  ): Promise<PodWorld> {
-    const world = await World.open(cluster, programs.kubectl, namespace);
+  ): Promise<PodHarness> {
+    const installation = await Installation.open(cluster, programs.kubectl, namespace);
     const port = await freePort();
     const authority = await CertificateAuthority.create('agents');
     const contents = await tlsContents(authority, CONTROLLER);
     const { files } = await MountedSecret.create(contents);
-    await mkdir(join(world.at.dir, 'pod'));
-    await world.install({ listeners: { i80: { bind: `0.0.0.0:${HTTP_PORT}` } } });
+    await mkdir(join(installation.at.dir, 'pod'));
+    await installation.install({ listeners: { i80: { bind: `0.0.0.0:${HTTP_PORT}` } } });
     const patch = { spec: { podSelector: { matchLabels: LABELS }, agent: { port }, ...spec } };
-    await world.kubectlRun(['patch', 'htplcfg', 'haptic', '--type=merge', '-p', JSON.stringify(patch)]);
-    return new PodWorld(world, cluster, port, authority, { contents, files });
+    await installation.kubectlRun([
+      'patch',
+      'htplcfg',
+      'haptic',
+      '--type=merge',
+      '-p',
+      JSON.stringify(patch),
+    ]);
+    return new PodHarness(installation, cluster, port, authority, { contents, files });
   }
 
   startController(haproxy: string, args: readonly string[] = []): Promise<Controller> {
     const deployAgent = { mode: 'discover', tls: this.#controllerFiles };
-    return this.world.startController([], { haproxy, deployAgent, args });
+    return this.installation.startController([], { haproxy, deployAgent, args });
   }
 
   async startMachine(haproxyBinary: string): Promise<Machine> {
@@ -143,7 +150,10 @@ export class PodWorld {
   async createPod(
     name: string,
     machine: Machine,
-    { labels = LABELS, namespace = this.world.namespace }: { labels?: object; namespace?: string } = {},
+    {
+      labels = LABELS,
+      namespace = this.installation.namespace,
+    }: { labels?: object; namespace?: string } = {},
   ): Promise<string> {
     const path = `/api/v1/namespaces/${namespace}/pods`;
     const body = {
@@ -167,7 +177,10 @@ export class PodWorld {
   async setStatus(
     name: string,
     { address }: Machine,
-    { phase = 'Running', namespace = this.world.namespace }: { phase?: string; namespace?: string } = {},
+    {
+      phase = 'Running',
+      namespace = this.installation.namespace,
+    }: { phase?: string; namespace?: string } = {},
   ): Promise<void> {
     await this.cluster.api.json({
       method: 'PATCH',
@@ -187,11 +200,11 @@ export class PodWorld {
   /** `gone`: without the time to stop that it would have. */
   async deletePod(name: string, { gone = true } = {}): Promise<void> {
     const grace = gone ? ['--grace-period=0', '--force'] : ['--wait=false', '--grace-period=300'];
-    await this.world.kubectlRun(['delete', 'pod', name, ...grace]);
+    await this.installation.kubectlRun(['delete', 'pod', name, ...grace]);
   }
 
   async label(name: string, ...labels: readonly string[]): Promise<void> {
-    await this.world.kubectlRun(['label', 'pod', name, '--overwrite', ...labels]);
+    await this.installation.kubectlRun(['label', 'pod', name, '--overwrite', ...labels]);
   }
 
   /** Waits until all of these run one plan, which is none of those; its id. */

@@ -36,7 +36,7 @@ export type ValidatorRun = (
   context: HookContext,
 ) => Promise<void>;
 
-export interface Rig extends AsyncDisposable {
+export interface Harness extends AsyncDisposable {
   readonly controller: Controller;
   readonly clock: FakeClock;
   readonly log: MemoryLog;
@@ -96,7 +96,7 @@ function engine(): TemplateEngine {
 const options = z.strictObject({});
 
 function otherValidator(
-  rig: Pick<Rig, 'external' | 'custom'>,
+  harness: Pick<Harness, 'external' | 'custom'>,
   kind: 'external' | 'custom',
 ): EnabledPlugin<Hooks> {
   const plugin = definePlugin({
@@ -106,14 +106,14 @@ function otherValidator(
     judge: kind,
     setup({ name, hooks }) {
       hooks.validate.tapPromise(name, async (candidate, findings, context) => {
-        await rig[kind]?.(candidate, findings, context.signal, context);
+        await harness[kind]?.(candidate, findings, context.signal, context);
       });
     },
   });
   return { plugin };
 }
 
-function validatorPlugin(rig: Pick<Rig, 'judge'>): EnabledPlugin<Hooks> {
+function validatorPlugin(harness: Pick<Harness, 'judge'>): EnabledPlugin<Hooks> {
   const plugin = definePlugin({
     name: 'judge',
     apiVersion: 1,
@@ -123,7 +123,7 @@ function validatorPlugin(rig: Pick<Rig, 'judge'>): EnabledPlugin<Hooks> {
       provide(VALIDATOR_BINARY, { version: async () => '3.4.7' });
       hooks.validate.tapPromise(name, async (candidate, findings, context) => {
         if (refuseUnloadable(candidate, findings)) return;
-        await rig.judge?.(candidate, findings, context.signal, context);
+        await harness.judge?.(candidate, findings, context.signal, context);
       });
     },
   });
@@ -134,7 +134,7 @@ function observerPlugin({
   told,
   verdicts,
   released,
-}: Pick<Rig, 'told' | 'verdicts' | 'released'>): EnabledPlugin<Hooks> {
+}: Pick<Harness, 'told' | 'verdicts' | 'released'>): EnabledPlugin<Hooks> {
   const plugin = definePlugin({
     name: 'observer',
     apiVersion: 1,
@@ -166,10 +166,10 @@ function observerPlugin({
  * @param prepare Changes the rig before the start.
  * @param create Creates another controller than the one with the small template engine.
  */
-export async function controllerRig(
-  prepare: (rig: Rig) => void = () => {},
+export async function controllerHarness(
+  prepare: (harness: Harness) => void = () => {},
   create: (options: ControllerOptions, engine: TemplateEngine) => Promise<Controller> = composeController,
-): Promise<Rig> {
+): Promise<Harness> {
   const clock = fakeClock();
   const log = memoryLog();
   const stopping = new AbortController();
@@ -209,9 +209,9 @@ export async function controllerRig(
     observerPlugin(parts),
   ];
   const controller = await create({ plugins, log, clock }, engine());
-  const rig: Rig = Object.assign(parts, { controller });
-  prepare(rig);
+  const harness: Harness = Object.assign(parts, { controller });
+  prepare(harness);
   running = controller.run(stopping.signal);
   await settle();
-  return rig;
+  return harness;
 }

@@ -3,10 +3,10 @@ import { kubePrograms } from '../../../tools/kube/index.ts';
 import { currentMinor, type TestCluster } from '../../cluster/index.ts';
 import { freePort } from '../../haproxy/free-port.ts';
 import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
-import { configObject, libraryObject, libraryObjects } from '../e2e/installation.ts';
-import { ingressClass } from '../e2e/objects.ts';
+import { configObject, libraryObject, libraryObjects } from '../../support/config-objects.ts';
+import { ingressClass } from '../../support/objects.ts';
 import { startOrigins } from '../e2e/origins.ts';
-import { World, type Controller, type HaproxyPod } from '../e2e/world.ts';
+import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { createSites, siteHost } from './objects.ts';
 import { timeUntil } from './measure.ts';
@@ -19,9 +19,9 @@ export interface Size {
 }
 
 /** An installation with many sites in a cluster of its own, and a HAProxy that waits for its first plan. */
-export class Installation {
+export class ScaleHarness {
   readonly cluster: TestCluster;
-  readonly world: World;
+  readonly installation: Installation;
   readonly pod: HaproxyPod;
   readonly haproxy: string;
   /** Address of the server for all sites. */
@@ -30,11 +30,11 @@ export class Installation {
   readonly #kubeconfig: string;
 
   private constructor(
-    parts: Pick<Installation, 'cluster' | 'world' | 'pod' | 'haproxy' | 'address' | 'sites'>,
+    parts: Pick<ScaleHarness, 'cluster' | 'installation' | 'pod' | 'haproxy' | 'address' | 'sites'>,
     kubeconfig: string,
   ) {
     this.cluster = parts.cluster;
-    this.world = parts.world;
+    this.installation = parts.installation;
     this.pod = parts.pod;
     this.haproxy = parts.haproxy;
     this.address = parts.address;
@@ -42,34 +42,37 @@ export class Installation {
     this.#kubeconfig = kubeconfig;
   }
 
-  static async open(cluster: TestCluster, { sites, certificates }: Size): Promise<Installation> {
+  static async open(cluster: TestCluster, { sites, certificates }: Size): Promise<ScaleHarness> {
     const [{ kubectl }, haproxy] = await Promise.all([kubePrograms(currentMinor), haproxyBinary('3.4')]);
     const { name: namespace } = await cluster.access.namespace();
-    const world = await World.open(cluster.access, kubectl, namespace);
+    const installation = await Installation.open(cluster.access, kubectl, namespace);
     const { addresses, port } = await startOrigins(1);
     const [address = ''] = addresses;
-    await world.install({}, 'all');
+    await installation.install({}, 'all');
     if (certificates) {
-      const listeners = { i80: { bind: `127.0.0.1:${world.port}` } };
+      const listeners = { i80: { bind: `127.0.0.1:${installation.port}` } };
       const secure = { 'i80-tls': { bind: `127.0.0.1:${await freePort()}` } };
       // The sites are asked over http.
       const ssl = { listeners: secure, redirect: { enabled: false } };
       const libraries = [...libraryObjects(namespace, 'all'), libraryObject(namespace, 'ssl')];
-      await world.apply(...libraries, configObject(namespace, libraries, { settings: { listeners, ssl } }));
+      await installation.apply(
+        ...libraries,
+        configObject(namespace, libraries, { settings: { listeners, ssl } }),
+      );
     }
-    await world.apply(ingressClass);
+    await installation.apply(ingressClass);
     await createSites(cluster.access.api, { namespace, count: sites, address, port, certificates });
-    const pod = await world.startPod('haproxy-0', haproxy);
-    const kubeconfig = await world.controllerKubeconfig(controllerRules());
-    return new Installation({ cluster, world, pod, haproxy, address, sites }, kubeconfig);
+    const pod = await installation.startPod('haproxy-0', haproxy);
+    const kubeconfig = await installation.controllerKubeconfig(controllerRules());
+    return new ScaleHarness({ cluster, installation, pod, haproxy, address, sites }, kubeconfig);
   }
 
   async serves(host: string): Promise<boolean> {
-    return (await this.world.answer(this.pod, host).catch(() => 0)) === this.address;
+    return (await this.installation.answer(this.pod, host).catch(() => 0)) === this.address;
   }
 
   startController(plugins: readonly object[] = []): Promise<Controller> {
-    return this.world.startController([this.pod], {
+    return this.installation.startController([this.pod], {
       haproxy: this.haproxy,
       kubeconfig: this.#kubeconfig,
       plugins,
@@ -104,12 +107,12 @@ export class Webhook {
     this.#place = place;
   }
 
-  static async prepare({ world }: Installation): Promise<Webhook> {
-    return new Webhook(await WebhookPlace.open(world.at.dir));
+  static async prepare({ installation }: ScaleHarness): Promise<Webhook> {
+    return new Webhook(await WebhookPlace.open(installation.at.dir));
   }
 
   /** Changes of Ingresses are judged until the returned function is called. */
-  register({ cluster }: Installation): Promise<() => Promise<unknown>> {
+  register({ cluster }: ScaleHarness): Promise<() => Promise<unknown>> {
     return this.#place.register(cluster.access, 'haptic', { ingresses: validatedWatch() });
   }
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { ClusterAccess } from '../../cluster/index.ts';
+import type { ClusterAccess } from '../cluster/index.ts';
 import {
   jsonLines,
   place,
@@ -13,14 +13,14 @@ import {
   type LogLine,
   type Place,
   type Running,
-} from '../../e2e/haptic-process.ts';
-import { onCleanup } from '../../haproxy/cleanup.ts';
-import { freePort } from '../../haproxy/free-port.ts';
-import { request } from '../../haproxy/raw-request.ts';
-import { until } from '../../haproxy/until.ts';
-import { hapticCommand } from '../../program/index.ts';
-import { controllerRules, type ControllerRules } from '../rbac/controller-rules.ts';
-import { installation, type Watched } from './installation.ts';
+} from '../e2e/haptic-process.ts';
+import { onCleanup } from '../haproxy/cleanup.ts';
+import { freePort } from '../haproxy/free-port.ts';
+import { request } from '../haproxy/raw-request.ts';
+import { until } from '../haproxy/until.ts';
+import { hapticCommand } from '../program/index.ts';
+import { controllerRules, type ControllerRules } from '../kube/rbac/controller-rules.ts';
+import { configObjects, type Watched } from './config-objects.ts';
 
 export interface HaproxyPod {
   readonly name: string;
@@ -44,7 +44,7 @@ export interface Controller extends Running {
 const defined = new Set<string>();
 
 /** An installation: a namespace with HAProxy pods and controllers. Everything stops when the test ends. */
-export class World {
+export class Installation {
   readonly cluster: ClusterAccess;
   readonly kubectl: string;
   readonly namespace: string;
@@ -55,7 +55,7 @@ export class World {
   #users = 0;
 
   private constructor(
-    parts: Pick<World, 'cluster' | 'kubectl' | 'namespace' | 'at' | 'kubeconfig' | 'port'>,
+    parts: Pick<Installation, 'cluster' | 'kubectl' | 'namespace' | 'at' | 'kubeconfig' | 'port'>,
   ) {
     this.cluster = parts.cluster;
     this.kubectl = parts.kubectl;
@@ -65,11 +65,11 @@ export class World {
     this.port = parts.port;
   }
 
-  static async open(cluster: ClusterAccess, kubectl: string, namespace: string): Promise<World> {
+  static async open(cluster: ClusterAccess, kubectl: string, namespace: string): Promise<Installation> {
     const at = await place();
     const kubeconfig = join(at.dir, 'kubeconfig');
     await writeFile(kubeconfig, cluster.adminKubeconfig);
-    return new World({ cluster, kubectl, namespace, at, kubeconfig, port: await freePort() });
+    return new Installation({ cluster, kubectl, namespace, at, kubeconfig, port: await freePort() });
   }
 
   /** Runs kubectl. */
@@ -100,7 +100,7 @@ export class World {
   async install(settings: object = {}, watched?: Watched): Promise<void> {
     await this.#define();
     const listeners = { i80: { bind: `127.0.0.1:${this.port}` } };
-    await this.apply(...installation(this.namespace, { listeners, ...settings }, watched));
+    await this.apply(...configObjects(this.namespace, { listeners, ...settings }, watched));
   }
 
   /** Applies the CustomResourceDefinitions once for each cluster. */

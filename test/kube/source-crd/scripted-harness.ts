@@ -53,7 +53,7 @@ export function object(name: string, fields: object = {}): KubeObject {
   };
 }
 
-export interface Scene {
+export interface ScriptedHarness {
   readonly told: string[];
   readonly discovery: Discovery;
   readonly subscription: Subscription;
@@ -76,10 +76,10 @@ function isSelected({ query }: Call, one: KubeObject): boolean {
 }
 
 /** Fills a store from an API server whose answers the test sets. ConfigMaps name a Secret. */
-export async function openScene(
+export async function scriptedHarness(
   watches: Readonly<Record<string, WatchContent>>,
   interest: Partial<ObjectInterest> = {},
-): Promise<Scene> {
+): Promise<ScriptedHarness> {
   const server = await ScriptedApi.start();
   const open = new Map<{ write(text: string): void }, Call>();
   const told: string[] = [];
@@ -121,7 +121,7 @@ export async function openScene(
     log,
     signal: stop.signal,
   });
-  const here: Scene = {
+  const here: ScriptedHarness = {
     told,
     discovery,
     subscription,

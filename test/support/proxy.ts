@@ -12,8 +12,8 @@ import { rawRequest, type RawResponse } from '../haproxy/raw-request.ts';
 import { startHaproxy, type RunningHaproxy } from '../haproxy/start-haproxy.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import type { Haproxy } from '../haproxy/versions.ts';
-import { library, merged } from './libraries.ts';
-import { productionPlugins, templateNames, type RoutingPlugins } from './plugin-globals.ts';
+import { library, merged } from '../routing/libraries.ts';
+import { productionPlugins, templateNames, type RoutingPlugins } from '../routing/plugin-globals.ts';
 
 export interface SiteOptions {
   /** Changes the text of the base library. */

@@ -3,7 +3,7 @@ import { AnnotationTables, readAnnotations, type Reading } from '@haptic/ingress
 import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { library, merged } from '../routing/libraries.ts';
-import { siteRenderer } from '../routing/site.ts';
+import { siteRenderer } from '../support/proxy.ts';
 import { rsaPair } from '../routing/tls-secrets.ts';
 
 export type Annotations = Readonly<Record<string, string>>;

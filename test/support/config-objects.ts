@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { parseOnce } from '../../parse-once.ts';
+import { parseOnce } from '../parse-once.ts';
 
 /** The libraries that tests install, in merge order. */
 export const LIBRARIES = ['base', 'ingress'] as const;
@@ -26,7 +26,7 @@ interface Shipped {
 
 function shippedLibrary(name: string): Shipped {
   return parseOnce(
-    readFileSync(new URL(`../../../chart/libraries/${name}.yaml`, import.meta.url), 'utf8'),
+    readFileSync(new URL(`../../chart/libraries/${name}.yaml`, import.meta.url), 'utf8'),
   ) as Shipped;
 }
 
@@ -79,7 +79,7 @@ export function libraryObjects(
 }
 
 /** The configuration objects that a Helm install would create. */
-export function installation(namespace: string, settings: object, watched?: Watched): readonly Manifest[] {
+export function configObjects(namespace: string, settings: object, watched?: Watched): readonly Manifest[] {
   const libraries = libraryObjects(namespace, watched);
   return [...libraries, configObject(namespace, libraries, { settings })];
 }
