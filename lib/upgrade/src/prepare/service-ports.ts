@@ -47,11 +47,13 @@ export async function mendPorts(
   const ports = spec.type === 'ClusterIP' ? spec.ports : withNodePorts(spec.ports, present);
   // A tool that patches on the client keeps its fields, so that it can remove them after a change to server-side apply.
   const owner = ownersOf(live).find(({ fieldsV1 }) => fieldsV1?.['f:spec']?.['f:ports'] !== undefined);
+  // The API server drops the other fields of a load balancer by itself, but refuses this one.
+  const dropped = spec.type === 'LoadBalancer' ? {} : { loadBalancerSourceRanges: null };
   const signal = AbortSignal.timeout(WRITE_MS);
   const patched = await mergeObject(
     api,
     key,
-    { metadata: { annotations }, spec: { ...spec, ports } } satisfies Manifest['Service'],
+    { metadata: { annotations }, spec: { ...dropped, ...spec, ports } } satisfies Manifest['Service'],
     { fieldManager: owner?.operation === 'Update' ? owner.manager : fieldManager, signal },
   );
   await releaseFields(key, patched, { api, signal });
