@@ -304,6 +304,8 @@ export interface MergedConfig {
   readonly yielded?: readonly YieldedName[];
   /** The libraries and the config that were merged, in merge order. */
   readonly sources: readonly MergedSource[];
+  /** True for a library's test that renders without the snippets and files of later sources. Such a render is never deployed. */
+  readonly isPartial?: true;
   /** SHA-256 of the content, independent of the order of keys. */
   readonly digest: string;
 }

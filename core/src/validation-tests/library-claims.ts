@@ -57,7 +57,8 @@ export function withoutAdditions(config: MergedConfig, library: Source): MergedC
     kind,
     Object.fromEntries(Object.entries(config[kind]).filter(([, content]) => !left.has(content))),
   ]);
-  return { ...config, ...(Object.fromEntries(kept) as Pick<MergedConfig, (typeof ADDABLE)[number]>) };
+  const entries = Object.fromEntries(kept) as Pick<MergedConfig, (typeof ADDABLE)[number]>;
+  return { ...config, ...entries, isPartial: true };
 }
 
 function withoutLaterFixtures(config: MergedConfig, { test, fixtures }: PreparedTest): Fixtures {

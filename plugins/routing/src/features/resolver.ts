@@ -84,7 +84,7 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
   const hasLibrary = Object.hasOwn(config.templateSnippets, 'features-stage');
   const [ofPlugin] = featureCode(registeredFeatures().all).plugins;
   // Older libraries would serve a route without running the plugin's steps.
-  if (hasLibrary && ofPlugin && !Object.hasOwn(config.files, 'features-steps.lua')) {
+  if (hasLibrary && ofPlugin && !config.isPartial && !Object.hasOwn(config.files, 'features-steps.lua')) {
     const message = `the feature ${ofPlugin.name} of a plugin needs the library "features-http" of this release`;
     throw new Refused([{ where: 'libraryRefs', message }]);
   }
