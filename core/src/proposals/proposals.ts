@@ -30,6 +30,20 @@ interface Waiting extends Pick<PromiseWithResolvers<Checked | Error>, 'resolve'>
   readonly proposal: Proposal;
   readonly context: HookContext;
   readonly skipsCertificates: boolean;
+  isAnswered?: true;
+}
+
+/** A proposal in one round. If that gives way, its work ends and gives no answer. */
+function attemptOf(waiting: Waiting, givesWay: AbortSignal): Waiting {
+  return {
+    ...waiting,
+    context: { ...waiting.context, signal: AbortSignal.any([waiting.context.signal, givesWay]) },
+    resolve(result) {
+      if (givesWay.aborted) return;
+      waiting.isAnswered = true;
+      waiting.resolve(result);
+    },
+  };
 }
 
 /** Proposals that wait for their answer. More are denied. */
@@ -50,9 +64,10 @@ export class Proposals {
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
-    this.#rounds = new Rounds(options.clock, (round) =>
-      this.#run(round).catch((error: Error) => round.forEach(({ resolve }) => resolve(error))),
-    );
+    this.#rounds = new Rounds(options.clock, (all, givesWay) => {
+      const round = all.filter(({ isAnswered }) => !isAnswered).map((one) => attemptOf(one, givesWay));
+      return this.#run(round).catch((error: Error) => round.forEach(({ resolve }) => resolve(error)));
+    });
   }
 
   /** @throws Retry while no configuration serves, or too many proposals wait; Cancelled */

@@ -47,8 +47,27 @@ describe('proposals that arrive during a check', () => {
       scene.propose(`p${count}`, stop.signal).catch(() => undefined);
       await scene.after(90);
     }
-    expect(scene.checks).toHaveLength(2);
+    expect(scene.checks.at(-1)!.names).toMatch(/^p0,p1,.*,p11/);
     stop.abort();
+  });
+
+  it('take a young check into their burst, and leave an old one alone', async () => {
+    await using scene = await held();
+    const { checks, propose, after } = scene;
+    const burst = (prefix: string) => Array.from({ length: 8 }, (_, index) => propose(prefix + index));
+    const answers = [propose('a')];
+    await after(900);
+    answers.push(...burst('b'));
+    expect(await after(100)).toEqual(['a', 'a,b0,b1,b2,b3,b4,b5,b6,b7']);
+    expect(checks.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+    checks[1]!.pass();
+    await Promise.all(answers);
+    answers.push(propose('c'));
+    await after(1_000);
+    answers.push(...burst('d'));
+    expect((await after(100)).slice(2)).toEqual(['c', 'd0,d1,d2,d3,d4,d5,d6,d7']);
+    for (const { pass } of checks) pass();
+    expect(await Promise.all(answers)).toMatchObject(answers.map(() => ({ allowed: true })));
   });
 
   it('keep their shared check until the last caller has gone', async () => {
@@ -77,7 +96,7 @@ describe('proposals that arrive during a check', () => {
     for (const stop of stops) stop.abort();
     await waiting;
     scene.rig.judge = undefined;
-    await scene.after(0);
+    await scene.after(100);
     expect(await scene.propose('late')).toMatchObject({ allowed: true });
   });
 });
