@@ -11,7 +11,7 @@ import { rsaPair } from '../../test/routing/tls-secrets.ts';
 import { haproxyBinary } from '../haproxy/index.ts';
 import { middleOf, type BenchResult } from './bench.ts';
 import { startHaptic } from './requests/haptic.ts';
-import { startHandWritten, startNginx, startTraefik } from './requests/peers.ts';
+import { startHandWritten, startNginx, startSameWork, startTraefik } from './requests/peers.ts';
 import { browserHeaders, shapes, type Proxy, type Shape } from './requests/shapes.ts';
 import { wrk } from './requests/wrk.ts';
 
@@ -19,9 +19,11 @@ const ROUNDS = Number(process.env['ROUNDS'] ?? 5);
 const VERSION = (process.env['HAPROXY'] ?? '3.4') as '3.4';
 
 const BY_HAND = 'HAProxy by hand';
+const SAME_WORK = 'HAProxy, same work';
 const proxies = {
   HAPTIC: startHaptic,
   [BY_HAND]: startHandWritten,
+  [SAME_WORK]: startSameWork,
   nginx: startNginx,
   Traefik: startTraefik,
 };
@@ -84,7 +86,7 @@ export async function run(
     for (const [column, start] of chosen(proxies, words)) running.push([column, await start(setup)]);
     const cells = chosen<Shape>(shapes, words).flatMap(([name, shape]) =>
       running.map(([column, proxy]) => {
-        const lacks = column === BY_HAND && shape === shapes['external auth'];
+        const lacks = [BY_HAND, SAME_WORK].includes(column) && shape === shapes['external auth'];
         return { name, column, proxy, lacks, shape: lacks ? shapes.plain : shape, costs: [] as number[] };
       }),
     );

@@ -6,7 +6,7 @@ import { freePort } from '../../../test/haproxy/free-port.ts';
 import { processesWhere } from '../../../test/haproxy/processes.ts';
 import { nginxBinary } from '../../nginx/index.ts';
 import { traefikBinary } from '../cluster/traefik.ts';
-import type { Proxy, Setup } from './shapes.ts';
+import { shapes, type Proxy, type Setup } from './shapes.ts';
 
 type Ports = Proxy['ports'];
 
@@ -26,15 +26,44 @@ async function startPeer(
   return { ports, pids: async () => [pid, ...processesWhere(isChild).map((line) => Number.parseInt(line))] };
 }
 
+/** What HAPTIC does beyond the plainest rules, each in the cheapest form for one known route. */
+const SAME_WORK = {
+  global: 'global\n  expose-experimental-directives',
+  frontend: `http-request del-header x-haptic- -m beg
+  http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
+  http-request del-header x-forwarded- -m beg if { req.hdr_names -m sub forwarded real }
+  http-request normalize-uri path-strip-dotdot full if { pathq -m sub % /. // ; }
+  http-request normalize-uri percent-decode-unreserved
+  http-request normalize-uri percent-to-uppercase`,
+  dialect: `http-request del-header [^a-z0-9-] -m reg if { req.hdr_names -m reg [^a-z0-9,-]|proxy }
+  http-request set-header X-Real-IP %[src]
+  http-request set-header X-Request-ID %[uuid] if !{ req.fhdr(X-Request-ID) -m found }
+  http-request set-header X-Forwarded-Scheme %[ssl_fc,iif(https,http)]
+  http-request set-header X-Scheme %[ssl_fc,iif(https,http)]
+  http-request set-header X-Forwarded-Host %[req.fhdr(host)]
+  http-request set-header X-Forwarded-Port %[ssl_fc,iif(443,80)]`,
+  cors: `http-response add-header Vary Origin
+  http-response set-header Access-Control-Allow-Methods "GET, PUT, POST, DELETE, PATCH, OPTIONS"
+  http-response set-header Access-Control-Allow-Headers DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization
+  http-response set-header Access-Control-Max-Age 1728000`,
+};
+
+/** Hand-written rules that also normalise the target and set the same headers as HAPTIC: the floor for its cost. */
+export function startSameWork(setup: Setup): Promise<Proxy> {
+  return startHandWritten(setup, SAME_WORK);
+}
+
 /** The rules as a person would write them for these routes. It has no external auth. */
-export function startHandWritten(setup: Setup): Promise<Proxy> {
+export function startHandWritten(setup: Setup, more: Partial<typeof SAME_WORK> = {}): Promise<Proxy> {
   const server = `server one 127.0.0.1:${setup.origin}`;
-  const hosts = [...setup.sites, 'localhost'].map((host) => `${host} web\n`).join('');
+  const dialect = shapes['defaults of the nginx dialect'].host;
+  const hosts = [...setup.sites, 'localhost'].map((host) => `${host} ${host === dialect ? 'dialect' : 'web'}\n`).join('');
   return startPeer(setup, (dir, ports) => ({
     command: [setup.haproxy, '-f', join(dir, 'haproxy.cfg')],
     files: {
       'hosts.map': `${hosts}api.test api\ngw.test gw\n`,
       'haproxy.cfg': `
+${more.global ?? ''}
 defaults
   mode http
   timeout client 50s
@@ -44,10 +73,14 @@ defaults
 frontend http
   bind 127.0.0.1:${ports.http}
   bind 127.0.0.1:${ports.tls} ssl crt ${dir}/site.pem
+  ${more.frontend ?? ''}
   http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
   use_backend %[req.hdr(host),host_only,lower,map_str(${dir}/hosts.map)]
   default_backend web
 backend web
+  ${server}
+backend dialect
+  ${more.dialect ?? ''}
   ${server}
 backend gw
   http-request set-header X-Track beta if { req.hdr(x-env) -m str beta }
@@ -61,6 +94,8 @@ backend api
   http-request replace-path ^/api(/|$)(.*) /\\2
   http-response set-header Access-Control-Allow-Origin %[var(txn.o)] if { var(txn.o) -m str https://app.test }
   http-response set-header Access-Control-Allow-Credentials true
+  ${more.dialect ?? ''}
+  ${more.cors ?? ''}
   ${server}
 `,
     },

@@ -10,7 +10,7 @@ export interface Shape {
 export const shapes = {
   plain: { host: 'site7.test', path: '/a/b', listener: 'http' },
   'wildcard host': { host: 'x.wild.test', path: '/a/b', listener: 'http' },
-  'defaults of the nginx dialect': { host: 'site7.test', path: '/a/b', listener: 'dialect' },
+  'defaults of the nginx dialect': { host: 'site8.test', path: '/a/b', listener: 'dialect' },
   'header match and set header': { host: 'gw.test', path: '/a/b', listener: 'gateway' },
   'rewrite, CORS, source list, rate': { host: 'api.test', path: '/api/a/b', listener: 'dialect' },
   'external auth': { host: 'auth.test', path: '/a/b', listener: 'dialect' },
