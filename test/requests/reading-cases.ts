@@ -165,6 +165,29 @@ export const hosts: Readonly<Record<string, Rows[string] & { readonly further?: 
       ['/en/ruled/open', { url: '/ruled/open' }],
     ],
   },
+  'own-rules': {
+    features: {
+      rules: [
+        denying('^/metrics$'),
+        { when: [{ text: [{ from: 'uri' }], regex: '^/shop' }], action: { kind: 'respond', status: 410 } },
+        ...rewriting({}).rules!,
+        denying('^/(late|open/a)$'),
+      ],
+    },
+    further: [['/open', {}]],
+    asks: [
+      ...['/en/metrics', '/en/metrics;x', '/en/%6detrics', '/en/late'].map(
+        (path) => [path, { status: 403 }] as const,
+      ),
+      ['/shop', { status: 410 }],
+      ['/en/shop', { url: '/shop' }],
+      ['/en/open/a', { url: '/open/a' }],
+    ],
+  },
+  'own-rules-break': {
+    features: { rules: [denying('^/metrics$'), ...rewriting({ break: true }).rules!] },
+    asks: [['/en/metrics', { url: '/metrics' }]],
+  },
   break: {
     features: rewriting({ break: true }),
     further: [

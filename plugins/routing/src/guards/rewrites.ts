@@ -5,7 +5,7 @@ import type { MapEntry } from '../model/map-entry.ts';
 import { canonicalPath } from '../model/path.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 import type { Table } from '../match/table.ts';
-import { distinctGuarded, lacksGuardOf, namespaceOf } from './route-guards.ts';
+import { distinctGuarded, lacksGuardOf, namespaceOf, routeGuards } from './route-guards.ts';
 
 /** Stands for all Services, and for a rewrite that meets every guard of its new path. */
 const ANY = '*';
@@ -32,8 +32,8 @@ export const enteringRewrites = perObject((from: Table) =>
       const services = starts.includes(ANY) ? undefined : servicesOf(prepared);
       const enters = (other: PreparedRoute): boolean =>
         lacksGuardOf(prepared, other) && (services === undefined || overlap(services, servicesOf(other)));
-      if (!hasEnforcedRules(prepared) && !guardedRoutes(into).get(namespaceOf(prepared))?.some(enters))
-        return [];
+      const hasRules = hasEnforcedRules(prepared) || (services === undefined && hasDenyingRules(prepared));
+      if (!hasRules && !guardedRoutes(into).get(namespaceOf(prepared))?.some(enters)) return [];
       const value = services === undefined ? ANY : starts.slice(0, MOST_STARTS).map(encodeText).join(',');
       return Object.freeze({ key: prepared.id, value, objects: prepared.objects });
     }),
@@ -44,6 +44,10 @@ function hasEnforcedRules({ features }: PreparedRoute): boolean {
   return features!.compiled.some((one) =>
     one?.enforced.some((scope) => scope.protects && scope.features.rules),
   );
+}
+
+function hasDenyingRules(prepared: PreparedRoute): boolean {
+  return routeGuards(prepared).needs.some((key) => key.startsWith('rules:'));
 }
 
 function overlap(some: readonly string[], others: readonly string[]): boolean {

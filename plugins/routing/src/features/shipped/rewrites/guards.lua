@@ -53,6 +53,14 @@ local function enforced_denial(r, path)
   end
 end
 
+-- Without `break`, the route's rules are tried again on a new path that they hold for. An older copy of features-http.lua cannot do that.
+local function own_denial(r, chosen, other, path)
+  if not r.program.rules or not F.denial then return nil end
+  local own = ("," .. chosen.has):match(",(rules:%x+)")
+  local holds = not other or other.value == chosen.value or own and other.needs:find(own, 1, true)
+  return holds and F.denial(r, r.program.rules, path, true)
+end
+
 local function refusal(r, starts)
   local chosen = readings.route_of(r.txn)
   if not chosen then return nil end
@@ -60,9 +68,9 @@ local function refusal(r, starts)
   if not all then return F.refusal(400) end
   for _, path in ipairs(all) do
     if readings.climbs(path) then return F.refusal(400) end
-    local denial = enforced_denial(r, path)
-    if denial then return denial end
     local other = chosen.find(path)
+    local denial = enforced_denial(r, path) or starts == "*" and own_denial(r, chosen, other, path)
+    if denial then return denial end
     local names = readings.lacking(chosen, other)
     if names and not is_exempt(r.txn, chosen, other, starts) then
       -- Only rules judge each reading anew.

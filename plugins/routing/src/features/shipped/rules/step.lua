@@ -30,10 +30,16 @@ local function response(r, action)
 end
 
 -- The answer of the rules if they deny the request with this path. No rule changes anything.
-function F.denial(r, rules, path)
+-- After a rewrite, the target that the client sent stays what it was, and the query is the new one.
+function F.denial(r, rules, path, is_rewritten)
   local uri = path .. r.search
   local reading = setmetatable({ path = path, lookup = path, uri = uri, sent_uri = uri }, { __index = r })
-  reading.normalised = r.normalised and setmetatable({ path = path, sent_uri = path .. r.normalised.search }, { __index = r.normalised })
+  if is_rewritten then
+    reading.sent_uri, reading.query, reading.search = r.sent_uri, r.new_query, r.new_query == "" and "" or "?" .. r.new_query
+    reading.normalised = false
+  else
+    reading.normalised = r.normalised and setmetatable({ path = path, sent_uri = path .. r.normalised.search }, { __index = r.normalised })
+  end
   for _, rule in ipairs(rules) do
     local action = rule.action
     local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
