@@ -10,13 +10,11 @@ import { ingress as webIngress, webApplication } from '../../../test/install/web
 import { ingress, service, slice } from '../../../test/support/objects.ts';
 import { createSites, manyAtOnce, resources } from '../../../test/kube/scale/objects.ts';
 import { testImage } from '../../image/index.ts';
+import { untilAtRest } from './rest.ts';
 
 const NAMESPACE = 'sites';
 const PORT = 8080;
 const SERVED_WITHIN_MS = 120_000;
-
-/** After a start, the leader reads and writes the address of each Ingress, 200 a second. */
-const restMs = (sites: number): number => 2_000 + sites * 5;
 
 /** Runs in the container of HAProxy, which has no shell. Prints the milliseconds of each check. */
 const BARE_CHECKS = `
@@ -71,7 +69,7 @@ export class Installation {
     await release.stoppedPodsGone();
     this.#address = await release.address();
     await this.served('hello');
-    await pause(restMs(this.#size.sites));
+    await untilAtRest();
   }
 
   /** Creates Services that no Ingress uses yet, and returns their names. */

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { middleOf, type BenchResult } from '../bench.ts';
 import type { Installation } from './installation.ts';
+import { untilAtRest } from './rest.ts';
 
 export interface Counts {
   readonly samples: number;
@@ -43,7 +44,7 @@ export async function measureWrites(
     checks.push(...(await installation.bareChecks(2)));
   }
   const checkMs = middleOf(checks);
-  const { denied, servedMs } = await writeAtOnce(installation, burst, checkMs, new Map());
+  const { denied, servedMs } = await writeAtOnce(installation, burst, new Map());
   return [
     ms('bare `haproxy -c`', checkMs),
     inChecks('a new Ingress is written', middleOf(written), checkMs),
@@ -63,7 +64,7 @@ export async function measureMistakes(
   const mistakes = new Map(
     MISTAKES.map((mistake, index) => [Math.floor(((index + 0.5) * burst) / MISTAKES.length), mistake]),
   );
-  const { denied, servedMs } = await writeAtOnce(installation, burst, checkMs, mistakes);
+  const { denied, servedMs } = await writeAtOnce(installation, burst, mistakes);
   const invalid = denied.filter((index) => mistakes.has(index)).length;
   const name = `with ${mistakes.size} invalid ones`;
   return [
@@ -77,11 +78,10 @@ export async function measureMistakes(
 async function writeAtOnce(
   installation: Installation,
   count: number,
-  checkMs: number,
   annotations: ReadonlyMap<number, object>,
 ) {
   const names = await installation.newServices(count);
-  await restAfter(checkMs);
+  await untilAtRest();
   const start = performance.now();
   const writes = await Promise.allSettled(
     names.map((name, index) => installation.write(name, annotations.get(index))),

@@ -57,7 +57,9 @@ export function startSameWork(setup: Setup): Promise<Proxy> {
 export function startHandWritten(setup: Setup, more: Partial<typeof SAME_WORK> = {}): Promise<Proxy> {
   const server = `server one 127.0.0.1:${setup.origin}`;
   const dialect = shapes['defaults of the nginx dialect'].host;
-  const hosts = [...setup.sites, 'localhost'].map((host) => `${host} ${host === dialect ? 'dialect' : 'web'}\n`).join('');
+  const hosts = [...setup.sites, 'localhost']
+    .map((host) => `${host} ${host === dialect ? 'dialect' : 'web'}\n`)
+    .join('');
   return startPeer(setup, (dir, ports) => ({
     command: [setup.haproxy, '-f', join(dir, 'haproxy.cfg')],
     files: {
