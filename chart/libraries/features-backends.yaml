@@ -108,7 +108,9 @@ templateSnippets:
       {% set words = {connect: "conn-failure", reset: "empty-response", timeout: "response-timeout", invalid: "junk-response"} %}
           retries {{ retry.retries ?? 3 }}
           retry-on{% for cause in retry.on ?? ["connect"] %} {{ words["" + cause] ?? cause }}{% else %} none{% endfor %}
-          {% if !retry.nonIdempotent %}
+          {% if retry.knownMethods %}
+          http-request disable-l7-retry if !{ method GET HEAD OPTIONS TRACE PUT DELETE }
+          {% elif !retry.nonIdempotent %}
           http-request disable-l7-retry if { method POST PATCH LOCK }
           {% endif %}
 
@@ -713,7 +715,7 @@ files:
       -- Retries after a pause. HAProxy repeats requests only at once, so _backoff repeats them for the status 425, and _internal waits.
       local F = features
       local AGAIN = 425
-      local NOT_IDEMPOTENT = { POST = true, PATCH = true, LOCK = true }
+      local IDEMPOTENT = { GET = true, HEAD = true, OPTIONS = true, TRACE = true, PUT = true, DELETE = true }
 
       -- Milliseconds until the request's time-out for all attempts.
       local function time_left(txn)
@@ -731,7 +733,7 @@ files:
       local function may_repeat(txn, backoff, status)
         local is_own = not txn:get_var("txn.answered")
         if is_own and status == 503 then return true end
-        if NOT_IDEMPOTENT[txn:get_var("txn.method")] then return false end
+        if not IDEMPOTENT[txn:get_var("txn.method")] then return false end
         if is_own then return status == 502 or status == 504 and backoff.afterTimeout end
         return backoff.statuses[tostring(status)]
       end

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@haptic/core/contract';
-import { Input, lastResult, listCopier, ListInput, type List } from '@haptic/collections';
+import { Input, listCopier, ListInput, type List } from '@haptic/collections';
 import { withinBudgets } from './match/budgets.ts';
 import {
   calledRoute,
@@ -10,7 +10,7 @@ import {
 } from './features/called-routes.ts';
 import { standInForInvalid } from './guards/stand-ins.ts';
 import { HostTables } from './match/host-tables.ts';
-import { listenerKey, Listeners } from './match/listeners.ts';
+import { Listeners } from './match/listeners.ts';
 import type { MapEntry } from './model/map-entry.ts';
 import { prepareRoute, type PreparedRoute } from './match/prepared-route.ts';
 import type { Listener, Route } from './model/route.ts';
@@ -58,17 +58,18 @@ type CompiledLists = Omit<CompiledRoutes, Long> & { readonly [K in Long]: List<C
 export class RouteCompiler {
   readonly #routes = new ListInput<Route>();
   readonly #defaultBackend = new ListInput<UsedBackend>();
-  readonly #listeners = new Input<Listeners>();
+  readonly #given = new ListInput<Listener>();
   readonly #tenancy = new Input<Tenancy['hosts']>();
   readonly #budgets = new Input<JsonObject>();
   readonly #callPolicy = new Input<CallPolicy | undefined>();
-  readonly #listenersOf = lastResult((listeners: readonly Listener[]) => new Listeners(listeners));
 
-  readonly #firstOfListeners = this.#routes.unique(({ listener }) => listener);
+  readonly #listeners = new Listeners(
+    this.#given.concat(this.#routes.unique(({ listener }) => listener).map(({ listener }) => listener)),
+  );
   readonly #prepared = this.#routes.map((route) => prepared(route));
   readonly #standIns = this.#prepared.map((outcome) => standIns.get(outcome));
   readonly #allowed = withinBudgets(this.#prepared.filter(isPrepared).concat(this.#standIns), this.#budgets);
-  readonly #placed = this.#allowed.routes.map((route) => placed(route, this.#listeners.value));
+  readonly #placed = this.#allowed.routes.map((route) => placed(route, this.#listeners));
   readonly #byTable = this.#placed.filter(isPrepared).groupBy(({ table }) => table);
   readonly #own = this.#byTable.map((routes) => hostTable(routes, this.#tenancy.value));
   readonly #hosts = new HostTables(this.#own, this.#byTable, this.#listeners);
@@ -125,8 +126,7 @@ export class RouteCompiler {
     this.#tenancy.set(tenancy);
     this.#callPolicy.setUnlessEqual(callPolicy);
     this.#budgets.setUnlessEqual(budgets);
-    const ofRoutes = this.#firstOfListeners.toArray().map(({ listener }) => listener);
-    this.#listeners.set(this.#listenersOf([...new Set([...listeners, ...ofRoutes])]));
+    this.#given.set(listeners);
     return {
       hosts: this.#hosts.update(),
       wildcards: this.#hosts.wildcards.toArray(),
@@ -147,8 +147,7 @@ export class RouteCompiler {
 
   /** The routes for a host pattern on all ports, as far as tenancy allows them. */
   #claimsOn(host: string): readonly PreparedRoute[] {
-    const ports = new Set(this.#listeners.value.all.map(([key]) => key.split('/')[0]));
-    return [...ports].flatMap(
+    return this.#listeners.portKeys.flatMap(
       (port) => ownedRoutes(this.#byTable.get(`${port}/${host}`), this.#tenancy.value).routes,
     );
   }
@@ -178,7 +177,7 @@ function prepared(route: Route): Outcome {
 }
 
 function placed(one: PreparedRoute, listeners: Listeners): Outcome {
-  if (listeners.ownerOf(one.covering) === listenerKey(one.route.listener)) return one;
+  if (listeners.serves(one.route.listener, one.covering)) return one;
   return dropped(one.route, 'OtherListener', 'a more specific listener of its port serves the host');
 }
 

@@ -20,6 +20,10 @@ export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './comp
 export * from '@haptic/collections';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
+export { keyTypeRank, MOST_EXCEPTIONS } from './certificates/exceptions.ts';
+export { compareText } from './match/precedence.ts';
+export { longestDuration } from './features/value-schemas.ts';
+export { ServiceSlices } from './backends/service-slices.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
 export { readAuthorities, readRevocations } from './certificates/authorities.ts';
 export type { UsedBackend } from './backends/used-backend.ts';

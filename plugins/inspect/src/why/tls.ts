@@ -29,7 +29,7 @@ export function handshake(trace: Trace, list: string): void {
 
 /** The answer 421 (Misdirected Request) if the SNI name and the Host header belong to different listeners; else undefined. */
 export function misdirected(trace: Trace, portKey: string, host: Entry | undefined): Ending | undefined {
-  if (!trace.isSecure || trace.sni === trace.host) return undefined;
+  if (!trace.isSecure || trace.sni === trace.host || host === undefined) return undefined;
   const named = hostEntry(trace, portKey, trace.sni);
   const [ofName, ofHost] = [named, host].map((entry) => entry?.value.split(/[|!]/)[0] ?? '-');
   if (ofName === ofHost) return undefined;

@@ -45,8 +45,9 @@ templateSnippets:
           http-request set-var(txn.r) var(txn.rt),word(3,' ') if routed
           acl host-context var(txn.rt),word(1,' '),rtrim(!),set-var(txn.hc) -m found
           acl same-context var(txn.p),concat(/,txn.sni),lua.ctx,set-var(txn.sc),strcmp(txn.hc) eq 0
-          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) }
-          http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - }
+          http-request return status 421 content-type text/plain string "misdirected\n" if tls !samesni !{ acl(host-context,same-context) } !{ var(txn.rt) -m beg -- '- - ' }
+          {# A port with an entry of its own has no default backend. #}
+          http-request set-var(txn.r) str(_404),map_str({{ path("map", "default-backend") }}) if { var(txn.k) -m str -- - } !{ var(txn.p),map_str({{ path("map", "default-backend") }}) -m found }
           # --- weights: "%id" -> "<total>|<one letter per share>", "%id|<letter>" -> route value
           acl weighted var(txn.r) -m beg %
           acl has-shares var(txn.r),field(1,|),set-var(txn.wk),map_str({{ path("map", "weights") }}),set-var(txn.w),field(1,|),set-var(txn.wn) -m found

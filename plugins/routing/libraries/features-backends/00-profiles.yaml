@@ -104,7 +104,9 @@ templateSnippets:
       {% set words = {connect: "conn-failure", reset: "empty-response", timeout: "response-timeout", invalid: "junk-response"} %}
           retries {{ retry.retries ?? 3 }}
           retry-on{% for cause in retry.on ?? ["connect"] %} {{ words["" + cause] ?? cause }}{% else %} none{% endfor %}
-          {% if !retry.nonIdempotent %}
+          {% if retry.knownMethods %}
+          http-request disable-l7-retry if !{ method GET HEAD OPTIONS TRACE PUT DELETE }
+          {% elif !retry.nonIdempotent %}
           http-request disable-l7-retry if { method POST PATCH LOCK }
           {% endif %}
 

@@ -44,7 +44,10 @@ export function exceptionsIn(
   };
 }
 
-function rankOf({ keyType }: Candidate): number {
+const rankOf = ({ keyType }: Candidate): number => keyTypeRank(keyType);
+
+/** The lower the rank, the more HAProxy prefers the key type. */
+export function keyTypeRank(keyType: string): number {
   const rank = PREFERRED.indexOf(keyType);
   return rank < 0 ? PREFERRED.length : rank;
 }

@@ -133,4 +133,6 @@ export interface Retry {
   readonly on?: readonly ('connect' | 'reset' | 'timeout' | 'invalid' | number)[];
   /** Also retries POST, PATCH and LOCK requests that already reached a server. */
   readonly nonIdempotent?: boolean;
+  /** Of requests that already reached a server, retries only those whose method RFC 9110 defines as idempotent. */
+  readonly knownMethods?: boolean;
 }

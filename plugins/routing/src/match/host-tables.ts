@@ -1,4 +1,4 @@
-import { Input, ListInput, NONE, orBefore, sameItems, type Groups, type List } from '@haptic/collections';
+import { Input, NONE, orBefore, sameItems, type Groups, type List } from '@haptic/collections';
 import { readingEntries } from '../guards/reading-tables.ts';
 import { enteringRewrites } from '../guards/rewrites.ts';
 import type { Listeners } from './listeners.ts';
@@ -38,14 +38,13 @@ export class HostTables {
   /** The entries of `rewrites.map`. */
   readonly rewrites: List<MapEntry>;
   readonly #entries: List<MapEntry>;
-  readonly #listeners: Input<Listeners>;
-  readonly #listenerHosts = new ListInput<Listeners['all'][number]>();
+  readonly #listeners: Listeners;
   /** The tables of wildcard hosts and of the default host, by name. */
   readonly #wide: Groups<string, Table>;
   readonly #hasWide = new Input<boolean>();
   readonly #cache = new TableCache();
 
-  constructor(tables: List<Table>, names: { has(name: string): boolean }, listeners: Input<Listeners>) {
+  constructor(tables: List<Table>, names: { has(name: string): boolean }, listeners: Listeners) {
     this.#listeners = listeners;
     this.#wide = tables
       .filter(({ name }) => name.includes('*') || name.includes('/~'))
@@ -53,8 +52,8 @@ export class HostTables {
     const ofRoutes = tables.map<HostLine>((table, before) =>
       table.name.includes('^') ? undefined : this.#line(table.name, table.covering, table, before),
     );
-    const ofListeners = this.#listenerHosts.map<HostLine>(([key, covering], before) =>
-      names.has(key) ? undefined : this.#line(key, covering, undefined, before),
+    const ofListeners = listeners.hosts.map<HostLine>((covering, before) =>
+      names.has(covering[0]!) ? undefined : this.#line(covering[0]!, covering, undefined, before),
     );
     const lines = ofRoutes.concat(ofListeners);
     this.#entries = lines.map(({ entry }) => entry);
@@ -76,7 +75,6 @@ export class HostTables {
   }
 
   update(): List<MapEntry> {
-    this.#listenerHosts.set(this.#listeners.value.all);
     this.#hasWide.set(this.#wide.toArray().length > 0);
     this.#cache.keepOnly(this.partial.toArray());
     return this.#entries.snapshot();
@@ -84,7 +82,7 @@ export class HostTables {
 
   #line(key: string, covering: readonly string[], own: Table | undefined, before?: HostLine): HostLine {
     const tables = this.#tablesOf(covering, own);
-    const context = this.#listeners.value.contextOf(covering) ?? sharedContext;
+    const context = this.#listeners.contextOf(covering) ?? sharedContext;
     if (before?.context === context && sameItems(before.tables, tables)) return before;
     const partial = orBefore(tables.filter((table) => table !== own && !this.#wide.has(table.name)));
     const entry = entryOf(key, context, tables);
@@ -94,17 +92,23 @@ export class HostTables {
   /** The routing tables to search for a host: its own, then the listener's wildcard tables as far as tenancy allows. */
   #tablesOf(covering: readonly string[], mine: Table | undefined): readonly Table[] {
     const tables = mine === undefined ? [] : [mine];
-    const owner = this.#hasWide.value ? this.#listeners.value.ownerOf(covering) : undefined;
+    const owner = this.#hasWide.value ? this.#listeners.ownerOf(covering) : undefined;
     if (owner === undefined) return tables;
     const border = covering.indexOf(owner);
+    const section = this.#listeners.sectionOf(covering);
+    // A section alone takes nothing from other routes: without rules of its own, its host is served like the next wider one.
+    let namespaces = mine || section === undefined ? new Set(mine?.namespaces) : undefined;
     for (let index = 1; index < covering.length; index += 1) {
       const wider = covering[index]!;
       // For a listener `*.shop.test`, the table of the wider `*.test` belongs to another listener. This listener's own routes for
       // `*.test` are in the table `<listener>^*.test`.
       const key = index <= border ? wider : `${owner}^${wider.slice(wider.indexOf('/') + 1)}`;
       const [table] = this.#wide.get(key);
-      const visible = table && this.#cache.visible(table, new Set(mine?.namespaces));
-      if (visible !== undefined) tables.push(visible);
+      if (table === undefined) continue;
+      const visible = this.#cache.visible(table, namespaces, section);
+      if (visible === undefined) continue;
+      tables.push(visible);
+      namespaces ??= new Set(visible.namespaces);
     }
     return tables;
   }

@@ -6,7 +6,9 @@ export function compareAge(a: PreparedRoute, b: PreparedRoute): number {
   const left = a.route.origin;
   const right = b.route.origin;
   return (
-    compareObjects(left.object, a.route.age, right.object, b.route.age) ||
+    compareNumbers(a.route.age ?? Infinity, b.route.age ?? Infinity) ||
+    compareText(left.sortsAs ?? left.object.namespace, right.sortsAs ?? right.object.namespace) ||
+    compareObjects(left.object, 0, right.object, 0) ||
     left.rule - right.rule ||
     left.index - right.index
   );
@@ -39,8 +41,10 @@ export function compareConditions(a: PreparedRoute, b: PreparedRoute): number {
 
 /** Orders regular expressions of one host: the longest first. */
 export function compareRegexes(a: PreparedRoute, b: PreparedRoute): number {
-  return lengthOf(b) - lengthOf(a) || compareConditions(a, b);
+  return Number(isLate(a)) - Number(isLate(b)) || lengthOf(b) - lengthOf(a) || compareConditions(a, b);
 }
+
+export const isLate = ({ route }: PreparedRoute): boolean => route.path.followsPrefixes === true;
 
 function lengthOf({ route, pathKey }: PreparedRoute): number {
   return route.path.writtenLength ?? pathKey.length;

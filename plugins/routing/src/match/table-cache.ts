@@ -11,8 +11,8 @@ export class TableCache {
    * Reduces a wildcard host's routing table to the routes that may serve unmatched requests of a more specific host, whose own routes
    * come from `namespaces`. Undefined if none remain.
    */
-  visible(table: Table, namespaces: ReadonlySet<string>): Table | undefined {
-    const { name, routes } = visibleRoutes(table, namespaces);
+  visible(table: Table, namespaces: ReadonlySet<string> | undefined, section?: string): Table | undefined {
+    const { name, routes } = visibleRoutes(table, namespaces, section);
     if (routes.length === 0) return undefined;
     if (name === table.name) return table;
     if (!sameItems(this.#known.get(name)?.routes ?? [], routes)) {

@@ -7,7 +7,7 @@ import { isGuarded, namespaceOf } from '../guards/route-guards.ts';
 import { isStandIn, mergedStandIn, standIn } from '../guards/stand-ins.ts';
 import { uniqueEntries, type MapEntry } from '../model/map-entry.ts';
 import { parentPrefix } from '../model/path.ts';
-import { compareAge, compareConditions, compareRegexes } from './precedence.ts';
+import { compareAge, compareConditions, compareRegexes, isLate } from './precedence.ts';
 import { ruleOf, type PreparedRoute } from './prepared-route.ts';
 import { describeRoute, dropped, type Shadowed } from './shadow.ts';
 
@@ -42,13 +42,15 @@ export interface Table {
 interface Keyed {
   readonly paths: ReadonlyMap<string, readonly PreparedRoute[]>;
   readonly regexes: readonly PreparedRoute[];
+  /** The regexes that follow all prefixes but `/`. */
+  readonly late: readonly PreparedRoute[];
 }
 
 /** Compiles the routes of one host, or the subset that requests for a more specific host may fall through to. */
 export function compileTable(name: string, routes: readonly PreparedRoute[]): Table {
   const { kept, shadowed } = withoutDuplicates(routes);
   const keyed = keyedRoutes(kept, shadowed);
-  const inForce = orBefore(joined([keyed.regexes, ...keyed.paths.values()]), routes);
+  const inForce = orBefore(joined([keyed.regexes, keyed.late, ...keyed.paths.values()]), routes);
   const { paths, lists, fastLists, keyIds, routeIds } = pathEntries(name, keyed);
   return {
     name,
@@ -102,7 +104,8 @@ function keyedRoutes(byAge: readonly PreparedRoute[], shadowed: Shadowed[]): Key
   }
   for (const [key, rules] of paths)
     paths.set(key, limited(rules, mostRulesOfPath, compareConditions, shadowed));
-  return { paths, regexes: limited(regexes, mostRegexes, compareRegexes, shadowed) };
+  const ordered = limited(regexes, mostRegexes, compareRegexes, shadowed);
+  return { paths, regexes: ordered.filter((one) => !isLate(one)), late: ordered.filter(isLate) };
 }
 
 /**
@@ -145,12 +148,12 @@ function pathEntries(
   const routeIds: (readonly MapEntry[])[] = [];
   const keys = new Set(keyed.paths.keys());
   // Add a catch-all path key, so that requests that match no path are still tested against the regex routes.
-  if (regexes !== undefined) keys.add('/');
+  if (regexes !== undefined || keyed.late.length > 0) keys.add('/');
   for (const pathKey of keys) {
     const key = `${table}${pathKey}`;
     const candidates = candidatesOf(pathKey, keyed);
     const first = candidates.find((candidate) => candidate !== 'regexes');
-    const plain = candidates[0] !== 'regexes' && first?.conditions === '' ? first : undefined;
+    const plain = first && candidates[0] === first && isUnconditional(first) ? first : undefined;
     if (plain !== undefined) {
       paths.push({ key, value: plain.value, objects: objectsOf([plain]) });
       // Logs find a route's name in `ids.map`: by the route id if the map value carries one (it then has a `|`), else by the path key.
@@ -160,7 +163,7 @@ function pathEntries(
     }
     const { list, routes } = listOf(candidates, keyed, regexes);
     const value = `?${list.id}|`;
-    paths.push({ key, value, objects: objectsOf(keyed.paths.get(pathKey) ?? keyed.regexes) });
+    paths.push({ key, value, objects: objectsOf(keyed.paths.get(pathKey) ?? [...keyed.regexes, ...keyed.late]) });
     lists.push(list.entries);
     fastLists.push(fastList(value, routes));
     routeIds.push(routes.map(taggedId));
@@ -182,22 +185,25 @@ function frozen(entries: readonly MapEntry[]): readonly MapEntry[] {
 type Candidate = PreparedRoute | 'regexes';
 
 /** The routes that may answer a request for this key, in order, up to the first one without conditions. */
-function candidatesOf(pathKey: string, { paths, regexes }: Keyed): readonly Candidate[] {
-  const own = paths.get(pathKey) ?? [];
+function candidatesOf(pathKey: string, { paths, regexes, late }: Keyed): readonly Candidate[] {
+  const at = (key: string): readonly PreparedRoute[] =>
+    key === '/' && late.length > 0 ? [...late, ...(paths.get(key) ?? [])] : (paths.get(key) ?? []);
+  const known = late.length === 0 ? paths : { has: (key: string) => key === '/' || paths.has(key) };
+  const own = at(pathKey);
   const patterns: readonly Candidate[] = regexes.length === 0 ? [] : ['regexes'];
   const exact = pathKey.endsWith('?');
   const candidates: Candidate[] = exact ? [...own, ...patterns] : [...patterns, ...own];
-  let key = parentPrefix(pathKey, paths);
+  let key = parentPrefix(pathKey, known);
   while (key !== undefined && !candidates.some(isUnconditional)) {
-    candidates.push(...(paths.get(key) ?? []));
-    key = parentPrefix(key, paths);
+    candidates.push(...at(key));
+    key = parentPrefix(key, known);
   }
   const end = candidates.findIndex(isUnconditional);
   return end < 0 ? candidates : candidates.slice(0, end + 1);
 }
 
 function isUnconditional(candidate: Candidate): boolean {
-  return candidate !== 'regexes' && candidate.conditions === '';
+  return candidate !== 'regexes' && candidate.conditions === '' && !isLate(candidate);
 }
 
 /** Builds one rule list for all regex routes of a host. The rule lists of its paths refer to it. */

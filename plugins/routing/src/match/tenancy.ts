@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sectionKey } from './listeners.ts';
 import { compareAge } from './precedence.ts';
 import type { PreparedRoute } from './prepared-route.ts';
 import { describeRoute, type Shadowed } from './shadow.ts';
@@ -49,19 +50,29 @@ function hostOwned({ route }: PreparedRoute, owner: PreparedRoute): Shadowed {
 /**
  * The routes of a wildcard host that may serve unmatched requests of a more specific host, whose own routes come from `namespaces`. If
  * some are left out, `name` is a new table name for the subset.
+ * @param namespaces Undefined if the host has no routes.
+ * @param section The key of the section that has the host. Routes of other sections are left out.
  */
 export function visibleRoutes(
   table: Table,
-  namespaces: ReadonlySet<string>,
+  namespaces: ReadonlySet<string> | undefined,
+  section?: string,
 ): { readonly name: string; readonly routes: readonly PreparedRoute[] } {
-  const routes = table.routes.filter(
+  const inSection =
+    section === undefined
+      ? table.routes
+      : table.routes.filter(({ route }) => (sectionKey(route.listener) ?? section) === section);
+  const routes = inSection.filter(
     (candidate) =>
-      candidate.route.ownHostOnly !== true &&
-      (candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate))),
+      namespaces === undefined ||
+      (candidate.route.ownHostOnly !== true &&
+        (candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate)))),
   );
   if (routes.length === table.routes.length) return { name: table.name, routes };
-  const seen = table.namespaces.filter((namespace) => namespaces.has(namespace)).toSorted();
-  return { name: `${table.name}+${seen.join('+')}`, routes };
+  const seen = namespaces ? table.namespaces.filter((namespace) => namespaces.has(namespace)).toSorted() : ['*'];
+  // All routes of a table that have a section have the same one, and no namespace has the name "-".
+  const marks = inSection.length < table.routes.length ? ['-', ...seen] : seen;
+  return { name: `${table.name}+${marks.join('+')}`, routes };
 }
 
 function namespaceOf({ route }: PreparedRoute): string {

@@ -8,6 +8,8 @@ export interface RouteOrigin {
   readonly object: ObjectRef;
   readonly rule: number;
   readonly index: number;
+  /** Stands for the namespace when routes of equal age are ordered. */
+  readonly sortsAs?: string;
 }
 
 /** A port of HAProxy and the hosts that it serves. Listeners with equal `portKey` and `host` share their routes. */
@@ -23,6 +25,11 @@ export interface Listener {
    * namespaces that have a rule on the request's host. `listener`: all rules of this listener.
    */
   readonly fallThrough: 'namespace' | 'listener';
+  /**
+   * Hosts that this listener reserves only against others that have a section. Their routes for wider hosts do not serve these, while
+   * the routes of listeners without a section do.
+   */
+  readonly section?: HostPattern;
   /** Requests get 421 on a TLS connection whose server name belongs to another listener. */
   readonly ownsConnections?: boolean;
 }
@@ -33,6 +40,8 @@ export interface PathPattern {
   readonly value: string;
   /** The regex's original length, if a plugin has added to it, e.g. a lookahead. It sets the precedence: longer regexes are tried first. */
   readonly writtenLength?: number;
+  /** A regex is tried before the prefixes. With this, it is tried after all of them but `/`. */
+  readonly followsPrefixes?: boolean;
 }
 
 /** All of a route's conditions must hold. Header names ignore case; a regex must match the whole value. */

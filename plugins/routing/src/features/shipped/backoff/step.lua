@@ -1,7 +1,7 @@
 -- Retries after a pause. HAProxy repeats requests only at once, so _backoff repeats them for the status 425, and _internal waits.
 local F = features
 local AGAIN = 425
-local NOT_IDEMPOTENT = { POST = true, PATCH = true, LOCK = true }
+local IDEMPOTENT = { GET = true, HEAD = true, OPTIONS = true, TRACE = true, PUT = true, DELETE = true }
 
 -- Milliseconds until the request's time-out for all attempts.
 local function time_left(txn)
@@ -19,7 +19,7 @@ end)
 local function may_repeat(txn, backoff, status)
   local is_own = not txn:get_var("txn.answered")
   if is_own and status == 503 then return true end
-  if NOT_IDEMPOTENT[txn:get_var("txn.method")] then return false end
+  if not IDEMPOTENT[txn:get_var("txn.method")] then return false end
   if is_own then return status == 502 or status == 504 and backoff.afterTimeout end
   return backoff.statuses[tostring(status)]
 end
