@@ -1,8 +1,12 @@
-import { objectCheck } from '@haptic/routing';
+import type { KubeObject, ObjectCheck } from '@haptic/core/contract';
+import { ListInput } from '@haptic/collections';
+import { objectCheck, objectRef, type RouteWarning } from '@haptic/routing';
 import { z } from 'zod';
 import { backendTlsSpec } from '../policies/backend-tls.ts';
 import { POLICY_KIND, checkedPolicySpec } from '../policies/route-policy.ts';
+import { watchOf, type Cluster } from '../reading/cluster.ts';
 import { GROUP, withoutNulls } from './common.ts';
+import { violationsOf } from './definitions/index.ts';
 import { classSpec, gatewaySpec, grantSpec, listenerSetSpec } from './gateway.ts';
 import { ROUTE_WATCHES, routeSpec } from './route.ts';
 
@@ -21,7 +25,37 @@ const specs = {
 export const objectChecks = [
   ...Object.entries(specs).flatMap(([kind, spec]) => {
     const schema = z.object({ spec: z.preprocess(withoutNulls, spec) });
-    return API_VERSIONS.map((apiVersion) => objectCheck(apiVersion, kind, schema));
+    return API_VERSIONS.map((apiVersion) => asApiServer(objectCheck(apiVersion, kind, schema)));
   }),
   objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, z.object({ spec: checkedPolicySpec })),
 ];
+
+/** @param readable Whether the translation can read the object, which the definitions' patterns ensure in a cluster. */
+function asApiServer(readable: ObjectCheck): ObjectCheck {
+  return {
+    ...readable,
+    problems(object) {
+      const violations = violationsOf(object).filter(({ isTolerated }) => !isTolerated);
+      return violations.length > 0 ? violations : readable.problems(object);
+    },
+  };
+}
+
+const WATCHES = ['gatewayclasses', 'gateways', 'listenersets', 'referencegrants', 'backendtlspolicies', ...Object.values(ROUTE_WATCHES)];
+
+/** Warns of the objects that a folder serves although an API server would refuse them. */
+export class ToleratedViolations {
+  readonly #objects = WATCHES.map((watch) => [watch, new ListInput<KubeObject>()] as const);
+  readonly #warnings = new ListInput<KubeObject>().concat(...this.#objects.map(([, list]) => list)).flatMap((object) =>
+    violationsOf(object).map(({ path, message }) => ({
+      object: objectRef(object),
+      reason: 'NotStorable',
+      message: `an API server would refuse this: ${path.join('.')}: ${message}`,
+    })),
+  );
+
+  read(cluster: Cluster): readonly RouteWarning[] {
+    for (const [watch, list] of this.#objects) list.set(watchOf(cluster, watch).list());
+    return this.#warnings.toArray();
+  }
+}
