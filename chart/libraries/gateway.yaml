@@ -106,6 +106,8 @@ settings:
 maps:
   # "<name of a bind>/<server name>" -> "<backend>=<weight>,…"
   gateway-streams: { match: str, value: str, layer: host, requires: [gateways] }
+  # The key of a port with GRPCRoutes -> the milliseconds for which a call may be silent
+  gateway-grpc: { match: str, value: str, layer: host, requires: [grpcroutes], internal: true }
 
 templateSnippets:
   frontend-bind-gateway:
@@ -118,9 +120,7 @@ templateSnippets:
       {% endfor %}
       {% endfor %}
       {% for port in $gateway.ports.filter(one => length(one.https) > 0) %}
-      {% for line in port.https %}
-      {% crt port.key, line.name, "", line.filters %}
-      {% endfor %}
+      {% include "gateway-crt-lines" with {list: port.key, crts: port.https} %}
       {% if port.isStream %}
           bind {% include "gateway-loop" with {port, mark: "h"} %} mode 600 accept-proxy name {{ port.key | word }} {% include "gateway-https-options" with {port} %}
       {% else %}
@@ -130,14 +130,32 @@ templateSnippets:
       {% endfor %}
       {% endif %}
       {% endfor %}
-      {% for line in unique($gateway.ports.flatMap(one => one.https.concat(one.terminated)), one => one.name) %}
-      {% memo line %}
-      {% cert line.name, line.secret %}
+      {% for file in $gateway.certificates %}
+      {% memo file %}
+      {% cert file.name, file.secret %}
       {% endmemo %}
       {% endfor %}
       {% for port in $gateway.ports.filter(one => one.clients && length(one.https) > 0) %}
       {% do files.put("ca", port.key, port.clients.pem) %}
       {% endfor %}
+
+  gateway-crt-lines:
+    internal: true
+    requires: [gateways]
+    template: |
+      {% for line in crts %}
+      {% memo line, list %}
+      {% crt list, line.name, "", line.filters %}
+      {% endmemo %}
+      {% endfor %}
+
+  # Calls of gRPC have deadlines of their own, and a stream may be silent in both directions. The time-outs of a route replace this one.
+  frontend-before-gateway-grpc:
+    internal: true
+    requires: [grpcroutes]
+    template: |
+      {% entries "gateway-grpc", $gateway.grpcPorts %}
+          http-request set-timeout client var(txn.p),map_str({{ path("map", "gateway-grpc") }}),set-var(txn.server_timeout) if { fc_http_major ge 2 } { req.fhdr(content-type,1) -m beg application/grpc }
 
   # A socket between two frontends. Its path has a limit of about 100 characters.
   gateway-loop:
@@ -191,6 +209,11 @@ templateSnippets:
     requires: [gateways]
     template: |
       {% entries "gateway-streams", $gateway.streams %}
+      {% if routing.defaultBackend %}
+      {% for port in $gateway.plainPorts.concat($gateway.ports) %}
+      {% entry "default-backend", port.key, "_404" %}
+      {% endfor %}
+      {% endif %}
       {% for port in $gateway.ports.filter(one => one.isStream) %}
       {% section "frontend _" + port.key, port.objects %}
       frontend _{{ port.key | word }} from gateway-stream
@@ -209,13 +232,14 @@ templateSnippets:
           {% include "gateway-stream-decision" with {name: port.key} %}
       {% if length(port.https) > 0 %}
       backend _{{ port.key | word }}-https from gateway-stream
+          {# The frontend behind the socket has the time-outs. #}
+          timeout tunnel 24d
           server loop {% include "gateway-loop" with {port, mark: "h"} %} send-proxy-v2
       {% endif %}
       {% if length(port.terminated) > 0 %}
-      {% for line in port.terminated %}
-      {% crt port.key + "-tls", line.name, "", line.filters %}
-      {% endfor %}
+      {% include "gateway-crt-lines" with {list: port.key + "-tls", crts: port.terminated} %}
       backend _{{ port.key | word }}-tls from gateway-stream
+          timeout tunnel 24d
           server loop {% include "gateway-loop" with {port, mark: "t"} %} send-proxy-v2
       frontend _{{ port.key | word }}-terminate from gateway-stream
           bind {% include "gateway-loop" with {port, mark: "t"} %} mode 600 accept-proxy {% include "gateway-tls-options" with {list: port.key + "-tls"} %}

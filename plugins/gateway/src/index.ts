@@ -35,7 +35,11 @@ export default definePlugin({
   }),
   after: ['routing'],
   setup(context, { serveWithoutClasses }) {
-    const reader = new ModelReader(serveWithoutClasses ? 'haptic' : undefined);
+    const checks = context.tryUse(OBJECT_CHECKS);
+    const reader = new ModelReader({
+      impliedClass: serveWithoutClasses ? 'haptic' : undefined,
+      isUnchecked: checks !== undefined,
+    });
     context.use(ROUTES).add({
       name: 'gateway',
       ports(input) {
@@ -48,7 +52,7 @@ export default definePlugin({
       },
     });
     context.use(TEMPLATE_NAMES).global(gatewayGlobal(reader));
-    for (const check of objectChecks) context.tryUse(OBJECT_CHECKS)?.add(check);
+    for (const check of objectChecks) checks?.add(check);
     for (const fields of securityFields) context.tryUse(SECURITY_FIELDS)?.add(fields);
     for (const interest of [policyInterest, ...routeInterests, ...authorityInterests])
       context.tryUse(OBJECT_INTERESTS)?.add(interest);

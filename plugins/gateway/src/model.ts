@@ -1,35 +1,39 @@
 import type { RenderInput, StoreView } from '@haptic/core/contract';
-import { joined, perStore } from '@haptic/collections';
+import { joined, lastResult, perObject, perStore } from '@haptic/collections';
 import type { Listener, RouteSet, RouteWarning } from '@haptic/routing';
-import { isFault } from './api/common.ts';
+import { ToleratedViolations } from './api/checks.ts';
+import { Fault } from './api/common.ts';
 import { reachabilityOf, type Reachability } from './gateways/addresses.ts';
-import type { Gateway } from './gateways/gateway.ts';
+import type { Gateway, Parent } from './gateways/gateway.ts';
+import type { RouteParents } from './gateways/route-parents.ts';
+import type { Sockets } from './gateways/sockets.ts';
 import { TopologyReader, type Topology } from './gateways/topology.ts';
 import { routeListener } from './routes/http-rule.ts';
 import { RouteLists, type TranslatedRoutes } from './routes/route-lists.ts';
-import { withinBudget } from './routes/stream-budget.ts';
-import type { Stream } from './routes/stream-rule.ts';
-import { warningsOf, type TranslatedRoute } from './routes/translate.ts';
+import { warningsOf } from './routes/translate.ts';
 import { readSettings } from './settings.ts';
 
 /** The translation of all Gateway API objects in one snapshot of the store. */
-export interface Model extends RouteSet {
+export interface Model extends RouteSet, TranslatedRoutes {
   readonly topology: Topology;
-  readonly translated: readonly TranslatedRoute[];
-  readonly streams: readonly Stream[];
   readonly reachability: ReadonlyMap<Gateway, Reachability>;
 }
 
 type Input = Pick<RenderInput, 'view' | 'config'>;
 
+export interface ReaderOptions {
+  /** A class that is served without a GatewayClass. */
+  readonly impliedClass?: string | undefined;
+  /** True if no API server has checked the objects. */
+  readonly isUnchecked?: boolean;
+}
+
 export class ModelReader {
-  readonly #topology: TopologyReader;
-  readonly #routesOf = perStore(() => new RouteLists());
+  readonly #stateOf: (view: StoreView) => StoreModel;
   readonly #models = new WeakMap<StoreView, { readonly config: object; readonly model: Model | undefined }>();
 
-  /** @param impliedClass A class that is served without a GatewayClass. */
-  constructor(impliedClass?: string) {
-    this.#topology = new TopologyReader(impliedClass);
+  constructor(options: ReaderOptions = {}) {
+    this.#stateOf = perStore(() => new StoreModel(options));
   }
 
   /**
@@ -38,7 +42,7 @@ export class ModelReader {
    */
   topology({ view, config }: Input): Topology | undefined {
     if (!view.watches.includes('gatewayNamespaces')) return undefined;
-    return this.#topology.read({ view, settings: readSettings(config.settings) });
+    return this.#stateOf(view).topology.read({ view, settings: readSettings(config.settings) });
   }
 
   read(input: Input): Model | undefined {
@@ -46,57 +50,74 @@ export class ModelReader {
     if (this.#models.get(view)?.config !== config) {
       const topology = this.topology(input);
       const budget = Number(config.controller.budgets['routes'] ?? Infinity);
-      this.#models.set(view, {
-        config,
-        model: topology && modelOf(topology, this.#routesOf(view).read(topology), budget),
-      });
+      this.#models.set(view, { config, model: topology && this.#stateOf(view).read(topology, budget) });
     }
     return this.#models.get(view)!.model;
   }
 }
 
-function modelOf(topology: Topology, lists: TranslatedRoutes, budget: number): Model {
-  const { gateways, sockets, ignored } = topology;
-  const { translated, routes, streams } = lists;
-  const warnings = [
-    ...[...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
-    ...gateways.flatMap((gateway) => gatewayWarnings(gateway, topology)),
-  ];
-  // Only statuses need the addresses of Gateways. Reading them during the render makes it depend on each Gateway's Service, so that a
-  // change of that Service triggers a new render.
-  const reachability = new Map(
-    gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
+/** Builds the models of one store, each from the one before. */
+class StoreModel {
+  readonly topology: TopologyReader;
+  readonly #routes = new RouteLists();
+  readonly #violations: ToleratedViolations | undefined;
+  readonly #listeners = lastResult(listenersOf);
+  readonly #warnings = lastResult((gateways: readonly Gateway[], sockets: Sockets) =>
+    gateways.flatMap((gateway) => gatewayWarnings(gateway, sockets)),
   );
-  const allowed = withinBudget(streams, budget);
-  return {
-    topology,
-    translated,
-    routes,
-    streams: allowed.streams,
-    warnings: joined([warnings, lists.warnings, allowed.warnings]),
-    reachability,
-    listeners: listenersOf(topology),
-  };
+
+  constructor({ impliedClass, isUnchecked }: ReaderOptions) {
+    this.topology = new TopologyReader(impliedClass);
+    this.#violations = isUnchecked ? new ToleratedViolations() : undefined;
+  }
+
+  read(topology: Topology, budget: number): Model {
+    const { gateways, sockets, ignored, parents } = topology;
+    const lists = this.#routes.read(topology, budget);
+    const warnings = joined([
+      [...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
+      this.#warnings(gateways, sockets),
+      this.#violations?.read(topology) ?? [],
+      lists.warnings,
+    ]);
+    // Only statuses need the addresses of Gateways. Reading them during the render makes it depend on each Gateway's Service, so that a
+    // change of that Service triggers a new render.
+    const reachability = new Map(
+      gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
+    );
+    return { ...lists, topology, warnings, reachability, listeners: this.#listeners(parents) };
+  }
 }
 
-function listenersOf({ sockets }: Topology): readonly Listener[] {
-  return [...sockets].flatMap(([{ transport, listeners }, socket]) => {
-    if (isFault(socket) || transport === 'tcp' || transport === 'udp') return [];
-    return Array.from(listeners.values(), (listener) => routeListener(listener, socket.key, socket.isShared));
-  });
+function listenersOf(parents: RouteParents): readonly Listener[] {
+  const all: Listener[] = [];
+  for (const { listeners } of parents.values()) {
+    for (const one of listeners)
+      if (one.binding && (one.transport === 'http' || one.transport === 'tls')) all.push(routeListener(one));
+  }
+  return all;
 }
 
-function gatewayWarnings(gateway: Gateway, { sockets }: Topology): readonly RouteWarning[] {
-  return [
-    ...warningsOf(gateway.object, [
-      gateway.clientCertificate,
-      ...gateway.ports.map((port) => sockets.get(port)),
-    ]),
-    ...[gateway, ...gateway.sets].flatMap(({ object, refusal, listeners }) => [
-      ...warningsOf(object, [refusal]),
-      ...listeners.flatMap((one) =>
-        warningsOf(object, [one.refusal, one.unresolved], `listener ${one.name}: `),
-      ),
-    ]),
-  ];
+const NO_DEFAULT = new Fault('Ignored', 'spec.defaultScope has no effect; routes need a parentRef');
+const NO_OPTIONS = new Fault('Ignored', 'tls.options has no effect');
+
+function gatewayWarnings(gateway: Gateway, sockets: Sockets): readonly RouteWarning[] {
+  const own = warningsOf(gateway.object, [
+    gateway.clientCertificate,
+    gateway.spec.defaultScope !== 'None' && NO_DEFAULT,
+    ...gateway.ports.map((port) => sockets.get(port)),
+  ]);
+  return [...own, ...[gateway, ...gateway.sets].flatMap((parent) => parentWarnings(parent))];
 }
+
+const parentWarnings = perObject(({ object, refusal, listeners }: Parent): readonly RouteWarning[] => [
+  ...warningsOf(object, [refusal]),
+  ...listeners.flatMap((one) => {
+    const hasOptions = Object.keys(one.tls.options).length > 0;
+    return warningsOf(
+      object,
+      [one.refusal, one.unresolved, hasOptions && NO_OPTIONS],
+      `listener ${one.name}: `,
+    );
+  }),
+]);

@@ -1,4 +1,5 @@
-import { Refused, type JsonObject } from '@haptic/core/contract';
+import { parseDuration, Refused, type JsonObject } from '@haptic/core/contract';
+import { longestDuration } from '@haptic/routing';
 import { z } from 'zod';
 import { port } from './api/common.ts';
 
@@ -27,6 +28,7 @@ const schema = z.object({
   }),
   listeners,
   ssl: z.object({ listeners }).prefault({}),
+  timeouts: z.record(z.string(), z.unknown()).default({}),
   externalNames: z.boolean().default(false),
   serverKeywords: z.string().default(''),
 });
@@ -45,4 +47,14 @@ export function readSettings(settings: JsonObject): Settings {
     known.set(settings, data);
   }
   return known.get(settings)!;
+}
+
+/** The milliseconds for which a call of gRPC may be silent: as long as a WebSocket, and no shorter than any other request. */
+export function longestSilence({ timeouts }: Settings): number {
+  const times = ['tunnel', 'server', 'client'].map((name) => {
+    const time = timeouts[name] ?? 0;
+    // HAProxy takes a number without a unit as milliseconds, and 0 as no limit.
+    return (Number.isNaN(Number(time)) ? parseDuration(time) : Number(time)) || longestDuration;
+  });
+  return Math.min(Math.max(...times), longestDuration);
 }

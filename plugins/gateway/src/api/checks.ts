@@ -41,18 +41,27 @@ function asApiServer(readable: ObjectCheck): ObjectCheck {
   };
 }
 
-const WATCHES = ['gatewayclasses', 'gateways', 'listenersets', 'referencegrants', 'backendtlspolicies', ...Object.values(ROUTE_WATCHES)];
+const WATCHES = [
+  'gatewayclasses',
+  'gateways',
+  'listenersets',
+  'referencegrants',
+  'backendtlspolicies',
+  ...Object.values(ROUTE_WATCHES),
+];
 
 /** Warns of the objects that a folder serves although an API server would refuse them. */
 export class ToleratedViolations {
   readonly #objects = WATCHES.map((watch) => [watch, new ListInput<KubeObject>()] as const);
-  readonly #warnings = new ListInput<KubeObject>().concat(...this.#objects.map(([, list]) => list)).flatMap((object) =>
-    violationsOf(object).map(({ path, message }) => ({
-      object: objectRef(object),
-      reason: 'NotStorable',
-      message: `an API server would refuse this: ${path.join('.')}: ${message}`,
-    })),
-  );
+  readonly #warnings = new ListInput<KubeObject>()
+    .concat(...this.#objects.map(([, list]) => list))
+    .flatMap((object) =>
+      violationsOf(object).map(({ path, message }) => ({
+        object: objectRef(object),
+        reason: 'NotStorable',
+        message: `an API server would refuse this: ${path.join('.')}: ${message}`,
+      })),
+    );
 
   read(cluster: Cluster): readonly RouteWarning[] {
     for (const [watch, list] of this.#objects) list.set(watchOf(cluster, watch).list());

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { perObject } from '@haptic/collections';
-import { hostKey, parseHost, quoted, type HostPattern } from '@haptic/routing';
+import { compareText, hostKey, parseHost, quoted, type HostPattern } from '@haptic/routing';
 import { z } from 'zod';
 
 export const GROUP = 'gateway.networking.k8s.io';
@@ -86,7 +86,15 @@ export function ageOf({ metadata }: KubeObject): number {
   return Date.parse(metadata.creationTimestamp ?? '') || Number.MAX_SAFE_INTEGER;
 }
 
-/** Sorts by age. Objects of equal age keep the order of the watch: by namespace and name. */
-export function oldestFirst(objects: readonly KubeObject[]): KubeObject[] {
-  return objects.toSorted((a, b) => ageOf(a) - ageOf(b));
+const rankOf = perObject((object: KubeObject) => ({
+  age: ageOf(object),
+  id: `${namespaceOf(object)}/${object.metadata.name}`,
+}));
+
+/** Orders by age, then by `namespace/name`, as Gateway API settles every conflict. */
+export function compareAge(a: KubeObject, b: KubeObject): number {
+  const [left, right] = [rankOf(a), rankOf(b)];
+  return left.age - right.age || compareText(left.id, right.id);
 }
+
+export const oldestFirst = (objects: readonly KubeObject[]): KubeObject[] => objects.toSorted(compareAge);

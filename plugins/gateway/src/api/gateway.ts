@@ -26,6 +26,7 @@ const listener = z.object({
     .object({
       mode: z.enum(['Terminate', 'Passthrough']).default('Terminate'),
       certificateRefs: list(reference('Secret')),
+      options: texts,
     })
     .prefault({}),
   allowedRoutes: z
@@ -54,6 +55,7 @@ export const gatewaySpec = z.object({
       routability: z.string().default(''),
     }),
   ),
+  defaultScope: z.string().default('None'),
   allowedListeners: z.object({ namespaces: namespaces('None') }).prefault({}),
   infrastructure: z
     .object({ labels: texts, annotations: texts, parametersRef: z.unknown().optional() })

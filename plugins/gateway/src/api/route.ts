@@ -12,13 +12,17 @@ export const ROUTE_WATCHES = {
 
 const UNITS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** Parses a duration such as `1m30s` into milliseconds. Gateway API allows units in any order, and more than once. */
+/** Reads a duration such as `1m30s`. Gateway API allows units in any order, and more than once. */
+export function milliseconds(text: string): number {
+  return text
+    .matchAll(/(\d+)(\D+)/g)
+    .reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit!]!, 0);
+}
+
 const duration = z
   .string()
   .regex(/^(?:\d{1,5}(?:h|ms|m|s)){1,4}$/, 'expected a duration such as "1m30s"')
-  .transform((text) =>
-    text.matchAll(/(\d+)(\D+)/g).reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit!]!, 0),
-  );
+  .transform(milliseconds);
 
 const texts = list(z.string());
 const header = z.object({ name: z.string(), value: z.string() });
@@ -101,7 +105,30 @@ const match = z.object({
 });
 export type Match = z.output<typeof match>;
 
+const maybe = z.string().optional();
+
+/** The definitions up to v1.6 have `sessionName`, `cookieConfig` and `idleTimeout`. */
+const sessionPersistence = z
+  .object({
+    type: z.string().default('Cookie'),
+    absoluteTimeout: duration.optional(),
+    idleTimeout: duration.optional(),
+    sessionName: maybe,
+    header: z.object({ name: z.string() }).optional(),
+    cookie: z.object({ name: maybe, path: z.string().default('/'), lifetimeType: maybe }).prefault({}),
+    cookieConfig: z.object({ lifetimeType: maybe }).prefault({}),
+  })
+  .transform(({ type, absoluteTimeout, idleTimeout, sessionName, header, cookie, cookieConfig }) => ({
+    type,
+    absoluteTimeout,
+    idleTimeout,
+    name: (type === 'Header' ? header : cookie)?.name ?? (sessionName || undefined),
+    path: cookie.path,
+    isPermanent: (cookie.lifetimeType ?? cookieConfig.lifetimeType) === 'Permanent',
+  }));
+
 const rule = z.object({
+  name: maybe,
   matches: list(match).transform((matches) => (matches.length > 0 ? matches : [match.parse({})])),
   filters: list(filter),
   backendRefs: list(
@@ -111,20 +138,7 @@ const rule = z.object({
   retry: z
     .object({ attempts: z.int().min(0).default(1), codes: list(z.int()), backoff: duration.optional() })
     .optional(),
-  sessionPersistence: z
-    .object({
-      type: z.string().default('Cookie'),
-      absoluteTimeout: duration.optional(),
-      header: z.object({ name: z.string() }).optional(),
-      cookie: z
-        .object({
-          name: z.string().optional(),
-          path: z.string().default('/'),
-          lifetimeType: z.string().optional(),
-        })
-        .prefault({}),
-    })
-    .optional(),
+  sessionPersistence: sessionPersistence.optional(),
 });
 export type RuleSpec = z.output<typeof rule>;
 

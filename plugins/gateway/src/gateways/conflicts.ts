@@ -1,17 +1,40 @@
+import { sameItems } from '@haptic/collections';
 import { hostKey } from '@haptic/routing';
 import { Fault } from '../api/common.ts';
 import type { GatewayListener } from './listener.ts';
 
-/**
- * Marks listeners that cannot share their port as conflicted. Between objects the earlier one wins; within one object
- * all conflicting listeners lose, as Gateway API requires.
- */
-export function withConflicts(
-  own: readonly GatewayListener[],
-  earlier: readonly GatewayListener[],
-): readonly GatewayListener[] {
-  const remaining = own.map((listener) => judged(listener, earlier));
-  return remaining.map((listener) => judged(listener, remaining));
+/** Of the listeners that reserve hosts on a port, the first one and the hostnames of all. They have one transport. */
+interface Taken {
+  readonly first: GatewayListener;
+  readonly hosts: Set<string>;
+}
+
+/** Finds the listeners of a Gateway that cannot share their port. */
+export class Conflicts {
+  readonly #ports = new Map<number, Taken>();
+
+  /**
+   * Takes the listeners of one object, and marks those with conflicts. Between objects the earlier one wins; within one object
+   * all conflicting listeners lose, as Gateway API requires. Without a conflict, the result is `own`.
+   */
+  add(own: readonly GatewayListener[]): readonly GatewayListener[] {
+    const remaining = own.map((listener) => marked(listener, this.#conflictOf(listener)));
+    const all = remaining.length === 1 ? remaining : amongThemselves(remaining);
+    for (const listener of all) this.#take(listener);
+    return sameItems(all, own) ? own : all;
+  }
+
+  #take(listener: GatewayListener): void {
+    if (!ownsHosts(listener)) return;
+    const slot = slotOf(listener);
+    if (!this.#ports.has(slot)) this.#ports.set(slot, { first: listener, hosts: new Set() });
+    this.#ports.get(slot)!.hosts.add(hostKey(listener.hostname));
+  }
+
+  #conflictOf(listener: GatewayListener): Fault | undefined {
+    const taken = this.#ports.get(slotOf(listener));
+    return taken && conflictOf(listener, taken.first, taken.hosts.has(hostKey(listener.hostname)));
+  }
 }
 
 export function isConflict(fault: Fault | undefined): fault is Fault {
@@ -26,22 +49,42 @@ export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
   return transport !== undefined && !isConflict(refusal);
 }
 
-function judged(listener: GatewayListener, others: readonly GatewayListener[]): GatewayListener {
-  if (!ownsHosts(listener)) return listener;
-  for (const other of others) {
-    const refusal = other !== listener && ownsHosts(other) ? conflictOf(listener, other) : undefined;
-    if (refusal) return { ...listener, refusal };
-  }
-  return listener;
+/** UDP has port numbers of its own. */
+const slotOf = ({ port, transport }: GatewayListener): number => (transport === 'udp' ? -port : port);
+
+function marked(listener: GatewayListener, refusal: Fault | undefined): GatewayListener {
+  return refusal && ownsHosts(listener) ? { ...listener, refusal } : listener;
 }
 
-function conflictOf(a: GatewayListener, b: GatewayListener): Fault | undefined {
-  if (a.port !== b.port || (a.transport === 'udp') !== (b.transport === 'udp')) return undefined;
-  if (a.transport !== b.transport)
+function amongThemselves(own: readonly GatewayListener[]): readonly GatewayListener[] {
+  const owners = own.filter(ownsHosts);
+  const byPort = Map.groupBy(owners, slotOf);
+  const byHost = Map.groupBy(owners, (one) => `${slotOf(one)} ${hostKey(one.hostname)}`);
+  const mixed = new Map(
+    Array.from(byPort, ([slot, all]) => [
+      slot,
+      [...new Map(all.map((one) => [one.transport, one])).values()],
+    ]),
+  );
+  return own.map((listener) => {
+    const slot = slotOf(listener);
+    const other = mixed.get(slot)?.find(({ transport }) => transport !== listener.transport) ?? listener;
+    const twins = byHost.get(`${slot} ${hostKey(listener.hostname)}`) ?? [];
+    return marked(listener, conflictOf(listener, other, twins.length > 1));
+  });
+}
+
+function conflictOf(
+  { port, transport }: GatewayListener,
+  other: GatewayListener,
+  isHostTaken: boolean,
+): Fault | undefined {
+  if (transport !== other.transport)
     return new Fault(
       'ProtocolConflict',
-      `another listener has port ${a.port} with the protocol ${b.protocol}`,
+      `another listener has port ${port} with the protocol ${other.protocol}`,
     );
-  if (hostKey(a.hostname) !== hostKey(b.hostname)) return undefined;
-  return new Fault('HostnameConflict', `another listener has port ${a.port} with the same hostname`);
+  return isHostTaken
+    ? new Fault('HostnameConflict', `another listener has port ${port} with the same hostname`)
+    : undefined;
 }

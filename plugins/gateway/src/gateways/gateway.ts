@@ -1,13 +1,14 @@
 import { isIP } from 'node:net';
 import type { KubeObject } from '@haptic/core/contract';
+import { joined, perObject } from '@haptic/collections';
 import { hostKey, quoted } from '@haptic/routing';
-import { Fault, GROUP, isFault, namespaceOf, oldestFirst } from '../api/common.ts';
-import { readGateway, readListenerSet, type GatewaySpec, type ListenerSpec } from '../api/gateway.ts';
+import { compareAge, Fault, GROUP, isFault, namespaceOf } from '../api/common.ts';
+import { readClass, readGateway, readListenerSet, type GatewaySpec } from '../api/gateway.ts';
 import { certificateOf, type Certificate } from '../reading/certificates.ts';
 import { watchOf } from '../reading/cluster.ts';
-import type { Lookups } from '../reading/lookups.ts';
+import { find, Translations, type Lookups } from '../reading/lookups.ts';
 import { mayAttach } from '../reading/permissions.ts';
-import { ownsHosts, withConflicts } from './conflicts.ts';
+import { Conflicts, ownsHosts } from './conflicts.ts';
 import { resolveListener, type GatewayListener, type Transport } from './listener.ts';
 
 /** A Gateway or a ListenerSet: what routes attach to. */
@@ -34,29 +35,30 @@ export interface Gateway extends Parent {
   readonly clientCertificate: Certificate | Fault | undefined;
 }
 
+const PARENT_NOT_ACCEPTED = new Fault('ParentNotAccepted', 'the Gateway is not accepted');
+const NOT_ALLOWED = new Fault(
+  'NotAllowed',
+  'spec.allowedListeners of the Gateway does not allow this namespace',
+);
+
 export function resolveGateway(object: KubeObject, lookups: Lookups): Gateway | Fault {
   const spec = readGateway(object);
   if (isFault(spec)) return spec;
-  const all: GatewayListener[] = [];
-  const add = (owner: KubeObject, specs: readonly ListenerSpec[]): readonly GatewayListener[] => {
-    const listeners = withConflicts(
-      specs.map((one) => resolveListener(one, owner, { object, spec }, lookups)),
-      all,
-    );
-    all.push(...listeners);
-    return listeners;
-  };
-  const refusal = refusalOf(spec);
-  const listeners = add(object, spec.listeners);
-  const sets = setsOf(object, lookups).map(([set, specs]): Parent => {
-    const why = mayAttach(set, object, spec.allowedListeners.namespaces, lookups)
-      ? refusal && new Fault('ParentNotAccepted', 'the Gateway is not accepted')
-      : new Fault('NotAllowed', 'spec.allowedListeners of the Gateway does not allow this namespace');
-    return { object: set, refusal: why, listeners: why ? [] : add(set, specs) };
+  const conflicts = new Conflicts();
+  const refusal = classRefusal(spec, lookups) ?? refusalOf(spec);
+  const listeners = conflicts.add(
+    spec.listeners.map((one) => resolveListener(one, object, { object, spec }, lookups)),
+  );
+  const sets = setsOf(object, lookups).map((set): Parent => {
+    if (set.refusal) return set;
+    if (refusal) return { object: set.object, refusal: PARENT_NOT_ACCEPTED, listeners: [] };
+    const judged = conflicts.add(set.listeners);
+    return judged === set.listeners ? set : { ...set, listeners: judged };
   });
   const { clientCertificateRef: ref } = spec.tls.backend;
   const clientCertificate = ref && certificateOf(object, ref, 'InvalidClientCertificateRef', lookups);
-  return { object, spec, refusal, listeners, sets, clientCertificate, ports: refusal ? [] : portsOf(all) };
+  const ports = refusal ? [] : portsOf([listeners, ...sets.map((set) => set.listeners)]);
+  return { object, spec, refusal, listeners, sets, clientCertificate, ports };
 }
 
 export function portOf({ ports }: Gateway, listener: GatewayListener): Port | undefined {
@@ -83,29 +85,56 @@ function refusalOf({ addresses, infrastructure }: GatewaySpec): Fault | undefine
   );
 }
 
-function setsOf(
-  gateway: KubeObject,
-  lookups: Lookups,
-): readonly (readonly [KubeObject, readonly ListenerSpec[]])[] {
-  const named = lookups.ask((cluster) =>
-    watchOf(cluster, 'listenersets').by('spec.parentRef.name', gateway.metadata.name),
-  );
-  return oldestFirst(named).flatMap((set) => {
-    const spec = readListenerSet(set);
-    if (isFault(spec)) return [];
-    const { group, kind, namespace = namespaceOf(set) } = spec.parentRef;
-    return group === GROUP && kind === 'Gateway' && namespace === namespaceOf(gateway)
-      ? [[set, spec.listeners] as const]
-      : [];
-  });
+/** Why a GatewayClass of this controller is not accepted. */
+export function refusalOfClass(object: KubeObject): Fault | undefined {
+  const spec = readClass(object);
+  return isFault(spec) || spec.parametersRef === undefined
+    ? undefined
+    : new Fault('InvalidParameters', 'parametersRef is not supported; use settings.gateway');
 }
 
-function portsOf(all: readonly GatewayListener[]): readonly Port[] {
-  const groups = Map.groupBy(all.filter(ownsHosts), ({ transport, port }) => `${transport}-${port}`);
-  return Array.from(groups, ([name, listeners]) => ({
-    name,
-    number: listeners[0]!.port,
-    transport: listeners[0]!.transport!,
-    listeners: new Map(listeners.map((listener) => [hostKey(listener.hostname), listener])),
-  }));
+function classRefusal({ gatewayClassName: name }: GatewaySpec, lookups: Lookups): Fault | undefined {
+  const named = find(lookups, 'gatewayclasses', '', name);
+  const refusal = named && refusalOfClass(named);
+  return refusal && new Fault(refusal.reason, `the GatewayClass ${name} is not accepted: ${refusal.message}`);
+}
+
+/** A ListenerSet is resolved again only when it, its Gateway or one of its references changes. */
+const setsOn = perObject(
+  (gateway: KubeObject) => new Translations((set, lookups: Lookups) => resolveSet(set, gateway, lookups)),
+);
+
+function setsOf(gateway: KubeObject, lookups: Lookups): readonly Parent[] {
+  const sets = setsOn(gateway);
+  const resolved = lookups.ask((cluster) =>
+    watchOf(cluster, 'listenersets')
+      .by('spec.parentRef.name', gateway.metadata.name)
+      .map((set) => sets.of(set, cluster)),
+  );
+  return resolved.filter((set) => set !== undefined).sort((a, b) => compareAge(a.object, b.object));
+}
+
+/** Undefined for a ListenerSet of another Gateway. */
+function resolveSet(object: KubeObject, gateway: KubeObject, lookups: Lookups): Parent | undefined {
+  const [own, spec] = [readListenerSet(object), readGateway(gateway)];
+  if (isFault(own) || isFault(spec)) return undefined;
+  const { group, kind, namespace = namespaceOf(object) } = own.parentRef;
+  if (group !== GROUP || kind !== 'Gateway' || namespace !== namespaceOf(gateway)) return undefined;
+  if (!mayAttach(object, gateway, spec.allowedListeners.namespaces, lookups))
+    return { object, refusal: NOT_ALLOWED, listeners: [] };
+  const listeners = own.listeners.map((one) =>
+    resolveListener(one, object, { object: gateway, spec }, lookups),
+  );
+  return { object, refusal: undefined, listeners };
+}
+
+function portsOf(lists: readonly (readonly GatewayListener[])[]): readonly Port[] {
+  const ports = new Map<string, Port & { readonly listeners: Map<string, GatewayListener> }>();
+  for (const listener of joined(lists).filter(ownsHosts)) {
+    const { port: number, transport, hostname } = listener;
+    const name = `${transport}-${number}`;
+    if (!ports.has(name)) ports.set(name, { name, number, transport: transport!, listeners: new Map() });
+    ports.get(name)!.listeners.set(hostKey(hostname), listener);
+  }
+  return [...ports.values()];
 }

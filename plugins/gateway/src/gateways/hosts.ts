@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import { coveringKeys, hostKey, type HostPattern } from '@haptic/routing';
 import type { Port } from './gateway.ts';
 import type { GatewayListener } from './listener.ts';
@@ -12,3 +13,16 @@ export function intersection(a: HostPattern, b: HostPattern): HostPattern | unde
 export function listenerFor({ listeners }: Port, host: HostPattern): GatewayListener | undefined {
   return listeners.get(coveringKeys(host).find((key) => listeners.has(key)) ?? '');
 }
+
+/** The listeners of a port whose hosts intersect with those of another one. */
+export const overlapping = perObject(({ listeners }: Port): ReadonlySet<GatewayListener> => {
+  const found = new Set<GatewayListener>();
+  if (listeners.values().every(({ hostname }) => hostname.kind === 'exact')) return found;
+  for (const listener of listeners.values()) {
+    for (const key of coveringKeys(listener.hostname).slice(1)) {
+      const wider = listeners.get(key);
+      if (wider) found.add(wider).add(listener);
+    }
+  }
+  return found;
+});

@@ -49,8 +49,9 @@ export function resolveListener(
   gateway: Parent,
   lookups: Lookups,
 ): GatewayListener {
-  const { transport, kinds: possible = [] } = PROTOCOLS.get(spec.protocol) ?? {};
-  const { kinds, fault } = kindsOf(spec, possible);
+  const { transport, kinds: usual = [] } = PROTOCOLS.get(spec.protocol) ?? {};
+  const isDecrypted = spec.protocol === 'TLS' && terminatesTls(spec);
+  const { kinds, fault } = kindsOf(spec, isDecrypted ? [...usual, 'TCPRoute'] : usual);
   const certificates = certificatesOf(spec, owner, lookups);
   const clients = clientsOf(spec, gateway, lookups);
   const noAuthority =

@@ -28,7 +28,7 @@ export function podSockets(gateways: readonly Gateway[], cluster: Cluster): Sock
     const recorded = recordedPort(gateway, port, cluster) ?? 0;
     const stays =
       owners.get(recorded) === port && ranges.some(([first, end]) => recorded >= first && recorded < end);
-    if (recorded === 0 && !mayGrow(gateway))
+    if (recorded === 0 && !mayGrow(port))
       return new Fault(
         'PortUnavailable',
         'the namespace has all of its settings.gateway.services.portsPerNamespace',
@@ -73,17 +73,21 @@ function ownersOf(gateways: readonly Gateway[], cluster: Cluster): ReadonlyMap<n
   return new Map(granted.map(({ number, port }) => [number, port]));
 }
 
-/** Returns a function that reserves a port within a namespace's quota. Ports already assigned are counted first and kept. */
-function namespaceLimit(gateways: readonly Gateway[], cluster: Cluster): (gateway: Gateway) => boolean {
+/**
+ * Returns a function that reserves a port within a namespace's quota. Ports already assigned are counted first and kept. A port counts
+ * for the owner of its first listener, so that ListenerSets cannot use up the quota of their Gateway's namespace.
+ */
+function namespaceLimit(gateways: readonly Gateway[], cluster: Cluster): (port: Port) => boolean {
   const counts = new Map<string, number>();
-  const add = ({ object }: Gateway, more: number): number => {
-    const count = (counts.get(namespaceOf(object)) ?? 0) + more;
-    counts.set(namespaceOf(object), count);
+  const add = ({ listeners }: Port): number => {
+    const namespace = namespaceOf(listeners.values().next().value!.owner);
+    const count = (counts.get(namespace) ?? 0) + 1;
+    counts.set(namespace, count);
     return count;
   };
   for (const gateway of gateways)
-    add(gateway, gateway.ports.filter((port) => recordedPort(gateway, port, cluster)).length);
-  return (gateway) => add(gateway, 1) <= cluster.settings.gateway.services.portsPerNamespace;
+    for (const port of gateway.ports) if (recordedPort(gateway, port, cluster)) add(port);
+  return (port) => add(port) <= cluster.settings.gateway.services.portsPerNamespace;
 }
 
 /** The pool of pod ports for HTTP listeners, which HAProxy binds before any Gateway needs them. */

@@ -27,10 +27,22 @@ export function bindsOf({ addresses, port }: Socket): readonly string[] {
 export function directSockets(gateways: readonly Gateway[], settings: Settings): Sockets {
   const plain = configured(settings.listeners);
   const taken = { tcp: [...plain, ...configured(settings.ssl.listeners)], udp: [] as Socket[] };
+  const sharedHosts = new Set<string>();
+  const share = (socket: Socket, { listeners, number }: Port): Socket | Fault => {
+    const keys = Array.from(listeners.keys(), (host) => `${socket.key}/${host}`);
+    if (keys.some((key) => sharedHosts.has(key))) {
+      return new Fault(
+        'PortUnavailable',
+        `an older Gateway has a listener with the same hostname on port ${number}; choose another one, or set spec.addresses`,
+      );
+    }
+    for (const key of keys) sharedHosts.add(key);
+    return socket;
+  };
   const place = (gateway: Gateway, port: Port): Socket | Fault => {
     const wanted = wantedAddresses(gateway);
     const shared = plain.find((socket) => socket.port === port.number || socket.key === `i${port.number}`);
-    if (shared && port.transport === 'http' && wanted.length === 0) return shared;
+    if (shared && port.transport === 'http' && wanted.length === 0) return share(shared, port);
     const addresses = wanted.length > 0 ? wanted : settings.gateway.addresses;
     const number = port.number + (port.number < FIRST_UNPRIVILEGED ? settings.gateway.lowPortOffset : 0);
     const socket = { key: `g${number}x${sha256(addresses.join()).slice(0, 12)}`, addresses, port: number };

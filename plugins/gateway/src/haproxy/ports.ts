@@ -4,7 +4,7 @@ import { isFault } from '../api/common.ts';
 import type { Port } from '../gateways/gateway.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
 import { httpPool } from '../gateways/pod-ports.ts';
-import { bindsOf, type Socket } from '../gateways/sockets.ts';
+import { bindsOf, type Socket, type Sockets } from '../gateways/sockets.ts';
 import type { Topology } from '../gateways/topology.ts';
 import { crtList, type CrtLine } from './crt-list.ts';
 
@@ -26,7 +26,7 @@ export interface ConnectionPort extends BoundPort {
 }
 
 /** The ports of Gateways that need a bind of their own, because they do not share one with Ingresses. */
-export function ownSockets({ sockets }: Topology): readonly (readonly [Port, Socket])[] {
+export function ownSockets(sockets: Sockets): readonly (readonly [Port, Socket])[] {
   return [...sockets].flatMap(([port, socket]) =>
     isFault(socket) || socket.isShared ? [] : [[port, socket] as const],
   );
@@ -34,7 +34,7 @@ export function ownSockets({ sockets }: Topology): readonly (readonly [Port, Soc
 
 export function plainPorts(topology: Topology): readonly BoundPort[] {
   const pool = topology.classes.size > 0 ? httpPool(topology.settings) : [];
-  const used = ownSockets(topology).flatMap(([{ transport }, socket]) =>
+  const used = ownSockets(topology.sockets).flatMap(([{ transport }, socket]) =>
     transport === 'http' ? [socket] : [],
   );
   const byKey = new Map([...pool, ...used].map((socket) => [socket.key, bindsOf(socket)]));
@@ -43,8 +43,8 @@ export function plainPorts(topology: Topology): readonly BoundPort[] {
 
 const known = new WeakMap<Port, Omit<ConnectionPort, keyof BoundPort>>();
 
-export function connectionPorts(topology: Topology): readonly ConnectionPort[] {
-  return ownSockets(topology).flatMap(([port, socket]) => {
+export function connectionPorts(sockets: Sockets): readonly ConnectionPort[] {
+  return ownSockets(sockets).flatMap(([port, socket]) => {
     if (port.transport !== 'tls' && port.transport !== 'tcp') return [];
     if (!known.has(port)) known.set(port, describe(port));
     return [{ ...known.get(port)!, key: socket.key, binds: bindsOf(socket) }];

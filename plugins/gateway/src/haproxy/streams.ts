@@ -1,26 +1,26 @@
 import type { ObjectRef, Server } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
+import { Input, lastResult, ListInput, perObject, WatchInput } from '@haptic/collections';
 import {
-  coveringKeys,
-  hostKey,
   objectRef,
   readEndpointSlice,
   readService,
   serversOf,
+  ServiceSlices,
   tlsFiles,
   tlsKeywords,
   type BackendRef,
   type MapEntry,
 } from '@haptic/routing';
-import { ageOf } from '../api/common.ts';
 import { isUsable, terminatesTls, type GatewayListener } from '../gateways/listener.ts';
+import type { Socket, Sockets } from '../gateways/sockets.ts';
 import type { Topology } from '../gateways/topology.ts';
 import { watchOf } from '../reading/cluster.ts';
 import type { Stream } from '../routes/stream-rule.ts';
+import { streamKey } from '../routes/stream-winners.ts';
 import { isStream, ownSockets } from './ports.ts';
 
 const NOWHERE = '-';
-const BY_SERVICE = 'metadata.namespace,metadata.labels.kubernetes\\.io/service-name';
 
 export interface StreamBackend extends ReturnType<typeof tlsFiles> {
   readonly name: string;
@@ -28,61 +28,64 @@ export interface StreamBackend extends ReturnType<typeof tlsFiles> {
   readonly objects: readonly ObjectRef[];
 }
 
-/** For each port and host, the route with the most specific hostname, and of those the oldest. */
-export function winners(streams: readonly Stream[]): readonly Stream[] {
-  const depth = ({ declared }: Stream): number => coveringKeys(declared).length;
-  const ranked = streams.toSorted((a, b) => depth(b) - depth(a) || ageOf(a.object) - ageOf(b.object));
-  const groups = Map.groupBy(ranked, (stream) => `${stream.port.transport} ${keyOf(stream)}`);
-  return Array.from(groups.values(), ([first]) => first!);
+export interface StreamConfig {
+  /**
+   * Map entries `<name of the bind>/<host>` → `<backend>=<weight>,…`. Each listener has an entry, so that its hosts never fall through to
+   * a less specific listener.
+   */
+  readonly streams: readonly MapEntry[];
+  readonly backends: readonly StreamBackend[];
+  /** The content of udp.json, which configures the agent's UDP forwarder. */
+  readonly udp: readonly object[];
 }
 
-/**
- * Map entries `<name of the bind>/<host>` → `<backend>=<weight>,…`. Each listener has an entry, so that its hosts never fall through to
- * a less specific listener.
- */
-export function streamEntries(streams: readonly Stream[], topology: Topology): readonly MapEntry[] {
-  const entries = new Map<string, MapEntry>();
-  const put = (key: string, value: string, object: Stream['object']): void =>
-    void entries.set(key, { key, value, objects: [objectRef(object)] });
-  for (const [port, { key }] of ownSockets(topology).filter(([one]) => isStream(one))) {
-    for (const [host, listener] of port.listeners) {
-      put(`${key}/${host}`, nextHop(listener, key), listener.owner);
-      if (port.transport === 'tls') put(`${key}-tls/${host}`, NOWHERE, listener.owner);
-    }
-  }
-  for (const stream of streams) {
-    const shares = stream.targets.map(
-      ({ backend, weight }) => `${backend ? nameOf(backend) : NOWHERE}=${weight}`,
-    );
-    put(keyOf(stream), shares.join() || NOWHERE, stream.object);
-  }
-  return [...entries.values()];
-}
+const isUdp = ({ listener }: Stream): boolean => listener.transport === 'udp';
 
-export function streamBackends(streams: readonly Stream[], topology: Topology): readonly StreamBackend[] {
-  const uses = streams.flatMap(({ targets, object }) =>
-    targets.flatMap(({ backend }) => (backend ? [{ backend, object }] : [])),
-  );
-  return Array.from(
-    Map.groupBy(uses, ({ backend }) => nameOf(backend)),
-    ([name, users]) => {
+/** Builds the configuration for the TCP, TLS and UDP routes of one store. Only what a change concerns is built again. */
+export class StreamLists {
+  readonly #streams = new ListInput<Stream>();
+  readonly #ofListeners = new ListInput<MapEntry>();
+  readonly #listenerEntries = lastResult(listenerEntries);
+  readonly #udpSockets = new Input<ReadonlyMap<string, Socket>>();
+  readonly #keywords = new Input<string>();
+  readonly #services = new WatchInput();
+  readonly #slices = new ServiceSlices();
+
+  readonly #tcp = this.#streams.filter((stream) => !isUdp(stream));
+  readonly #entries = this.#tcp
+    .map(streamEntry)
+    .concat(this.#ofListeners)
+    .unique(({ key }) => key);
+  readonly #backends = this.#tcp
+    .flatMap(({ targets, origin }) =>
+      targets.flatMap(({ backend }) => (backend ? [{ backend, object: origin.object }] : [])),
+    )
+    .groupBy(({ backend }) => nameOf(backend))
+    .map((users): StreamBackend => {
       const { backend } = users[0]!;
-      return {
-        name,
-        servers: serversFor(backend, 'TCP', topology),
+      return Object.freeze({
+        name: nameOf(backend),
+        servers: this.#serversFor(backend, 'TCP'),
         ...tlsFiles(backend.features?.tls ?? {}),
-        objects: [...new Set(users.map(({ object }) => objectRef(object)))],
-      };
-    },
-  );
-}
+        objects: [...new Set(users.map(({ object }) => object))],
+      });
+    });
+  readonly #udp = this.#streams.filter(isUdp).flatMap((stream) => this.#udpForwards(stream));
 
-/** The content of udp.json, which configures the agent's UDP forwarder. */
-export function udpForwards(streams: readonly Stream[], topology: Topology): readonly object[] {
-  const sockets = new Map(ownSockets(topology));
-  return streams.flatMap((stream) => {
+  /** @param streams Those that get traffic. */
+  read(streams: readonly Stream[], topology: Topology): StreamConfig {
+    this.#streams.set(streams);
+    this.#ofListeners.set(this.#listenerEntries(topology.sockets));
+    this.#udpSockets.setUnlessEqual(udpSockets(topology.sockets));
+    this.#keywords.set(topology.settings.serverKeywords);
+    this.#services.set(watchOf(topology, 'services'));
+    this.#slices.set(watchOf(topology, 'endpointslices'));
+    return { streams: this.#entries.toArray(), backends: this.#backends.toArray(), udp: this.#udp.toArray() };
+  }
+
+  #udpForwards(stream: Stream): readonly object[] {
     const targets = stream.targets.map(({ backend, weight }) => {
-      const servers = backend ? serversFor(backend, 'UDP', topology) : [];
+      const servers = backend ? this.#serversFor(backend, 'UDP') : [];
       return {
         weight,
         servers: servers
@@ -90,13 +93,66 @@ export function udpForwards(streams: readonly Stream[], topology: Topology): rea
           .map(({ address, port }) => ({ address, port })),
       };
     });
-    const { addresses, port } = sockets.get(stream.port)!;
+    const { addresses, port } = this.#udpSockets.value.get(stream.portKey)!;
     return addresses.map((address) => ({ address: address || '0.0.0.0', port, targets }));
+  }
+
+  #serversFor(ref: BackendRef, protocol: string): readonly Server[] {
+    // The Service and its port exist: translating the route resolved them in the same snapshot.
+    const service = readService(this.#services.get(ref.namespace, ref.service)!)!;
+    const port = service.spec.ports.find(
+      (one) => one.port === ref.port && (one.protocol ?? 'TCP') === protocol,
+    )!;
+    const tls = ref.features?.tls;
+    return serversOf(
+      nameOf(ref),
+      service,
+      port,
+      this.#slices.of(ref.namespace, ref.service).flatMap((slice) => readEndpointSlice(slice) ?? []),
+      [...(this.#keywords.value.match(/\S+/g) ?? []), ...(tls ? tlsKeywords(tls) : [])],
+    );
+  }
+}
+
+const udpSockets = perObject(
+  (sockets: Sockets): ReadonlyMap<string, Socket> =>
+    new Map(
+      ownSockets(sockets).flatMap(([{ transport }, socket]) =>
+        transport === 'udp' ? [[socket.key, socket]] : [],
+      ),
+    ),
+);
+
+function streamEntry(stream: Stream): MapEntry {
+  const shares = stream.targets.map(
+    ({ backend, weight }) => `${backend ? nameOf(backend) : NOWHERE}=${weight}`,
+  );
+  return Object.freeze({
+    key: streamKey(stream),
+    value: shares.join() || NOWHERE,
+    objects: [stream.origin.object],
   });
 }
 
-function keyOf({ portKey, listener, host }: Stream): string {
-  return `${portKey}${terminatesTls(listener) ? '-tls' : ''}/${hostKey(host)}`;
+const knownEntries = new WeakMap<
+  GatewayListener,
+  { readonly key: string; readonly entries: readonly MapEntry[] }
+>();
+
+function listenerEntries(sockets: Sockets): readonly MapEntry[] {
+  return ownSockets(sockets)
+    .filter(([port]) => isStream(port))
+    .flatMap(([port, { key }]) =>
+      [...port.listeners].flatMap(([host, listener]) => {
+        if (knownEntries.get(listener)?.key !== key) {
+          const objects = [objectRef(listener.owner)];
+          const entries = [{ key: `${key}/${host}`, value: nextHop(listener, key), objects }];
+          if (port.transport === 'tls') entries.push({ key: `${key}-tls/${host}`, value: NOWHERE, objects });
+          knownEntries.set(listener, { key, entries: entries.map((entry) => Object.freeze(entry)) });
+        }
+        return knownEntries.get(listener)!.entries;
+      }),
+    );
 }
 
 function nextHop(listener: GatewayListener, key: string): string {
@@ -107,22 +163,4 @@ function nextHop(listener: GatewayListener, key: string): string {
 
 export function nameOf({ namespace, service, port, features }: BackendRef): string {
   return `_stream_${namespace}_${service}_${port}${features ? `_${sha256(JSON.stringify(features)).slice(0, 16)}` : ''}`;
-}
-
-function serversFor(ref: BackendRef, protocol: string, topology: Topology): readonly Server[] {
-  // The Service and its port exist: translating the route resolved them in the same snapshot.
-  const service = readService(watchOf(topology, 'services').get(ref.namespace, ref.service)!)!;
-  const port = service.spec.ports.find(
-    (one) => one.port === ref.port && (one.protocol ?? 'TCP') === protocol,
-  )!;
-  const slices = watchOf(topology, 'endpointslices').by(BY_SERVICE, ref.namespace, ref.service);
-  const tls = ref.features?.tls;
-  const keywords = topology.settings.serverKeywords.match(/\S+/g) ?? [];
-  return serversOf(
-    nameOf(ref),
-    service,
-    port,
-    slices.flatMap((slice) => readEndpointSlice(slice) ?? []),
-    [...keywords, ...(tls ? tlsKeywords(tls) : [])],
-  );
 }

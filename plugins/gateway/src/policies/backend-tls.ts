@@ -1,9 +1,10 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { backendFeaturesProblem, type BackendTls } from '@haptic/routing';
+import { NONE } from '@haptic/collections';
+import { backendFeaturesProblem, readService, type BackendTls } from '@haptic/routing';
 import { z } from 'zod';
 import { Fault, isFault, list, namespaceOf, oldestFirst, reference, specReader } from '../api/common.ts';
 import { authoritiesOf } from '../reading/certificates.ts';
-import { watchOf } from '../reading/cluster.ts';
+import { watchOf, type Cluster } from '../reading/cluster.ts';
 import { inNamespace, type Lookups } from '../reading/lookups.ts';
 
 export const backendTlsSpec = z.object({
@@ -16,6 +17,7 @@ export const backendTlsSpec = z.object({
       z.object({ type: z.string(), hostname: z.string().default(''), uri: z.string().default('') }),
     ),
   }),
+  options: z.record(z.string(), z.string()).default({}),
 });
 const readPolicy = specReader(backendTlsSpec);
 
@@ -25,43 +27,67 @@ export interface TlsPolicy {
   /** The TLS settings, or the reason why the policy is not accepted. */
   readonly tls: BackendTls | Fault;
   readonly unresolved: Fault | undefined;
+  readonly notice?: Fault | undefined;
 }
 
-/** The policies for a port. The first one holds: the oldest that names the port, or else the oldest for the whole Service. */
-export function tlsPoliciesOf(service: KubeObject, portName: string, lookups: Lookups): readonly TlsPolicy[] {
+export interface TlsPolicies {
+  /** The oldest that names the port, or else the oldest for the whole Service. */
+  readonly inForce: TlsPolicy | undefined;
+  /** Also those that lose, and those that name a port which the Service lacks. */
+  readonly all: readonly TlsPolicy[];
+}
+
+const NO_POLICIES: TlsPolicies = { inForce: undefined, all: NONE };
+const QUARANTINED = new Fault('Invalid', 'the policy is in quarantine');
+const IGNORED_OPTIONS = new Fault('Ignored', 'spec.options has no effect');
+
+const heldPolicies = (cluster: Cluster) => watchOf(cluster, 'backendtlspolicies').unavailable();
+
+export function tlsPoliciesOf(service: KubeObject, portName: string, lookups: Lookups): TlsPolicies {
   const namespace = namespaceOf(service);
   // Quarantined policies count too. Otherwise their Services would get unencrypted traffic.
-  const held = lookups
-    .ask((cluster) => watchOf(cluster, 'backendtlspolicies').unavailable())
-    .filter((object) => namespaceOf(object) === namespace);
-  const all = oldestFirst([...inNamespace(lookups, 'backendtlspolicies', namespace), ...held]);
-  return [portName, undefined].flatMap((section) => {
-    const rivals = all.flatMap((object) => {
+  const held = lookups.ask(heldPolicies).filter((object) => namespaceOf(object) === namespace);
+  const targets = oldestFirst([...inNamespace(lookups, 'backendtlspolicies', namespace), ...held]).flatMap(
+    (object) => {
       const spec = readPolicy(object);
       if (isFault(spec)) return [];
-      const selects = spec.targetRefs.some(
-        ({ group, kind, name, sectionName }) =>
-          group === '' && kind === 'Service' && name === service.metadata.name && sectionName === section,
+      const own = spec.targetRefs.filter(
+        ({ group, kind, name }) => group === '' && kind === 'Service' && name === service.metadata.name,
       );
-      if (!selects) return [];
-      return [
-        held.includes(object)
-          ? { object, unresolved: undefined, tls: new Fault('Invalid', 'the policy is in quarantine') }
-          : resolve(object, spec, lookups),
-      ];
-    });
-    return rivals.map((policy, index) =>
-      index === 0
-        ? policy
+      return Array.from(new Set(own.map(({ sectionName }) => sectionName)), (section) => ({
+        object,
+        spec,
+        section,
+      }));
+    },
+  );
+  if (targets.length === 0) return NO_POLICIES;
+  const forPort = [portName, undefined].flatMap((wanted) => {
+    const rivals = targets.filter(({ section }) => section === wanted);
+    return rivals.map(({ object, spec }, index): TlsPolicy => {
+      const policy = held.includes(object)
+        ? { object, unresolved: undefined, tls: QUARANTINED }
         : {
-            ...policy,
-            tls: new Fault(
-              'Conflicted',
-              `the older policy ${rivals[0]!.object.metadata.name} has the same target`,
-            ),
-          },
-    );
+            ...resolve(object, spec, lookups),
+            notice: Object.keys(spec.options).length > 0 ? IGNORED_OPTIONS : undefined,
+          };
+      const winner = rivals[0]!.object.metadata.name;
+      return index === 0
+        ? policy
+        : { ...policy, tls: new Fault('Conflicted', `the older policy ${winner} has the same target`) };
+    });
   });
+  const names = readService(service)?.spec.ports.map(({ name }) => name) ?? [];
+  const astray = targets
+    .filter(({ section }) => section !== undefined && !names.includes(section))
+    .map(({ object, section }) => {
+      const fault = new Fault(
+        'TargetNotFound',
+        `Service ${service.metadata.name} has no port with the name ${section}`,
+      );
+      return { object, tls: fault, unresolved: fault };
+    });
+  return { inForce: forPort[0], all: [...forPort, ...astray] };
 }
 
 function resolve(

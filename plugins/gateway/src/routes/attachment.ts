@@ -1,27 +1,16 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { anyHost, hostKey, type HostPattern } from '@haptic/routing';
-import { Fault, hostProblem, isFault, namespaceOf } from '../api/common.ts';
+import { anyHost, coveringKeys, hostKey, type HostPattern } from '@haptic/routing';
+import { Fault, hostProblem, namespaceOf } from '../api/common.ts';
 import type { ParentRef, RouteSpec } from '../api/route.ts';
-import { portOf, type Gateway, type Parent, type Port } from '../gateways/gateway.ts';
-import { intersection, listenerFor } from '../gateways/hosts.ts';
-import { isUsable, type GatewayListener } from '../gateways/listener.ts';
+import { intersection } from '../gateways/hosts.ts';
+import { keyOfHost, type Binding, type ParentListener } from '../gateways/route-parents.ts';
 import type { Topology } from '../gateways/topology.ts';
 import type { Lookups } from '../reading/lookups.ts';
 import { mayAttach } from '../reading/permissions.ts';
 
 /** A listener and a hostname on which a route is attached. */
-export interface Place {
-  readonly listener: GatewayListener;
-  readonly port: Port;
-  readonly portKey: string;
-  readonly isShared: boolean;
-  /**
-   * Whether an Ingress bind in `settings.ssl.listeners` has the same `portKey`, and so the same routes. The route must then refuse requests
-   * over TLS, because it is attached only to an HTTP listener.
-   */
-  readonly hasTlsTwin: boolean;
-  /** The port that clients connect to. */
-  readonly publicPort: number;
+export interface Place extends Binding {
+  readonly listener: ParentListener;
   readonly host: HostPattern;
   /** The hostname as the route has it. It may be wider than `host`, and decides the precedence. */
   readonly declared: HostPattern;
@@ -35,69 +24,67 @@ export function hostsOf({ hostnames }: RouteSpec): readonly HostPattern[] {
       );
 }
 
-/** The listeners that a parentRef attaches the route to, or why there is none. */
+/**
+ * The listeners that a parentRef attaches the route to, or why there is none. An attached route depends only on the listeners that it
+ * names and shares hosts with.
+ */
 export function attach(
   route: KubeObject,
   hosts: readonly HostPattern[],
-  ref: ParentRef,
-  parent: Parent,
-  lookups: Lookups,
-): readonly GatewayListener[] | Fault {
-  const named = parent.listeners.filter(
-    ({ name, port }) => name === (ref.sectionName ?? name) && port === (ref.port ?? port),
-  );
+  { ref, key }: { readonly ref: ParentRef; readonly key: string },
+  lookups: Lookups<Topology>,
+): readonly ParentListener[] | Fault {
+  const isAllowed = ({ kinds, owner, allowedRoutes }: ParentListener): boolean =>
+    kinds.includes(route.kind) && mayAttach(route, owner, allowedRoutes.namespaces, lookups);
+  const attached = lookups.ask(matching(key, ref, hosts), key).filter(isAllowed);
+  if (attached.length > 0) return attached;
+  const parent = lookups.ask(({ parents }) => parents.get(key), key)!;
+  const named = parent.listeners.filter((listener) => isNamed(listener, ref));
   if (named.length === 0)
     return new Fault(
       'NoMatchingParent',
-      parent.refusal?.message ?? 'no listener has the sectionName and port of the parentRef',
+      parent.refusal ?? 'no listener has the sectionName and port of the parentRef',
     );
-  const allowing = named.filter(
-    ({ kinds, owner, allowedRoutes }) =>
-      kinds.includes(route.kind) && mayAttach(route, owner, allowedRoutes.namespaces, lookups),
+  if (named.some(isAllowed))
+    return new Fault('NoMatchingListenerHostname', 'no listener has a hostname of the route');
+  return new Fault(
+    'NotAllowedByListeners',
+    `no listener allows a ${route.kind} of namespace ${namespaceOf(route)}; see its allowedRoutes`,
   );
-  if (allowing.length === 0)
-    return new Fault(
-      'NotAllowedByListeners',
-      `no listener allows a ${route.kind} of namespace ${namespaceOf(route)}; see its allowedRoutes`,
-    );
-  const matching = allowing.filter(({ hostname }) => hosts.some((host) => intersection(host, hostname)));
-  return matching.length > 0
-    ? matching
-    : new Fault('NoMatchingListenerHostname', 'no listener has a hostname of the route');
+}
+
+function isNamed({ name, port }: ParentListener, ref: ParentRef): boolean {
+  return name === (ref.sectionName ?? name) && port === (ref.port ?? port);
+}
+
+function matching(key: string, ref: ParentRef, hosts: readonly HostPattern[]) {
+  return ({ parents }: Topology): readonly ParentListener[] =>
+    parents
+      .get(key)
+      ?.listeners.filter(
+        (one) => isNamed(one, ref) && hosts.some((host) => intersection(host, one.hostname)),
+      ) ?? [];
 }
 
 export function placesOn(
-  gateway: Gateway,
-  listener: GatewayListener,
+  listener: ParentListener,
   hosts: readonly HostPattern[],
   lookups: Lookups<Topology>,
 ): readonly Place[] {
-  const port = portOf(gateway, listener);
-  if (port === undefined || !isUsable(listener)) return [];
-  const answer = lookups.ask(socketOf(port));
-  if (answer === undefined) return [];
-  const [portKey, isShared, hasTlsTwin, publicPort] = answer;
+  const { binding, isUsable, hostname } = listener;
+  if (binding === undefined || !isUsable) return [];
   return hosts.flatMap((declared) => {
-    const host = intersection(declared, listener.hostname);
-    return host && listenerFor(port, host) === listener
-      ? [{ listener, port, portKey, isShared, hasTlsTwin, publicPort, host, declared }]
-      : [];
+    const host = intersection(declared, hostname);
+    if (host === undefined) return [];
+    const keys = coveringKeys(host);
+    const narrower = keys.slice(0, keys.indexOf(hostKey(hostname))).filter((key) => !key.startsWith('~'));
+    return narrower.some((key) => lookups.ask(hasListener(binding.portKey, key), keyOfHost(key)))
+      ? []
+      : [{ ...binding, listener, host, declared }];
   });
 }
 
-/**
- * Returns a function that looks up the HAProxy socket of a Gateway's port. A route is translated again when that result changes. Arrays are
- * compared item by item, so a tuple of primitives stays equal across renders, where a new object would not.
- */
-function socketOf(port: Port) {
-  return ({ sockets, settings }: Topology) => {
-    const socket = sockets.get(port);
-    if (socket === undefined || isFault(socket)) return undefined;
-    return [
-      socket.key,
-      socket.isShared === true,
-      Object.keys(settings.ssl.listeners).some((name) => name.split('-')[0] === socket.key),
-      settings.gateway.services.enabled ? port.number : socket.port,
-    ] as const;
-  };
+function hasListener(portKey: string, host: string) {
+  return ({ portsByKey }: Topology): boolean =>
+    portsByKey.get(portKey)?.some(({ listeners }) => listeners.has(host)) === true;
 }

@@ -46,7 +46,7 @@ function knownEffect(filter: Filter, references: References): Effect | undefined
   const { requestHeaderModifier: request, responseHeaderModifier: response } = filter;
   switch (filter.type) {
     case 'RequestHeaderModifier':
-      return request && { features: { requestHeaders: headerEdits(request) } };
+      return request && requestEdits(headerEdits(request));
     case 'ResponseHeaderModifier':
       return response && { features: { responseHeaders: headerEdits(response) } };
     case 'RequestRedirect':
@@ -54,7 +54,7 @@ function knownEffect(filter: Filter, references: References): Effect | undefined
     case 'URLRewrite':
       return filter.urlRewrite && { features: rewrite(filter.urlRewrite) };
     case 'CORS':
-      return filter.cors && { features: cors(filter.cors) };
+      return filter.cors && { features: cors(filter.cors, references) };
     case 'RequestMirror':
       return filter.requestMirror && mirror(filter.requestMirror, references);
     case 'ExternalAuth':
@@ -70,9 +70,22 @@ function knownEffect(filter: Filter, references: References): Effect | undefined
 function headerEdits({ set, add, remove }: FilterFields['requestHeaderModifier']): readonly HeaderEdit[] {
   return [
     ...remove.map((name) => ({ kind: 'remove' as const, name })),
-    ...set.map((header) => ({ kind: 'set' as const, ...header })),
-    ...add.map((header) => ({ kind: 'add' as const, ...header })),
+    ...firstOfEach(set).map((header) => ({ kind: 'set' as const, ...header })),
+    ...firstOfEach(add).map((header) => ({ kind: 'add' as const, ...header })),
   ];
+}
+
+/** Of headers whose names differ only in case, the first one counts. */
+function firstOfEach<T extends { readonly name: string }>(headers: readonly T[]): readonly T[] {
+  return Array.from(Map.groupBy(headers, ({ name }) => name.toLowerCase()).values(), ([first]) => first!);
+}
+
+/** HAProxy appends the client's address after all edits, unless the backend switches that off. */
+function requestEdits(requestHeaders: readonly HeaderEdit[]): Effect {
+  const replacesAddress = requestHeaders.some(
+    ({ kind, name }) => kind !== 'add' && name.toLowerCase() === 'x-forwarded-for',
+  );
+  return { features: { requestHeaders }, ...(replacesAddress && { backend: { forwardedFor: false } }) };
 }
 
 function rewrite({ hostname, path }: FilterFields['urlRewrite']): Features {
@@ -82,7 +95,12 @@ function rewrite({ hostname, path }: FilterFields['urlRewrite']): Features {
   };
 }
 
-function cors(filter: FilterFields['cors']): Features {
+function cors(filter: FilterFields['cors'], references: References): Features {
+  const expose = filter.exposeHeaders.filter((name) => name !== '*' || !filter.allowCredentials);
+  if (expose.length < filter.exposeHeaders.length)
+    references.ignore(
+      'CORS: browsers take no "*" in exposeHeaders together with allowCredentials; name the headers',
+    );
   return {
     cors: {
       // A Gateway API wildcard matches any number of labels, and browsers omit the default port from the Origin.
@@ -91,7 +109,7 @@ function cors(filter: FilterFields['cors']): Features {
       ),
       methods: filter.allowMethods,
       headers: filter.allowHeaders,
-      expose: filter.exposeHeaders,
+      expose,
       credentials: filter.allowCredentials,
       maxAgeSeconds: filter.maxAge,
     },

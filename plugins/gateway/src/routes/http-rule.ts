@@ -1,9 +1,9 @@
+import { perObject } from '@haptic/collections';
 import {
   anyHost,
   backendFeaturesProblem,
   featuresProblem,
   mayGuard,
-  objectRef,
   prepareRoute,
   type Condition,
   type Destination,
@@ -14,16 +14,19 @@ import {
 } from '@haptic/routing';
 import { ageOf } from '../api/common.ts';
 import type { FilterFields, RuleSpec } from '../api/route.ts';
-import type { GatewayListener } from '../gateways/listener.ts';
+import type { ParentListener } from '../gateways/route-parents.ts';
 import type { Place } from './attachment.ts';
 import { combine, effectOf, type Effect } from './filters.ts';
 import { checkedMatches, checksAccess, widenedRegex } from './invalid-regexes.ts';
 import { matchOf } from './matches.ts';
+import { originOf } from './origin.ts';
 import type { References } from './references.ts';
 import { optionsOf } from './rule-options.ts';
 
 const USUAL_PORTS = { http: 80, https: 443 };
 const INVALID: Destination = { kind: 'status', status: 500 };
+/** Clients of gRPC read 503 as UNAVAILABLE, and 500 as UNKNOWN. */
+const UNAVAILABLE: Destination = { kind: 'status', status: 503 };
 const PLAIN_ONLY: Features = { plainOnly: true, httpsRedirect: { when: 'never' } };
 
 export interface HttpRule {
@@ -49,21 +52,21 @@ export function httpRule(
   const { redirect } = effect;
   const security = checksAccess(rule) && { security: true };
   const action = (place: Place): Pick<Route, 'targets' | 'features' | 'security'> => {
-    if (problem !== undefined || effect.isClosed) return { targets: [], ...security };
+    if (problem !== undefined || effect.isClosed) return { targets: failing(object.kind), ...security };
     const targets = redirect
       ? [{ to: redirectTo(redirect, place), weight: 1 }]
       : shares.map(({ target, redirect: own }) => (own ? { ...target, to: redirectTo(own, place) } : target));
     const features = place.hasTlsTwin ? { ...effect.features, ...PLAIN_ONLY } : effect.features;
     // Add a placeholder target, because features such as CORS apply only to routes that have one.
-    if (targets.length === 0) targets.push({ to: INVALID, weight: 1 });
+    if (targets.every(({ weight }) => weight === 0)) targets.push({ to: invalid(object.kind), weight: 1 });
     return { targets, ...(features && { features }) };
   };
   const routes = places.flatMap((place) =>
     checked.matches.map((match, index): Route =>
       Object.freeze({
-        origin: { object: objectRef(object), rule: position, index },
+        origin: originOf(object, position, index),
         age: ageOf(object),
-        listener: routeListener(place.listener, place.portKey, place.isShared),
+        listener: routeListener(place.listener),
         host: place.host,
         ...(place.declared !== place.host && !place.isShared && { declaredHost: place.declared }),
         ...matchOf(match),
@@ -71,45 +74,44 @@ export function httpRule(
       }),
     ),
   );
-  const invalid = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
+  const refused = routes.map(prepareRoute).find((prepared) => 'problem' in prepared);
   return {
-    routes: invalid ? routes.map((route) => closed({ ...route, ...security })) : routes,
-    problem: problem ?? invalid?.problem,
+    routes: refused ? routes.map((route) => closed({ ...route, ...security })) : routes,
+    problem: problem ?? refused?.problem,
   };
 }
+
+const invalid = (kind: string): Destination => (kind === 'GRPCRoute' ? UNAVAILABLE : INVALID);
+
+/** The targets of a rule that cannot be served. */
+const failing = (kind: string): readonly Target[] =>
+  kind === 'GRPCRoute' ? [{ to: UNAVAILABLE, weight: 1 }] : [];
 
 /**
  * Strips a route's targets so that it answers 500. If the route checks access and its match is too long for the route compiler, the match
  * is widened: a dropped route would let its requests fall through to an unprotected one.
  */
 function closed({ features: _features, ...route }: Route): Route {
-  const same = Object.freeze({ ...route, targets: [] });
+  const same = Object.freeze({ ...route, targets: failing(route.origin.object.kind) });
   if (!route.security || !('problem' in prepareRoute(same))) return same;
   const { kind, value } = route.path;
-  const path = { kind, value: kind === 'regex' ? widenedRegex(value.replace(/^\(\?:/, '')) : value };
+  const path = { ...route.path, value: kind === 'regex' ? widenedRegex(value.replace(/^\(\?:/, '')) : value };
   const conditions = route.conditions.map((one): Condition =>
     one.kind === 'method' ? one : { ...one, match: 'regex', value: '.*' },
   );
-  return Object.freeze({ ...same, path: { ...path, writtenLength: value.length }, conditions });
+  return Object.freeze({ ...same, path: { writtenLength: value.length, ...path }, conditions });
 }
-
-const listeners = new WeakMap<GatewayListener, Listener>();
 
 /**
- * Converts a Gateway's listener for the route compiler. On a port shared with Ingresses its hostname is dropped, because a listener
- * reserves its hosts and would take them away from the Ingresses.
+ * Converts a listener with a binding for the route compiler. On a port shared with Ingresses its hostname is only a section, because a
+ * listener reserves its hosts and would take them away from the Ingresses.
  */
-export function routeListener(listener: GatewayListener, portKey: string, isShared = false): Listener {
-  if (listeners.get(listener)?.portKey !== portKey) {
-    listeners.set(
-      listener,
-      isShared
-        ? { portKey, host: anyHost, fallThrough: 'namespace' }
-        : { portKey, host: listener.hostname, fallThrough: 'listener', ownsConnections: true },
-    );
-  }
-  return listeners.get(listener)!;
-}
+export const routeListener = perObject(({ binding, hostname }: ParentListener): Listener => {
+  const { portKey, isShared } = binding!;
+  return isShared
+    ? { portKey, host: anyHost, section: hostname, fallThrough: 'namespace' }
+    : { portKey, host: hostname, fallThrough: 'listener', ownsConnections: true };
+});
 
 function shareOf(
   ref: RuleSpec['backendRefs'][number],
@@ -122,9 +124,10 @@ function shareOf(
   ]);
   const backend = references.backend(ref, own.backend);
   const { features } = own;
-  const to: Destination = backend && !own.isClosed ? { kind: 'backend', backend } : INVALID;
+  const to: Destination =
+    backend && !own.isClosed ? { kind: 'backend', backend } : invalid(references.route.kind);
   const problem = problemOf(own) ?? replacedCheck(rule.features, features);
-  const redirect = to === INVALID ? undefined : own.redirect;
+  const redirect = to.kind === 'status' ? undefined : own.redirect;
   return { target: { to, weight: ref.weight, ...(features && { features }) }, redirect, problem };
 }
 

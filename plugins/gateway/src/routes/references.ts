@@ -1,24 +1,30 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { readService, type BackendFeatures, type BackendRef, type BackendTls } from '@haptic/routing';
+import { readService, type BackendFeatures, type BackendRef } from '@haptic/routing';
 import { Fault, isFault, namespaceOf, type Reference } from '../api/common.ts';
 import type { ServiceRef } from '../api/route.ts';
-import type { Gateway } from '../gateways/gateway.ts';
+import { keyOfParent } from '../gateways/route-parents.ts';
 import { sliceName } from '../gateways/service.ts';
+import type { Topology } from '../gateways/topology.ts';
 import { tlsPoliciesOf, type TlsPolicy } from '../policies/backend-tls.ts';
 import { routePolicyOf } from '../policies/route-policy.ts';
 import { dataOf } from '../reading/certificates.ts';
 import { find, type Lookups } from '../reading/lookups.ts';
 import { missingGrant } from '../reading/permissions.ts';
 
+/** The values of `appProtocol` for which a backend without a BackendTLSPolicy gets TLS, unverified. */
+const ENCRYPTED = new Set(['https', 'grpcs', 'wss', 'kubernetes.io/wss']);
+const WEB_SOCKETS = new Set(['kubernetes.io/ws', 'kubernetes.io/wss']);
+
 /** Resolves one route's references, such as backendRefs, on one Gateway. Collects the errors and BackendTLSPolicies for statuses. */
 export class References {
   readonly faults: Fault[] = [];
+  readonly notices: Fault[] = [];
   readonly tlsPolicies: TlsPolicy[] = [];
   readonly route: KubeObject;
-  readonly #gateway: Gateway;
-  readonly #lookups: Lookups;
+  readonly #gateway: KubeObject;
+  readonly #lookups: Lookups<Topology>;
 
-  constructor(route: KubeObject, gateway: Gateway, lookups: Lookups) {
+  constructor(route: KubeObject, gateway: KubeObject, lookups: Lookups<Topology>) {
     this.route = route;
     this.#gateway = gateway;
     this.#lookups = lookups;
@@ -28,16 +34,22 @@ export class References {
   backend(ref: ServiceRef, wanted: BackendFeatures = {}, mayEncrypt = true): BackendRef | undefined {
     const found = this.#noted(this.#service(ref));
     if (found === undefined) return undefined;
-    const { service, port, portName } = found;
-    const tls = mayEncrypt ? this.#tls(service, portName) : undefined;
-    if (isFault(tls)) return undefined;
-    const features = { ...wanted, ...(tls && { tls }) };
+    const { service, port, portName, appProtocol } = found;
+    const spoken = this.#noted(spokenTo(ref, appProtocol, wanted));
+    const tls = this.#noted(mayEncrypt ? this.#tls(service, portName) : {});
+    if (spoken === undefined || tls === undefined) return undefined;
+    const features = { ...spoken, ...tls };
     return {
       namespace: namespaceOf(service),
       service: ref.name,
       port,
       ...(Object.keys(features).length > 0 && { features }),
     };
+  }
+
+  /** Reports a part of the route that has no effect. */
+  ignore(message: string): void {
+    this.notices.push(new Fault('Ignored', message));
   }
 
   policy(ref: Reference) {
@@ -65,7 +77,7 @@ export class References {
       return fault('InvalidKind', 'belongs to a Gateway, and would lead back to HAProxy');
     if (port === undefined) return fault('BackendNotFound', 'is named without a port');
     const isExternal = spec.type === 'ExternalName';
-    if (isExternal && !(isHttp(this.route) && this.#lookups.ask(({ settings }) => settings.externalNames))) {
+    if (isExternal && !(isHttp(this.route) && this.#lookups.ask(allowsExternalNames))) {
       return fault(
         'InvalidKind',
         'has type ExternalName, which needs settings.externalNames and a route for HTTP or gRPC',
@@ -75,23 +87,59 @@ export class References {
     const listed = spec.ports.find((one) => one.port === port && (one.protocol ?? 'TCP') === protocol);
     if (listed === undefined && !isExternal)
       return fault('BackendNotFound', `has no ${protocol} port ${port}`);
-    return { service, port, portName: listed?.name ?? '' };
+    return {
+      service,
+      port,
+      portName: listed?.name ?? '',
+      appProtocol: listed?.appProtocol?.toLowerCase() ?? '',
+    };
   }
 
-  /** TLS to a Service port. A fault is reported on the policy or the Gateway, and never falls back to an unencrypted connection. */
-  #tls(service: KubeObject, portName: string): BackendTls | Fault | undefined {
-    const policies = tlsPoliciesOf(service, portName, this.#lookups);
-    this.tlsPolicies.push(...policies);
-    const tls = policies[0]?.unresolved ?? policies[0]?.tls;
-    const { clientCertificate } = this.#gateway;
-    if (tls === undefined || isFault(tls) || clientCertificate === undefined) return tls;
-    if (isFault(clientCertificate)) return clientCertificate;
+  /** TLS to a Service port. A fault never falls back to an unencrypted connection. */
+  #tls(service: KubeObject, portName: string): Pick<BackendFeatures, 'tls'> | Fault {
+    const { inForce: policy, all } = tlsPoliciesOf(service, portName, this.#lookups);
+    this.tlsPolicies.push(...all);
+    if (policy === undefined) return {};
+    const unusable = (why: string): Fault =>
+      new Fault('InvalidBackendTLS', `Service ${namespaceOf(service)}/${service.metadata.name}: ${why}`);
+    const tls = policy.unresolved ?? policy.tls;
+    if (isFault(tls))
+      return unusable(
+        `the BackendTLSPolicy ${policy.object.metadata.name} is invalid; its status has the reason`,
+      );
+    const key = keyOfParent(this.#gateway);
+    const clientCertificate = this.#lookups.ask(clientCertificateOf(key), key);
+    if (clientCertificate === undefined) return { tls };
+    if (isFault(clientCertificate)) return unusable('the clientCertificateRef of the Gateway is invalid');
     const { secret } = clientCertificate;
     const pem = ['tls.crt', 'tls.key']
       .map((key) => `${dataOf(secret, key).replaceAll('\r', '').trim()}\n`)
       .join('');
-    return { ...tls, clientCertificate: { secret: `${namespaceOf(secret)}/${secret.metadata.name}`, pem } };
+    return {
+      tls: { ...tls, clientCertificate: { secret: `${namespaceOf(secret)}/${secret.metadata.name}`, pem } },
+    };
   }
+}
+
+const allowsExternalNames = ({ settings }: Topology): boolean => settings.externalNames;
+
+function clientCertificateOf(key: string) {
+  return ({ parents }: Topology) => parents.get(key)?.clientCertificate;
+}
+
+/** A wanted protocol replaces the `appProtocol` of the Service's port, so the TLS that this asks for has to be stated. */
+function spokenTo(
+  { name }: ServiceRef,
+  appProtocol: string,
+  wanted: BackendFeatures,
+): BackendFeatures | Fault {
+  if (wanted.protocol !== 'http2') return wanted;
+  if (WEB_SOCKETS.has(appProtocol))
+    return new Fault(
+      'UnsupportedProtocol',
+      `Service ${name} has the appProtocol ${appProtocol}, which carries no gRPC`,
+    );
+  return ENCRYPTED.has(appProtocol) ? { tls: { sni: { from: 'host' } }, ...wanted } : wanted;
 }
 
 export const isHttp = ({ kind }: KubeObject): boolean => kind === 'HTTPRoute' || kind === 'GRPCRoute';

@@ -1,11 +1,13 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { changedKeys, Input, joined, ListInput, sameItems } from '@haptic/collections';
-import type { Route, RouteWarning } from '@haptic/routing';
-import { isFault, namespaceOf } from '../api/common.ts';
+import type { Route, RouteWarning, Shadowed } from '@haptic/routing';
+import { namespaceOf } from '../api/common.ts';
 import { ROUTE_WATCHES } from '../api/route.ts';
+import { changedParents } from '../gateways/route-parents.ts';
 import type { Topology } from '../gateways/topology.ts';
 import { watchOf } from '../reading/cluster.ts';
 import type { Stream } from './stream-rule.ts';
+import { streamWinners } from './stream-winners.ts';
 import { translateRoute, translateUnavailable, type TranslatedRoute } from './translate.ts';
 
 /** The watches in which route translation looks up single objects by name. From those in `BY_NAMESPACE` it reads whole namespaces. */
@@ -22,7 +24,11 @@ const BY_NAMESPACE = ['referencegrants', 'backendtlspolicies'];
 export interface TranslatedRoutes {
   readonly translated: readonly TranslatedRoute[];
   readonly routes: readonly Route[];
+  /** The TCP, TLS and UDP routes that get traffic. */
   readonly streams: readonly Stream[];
+  readonly shadowedStreams: readonly Shadowed[];
+  /** The keys of the ports that have GRPCRoutes. */
+  readonly grpcPorts: readonly string[];
   readonly warnings: readonly RouteWarning[];
 }
 
@@ -41,13 +47,30 @@ export class RouteLists {
     ]),
   );
   readonly #routes = this.#translated.flatMap(({ routes }) => routes);
-  readonly #streams = this.#translated.flatMap(({ streams }) => streams);
-  readonly #warnings = this.#translated.flatMap(({ warnings }) => warnings);
+  readonly #grpcPorts = this.#routes
+    .map(({ origin, listener }) => (origin.object.kind === 'GRPCRoute' ? listener.portKey : undefined))
+    .unique((key) => key);
+  readonly #budget = new Input<number>();
+  readonly #streams = streamWinners(
+    this.#translated.flatMap(({ streams }) => streams),
+    this.#budget,
+  );
+  readonly #warnings = this.#translated
+    .flatMap(({ warnings }) => warnings)
+    .concat(
+      this.#streams.shadowed.map(({ origin: { object }, reason, message }): RouteWarning => ({
+        object,
+        reason,
+        message,
+      })),
+    );
 
-  read(topology: Topology): TranslatedRoutes {
+  /** @param budget How many TCP, TLS and UDP routes a namespace may have. */
+  read(topology: Topology, budget: number): TranslatedRoutes {
     // Look up a nonexistent object in each watch. If a render has looked up nothing in a watch, every change in that watch triggers a new
     // render; after one lookup, only changes of the objects that were looked up do.
     for (const name of [...BY_NAME, ...BY_NAMESPACE]) watchOf(topology, name).get('', '');
+    this.#budget.set(budget);
     this.#topology.set(topology, changedObjects(topology, this.#topology.value));
     for (const { watch, objects, quarantined } of this.#kinds) {
       objects.set(watchOf(topology, watch).list());
@@ -56,7 +79,9 @@ export class RouteLists {
     return {
       translated: this.#translated.toArray(),
       routes: this.#routes.toArray(),
-      streams: this.#streams.toArray(),
+      streams: this.#streams.winners.toArray(),
+      shadowedStreams: this.#streams.shadowed.toArray(),
+      grpcPorts: this.#grpcPorts.toArray(),
       warnings: this.#warnings.toArray(),
     };
   }
@@ -69,15 +94,14 @@ export class RouteLists {
 function changedObjects(now: Topology, before: Topology | undefined): readonly string[] | undefined {
   if (before === undefined || !sameItems(unkeyed(now), unkeyed(before))) return undefined;
   const keys = [
+    changedParents(now.parents, before.parents),
     ...BY_NAME.map((name) => changedKeys(watchOf(now, name), watchOf(before, name))),
     ...BY_NAMESPACE.map((name) => changedKeys(watchOf(now, name), watchOf(before, name), namespaceOf)),
   ];
   return keys.every((some) => some !== undefined) ? joined(keys) : undefined;
 }
 
-/** The inputs that all routes depend on, such as settings and Gateways. If one changes, the references of every route are rechecked. */
+/** The inputs that all routes depend on, such as the settings. If one changes, the references of every route are rechecked. */
 function unkeyed(topology: Topology): readonly unknown[] {
-  const { settings, gateways, sockets } = topology;
-  const keys = Array.from(sockets.values(), (socket) => (isFault(socket) ? '' : socket.key));
-  return [settings, ...gateways, ...keys, ...watchOf(topology, 'backendtlspolicies').unavailable()];
+  return [topology.settings, ...watchOf(topology, 'backendtlspolicies').unavailable()];
 }

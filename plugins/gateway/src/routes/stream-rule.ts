@@ -1,14 +1,15 @@
 import type { KubeObject } from '@haptic/core/contract';
-import type { BackendRef } from '@haptic/routing';
+import type { BackendRef, RouteOrigin } from '@haptic/routing';
 import { Fault } from '../api/common.ts';
 import type { RouteSpec } from '../api/route.ts';
-import { terminatesTls } from '../gateways/listener.ts';
 import type { Place } from './attachment.ts';
+import { originOf } from './origin.ts';
 import type { References } from './references.ts';
 
 /** A TCPRoute, TLSRoute or UDPRoute attached to one listener. */
 export interface Stream extends Place {
   readonly object: KubeObject;
+  readonly origin: RouteOrigin;
   /** The weighted backends. Traffic that falls to a target without a backend is dropped. */
   readonly targets: readonly { readonly backend: BackendRef | undefined; readonly weight: number }[];
 }
@@ -28,11 +29,12 @@ export function streamsOf(
       }))
       .filter(({ weight }) => weight > 0);
   const untouched = resolve(false);
-  const mayEncrypt = ({ listener }: Place): boolean => listener.protocol === 'TCP' || terminatesTls(listener);
+  const mayEncrypt = ({ listener }: Place): boolean => listener.protocol === 'TCP' || listener.terminatesTls;
   const encrypted = places.some(mayEncrypt) ? resolve(true) : [];
   return places.map((place) => ({
     ...place,
     object: references.route,
+    origin: originOf(references.route),
     targets: mayEncrypt(place) ? encrypted : untouched,
   }));
 }

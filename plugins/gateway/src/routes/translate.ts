@@ -1,11 +1,10 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { joined, orBefore } from '@haptic/collections';
+import { joined, NONE, orBefore } from '@haptic/collections';
 import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
 import { Fault, GROUP, hostProblem, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
 import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
-import type { Gateway, Parent } from '../gateways/gateway.ts';
-import type { GatewayListener } from '../gateways/listener.ts';
-import { parentKey, type Topology } from '../gateways/topology.ts';
+import { parentKey, type ParentListener } from '../gateways/route-parents.ts';
+import type { Topology } from '../gateways/topology.ts';
 import type { TlsPolicy } from '../policies/backend-tls.ts';
 import type { Lookups } from '../reading/lookups.ts';
 import { attach, hostsOf, placesOn } from './attachment.ts';
@@ -16,20 +15,25 @@ import { streamsOf, type Stream } from './stream-rule.ts';
 /** The outcome for one parentRef. */
 export interface Attachment {
   readonly ref: ParentRef;
-  readonly gateway: Gateway;
+  /** Only its kind, namespace and name. */
+  readonly gateway: KubeObject;
   readonly refusal: Fault | undefined;
   readonly unresolved?: Fault | undefined;
   /** Set if some rules are invalid, for the `PartiallyInvalid` condition. */
   readonly partial?: Fault | undefined;
   readonly tlsPolicies: readonly TlsPolicy[];
+  /** Parts of the route that have no effect. */
+  readonly notices?: readonly Fault[];
+  /** The listeners whose `attachedRoutes` include the route while it is accepted. */
+  readonly listeners: readonly ParentListener[];
+  /** The routes or streams that the object has on this Gateway. */
+  readonly served: readonly Pick<Route, 'origin'>[];
 }
 
 export interface TranslatedRoute {
   readonly object: KubeObject;
   /** The result for each parentRef that points to one of this controller's Gateways. */
   readonly attachments: readonly Attachment[];
-  /** The listeners whose `attachedRoutes` include this route. */
-  readonly listeners: readonly GatewayListener[];
   readonly routes: readonly Route[];
   readonly streams: readonly Stream[];
   readonly warnings: readonly RouteWarning[];
@@ -37,8 +41,9 @@ export interface TranslatedRoute {
 
 interface OwnParent {
   readonly ref: ParentRef;
-  readonly gateway: Gateway;
-  readonly parent: Parent;
+  /** Its `parentKey`. */
+  readonly key: string;
+  readonly gateway: KubeObject;
 }
 
 type Part = Omit<TranslatedRoute, 'object' | 'warnings'>;
@@ -63,13 +68,16 @@ export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): 
   return {
     object,
     attachments,
-    listeners: orBefore(joined(parts.map(({ listeners }) => listeners))),
     routes: orBefore(joined(parts.map(({ routes }) => routes))),
     streams: orBefore(joined(parts.map(({ streams }) => streams))),
-    warnings: attachments.flatMap(({ refusal, unresolved, partial, tlsPolicies }) => [
-      ...warningsOf(object, [refusal, unresolved, partial]),
-      ...tlsPolicies.flatMap((policy) => warningsOf(policy.object, [policy.unresolved ?? policy.tls])),
-    ]),
+    warnings: orBefore(
+      attachments.flatMap(({ refusal, unresolved, partial, tlsPolicies, notices = [] }) => [
+        ...warningsOf(object, [refusal, unresolved, partial, ...notices]),
+        ...tlsPolicies.flatMap((policy) =>
+          warningsOf(policy.object, [policy.unresolved ?? policy.tls, policy.notice]),
+        ),
+      ]),
+    ),
   };
 }
 
@@ -101,15 +109,27 @@ function ownParents(object: KubeObject, lookups: Lookups<Topology>): readonly Ow
   const spec = readParents(object);
   return (isFault(spec) ? [] : spec.parentRefs).flatMap((ref) => {
     const key = parentKey(ref.kind, ref.namespace ?? namespaceOf(object), ref.name);
-    const found = ref.group === GROUP ? lookups.ask(({ parents }) => parents.get(key)) : undefined;
-    return found ? [{ ref, gateway: found[0], parent: found[1] }] : [];
+    const gateway = ref.group === GROUP ? lookups.ask(gatewayOf(key), key) : undefined;
+    return gateway ? [{ ref, key, gateway }] : [];
   });
 }
 
-function refused(parents: readonly Omit<OwnParent, 'parent'>[], { message }: Fault): Part {
+/** A function of its own, since a question keeps all variables of its scope in memory. */
+function gatewayOf(key: string) {
+  return ({ parents }: Topology): KubeObject | undefined => parents.get(key)?.gateway;
+}
+
+function refused(parents: readonly Omit<OwnParent, 'key'>[], { message }: Fault): Part {
   const refusal = new Fault('UnsupportedValue', message);
-  const attachments = parents.map(({ ref, gateway }) => ({ ref, gateway, refusal, tlsPolicies: [] }));
-  return { attachments, listeners: [], routes: [], streams: [] };
+  const attachments = parents.map(({ ref, gateway }) => ({
+    ref,
+    gateway,
+    refusal,
+    tlsPolicies: [],
+    listeners: [],
+    served: [],
+  }));
+  return { attachments, routes: [], streams: [] };
 }
 
 function onGateway(
@@ -119,9 +139,9 @@ function onGateway(
 ): Part {
   const { gateway } = parents[0]!;
   const hosts = hostsOf(spec);
-  const outcomes = parents.map(({ ref, parent }) => attach(object, hosts, ref, parent, lookups));
+  const outcomes = parents.map((parent) => attach(object, hosts, parent, lookups));
   const listeners = [...new Set(withoutFaults(outcomes).flat())];
-  const places = listeners.flatMap((listener) => placesOn(gateway, listener, hosts, lookups));
+  const places = listeners.flatMap((listener) => placesOn(listener, hosts, lookups));
   if (places.length * spec.rules.flatMap(({ matches }) => matches).length > room)
     return refused(parents, TOO_LARGE);
   const references = new References(object, gateway, lookups);
@@ -135,17 +155,22 @@ function onGateway(
   const message = [...problems, ...spec.hostnames.flatMap((host) => hostProblem(host) ?? [])].join('; ');
   const invalid = message === '' ? undefined : new Fault('UnsupportedValue', message);
   const unusable = rules.length > 0 && problems.length === rules.length ? invalid : undefined;
+  const routes = joined(rules.map((rule) => rule.routes));
+  const served = isHttp(object) ? routes : streams;
   const attachments = parents.map(({ ref }, index): Attachment => {
-    const refusal = [outcomes[index], unusable].find(isFault);
-    const common = { ref, gateway, refusal, unresolved: references.faults[0] };
-    return refusal
-      ? { ...common, tlsPolicies: [] }
-      : { ...common, partial: invalid, tlsPolicies: references.tlsPolicies };
+    const outcome = outcomes[index]!;
+    const refusal = [outcome, unusable].find(isFault);
+    return {
+      ref,
+      gateway,
+      refusal,
+      served,
+      unresolved: references.faults[0],
+      partial: refusal ? undefined : invalid,
+      tlsPolicies: refusal ? NONE : orBefore(references.tlsPolicies),
+      notices: orBefore(references.notices),
+      listeners: isFault(outcome) ? NONE : outcome,
+    };
   });
-  return {
-    attachments,
-    streams,
-    listeners: unusable ? [] : listeners,
-    routes: joined(rules.map(({ routes }) => routes)),
-  };
+  return { attachments, streams, routes };
 }

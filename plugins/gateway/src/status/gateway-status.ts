@@ -1,10 +1,12 @@
 import { isIP } from 'node:net';
 import type { DeclaredCondition, PluginStatus } from '@haptic/publish';
+import { sameItems } from '@haptic/collections';
 import { Fault, GROUP, isFault } from '../api/common.ts';
 import { isConflict } from '../gateways/conflicts.ts';
 import { portOf, type Gateway, type Parent } from '../gateways/gateway.ts';
-import { intersection } from '../gateways/hosts.ts';
+import { overlapping } from '../gateways/hosts.ts';
 import { isUsable, type GatewayListener } from '../gateways/listener.ts';
+import { keyOfParent, type ParentListener } from '../gateways/route-parents.ts';
 import type { Model } from '../model.ts';
 import { condition, raised } from './conditions.ts';
 import { ownStatus, type Part } from './merge.ts';
@@ -21,13 +23,16 @@ const OVERLAPPING = raised(
   new Fault('OverlappingHostnames', 'a request on a connection to another listener gets 421'),
 );
 
+/** The status of each ListenerSet, and what it depends on besides the set. */
+const known = new WeakMap<Parent, { readonly inputs: readonly unknown[]; readonly status: PluginStatus }>();
+
 /** The statuses of a Gateway and its ListenerSets. */
 export class GatewayStatus {
   readonly #gateway: Gateway;
   readonly #model: Model;
-  readonly #attachedRoutes: ReadonlyMap<GatewayListener, number>;
+  readonly #attachedRoutes: (listener: ParentListener) => number;
 
-  constructor(gateway: Gateway, model: Model, attachedRoutes: ReadonlyMap<GatewayListener, number>) {
+  constructor(gateway: Gateway, model: Model, attachedRoutes: (listener: ParentListener) => number) {
     this.#gateway = gateway;
     this.#model = model;
     this.#attachedRoutes = attachedRoutes;
@@ -54,20 +59,29 @@ export class GatewayStatus {
       attachedListenerSets: gateway.sets.filter((set) => !this.#refusal(set)).length,
     });
     const waiting = unprogrammed && new Fault('ParentNotProgrammed', unprogrammed.message);
-    const sets = gateway.sets.map((set) =>
-      this.#status(set, {
-        conditions: [this.#accepted(set), condition('Programmed', this.#refusal(set) ?? waiting)],
-      }),
-    );
-    return [own, ...sets];
+    return [own, ...gateway.sets.map((set) => this.#ofSet(set, waiting))];
   }
 
-  #status({ object, listeners }: Parent, status: Part): PluginStatus {
-    return ownStatus(
-      object,
-      status,
-      listeners.map((listener) => this.#listener(listener)),
-    );
+  #ofSet(set: Parent, waiting: Fault | undefined): PluginStatus {
+    const inputs: unknown[] = [waiting?.message, this.#gateway.refusal, ...this.#counts(set)];
+    for (const listener of set.listeners)
+      inputs.push(this.#listenerRefusal(listener)?.message, this.#overlaps(listener));
+    if (!sameItems(known.get(set)?.inputs ?? [], inputs)) {
+      const conditions = [this.#accepted(set), condition('Programmed', this.#refusal(set) ?? waiting)];
+      known.set(set, { inputs, status: this.#status(set, { conditions }) });
+    }
+    return known.get(set)!.status;
+  }
+
+  /** The `attachedRoutes` of each listener. */
+  #counts({ object }: Parent): readonly number[] {
+    return this.#model.topology.parents.get(keyOfParent(object))!.listeners.map(this.#attachedRoutes);
+  }
+
+  #status(parent: Parent, status: Part): PluginStatus {
+    const counts = this.#counts(parent);
+    const listeners = parent.listeners.map((listener, index) => this.#listener(listener, counts[index]!));
+    return ownStatus(parent.object, status, listeners);
   }
 
   #unresolved(): Fault | undefined {
@@ -106,7 +120,7 @@ export class GatewayStatus {
     return [listener.refusal, port && this.#model.topology.sockets.get(port)].find(isFault);
   }
 
-  #listener(listener: GatewayListener): Part {
+  #listener(listener: GatewayListener, attachedRoutes: number): Part {
     const refusal = this.#listenerRefusal(listener);
     const conflict = isConflict(refusal) ? refusal : undefined;
     const obstacle =
@@ -114,7 +128,7 @@ export class GatewayStatus {
     return {
       name: listener.name,
       supportedKinds: listener.kinds.map((kind) => ({ group: GROUP, kind })),
-      attachedRoutes: this.#attachedRoutes.get(listener) ?? 0,
+      attachedRoutes,
       conditions: [
         condition('Accepted', refusal),
         condition('ResolvedRefs', listener.unresolved),
@@ -126,14 +140,7 @@ export class GatewayStatus {
   }
 
   #overlaps(listener: GatewayListener): boolean {
-    const others =
-      listener.protocol === 'HTTPS' ? portOf(this.#gateway, listener)?.listeners.values() : undefined;
-    const mayOverlap = (other: GatewayListener): boolean =>
-      other.hostname.kind !== 'exact' || listener.hostname.kind !== 'exact';
-    return (
-      others?.some(
-        (other) => other !== listener && mayOverlap(other) && intersection(other.hostname, listener.hostname),
-      ) === true
-    );
+    const port = listener.protocol === 'HTTPS' ? portOf(this.#gateway, listener) : undefined;
+    return port !== undefined && overlapping(port).has(listener);
   }
 }

@@ -3,7 +3,7 @@ import type { PluginStatus } from '@haptic/publish';
 import { Input, joined, ListInput, NONE } from '@haptic/collections';
 import type { Shadowed } from '@haptic/routing';
 import { GROUP, isFault } from '../api/common.ts';
-import type { Gateway } from '../gateways/gateway.ts';
+import type { ParentListener } from '../gateways/route-parents.ts';
 import type { Model } from '../model.ts';
 import type { TlsPolicy } from '../policies/backend-tls.ts';
 import { watchOf } from '../reading/cluster.ts';
@@ -23,20 +23,23 @@ export class Statuses {
   readonly #controllerName = new Input<string>();
   readonly #shadowed = new ListInput<Shadowed>();
   readonly #dropped = droppedRules(this.#shadowed);
-  readonly #ofRoutes = this.#routes.map((route) =>
-    routeStatus(withDropped(route, this.#dropped), this.#controllerName.value),
-  );
-  readonly #attached = this.#routes.flatMap(({ listeners }) => listeners).groupBy((listener) => listener);
+  readonly #compiled = this.#routes.map((route) => withDropped(route, this.#dropped));
+  readonly #ofRoutes = this.#compiled.map((route) => routeStatus(route, this.#controllerName.value));
+  readonly #attached = this.#compiled
+    .flatMap(({ attachments }) => [
+      ...new Set(attachments.flatMap(({ refusal, listeners }) => (refusal ? [] : listeners))),
+    ])
+    .groupBy((listener) => listener);
   readonly #withPolicies = this.#routes.flatMap(({ attachments }) =>
     attachments.filter(({ tlsPolicies }) => tlsPolicies.length > 0),
   );
 
   of(model: Model, shadowed: readonly Shadowed[] = NONE): readonly PluginStatus[] {
     const { classes, gateways, settings } = model.topology;
-    this.#shadowed.set(shadowed);
+    this.#shadowed.set(joined([shadowed, model.shadowedStreams]));
     this.#routes.set(model.translated);
     this.#controllerName.set(settings.gateway.controllerName);
-    const attached = new Map(this.#attached.toArray().map((uses) => [uses[0]!, uses.length]));
+    const attached = (listener: ParentListener): number => this.#attached.get(listener).length;
     const supportedFeatures = SUPPORTED_FEATURES.toSorted().map((name) => ({ name }));
     return joined([
       Array.from(classes, ([object, refusal]) =>
@@ -66,7 +69,7 @@ function routeStatus(route: TranslatedRoute, controllerName: string): PluginStat
  * is not `Accepted` if the policy fails for any of these Services.
  */
 function policyStatuses({ topology }: Model, attachments: readonly Attachment[]): readonly PluginStatus[] {
-  const uses = new Map<KubeObject, Map<Gateway, TlsPolicy>>(
+  const uses = new Map<KubeObject, Map<KubeObject, TlsPolicy>>(
     watchOf(topology, 'backendtlspolicies')
       .list()
       .map((object) => [object, new Map()]),
@@ -80,7 +83,7 @@ function policyStatuses({ topology }: Model, attachments: readonly Attachment[])
   }
   return Array.from(uses, ([object, byGateway]) => {
     const entries = Array.from(byGateway, ([gateway, { tls, unresolved }]) => {
-      const { namespace, name } = gateway.object.metadata;
+      const { namespace, name } = gateway.metadata;
       return {
         ancestorRef: { group: GROUP, kind: 'Gateway', namespace, name },
         conditions: [

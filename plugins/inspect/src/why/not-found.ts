@@ -16,7 +16,9 @@ export function notFound(trace: Trace, portKey: string, tables: readonly string[
       `the rules are ${listed(rules, 8)}; a path without * is exact, and * continues only after a slash`,
     );
   else if (!isNamed) trace.hints.push(hostHint(trace, portKey));
-  const fallback = trace.lookup('default-backend', portKey) ? undefined : trace.lookup('default-backend', '_404');
+  const fallback = trace.lookup('default-backend', portKey)
+    ? undefined
+    : trace.lookup('default-backend', '_404');
   if (fallback !== undefined) {
     trace.step('default', 'settings.defaultBackend gets requests without a rule', fallback);
     return atBackend(trace, fallback.value);

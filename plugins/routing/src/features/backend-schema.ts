@@ -130,7 +130,12 @@ export const backendFeaturesSchema = z
       .partial()
       .extend({ port }),
     retry: z
-      .strictObject({ retries: whole(0, 100), on: list(retryCause, 16), nonIdempotent: flag, knownMethods: flag })
+      .strictObject({
+        retries: whole(0, 100),
+        on: list(retryCause, 16),
+        nonIdempotent: flag,
+        knownMethods: flag,
+      })
       .partial(),
     timeouts: z.strictObject({ connect: time, queue: time, check: time, serverFin: time }).partial(),
     maxConnections: whole(0, 1_000_000),

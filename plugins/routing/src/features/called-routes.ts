@@ -162,7 +162,11 @@ function valueOf(one: PreparedRoute): string | undefined {
 /** Exact paths first, then regular expressions, then the longest prefix, as for clients. */
 function comparePaths(a: PreparedRoute, b: PreparedRoute): number {
   const rank = ({ route: { path }, pathKey }: PreparedRoute): number =>
-    path.followsPrefixes ? 3 : pathKey === '/' && path.kind === 'prefix' ? 4 : ['exact', 'regex', 'prefix'].indexOf(path.kind);
+    path.followsPrefixes
+      ? 3
+      : pathKey === '/' && path.kind === 'prefix'
+        ? 4
+        : ['exact', 'regex', 'prefix'].indexOf(path.kind);
   if (rank(a) !== rank(b)) return rank(a) - rank(b);
   return a.route.path.kind === 'regex'
     ? compareRegexes(a, b)

@@ -63,7 +63,9 @@ export class Listeners {
   /** The key of the most specific section with a hostname that has this host. */
   sectionOf(covering: readonly string[]): string | undefined {
     const last = covering.at(-1);
-    return last !== undefined && this.#withSections.has(last) ? covering.find((key) => this.#sections.has(key)) : undefined;
+    return last !== undefined && this.#withSections.has(last)
+      ? covering.find((key) => this.#sections.has(key))
+      : undefined;
   }
 }
 

@@ -163,7 +163,11 @@ function pathEntries(
     }
     const { list, routes } = listOf(candidates, keyed, regexes);
     const value = `?${list.id}|`;
-    paths.push({ key, value, objects: objectsOf(keyed.paths.get(pathKey) ?? [...keyed.regexes, ...keyed.late]) });
+    paths.push({
+      key,
+      value,
+      objects: objectsOf(keyed.paths.get(pathKey) ?? [...keyed.regexes, ...keyed.late]),
+    });
     lists.push(list.entries);
     fastLists.push(fastList(value, routes));
     routeIds.push(routes.map(taggedId));

@@ -69,7 +69,9 @@ export function visibleRoutes(
         (candidate.route.listener.fallThrough === 'listener' || namespaces.has(namespaceOf(candidate)))),
   );
   if (routes.length === table.routes.length) return { name: table.name, routes };
-  const seen = namespaces ? table.namespaces.filter((namespace) => namespaces.has(namespace)).toSorted() : ['*'];
+  const seen = namespaces
+    ? table.namespaces.filter((namespace) => namespaces.has(namespace)).toSorted()
+    : ['*'];
   // All routes of a table that have a section have the same one, and no namespace has the name "-".
   const marks = inSection.length < table.routes.length ? ['-', ...seen] : seen;
   return { name: `${table.name}+${marks.join('+')}`, routes };

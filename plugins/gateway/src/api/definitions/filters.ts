@@ -16,14 +16,27 @@ import {
   whole,
 } from './values.ts';
 
-export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'] as const;
+export const METHODS = [
+  'GET',
+  'HEAD',
+  'POST',
+  'PUT',
+  'DELETE',
+  'CONNECT',
+  'OPTIONS',
+  'TRACE',
+  'PATCH',
+] as const;
 export const PATH = /^(?:[-\w/.~!$&'()*+,;=:@]|%[0-9a-f]{2})+$/i;
 
 export const headerName = text(1, 256, /^[\w!#$%&'*+.^`|~-]+$/, 'the name of a header');
 export const headerValue = text(1, 4096, /^[!-~](?:[\t ]?[!-~])*$/, 'ASCII text with single blanks within');
 
 export const byName = <T extends z.ZodType<{ readonly name: string }>>(item: T) =>
-  listOf(item, 16).refine((all) => areDistinct(all.map(({ name }) => name)), tolerated('expected each name once'));
+  listOf(item, 16).refine(
+    (all) => areDistinct(all.map(({ name }) => name)),
+    tolerated('expected each name once'),
+  );
 
 type Service = { readonly [K in 'group' | 'kind' | 'port']?: unknown };
 export const hasPort = ({ group = '', kind = 'Service', port }: Service): boolean =>
@@ -38,7 +51,11 @@ const headerChanges = fields({ set: headers, add: headers, remove: setOf(anyText
 
 const PATH_CHANGES = { ReplaceFullPath: 'replaceFullPath', ReplacePrefixMatch: 'replacePrefixMatch' };
 const pathChange = fields(
-  { type: oneOf(Object.keys(PATH_CHANGES)), replaceFullPath: text(0, 1024), replacePrefixMatch: text(0, 1024) },
+  {
+    type: oneOf(Object.keys(PATH_CHANGES)),
+    replaceFullPath: text(0, 1024),
+    replacePrefixMatch: text(0, 1024),
+  },
   'type',
 ).superRefine(union('type', PATH_CHANGES));
 
@@ -52,7 +69,10 @@ const requestMirror = fields(
     ),
   },
   'backendRef',
-).refine(({ percent, fraction }) => percent === undefined || !fraction, 'expected percent or fraction, not both');
+).refine(
+  ({ percent, fraction }) => percent === undefined || !fraction,
+  'expected percent or fraction, not both',
+);
 
 const allOrSome = (item: z.ZodType<string>, most: number) =>
   setOf(item, most).refine((all) => all.length < 2 || !all.includes('*'), tolerated('expected "*" alone'));
@@ -72,14 +92,21 @@ const externalAuth = fields(
   {
     protocol: oneOf(['HTTP', 'GRPC']),
     backendRef,
-    http: fields({ path: text(0, 1024, PATH, 'a path'), allowedHeaders: names, allowedResponseHeaders: names }),
+    http: fields({
+      path: text(0, 1024, PATH, 'a path'),
+      allowedHeaders: names,
+      allowedResponseHeaders: names,
+    }),
     grpc: fields({ allowedHeaders: names }),
     forwardBody: fields({ maxSize: whole(0) }),
   },
   'protocol',
   'backendRef',
 )
-  .refine(({ protocol, http, grpc }) => !(protocol === 'HTTP' ? grpc : http), 'expected only the field of its protocol')
+  .refine(
+    ({ protocol, http, grpc }) => !(protocol === 'HTTP' ? grpc : http),
+    'expected only the field of its protocol',
+  )
   .refine(({ http, grpc }) => http ?? grpc, tolerated('expected the field of its protocol, http or grpc'));
 
 /** The field and its schema, by the type of a filter. */
@@ -104,7 +131,13 @@ const FILTERS = {
 } as const;
 type Type = keyof typeof FILTERS;
 
-const ONCE: readonly string[] = ['RequestHeaderModifier', 'ResponseHeaderModifier', 'RequestRedirect', 'URLRewrite', 'CORS'];
+const ONCE: readonly string[] = [
+  'RequestHeaderModifier',
+  'ResponseHeaderModifier',
+  'RequestRedirect',
+  'URLRewrite',
+  'CORS',
+];
 
 export interface Filter {
   readonly type: string;

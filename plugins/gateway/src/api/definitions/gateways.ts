@@ -25,9 +25,12 @@ import {
 
 const selector = fields({
   matchLabels: textsByName(anyText),
-  matchExpressions: listOf(fields({ key: anyText, operator: anyText, values: listOf(anyText) }, 'key', 'operator')),
+  matchExpressions: listOf(
+    fields({ key: anyText, operator: anyText, values: listOf(anyText) }, 'key', 'operator'),
+  ),
 });
-const namespaces = (...from: readonly string[]) => fields({ from: oneOf(['All', 'Selector', 'Same', ...from]), selector });
+const namespaces = (...from: readonly string[]) =>
+  fields({ from: oneOf(['All', 'Selector', 'Same', ...from]), selector });
 
 const secretRef = fields(reference, 'name');
 
@@ -37,7 +40,11 @@ const listener = fields(
     port,
     protocol: text(1, 255, /^(?:[a-z0-9.-]+\/)?[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/i, 'a protocol such as HTTP'),
     hostname,
-    tls: fields({ mode: oneOf(['Terminate', 'Passthrough']), certificateRefs: listOf(secretRef, 64), options }).refine(
+    tls: fields({
+      mode: oneOf(['Terminate', 'Passthrough']),
+      certificateRefs: listOf(secretRef, 64),
+      options,
+    }).refine(
       ({ mode, certificateRefs = [], options = {} }) =>
         mode === 'Passthrough' || certificateRefs.length + Object.keys(options).length > 0,
       tolerated('expected certificateRefs'),
@@ -49,12 +56,24 @@ const listener = fields(
   'port',
   'protocol',
 )
-  .refine(({ protocol, tls }) => !tls || !['HTTP', 'TCP', 'UDP'].includes(protocol), 'tls needs the protocol HTTPS or TLS')
-  .refine(({ protocol, hostname }) => !hostname || !['TCP', 'UDP'].includes(protocol), 'TCP and UDP have no hostname')
+  .refine(
+    ({ protocol, tls }) => !tls || !['HTTP', 'TCP', 'UDP'].includes(protocol),
+    'tls needs the protocol HTTPS or TLS',
+  )
+  .refine(
+    ({ protocol, hostname }) => !hostname || !['TCP', 'UDP'].includes(protocol),
+    'TCP and UDP have no hostname',
+  )
   // The status refuses the listener for these, and the other listeners are served.
-  .refine(({ protocol, tls }) => protocol !== 'HTTPS' || tls?.mode !== 'Passthrough', tolerated('Passthrough needs the protocol TLS'))
+  .refine(
+    ({ protocol, tls }) => protocol !== 'HTTPS' || tls?.mode !== 'Passthrough',
+    tolerated('Passthrough needs the protocol TLS'),
+  )
   .refine(({ protocol, tls }) => protocol !== 'TLS' || tls, tolerated('the protocol TLS needs tls'))
-  .refine(({ protocol, filters }) => !filters || protocol.startsWith('HTTP'), tolerated('filters need the protocol HTTP or HTTPS'));
+  .refine(
+    ({ protocol, filters }) => !filters || protocol.startsWith('HTTP'),
+    tolerated('filters need the protocol HTTP or HTTPS'),
+  );
 
 const listeners = listOf(listener, 64, 1)
   .refine((all) => areDistinct(all.map((one) => one.name)), 'expected each name once')
@@ -107,7 +126,11 @@ export const gateway = fields(
   'listeners',
 );
 
-export const listenerSet = fields({ parentRef: fields(reference, 'name'), listeners }, 'parentRef', 'listeners');
+export const listenerSet = fields(
+  { parentRef: fields(reference, 'name'), listeners },
+  'parentRef',
+  'listeners',
+);
 
 export const gatewayClass = fields(
   {

@@ -25,7 +25,9 @@ const anything = (names: string) => Object.fromEntries(names.split(' ').map((nam
 const metadata = fields({
   labels: textsByName(anyText),
   annotations: textsByName(anyText),
-  ...anything('name generateName namespace uid resourceVersion generation selfLink creationTimestamp deletionTimestamp'),
+  ...anything(
+    'name generateName namespace uid resourceVersion generation selfLink creationTimestamp deletionTimestamp',
+  ),
   ...anything('deletionGracePeriodSeconds ownerReferences finalizers managedFields'),
 });
 
@@ -48,13 +50,19 @@ export interface Violation extends ObjectProblem {
 /** Why an API server would refuse an object of Gateway API. */
 export const violationsOf = perObject((object: KubeObject): readonly Violation[] =>
   (schemaOf(object).safeParse(withoutNulls(object)).error?.issues ?? []).map((issue) => ({
-    path: [...issue.path, ...(issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [])] as ObjectProblem['path'],
+    path: [
+      ...issue.path,
+      ...(issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : []),
+    ] as ObjectProblem['path'],
     message: issue.message,
     isTolerated: isTolerated(issue),
   })),
 );
 
 function isTolerated(issue: z.core.$ZodIssue): boolean {
-  if (issue.code === 'too_big' || issue.code === 'too_small') return issue.origin === 'array' || issue.origin === 'string';
-  return issue.code === 'invalid_format' || (issue.code === 'custom' && issue.params?.['isTolerated'] === true);
+  if (issue.code === 'too_big' || issue.code === 'too_small')
+    return issue.origin === 'array' || issue.origin === 'string';
+  return (
+    issue.code === 'invalid_format' || (issue.code === 'custom' && issue.params?.['isTolerated'] === true)
+  );
 }

@@ -3,7 +3,17 @@ import { oneOf } from '@haptic/routing';
 import type { z } from 'zod';
 import { GROUP } from '../common.ts';
 import { milliseconds } from '../route.ts';
-import { byName, filtersOf, hasPort, headerName, headerValue, METHODS, NEEDS_PORT, PATH, type Filter } from './filters.ts';
+import {
+  byName,
+  filtersOf,
+  hasPort,
+  headerName,
+  headerValue,
+  METHODS,
+  NEEDS_PORT,
+  PATH,
+  type Filter,
+} from './filters.ts';
 import {
   areDistinct,
   dnsName,
@@ -77,18 +87,29 @@ const sessionPersistence = fields({
       (cookie ?? cookieConfig)?.lifetimeType !== 'Permanent' || absoluteTimeout,
     'a permanent cookie needs absoluteTimeout',
   )
-  .refine(({ type, cookie, header }) => !(type === 'Header' ? cookie : header), 'expected only the field of its type')
-  .refine(({ type, header, sessionName }) => type !== 'Header' || (header ?? sessionName), 'expected header.name');
+  .refine(
+    ({ type, cookie, header }) => !(type === 'Header' ? cookie : header),
+    'expected only the field of its type',
+  )
+  .refine(
+    ({ type, header, sessionName }) => type !== 'Header' || (header ?? sessionName),
+    'expected header.name',
+  );
 
 const path = fields({ type: oneOf(['Exact', 'PathPrefix', 'RegularExpression']), value: text(0, 1024) })
-  .refine(({ type, value = '/' }) => type === 'RegularExpression' || value.startsWith('/'), 'expected a value that begins with "/"')
   .refine(
-    ({ type, value = '/' }) => type === 'RegularExpression' || (PATH.test(value) && !/\/\/|\/\.\.?(?:\/|$)|%2f/i.test(value)),
+    ({ type, value = '/' }) => type === 'RegularExpression' || value.startsWith('/'),
+    'expected a value that begins with "/"',
+  )
+  .refine(
+    ({ type, value = '/' }) =>
+      type === 'RegularExpression' || (PATH.test(value) && !/\/\/|\/\.\.?(?:\/|$)|%2f/i.test(value)),
     tolerated('expected a value without "//", dot segments, "%2F" and characters that need an escape'),
   );
 
 const timeouts = fields({ request: duration, backendRequest: duration }).refine(
-  ({ request = '', backendRequest = '' }) => milliseconds(backendRequest) <= (milliseconds(request) || Infinity),
+  ({ request = '', backendRequest = '' }) =>
+    milliseconds(backendRequest) <= (milliseconds(request) || Infinity),
   'expected a backendRequest up to the time of request',
 );
 
@@ -100,7 +121,12 @@ function replacesPrefix({ urlRewrite, requestRedirect }: Filter): boolean {
 const httpRule = fields({
   name: dnsName,
   matches: listOf(
-    fields({ path, method: oneOf(METHODS), headers: valueMatches(headerValue), queryParams: valueMatches(text(1, 1024)) }),
+    fields({
+      path,
+      method: oneOf(METHODS),
+      headers: valueMatches(headerValue),
+      queryParams: valueMatches(text(1, 1024)),
+    }),
     64,
   ),
   filters: filtersOf(),
@@ -110,23 +136,35 @@ const httpRule = fields({
   sessionPersistence,
 })
   .refine(
-    ({ filters = [], backendRefs = [] }) => backendRefs.length === 0 || filters.every(({ type }) => type !== 'RequestRedirect'),
+    ({ filters = [], backendRefs = [] }) =>
+      backendRefs.length === 0 || filters.every(({ type }) => type !== 'RequestRedirect'),
     tolerated('expected RequestRedirect or backendRefs, not both'),
   )
   .refine(({ filters = [], backendRefs = [], matches = [{}] }) => {
     const isOnePrefix = matches.length === 1 && (matches[0]!.path?.type ?? 'PathPrefix') === 'PathPrefix';
-    return isOnePrefix || ![...filters, ...backendRefs.flatMap((ref) => ref.filters ?? [])].some(replacesPrefix);
+    return (
+      isOnePrefix || ![...filters, ...backendRefs.flatMap((ref) => ref.filters ?? [])].some(replacesPrefix)
+    );
   }, tolerated('ReplacePrefixMatch needs exactly one match, of the type PathPrefix'));
 
 const grpcMethod = fields({ type: matchType, service: text(0, 1024), method: text(0, 1024) })
-  .refine(({ service, method }) => service !== undefined || method !== undefined, 'expected service or method')
+  .refine(
+    ({ service, method }) => service !== undefined || method !== undefined,
+    'expected service or method',
+  )
   .refine(
     ({ type, service = 'a', method = 'a' }) =>
-      type === 'RegularExpression' || (/^\.?[a-z_]\w*(?:\.[a-z_]\w*)*$/i.test(service) && /^[a-z_]\w*$/i.test(method)),
+      type === 'RegularExpression' ||
+      (/^\.?[a-z_]\w*(?:\.[a-z_]\w*)*$/i.test(service) && /^[a-z_]\w*$/i.test(method)),
     'expected names such as shop.Cart and Get, or the type RegularExpression',
   );
 
-const grpcFilters = filtersOf(['RequestHeaderModifier', 'ResponseHeaderModifier', 'RequestMirror', 'ExtensionRef']);
+const grpcFilters = filtersOf([
+  'RequestHeaderModifier',
+  'ResponseHeaderModifier',
+  'RequestMirror',
+  'ExtensionRef',
+]);
 const grpcRule = fields({
   name: dnsName,
   matches: listOf(fields({ method: grpcMethod, headers: valueMatches(text(1, 4096)) }), 64),
@@ -135,8 +173,16 @@ const grpcRule = fields({
   sessionPersistence,
 });
 
-export const httpRoute = fields({ ...common, hostnames: listOf(hostname, 16), rules: rulesOf(httpRule, 16, 1) });
-export const grpcRoute = fields({ ...common, hostnames: listOf(hostname, 16), rules: rulesOf(grpcRule, 16, 0) });
+export const httpRoute = fields({
+  ...common,
+  hostnames: listOf(hostname, 16),
+  rules: rulesOf(httpRule, 16, 1),
+});
+export const grpcRoute = fields({
+  ...common,
+  hostnames: listOf(hostname, 16),
+  rules: rulesOf(grpcRule, 16, 0),
+});
 
 const streamRule = fields(
   { name: dnsName, backendRefs: listOf(fields(weighted, 'name').refine(hasPort, NEEDS_PORT), 16, 1) },

@@ -61,13 +61,21 @@ const LABEL = '[a-z0-9](?:[-a-z0-9]*[a-z0-9])?';
 export const DOMAIN = `${LABEL}(?:\\.${LABEL})*`;
 
 export const dnsName = text(1, 253, new RegExp(`^${DOMAIN}$`), 'a DNS name in lower case');
-export const hostname = text(1, 253, new RegExp(`^(?:\\*\\.)?${DOMAIN}$`), 'a DNS name in lower case, which may begin with "*."');
+export const hostname = text(
+  1,
+  253,
+  new RegExp(`^(?:\\*\\.)?${DOMAIN}$`),
+  'a DNS name in lower case, which may begin with "*."',
+);
 export const group = text(0, 253, new RegExp(`^(?:${DOMAIN})?$`), 'an API group without a version');
 export const kind = text(1, 63, /^[a-z](?:[-a-z0-9]*[a-z0-9])?$/i, 'the name of a kind');
 export const name = text(1, 253);
 export const namespace = text(1, 63, new RegExp(`^${LABEL}$`), 'the name of a namespace');
 export const port = whole(1, 65_535);
-export const duration = anyText.regex(/^(?:\d{1,5}(?:h|ms|m|s)){1,4}$/, 'expected a duration such as "1m30s"');
+export const duration = anyText.regex(
+  /^(?:\d{1,5}(?:h|ms|m|s)){1,4}$/,
+  'expected a duration such as "1m30s"',
+);
 export const options = textsByName(text(0, 4096), 16);
 
 /** The fields of a reference whose group and kind have defaults. */
