@@ -104,7 +104,7 @@ internalService:
   # More fields of the Service.
   spec: {}
 
-# Validate Ingresses at `kubectl apply`: a change that HAProxy or a judge refuses is denied.
+# Validate Ingresses at `kubectl apply`: a change that HAProxy or a validator refuses is denied.
 webhook:
   # Switches the webhook on.
   enabled: true

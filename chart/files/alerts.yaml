@@ -46,7 +46,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} {{ $labels.watch }} are in quarantine'
-          description: HAProxy or another judge refuses them. All other objects are served.
+          description: HAProxy or another validator refuses them. All other objects are served.
       - alert: HapticCertificateExpires
         expr: >-
           min(

@@ -3,7 +3,7 @@ import type { Style } from './terminal.ts';
 
 /** The findings of all validators: message, place, and the snippet and objects that the line comes from. */
 export function describeVerdict(verdict: Verdict | undefined, style: Style): string[] {
-  if (verdict === undefined) return ['no judge was asked'];
+  if (verdict === undefined) return ['no validator was asked'];
   const head = verdict.kind === 'interrupted' ? [`${style('bad', 'no verdict:')} ${verdict.reason}`] : [];
   return [...head, ...verdict.findings.map((finding) => describeFinding(finding, style))];
 }

@@ -118,7 +118,7 @@ function validatorPlugin(harness: Pick<Harness, 'judge'>): EnabledPlugin<Hooks> 
     name: 'judge',
     apiVersion: 1,
     options,
-    judge: 'haproxy',
+    validator: 'haproxy',
     setup({ name, hooks, provide }) {
       provide(VALIDATOR_BINARY, { version: async () => '3.4.7' });
       hooks.validate.tapPromise(name, async (candidate, findings, context) => {
@@ -141,7 +141,7 @@ function observerPlugin({
     options,
     setup({ name, hooks }) {
       hooks.rendered.tap(name, (_plan, { caller }) => void told.push(`rendered ${caller}`));
-      hooks.judged.tap(name, ({ id: planId }, { kind }, { caller }) => {
+      hooks.validated.tap(name, ({ id: planId }, { kind }, { caller }) => {
         told.push(`judged ${caller} ${kind}`);
         verdicts.push({ planId, kind });
       });

@@ -100,9 +100,9 @@ describe('renderOnce', () => {
     expect(await harness.controller.renderOnce(signal)).toMatchObject({ verdict: { kind: 'refused' } });
   });
 
-  it('asks no judge where none is wanted', async () => {
+  it('asks no validator where none is wanted', async () => {
     await using harness = await start();
-    const { verdict } = await harness.controller.renderOnce(signal, { judge: false });
+    const { verdict } = await harness.controller.renderOnce(signal, { validate: false });
     expect(verdict).toBeUndefined();
   });
 

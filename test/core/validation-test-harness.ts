@@ -55,11 +55,11 @@ export interface TestSetup {
   /** Tests of a library below the configuration. */
   readonly libraryTests?: object;
   /** Undefined means that HAProxy is missing. By default there is a HAProxy that takes no requests. */
-  readonly judge?: ValidatorBinary | undefined;
+  readonly validator?: ValidatorBinary | undefined;
   readonly observer?: TestObserver;
   /** Adds names for templates. */
   readonly names?: (names: TemplateNames) => void;
-  /** Collects the kinds of judges that were asked. */
+  /** Collects the kinds of validators that were asked. */
   readonly asked?: string[];
 }
 
@@ -68,7 +68,7 @@ function judge(kind: 'haproxy' | 'custom', { findings = {}, asked = [] }: TestSe
     name: `${kind}-judge`,
     apiVersion: 1,
     options: z.strictObject({}),
-    judge: kind,
+    validator: kind,
     setup({ name, hooks }) {
       hooks.validate.tapPromise(name, (candidate, collector) => {
         if (refuseUnloadable(candidate, collector)) return Promise.resolve();
@@ -122,7 +122,7 @@ export async function runTests(setup: TestSetup): Promise<TestReport> {
       paths: { base: '/etc/haproxy', workerSocket: '/run/haproxy.sock' },
     };
     const own = {
-      judge: 'judge' in setup ? setup.judge : { version: () => Promise.resolve(version) },
+      validator: 'validator' in setup ? setup.validator : { version: () => Promise.resolve(version) },
       ...(only && { only }),
       ...(observer && { observer }),
     };

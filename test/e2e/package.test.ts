@@ -13,7 +13,7 @@ import { place, root, start, untilServing } from './haptic-process.ts';
 import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, site } from './site.ts';
 
-/** A judge as an operator writes it, with both names under which the contract can be imported. */
+/** A validator as an operator writes it, with both names under which the contract can be imported. */
 const PLUGIN = `import { definePlugin, refOf, z } from 'haptic/contract';
 import { Refused } from '@haptic/core/contract';
 import * as contract from 'haptic/contract';
@@ -23,7 +23,7 @@ if (contract.Refused !== Refused) throw new Error('the plugin has a contract of 
 export default definePlugin({
   name: 'no-admin',
   apiVersion: 1,
-  judge: 'custom',
+  validator: 'custom',
   options: z.strictObject({}),
   setup({ name, hooks }) {
     hooks.validate.tap(name, ({ view }, findings) => {

@@ -36,7 +36,7 @@ async function rendered(name: string): Promise<string> {
   }));
   const plugins = await enabledPlugins(onceOnlyPreset({ haproxyOptional: true }, choice), undefined);
   await using controller = await startController({ plugins: [...plugins, fleet], log: memoryLog() });
-  const { files, plan } = (await controller.renderOnce(new AbortController().signal, { judge: false }))
+  const { files, plan } = (await controller.renderOnce(new AbortController().signal, { validate: false }))
     .rendered;
   const stamp = plan.sections[0]?.kind === 'stamp' ? plan.sections[0].length : 0;
   const texts = files.entries.map(({ path }) => {

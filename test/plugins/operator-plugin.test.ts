@@ -47,7 +47,7 @@ describe('the example', () => {
   for (const { name, run } of pluginContract(definition, { options: {} })) it(name, run);
 });
 
-describe('an operator’s own judge, by path', () => {
+describe('an operator’s own validator, by path', () => {
   it('is the example of the documentation, to the letter', async () => {
     const documentation = await readFile(join(root, 'docs/extend/plugins.md'), 'utf8');
     expect(documentation).toContain(`\`\`\`js\n${await readFile(example, 'utf8')}\`\`\``);

@@ -31,7 +31,7 @@ import { askValidator, candidateOf, renderBody, templateNamesOf } from '@haptic/
 const plugin = definePlugin({
   name: 'typed',
   apiVersion: 1,
-  judge: 'custom',
+  validator: 'custom',
   options: z.strictObject({ most: z.number().default(3) }),
   setup({ name, hooks, use }, { most }) {
     const limit: number = most;

@@ -6,7 +6,7 @@ import { fixtureView } from '../../core/src/store/index.ts';
 
 /**
  * A process of its own, as the program is: `judge-hosts.ts CONFIG HOST…` starts the plugins of a host configuration and asks the
- * custom judges about an Ingress with these hosts.
+ * custom validators about an Ingress with these hosts.
  */
 const [file, ...hosts] = process.argv.slice(2);
 const ingress: KubeObject = {

@@ -141,7 +141,7 @@ export class Trial {
       // Only the Ingress with annotations of ingress-nginx gets its defaults.
       ...(parts.includes('features') && { annotations: { assume: '' } }),
     });
-    const { rendered } = await this.#controller.renderOnce(signal, { judge: false });
+    const { rendered } = await this.#controller.renderOnce(signal, { validate: false });
     await site.start(rendered, signal);
     const [http = 0, https = 0] = site.binds.map((bind) => Number(bind.split(':')[1]));
     const answers: Record<string, string> = {};

@@ -96,7 +96,7 @@ forEachVersion(
       expect(await validate(`  templateSnippets:\n${mistake}`)).toMatchObject({ exitCode: 1 });
     });
 
-    test('the judge of docs/extend/plugins.md refuses objects of shipped fixtures in a note', async () => {
+    test('the validator of docs/extend/plugins.md refuses objects of shipped fixtures in a note', async () => {
       const folder = await tempDir();
       await cp(join(root, 'examples/plugins/no-wildcard-hosts.mjs'), join(folder, 'no-wildcard-hosts.mjs'));
       const host = join(folder, 'haptic.config.yaml');

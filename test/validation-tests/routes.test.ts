@@ -80,9 +80,12 @@ async function run(haproxy: Haproxy, setup: TestSetup): Promise<Ran> {
   const probe = new HaproxyProbe({ binary: haproxy.binary, maxOutput: 65_536 }, new WorkFolder(dir));
   onCleanup(() => probe.dispose());
   const version = `${haproxy.minor}.0`;
-  const judge = { version: () => Promise.resolve(version), probe };
+  const validator = { version: () => Promise.resolve(version), probe };
   try {
-    return { dir, report: await runTests({ version, judge, ...setup, spec: { ...spec, ...setup.spec } }) };
+    return {
+      dir,
+      report: await runTests({ version, validator, ...setup, spec: { ...spec, ...setup.spec } }),
+    };
   } finally {
     await probe.dispose();
     await noProcesses(dir);

@@ -46,7 +46,7 @@ forEachVersion(({ binary }) => {
       fc.asyncProperty(fc.array(asked, { minLength: 1, maxLength: 12 }), async (checks) => {
         const answers = checks.map(async ({ kind, abortAfterMs }) => {
           const controller = new AbortController();
-          const answer = answerOf(judge.judge(sets[kind], controller.signal));
+          const answer = answerOf(judge.validate(sets[kind], controller.signal));
           if (abortAfterMs !== undefined) await sleep(abortAfterMs).then(() => controller.abort());
           const none: Answer = abortAfterMs === undefined ? 'interrupted' : 'cancelled';
           expect([right[kind], 'interrupted', none], kind).toContain(await answer);

@@ -3,7 +3,7 @@ import type { FileEntry, Provenance, Rendered, Section } from '@haptic/core/cont
 
 const nobody: Provenance = { snippet: 'test', source: 'test', line: 1, objects: [] };
 
-/** A `Rendered` of these files, as a judge sees it; `sections` cut the configuration by the names of its backends. */
+/** A `Rendered` of these files, as a validator sees it; `sections` cut the configuration by the names of its backends. */
 export function renderedFiles(
   files: Readonly<Record<string, string | Uint8Array>>,
   sections: readonly Section[] = [],

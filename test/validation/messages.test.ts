@@ -2,7 +2,7 @@ import { glob, readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { ReportedFinding } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { findingsOf, Judge } from '../../plugins/validator-haproxy/src/validator.ts';
+import { findingsOf, HaproxyValidator } from '../../plugins/validator-haproxy/src/validator.ts';
 import { runProcess } from '../../plugins/validator-haproxy/src/process/run-process.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
@@ -41,10 +41,10 @@ forEachVersion(({ minor, binary }) => {
   test.each(cases)('%s', async (name) => {
     const files = await filesOf(name);
     const sections = sectionsOf(files['haproxy.cfg']?.toString() ?? '');
-    const judge = new Judge({ binary, concurrency: 1, timeout: 10_000, maxOutput: 100_000 });
+    const judge = new HaproxyValidator({ binary, concurrency: 1, timeout: 10_000, maxOutput: 100_000 });
     onCleanup(() => judge.dispose());
     const rendered = renderedFiles(files, sections);
-    const findings = await judge.judge(rendered, limits.signal);
+    const findings = await judge.validate(rendered, limits.signal);
 
     const root = join(folder, name, 'files');
     const { stderr } = await runProcess(binary, ['-c', '-dr', '-C', root, '-f', 'haproxy.cfg'], limits);

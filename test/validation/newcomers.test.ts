@@ -116,7 +116,7 @@ forEachVersion(
         found.enter(second);
         await runs([second], out, controller);
         expect(await answers([first, second], 'b')).toEqual(['app', 'app']);
-        // Its own HAProxy has loaded it; that all judges have passed it is yet to be told.
+        // Its own HAProxy has loaded it; that all validators have passed it is yet to be told.
         expect(controller.status()).toMatchObject({ plan: { id: accepted }, gate: { pending: [out] } });
         await gated.letOne();
         await until(() => controller.status().plan?.id === out, LONG);

@@ -69,7 +69,7 @@ function sourceOf(objects: readonly KubeObject[], config: object) {
   });
 }
 
-/** A controller with the chart's default libraries and a real HAProxy as its judge. It stops at the end of the test. */
+/** A controller with the chart's default libraries and a real HAProxy as its validator. It stops at the end of the test. */
 export async function shippedController(
   binary: string,
   objects: readonly KubeObject[],
@@ -83,7 +83,7 @@ export async function shippedController(
   const custom = definePlugin({
     name: 'custom',
     apiVersion: 1,
-    judge: 'custom',
+    validator: 'custom',
     options: z.strictObject({}),
     setup: ({ name, hooks }) => hooks.validate.tap(name, (candidate) => void shown.push(candidate)),
   });
@@ -113,7 +113,7 @@ export async function shippedController(
     async propose(proposed, options) {
       await writeFile(record, '');
       const judge = (object: KubeObject, signal = stop.signal) =>
-        controller.judgeProposal({ watch: 'ingresses', object }, signal, options);
+        controller.validateProposal({ watch: 'ingresses', object }, signal, options);
       // A cancelled proposal takes the round that begins at once.
       if (proposed.length > 1) judge(proposed[0]!, AbortSignal.abort()).catch(() => undefined);
       shown.length = 0;

@@ -33,7 +33,7 @@ frontend in from base
     await startHaproxy({ binary, dir, ports: [port] });
     const before = await stat(socket);
     const { judge } = await startValidator(binary);
-    expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
+    expect(await judge.validate(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
     expect((await stat(socket)).ino).toBe(before.ino);
     expect(await runtimeCommand(socket, 'show info')).toContain('Name: HAProxy');
     expect((await request(port)).body.toString()).toBe('live');
@@ -43,7 +43,9 @@ frontend in from base
     const dir = await tempDir();
     const global = `  stats socket ${dir}/never.sock\n  pidfile ${dir}/never.pid`;
     const { judge } = await startValidator(binary);
-    expect(await judge.judge(renderedFiles({ 'haproxy.cfg': validConfig({ global }) }), never)).toEqual([]);
+    expect(await judge.validate(renderedFiles({ 'haproxy.cfg': validConfig({ global }) }), never)).toEqual(
+      [],
+    );
     await expect(access(join(dir, 'never.sock'))).rejects.toThrow('ENOENT');
     await expect(access(join(dir, 'never.pid'))).rejects.toThrow('ENOENT');
   });
@@ -66,10 +68,10 @@ file:close()
 `,
     });
     const { judge } = await startValidator(binary);
-    expect(await judge.judge(spoiling, never)).toMatchObject([
+    expect(await judge.validate(spoiling, never)).toMatchObject([
       { severity: 'error', path: 'maps/a.map', line: 1 },
     ]);
     const honest = renderedFiles({ ...map, 'haproxy.cfg': validConfig({ frontend }) });
-    expect(await judge.judge(honest, never)).toEqual([]);
+    expect(await judge.validate(honest, never)).toEqual([]);
   });
 });

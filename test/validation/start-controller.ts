@@ -85,7 +85,7 @@ export interface StartOptions {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** A controller whose objects come from a test and whose plans go nowhere, but whose judge is HAProxy. It stops at the end of the test. */
+/** A controller whose objects come from a test and whose plans go nowhere, but whose validator is HAProxy. It stops at the end of the test. */
 export async function startController({
   judge,
   objects,

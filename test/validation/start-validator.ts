@@ -1,6 +1,6 @@
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Judge, type ValidatorOptions } from '../../plugins/validator-haproxy/src/validator.ts';
+import { HaproxyValidator, type ValidatorOptions } from '../../plugins/validator-haproxy/src/validator.ts';
 import { Launcher } from '../../plugins/validator-haproxy/src/process/launcher.ts';
 import { Staging } from '../../plugins/validator-haproxy/src/staging.ts';
 import { WorkFolder } from '../../plugins/validator-haproxy/src/work-folder.ts';
@@ -8,7 +8,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 
 export interface StartedValidator {
-  readonly judge: Judge;
+  readonly judge: HaproxyValidator;
   /** Where it keeps its files. */
   readonly temp: string;
 }
@@ -19,14 +19,14 @@ export const starters = [
   ['a launcher', 0],
 ] as const;
 
-/** A judge with a temp folder of its own, disposed at the end of the test. */
+/** A validator with a temp folder of its own, disposed at the end of the test. */
 export async function startValidator(
   binary: string,
   options: Partial<ValidatorOptions> & { readonly temp?: string; readonly largeBytes?: number } = {},
 ): Promise<StartedValidator> {
   const { temp = await tempDir(), largeBytes, ...limits } = options;
   const all = { binary, concurrency: 2, timeout: 10_000, maxOutput: 100_000, ...limits };
-  const judge = new Judge(all, new Staging(new WorkFolder(temp)), new Launcher(largeBytes));
+  const judge = new HaproxyValidator(all, new Staging(new WorkFolder(temp)), new Launcher(largeBytes));
   onCleanup(() => judge.dispose());
   return { judge, temp };
 }

@@ -50,7 +50,7 @@ async function propose({ controller }: StartedController, end: number): Promise<
   while (performance.now() < end || times.length < LEAST_PROPOSALS) {
     const object = ingress(PROPOSED, { port: 1_000 + times.length });
     const start = performance.now();
-    const answer = await controller.judgeProposal(
+    const answer = await controller.validateProposal(
       { watch: 'ingresses', object },
       AbortSignal.timeout(ADMISSION_MS),
     );

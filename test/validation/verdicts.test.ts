@@ -15,7 +15,7 @@ const never = new AbortController().signal;
 forEachVersion(({ binary, minor }) => {
   test('a valid configuration has no findings', async () => {
     const { judge } = await startValidator(binary);
-    expect(await judge.judge(valid, never)).toEqual([]);
+    expect(await judge.validate(valid, never)).toEqual([]);
     expect(await judge.version()).toMatch(new RegExp(`^${minor.replace('.', '\\.')}\\.`));
   });
 
@@ -24,7 +24,7 @@ forEachVersion(({ binary, minor }) => {
     process.env['HAPTIC_TEST_TOKEN'] = 'secret';
     const wrapper = await script(`printf '%s\\n' "$@" >${record}; env >>${record}; exec ${binary} "$@"`);
     const { judge, temp } = await startValidator(wrapper);
-    expect(await judge.judge(valid, never)).toEqual([]);
+    expect(await judge.validate(valid, never)).toEqual([]);
     delete process.env['HAPTIC_TEST_TOKEN'];
     const lines = (await readFile(record, 'utf8')).trim().split('\n');
     const [check, unresolved, chdir, tree = '', ...rest] = lines;
@@ -41,28 +41,28 @@ forEachVersion(({ binary, minor }) => {
   test.runIf(availableParallelism() > 1)('a configuration may rely on several threads', async () => {
     const { judge } = await startValidator(binary);
     const config = validConfig({ frontend: '  bind 127.0.0.1:2 thread 2' });
-    expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
+    expect(await judge.validate(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
   test("the duration of a check is that of the render gate's passes", async () => {
     const { judge } = await startValidator(await script(`sleep 0.1; exec ${binary} "$@"`));
-    await judge.judge(valid, never, 'request');
-    await judge.judge(renderedFiles({ 'haproxy.cfg': 'wrong\n' }), never, 'gate');
+    await judge.validate(valid, never, 'request');
+    await judge.validate(renderedFiles({ 'haproxy.cfg': 'wrong\n' }), never, 'gate');
     expect(judge.checkMs()).toBeUndefined();
-    await judge.judge(valid, never, 'background');
+    await judge.validate(valid, never, 'background');
     expect(judge.checkMs()).toBeGreaterThan(100);
   });
 
-  test("a name that cannot be resolved is not the judge's business", async () => {
+  test("a name that cannot be resolved is not the validator's business", async () => {
     const config = `${validConfig()}backend out from base\n  server a name.invalid:80\n`;
     const { judge } = await startValidator(binary);
-    expect(await judge.judge(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
+    expect(await judge.validate(renderedFiles({ 'haproxy.cfg': config }), never)).toEqual([]);
   });
 
   test('more words than are kept: whole messages, and a refusal all the same', async () => {
     const frontend = Array.from({ length: 500 }, (_, index) => `  bogus${index}`).join('\n');
     const { judge } = await startValidator(binary, { maxOutput: 2048 });
-    const findings = await judge.judge(renderedFiles({ 'haproxy.cfg': validConfig({ frontend }) }), never);
+    const findings = await judge.validate(renderedFiles({ 'haproxy.cfg': validConfig({ frontend }) }), never);
     expect(findings.length).toBeGreaterThan(5);
     expect(findings.length).toBeLessThan(40);
     expect(findings.every(({ severity }) => severity === 'error')).toBe(true);
@@ -78,7 +78,7 @@ test.each([
   ['kill -SEGV $$', ['HAProxy crashed (SIGSEGV) on this configuration']],
 ])('%j is a verdict', async (text, messages) => {
   const { judge } = await startValidator(await script(text));
-  const findings = await judge.judge(valid, never);
+  const findings = await judge.validate(valid, never);
   expect(findings.map(({ message }) => message)).toEqual(messages);
   expect(findings.every(({ severity }) => severity === 'error')).toBe(true);
 });
@@ -89,19 +89,19 @@ test.each([
   ['kill -TERM $$', 'ended by SIGTERM'],
 ])('%j is no verdict', async (text, words) => {
   const { judge } = await startValidator(await script(text));
-  const answer = judge.judge(valid, never);
+  const answer = judge.validate(valid, never);
   await expect(answer).rejects.toBeInstanceOf(Retry);
   await expect(answer).rejects.toThrow(words);
 });
 
 test('a program that went away is no verdict', async () => {
   const { judge } = await startValidator('/nonexistent/haproxy');
-  await expect(judge.judge(valid, never)).rejects.toThrow(/cannot run \/nonexistent\/haproxy: .*ENOENT/);
+  await expect(judge.validate(valid, never)).rejects.toThrow(/cannot run \/nonexistent\/haproxy: .*ENOENT/);
 });
 
 test('what leaves the process group cannot hold the answer back', async () => {
   const { judge } = await startValidator(await script('setsid sleep 30 & exit 0'));
   const start = performance.now();
-  expect(await judge.judge(valid, never)).toEqual([]);
+  expect(await judge.validate(valid, never)).toEqual([]);
   expect(performance.now() - start).toBeLessThan(25_000);
 });

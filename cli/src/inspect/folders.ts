@@ -98,7 +98,7 @@ async function findingsOf(
   });
   if (host.tryUse(VALIDATOR_BINARY) === undefined)
     return [unjudged('warning', 'there is no HAProxy; install it or name it with --haproxy')];
-  const { verdict } = await pipeline.judge(
+  const { verdict } = await pipeline.validate(
     { candidate: { ...input, rendered }, renderMs: 0 },
     { signal, caller: 'validate' },
   );

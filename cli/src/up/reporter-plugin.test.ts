@@ -87,7 +87,7 @@ async function onlooker() {
   };
 }
 
-it('logs warnings of plans that all judges accepted, each once', async () => {
+it('logs warnings of plans that all validators accepted, each once', async () => {
   await using looking = await onlooker();
   const { hooks, warnings } = looking;
   const pass = ({ id }: RenderPlan, ...messages: readonly string[]): void => {

@@ -98,7 +98,13 @@ export interface ControllerAccess {
    *
    * @throws Retry while `served()` is undefined, or too many proposals wait; Cancelled
    */
-  judgeProposal(proposal: Proposal, signal: AbortSignal, options?: ProposalOptions): Promise<ProposalAnswer>;
+  validateProposal(
+    proposal: Proposal,
+    signal: AbortSignal,
+    options?: ProposalOptions,
+  ): Promise<ProposalAnswer>;
+  /** @deprecated Use `validateProposal`. */
+  readonly judgeProposal: ControllerAccess['validateProposal'];
 }
 /** Provided by the core. */
 export const CONTROLLER: ServiceKey<ControllerAccess> = serviceKey('controller');

@@ -25,7 +25,7 @@ export interface Finding {
   readonly provenance?: Provenance;
 }
 
-/** The name of a judge in metrics: `haproxy`, or the name of an external validator or plugin. */
+/** The name of a validator in metrics: `haproxy`, or the name of an external validator or plugin. */
 export function validatorOf({ phase, judge }: Pick<Finding, 'phase' | 'judge'>): string {
   return phase === 'haproxy' ? phase : judge;
 }
@@ -37,10 +37,10 @@ export type ReportedFinding = Omit<Finding, 'judge' | 'phase' | 'provenance'> & 
 export interface FindingCollector {
   add(finding: ReportedFinding): void;
   /**
-   * For a plugin that calls external validators: reports that the one named `judge` gave no answer. This adds an error finding, and
+   * For a plugin that calls external validators: reports that the one named `validator` gave no answer. This adds an error finding, and
    * the render neither passes nor counts as refused, unless another validator refuses it.
    */
-  unanswered(judge: string, message: string): void;
+  unanswered(validator: string, message: string): void;
 }
 
 /** The frozen input of validators: a render and its configuration. */

@@ -48,7 +48,11 @@ export interface Hooks {
 
   // Notification hooks from here on. Errors of their taps are logged and counted, but never propagate.
   readonly rendered: SyncHook<[RenderPlan, { readonly durationMs: number; readonly caller: Caller }]>;
-  readonly judged: SyncHook<[RenderPlan, Verdict, { readonly durationMs: number; readonly caller: Caller }]>;
+  readonly validated: SyncHook<
+    [RenderPlan, Verdict, { readonly durationMs: number; readonly caller: Caller }]
+  >;
+  /** @deprecated Use `validated`. Called after it, with the same arguments. */
+  readonly judged: Hooks['validated'];
   readonly applied: SyncHook<[RenderPlan, readonly Outcome[], AppliedFacts]>;
   /**
    * All validators passed the render and the pods got it. Resources, statuses and events of this render may be

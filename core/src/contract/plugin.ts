@@ -70,6 +70,9 @@ export interface PluginDefinition<S extends z.ZodType = z.ZodType, H = Hooks> {
   readonly options: S;
   /** A key in the `spec` of the config that the plugin owns. */
   readonly config?: { readonly key: string; readonly schema: z.ZodType };
+  /** Makes the plugin a validator, which taps `validate`. */
+  readonly validator?: ValidatorKind;
+  /** @deprecated Use `validator`. */
   readonly judge?: ValidatorKind;
   /** Names of plugins that are set up first. */
   readonly after?: readonly string[];

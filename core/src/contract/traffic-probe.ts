@@ -31,7 +31,7 @@ export interface ProbeSite extends AsyncDisposable {
   backends(): Promise<readonly string[]>;
 }
 
-/** Starts HAProxy on rendered files and sends requests, for validation tests. Part of the `haproxy` judge. */
+/** Starts HAProxy on rendered files and sends requests, for validation tests. Part of the `haproxy` validator. */
 export interface TrafficProbe {
   /** @param binds Number of addresses to listen on. @throws Cancelled */
   open(binds: number, signal: AbortSignal): Promise<ProbeSite>;

@@ -7,16 +7,16 @@ it('a fleet of one branch needs no remark', async () => {
   await using harness = await controllerHarness(({ fleet }) => {
     fleet.pods = [pod('a', '3.4.7'), pod('b', '3.4.9')];
   });
-  expect(harness.log.records.filter(({ message }) => message === 'a judge warns')).toEqual([]);
+  expect(harness.log.records.filter(({ message }) => message === 'a validator warns')).toEqual([]);
 });
 
-it('of several branches only one judges, which rides on every verdict and is logged once', async () => {
+it('of several branches only one validators, which rides on every verdict and is logged once', async () => {
   await using harness = await controllerHarness(({ fleet }) => {
     fleet.pods = [pod('a', '3.2.1'), pod('b', '3.4.7')];
   });
   harness.source.put('ingresses', ingress('one'));
   await harness.settle();
-  const warnings = harness.log.records.filter(({ message }) => message === 'a judge warns');
+  const warnings = harness.log.records.filter(({ message }) => message === 'a validator warns');
   expect(warnings.map(({ fields }) => fields)).toMatchObject([
     {
       finding:

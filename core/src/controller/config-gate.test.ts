@@ -43,18 +43,18 @@ const served = (harness: Harness): string =>
   Object.keys(harness.fleet.deployments.at(-1)?.rendered.plan.backends ?? {}).join();
 
 describe('a start', () => {
-  it.each(['a judge', 'a template'])('is not blocked by an object that %s refuses', async (who) => {
+  it.each(['a validator', 'a template'])('is not blocked by an object that %s refuses', async (who) => {
     await using harness = await start((harness) => {
       harness.judge = placing;
-      const name = who === 'a judge' ? 'bad' : 'broken';
+      const name = who === 'a validator' ? 'bad' : 'broken';
       harness.source.objects['ingresses'] = [
         ingress('good', good),
-        ingress(name, who === 'a judge' ? good : {}),
+        ingress(name, who === 'a validator' ? good : {}),
       ];
     });
     expect(harness.controller.status()).toMatchObject({
       phase: 'serving',
-      quarantine: [{ object: { name: who === 'a judge' ? 'bad' : 'broken' }, instead: 'unavailable' }],
+      quarantine: [{ object: { name: who === 'a validator' ? 'bad' : 'broken' }, instead: 'unavailable' }],
     });
     expect(served(harness)).toBe('good');
     harness.source.put('ingresses', ingress('other', good));

@@ -47,7 +47,7 @@ export interface GatePassed {
   readonly draft: Draft;
 }
 
-export interface ConfigGateOptions extends Pick<LoopOptions, 'pipeline' | 'judge' | 'clock'> {
+export interface ConfigGateOptions extends Pick<LoopOptions, 'pipeline' | 'validator' | 'clock'> {
   readonly hooks: Pick<Hooks, 'validate'>;
   readonly contents: Pick<FetchedContents, 'evaluateCandidate'>;
   readonly quarantine: Pick<Quarantine, 'draft'>;
@@ -69,10 +69,10 @@ const JUDGED: ReadonlySet<string> = new Set(['haproxy_valid', 'routes']);
 /**
  * The first part of the validation of a configuration: structure, templates and its own tests. It depends on no live object.
  *
- * @throws Refused for a configuration that must not serve, Retry when a judge gave no verdict.
+ * @throws Refused for a configuration that must not serve, Retry when a validator gave no verdict.
  */
 export async function passTests(
-  { pipeline, hooks, judge, clock }: ConfigGateOptions,
+  { pipeline, hooks, validator, clock }: ConfigGateOptions,
   candidate: Candidate,
   { fleet }: RenderContext,
   context: HookContext,
@@ -86,8 +86,8 @@ export async function passTests(
   } catch (error) {
     throw error instanceof Refused ? new ConfigRefusal('ConfigInvalid', error.problems) : error;
   }
-  const ofValidator = { ...fleet, haproxyVersion: await judge.version() };
-  const under = { pipeline, hooks, clock, merged, config, served, fleet: ofValidator, judge };
+  const ofValidator = { ...fleet, haproxyVersion: await validator.version() };
+  const under = { pipeline, hooks, clock, merged, config, served, fleet: ofValidator, validator };
   const report = await testConfig(under, context);
   try {
     refuseFailures(report);

@@ -92,14 +92,14 @@ export class Configurations {
 
   /** Loads the newest configuration and fills its store. */
   load(): RequeueAfter {
-    const { pipeline, judge, jobs, state } = this.#context;
+    const { pipeline, validator, jobs, state } = this.#context;
     let version: ConfigVersion | undefined;
     jobs.cancel('load');
     jobs.start('load', {
       signal: state.stopping,
       run: async (signal) => {
         const set = await pipeline.load({ signal, caller: 'load-gate' }, (reported) => (version = reported));
-        return { merged: pipeline.merge(set), validatorVersion: await judge.version() };
+        return { merged: pipeline.merge(set), validatorVersion: await validator.version() };
       },
       done: ({ merged, validatorVersion }) => {
         state.validatorVersion = validatorVersion;

@@ -146,10 +146,10 @@ describe('contents', () => {
     expect(deployed(harness)).toBe('good');
   });
 
-  it('wait where a judge gives no verdict, and are tried again', async () => {
+  it('wait where a validator gives no verdict, and are tried again', async () => {
     await using harness = await start(lines(A));
     harness.judge = async () => {
-      throw new Error('the judge is ill');
+      throw new Error('the validator is ill');
     };
     harness.contents.bring('a', 'one');
     await harness.settle();

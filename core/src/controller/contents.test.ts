@@ -42,8 +42,8 @@ function stage(...keys: readonly string[]) {
 }
 
 /** As the loop does it. Returns whether something was accepted. */
-async function judge(fetched: FetchedContents, evaluate: Evaluate): Promise<boolean> {
-  return fetched.settle(await fetched.judge(evaluate));
+async function validate(fetched: FetchedContents, evaluate: Evaluate): Promise<boolean> {
+  return fetched.settle(await fetched.validate(evaluate));
 }
 
 const entries = (contents: Contents): Record<string, string> => Object.fromEntries(contents);
@@ -72,16 +72,16 @@ describe('fetched contents', () => {
 
   it('are judged only while one is pending', async () => {
     const { fetched, evaluate, seen } = stage('a');
-    expect(await judge(fetched, evaluate)).toBe(false);
-    expect(await judge(new FetchedContents(undefined, clock), evaluate)).toBe(false);
+    expect(await validate(fetched, evaluate)).toBe(false);
+    expect(await validate(new FetchedContents(undefined, clock), evaluate)).toBe(false);
     expect(seen).toEqual([]);
   });
 
-  it('are accepted when all judges pass a render with them', async () => {
+  it('are accepted when all validators pass a render with them', async () => {
     const { source, fetched, evaluate } = stage('a', 'b');
     source.bring('a', 'one');
     source.bring('b', 'two');
-    expect(await judge(fetched, evaluate)).toBe(true);
+    expect(await validate(fetched, evaluate)).toBe(true);
     expect(entries(fetched.accepted)).toEqual({ a: 'one', b: 'two' });
     expect(source.pending().size).toBe(0);
   });
@@ -89,16 +89,16 @@ describe('fetched contents', () => {
   it('stay accepted when a newer one is refused, which is not judged again', async () => {
     const { source, fetched, evaluate, seen } = stage('a');
     source.bring('a', 'one');
-    await judge(fetched, evaluate);
+    await validate(fetched, evaluate);
     source.bring('a', 'bad');
-    expect(await judge(fetched, evaluate)).toBe(false);
+    expect(await validate(fetched, evaluate)).toBe(false);
     expect(entries(fetched.accepted)).toEqual({ a: 'one' });
     expect(source.refused).toEqual(['a=bad']);
     const tries = seen.length;
-    await judge(fetched, evaluate);
+    await validate(fetched, evaluate);
     expect(seen).toHaveLength(tries);
     source.bring('a', 'mended');
-    expect(await judge(fetched, evaluate)).toBe(true);
+    expect(await validate(fetched, evaluate)).toBe(true);
   });
 
   it('are judged one by one, so that a bad one does not block others', async () => {
@@ -106,7 +106,7 @@ describe('fetched contents', () => {
     source.bring('a', 'one');
     source.bring('b', 'bad');
     source.bring('c', 'three');
-    expect(await judge(fetched, evaluate)).toBe(true);
+    expect(await validate(fetched, evaluate)).toBe(true);
     expect(entries(fetched.accepted)).toEqual({ a: 'one', c: 'three' });
     expect(source.refused).toEqual(['b=bad']);
   });
@@ -118,18 +118,18 @@ describe('fetched contents', () => {
     const { source, fetched, evaluate, breakWith } = stage('a');
     source.bring('a', 'one');
     breakWith(error);
-    expect(await fetched.judge(evaluate)).toEqual({ refused: [], undecided: error });
+    expect(await fetched.validate(evaluate)).toEqual({ refused: [], undecided: error });
     expect(source.refused).toEqual([]);
     expect(source.pending().size).toBe(1);
     breakWith(undefined);
-    expect(await judge(fetched, evaluate)).toBe(true);
+    expect(await validate(fetched, evaluate)).toBe(true);
   });
 
   it('stay pending when their validation is called off', async () => {
     const { source, fetched, evaluate, breakWith } = stage('a');
     source.bring('a', 'one');
     breakWith(new Cancelled());
-    await expect(judge(fetched, evaluate)).rejects.toThrow(Cancelled);
+    await expect(validate(fetched, evaluate)).rejects.toThrow(Cancelled);
     expect(source.pending().size).toBe(1);
     expect(source.refused).toEqual([]);
   });
@@ -138,7 +138,7 @@ describe('fetched contents', () => {
     const { source, fetched, evaluate, seen } = stage('a');
     fetched.setRequests('candidate', rendered('b'));
     source.bring('b', 'two');
-    expect(await judge(fetched, evaluate)).toBe(false);
+    expect(await validate(fetched, evaluate)).toBe(false);
     expect(seen).toEqual([]);
     expect(source.wanted).toEqual(['b', 'a']);
   });
@@ -161,7 +161,7 @@ describe('the requests of renders', () => {
     expect(source.wanted).toEqual([]);
   });
 
-  it('are not validated before all judges passed a render with them', async () => {
+  it('are not validated before all validators passed a render with them', async () => {
     const { source, fetched, evaluate } = stage('a');
     source.accept(new Map([['a', 'kept from the last run']]));
     expect(fetched.isUnvalidated(rendered('a'), fetched.accepted)).toBe(true);
@@ -169,7 +169,7 @@ describe('the requests of renders', () => {
     fetched.passed(rendered('a'), fetched.accepted);
     expect(fetched.isUnvalidated(rendered('a'), fetched.accepted)).toBe(false);
     source.bring('a', 'new');
-    await judge(fetched, evaluate);
+    await validate(fetched, evaluate);
     expect(fetched.isUnvalidated(rendered('a'), fetched.accepted)).toBe(false);
   });
 });

@@ -170,7 +170,7 @@ export class FetchedContents {
    * a bad one does not block the others. Pass the result to `settle` to accept or refuse the bodies.
    * @throws Cancelled
    */
-  async judge(evaluate: Evaluate): Promise<ValidatedContents> {
+  async validate(evaluate: Evaluate): Promise<ValidatedContents> {
     const pending = this.#pending();
     if (pending.size === 0) return { refused: [] };
     const all = await attempt(evaluate, merged(this.accepted, pending));

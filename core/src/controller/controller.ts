@@ -93,7 +93,7 @@ export class Controller implements AsyncDisposable {
       source,
       contents: host.tryUse(CONTENT_SOURCE),
       fleet: host.use(FLEET),
-      judge: host.use(VALIDATOR_BINARY),
+      validator: host.use(VALIDATOR_BINARY),
       term: () => terms?.current() ?? ALWAYS_LEADER,
       clock,
       log: log.child({ component: 'controller' }),
@@ -130,10 +130,13 @@ export class Controller implements AsyncDisposable {
    */
   renderOnce(
     signal: AbortSignal,
-    { judge = true }: { readonly judge?: boolean } = {},
+    {
+      judge = true,
+      validate = judge,
+    }: { readonly validate?: boolean; /** @deprecated Use `validate`. */ readonly judge?: boolean } = {},
   ): Promise<RenderedOnce> {
     const source = this.host.use(RESOURCE_SOURCE);
-    return renderOnce({ ...this.#once, source }, signal, judge);
+    return renderOnce({ ...this.#once, source }, signal, validate);
   }
 
   /** Loads, merges, compiles, and runs the configuration's tests. @throws Refused, also for a test that does not exist. */
@@ -150,8 +153,17 @@ export class Controller implements AsyncDisposable {
   }
 
   /** Validates a proposed change of one watched object against the live state. @throws Retry while no configuration serves. */
-  judgeProposal(proposal: Proposal, signal: AbortSignal, options?: ProposalOptions): Promise<ProposalAnswer> {
-    return this.#proposals.judge(proposal, signal, options);
+  validateProposal(
+    proposal: Proposal,
+    signal: AbortSignal,
+    options?: ProposalOptions,
+  ): Promise<ProposalAnswer> {
+    return this.#proposals.validate(proposal, signal, options);
+  }
+
+  /** @deprecated Use `validateProposal`. */
+  judgeProposal(...asked: Parameters<Controller['validateProposal']>): Promise<ProposalAnswer> {
+    return this.validateProposal(...asked);
   }
 
   /** Registers a listener for possible configuration changes. `run` registers its own. */
@@ -171,8 +183,8 @@ export class Controller implements AsyncDisposable {
   get #once(): OnceOptions {
     const { host, pipeline } = this;
     const { clock, log } = this.#options;
-    const [fleet, judge] = [host.tryUse(FLEET), host.tryUse(VALIDATOR_BINARY)];
-    return { pipeline, hooks: host.hooks, clock, log, fleet, judge };
+    const [fleet, validator] = [host.tryUse(FLEET), host.tryUse(VALIDATOR_BINARY)];
+    return { pipeline, hooks: host.hooks, clock, log, fleet, validator };
   }
 
   #newQuarantine(): Quarantine {

@@ -93,7 +93,7 @@ describe('a change of objects goes out within one render', () => {
   });
 
   it.each(['external', 'custom'] as const)(
-    'while a judge of kind %s hangs over the change before',
+    'while a validator of kind %s hangs over the change before',
     async (kind) => {
       await using harness = await start();
       harness[kind] = hangingOnce();

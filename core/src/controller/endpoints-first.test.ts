@@ -106,15 +106,18 @@ describe('endpoints, while a render waits for HAProxy,', () => {
     }
   });
 
-  it.each(['external', 'custom'] as const)('stay out if a judge of kind %s refuses them', async (kind) => {
-    await using harness = await checking('new');
-    harness[kind] = async ({ rendered }, findings) => {
-      if (summary(rendered.plan).includes('s2')) findings.add({ severity: 'error', message: 'forbidden' });
-    };
-    await move(harness, 2);
-    await harness.clock.advance(20 * CHECK_MS);
-    expect(sent(harness).join()).not.toContain('s2');
-  });
+  it.each(['external', 'custom'] as const)(
+    'stay out if a validator of kind %s refuses them',
+    async (kind) => {
+      await using harness = await checking('new');
+      harness[kind] = async ({ rendered }, findings) => {
+        if (summary(rendered.plan).includes('s2')) findings.add({ severity: 'error', message: 'forbidden' });
+      };
+      await move(harness, 2);
+      await harness.clock.advance(20 * CHECK_MS);
+      expect(sent(harness).join()).not.toContain('s2');
+    },
+  );
 
   it('are not sent again after a pod rejected them', async () => {
     await using harness = await checking('new');

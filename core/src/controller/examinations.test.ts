@@ -26,7 +26,7 @@ async function put(harness: Harness, name: string): Promise<void> {
   await harness.settle();
 }
 
-/** A controller that serves, and a change of its configuration that one judge does not answer about before `answer`. */
+/** A controller that serves, and a change of its configuration that one validator does not answer about before `answer`. */
 async function examining(kind: 'judge' | 'external' | 'custom' = 'external') {
   const harness = await controllerHarness(
     ({ source }) => void (source.objects['ingresses'] = [ingress('one')]),
@@ -40,7 +40,7 @@ async function examining(kind: 'judge' | 'external' | 'custom' = 'external') {
   return { harness, answer };
 }
 
-/** Likewise; `next` answers once, and then waits until the judge is asked again. */
+/** Likewise; `next` answers once, and then waits until the validator is asked again. */
 async function questioned() {
   const { harness, answer } = await examining();
   let answerNext = answer;

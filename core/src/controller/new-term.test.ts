@@ -81,7 +81,7 @@ async function follower(): Promise<
     watch: 'ingresses',
     object: { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', namespace: 'ns', name: 'bad' },
     revision: new Revisions().of(view.watch('ingresses').get('ns', 'bad')!),
-    reason: 'the HAProxy of a pod refused it, which no judge does',
+    reason: 'the HAProxy of a pod refused it, which no validator does',
     instead: 'nothing',
     since: harness.clock.wall(),
     refusedAt: harness.clock.wall(),
@@ -96,7 +96,7 @@ function lead(harness: Harness): void {
   harness.term.current = { leader: true, epoch: 2, signal: new AbortController().signal };
 }
 
-/** A judge that answers this caller only when it is told to. */
+/** A validator that answers this caller only when it is told to. */
 function waiting(caller: string): { readonly judge: ValidatorRun; readonly answer: () => void } {
   const { promise, resolve } = Promise.withResolvers<void>();
   return {

@@ -24,7 +24,7 @@ function countingTests(tests: { runs: number }): ValidatorRun {
   return async (candidate) => void (tests.runs += Number(isTest(candidate)));
 }
 
-describe('a judge that changes its mind is heard although nothing changes', () => {
+describe('a validator that changes its mind is heard although nothing changes', () => {
   it.each(['judge', 'external', 'custom'] as const)('about what serves (%s)', async (kind) => {
     await using harness = await controllerHarness(({ source }) => {
       source.objects['ingresses'] = [ingress('one')];

@@ -24,7 +24,7 @@ const failingTest = {
 const refusing: Harness['judge'] = async (_candidate, findings) =>
   findings.add({ severity: 'error', message: 'no' });
 const throwing: Harness['judge'] = async () => {
-  throw new Error('the judge is broken');
+  throw new Error('the validator is broken');
 };
 
 describe('at start', () => {
@@ -81,7 +81,7 @@ describe('at start', () => {
     expect(harness.controller.status().problem).toBeUndefined();
   });
 
-  it('deploys nothing that a judge refuses, and tries again when an object changes', async () => {
+  it('deploys nothing that a validator refuses, and tries again when an object changes', async () => {
     await using harness = await controllerHarness((harness) => {
       harness.judge = refusing;
     });
@@ -250,7 +250,7 @@ describe('a change of objects', () => {
 });
 
 describe('what is refused', () => {
-  it('by a judge who answers first leaves what serves', async () => {
+  it('by a validator who answers first leaves what serves', async () => {
     await using harness = await controllerHarness();
     harness.custom = refusing;
     harness.source.put('ingresses', ingress('one'));

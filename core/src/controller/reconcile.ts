@@ -101,7 +101,7 @@ export class Reconciler {
     jobs.start('contents', {
       signal,
       run: (signal) =>
-        contents.judge(async (tried) => {
+        contents.validate(async (tried) => {
           const subject = { ...input, contents: tried };
           return checks.remember(await pipeline.evaluate(subject, { signal, caller: 'promotion' }));
         }),

@@ -42,7 +42,7 @@ describe('a configuration that is refused', () => {
       '1 HAProxyValidationFailed',
     ],
     [
-      'another judge',
+      'another validator',
       (harness) => {
         harness.external = async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' });
       },

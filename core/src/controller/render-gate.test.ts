@@ -27,7 +27,7 @@ const refusingBackend =
     if (name in rendered.plan.backends) findings.add({ severity: 'error', message: `no ${name}` });
   };
 
-/** A judge whose answers a test gives by hand. */
+/** A validator whose answers a test gives by hand. */
 function slowValidator(): {
   readonly run: ValidatorRun;
   readonly asked: string[];

@@ -39,8 +39,8 @@ export async function evaluateRun(
   };
 
   /** Defers `haproxy -c` until after the deployment, unless the render must be checked first or the result is cached. */
-  const judge = async (rendering: Rendering): Promise<FirstPhase> => {
-    if (validatesFirst || run.isRefused) return await checkedFirst(pipeline.judge(rendering, call));
+  const validate = async (rendering: Rendering): Promise<FirstPhase> => {
+    if (validatesFirst || run.isRefused) return await checkedFirst(pipeline.validate(rendering, call));
     const first = await pipeline.validateFirstPhase(rendering, call);
     if (first.kind === 'complete') return first;
     const { rendered } = rendering.candidate;
@@ -63,7 +63,7 @@ export async function evaluateRun(
     const rendering = await pipeline.renderCandidate(subject, call);
     run.isRendered = true;
     onRendered();
-    const value = await judge(rendering);
+    const value = await validate(rendering);
     if (value.kind === 'pending') return { value, rendered: rendering.candidate.rendered };
     const { rendered, verdict, haproxy } = state.checks.remember(value.evaluation);
     run.isRefused ||= haproxy.kind === 'refused';

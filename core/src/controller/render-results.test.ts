@@ -85,7 +85,7 @@ it('a higher epoch of the same term interrupts no deployment', async () => {
   expect(harness.told.at(-1)).toBe('applied a=reload');
 });
 
-it('the object that a pod refused is found although a judge gives no verdict at first', async () => {
+it('the object that a pod refused is found although a validator gives no verdict at first', async () => {
   await using harness = await controllerHarness();
   harness.fleet.deploy = async (deployment, outcomes) => {
     if (!('bad' in deployment.rendered.plan.backends)) return harness.fleet.take(deployment, outcomes);

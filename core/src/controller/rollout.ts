@@ -202,7 +202,7 @@ export class Rollout {
     if (warnings === undefined) return false;
     this.#context.quarantine.accept(release.input);
     for (const finding of warnings)
-      this.#context.log.warn({ finding: describeFinding(finding), path: finding.path }, 'a judge warns');
+      this.#context.log.warn({ finding: describeFinding(finding), path: finding.path }, 'a validator warns');
     return true;
   }
 

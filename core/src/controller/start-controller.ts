@@ -35,7 +35,8 @@ function access(controller: () => Controller | undefined): ControllerAccess {
         ...(version !== undefined && { version }),
       })),
     served: () => controller()?.served(),
-    judgeProposal: (...asked) => there().judgeProposal(...asked),
+    validateProposal: (...asked) => there().validateProposal(...asked),
+    judgeProposal: (...asked) => there().validateProposal(...asked),
   };
 }
 

@@ -35,7 +35,7 @@ export interface LoopOptions {
   readonly quarantine: Quarantine;
   readonly renderer: Renderer;
   readonly fleet: Fleet;
-  readonly judge: ValidatorBinary;
+  readonly validator: ValidatorBinary;
   /** The configuration accepted before the restart. Admission validates against it until a current one is accepted. */
   readonly former: Pick<FormerConfig, 'current'>;
   readonly term: () => Term;

@@ -42,7 +42,7 @@ it('renders for an object only after something has referred to it', async () => 
   expect(await put(harness, 'slices', slice('b', 'moved'))).toBe(1);
 });
 
-it('renders for an object that a judge looks for later in a running render', async () => {
+it('renders for an object that a validator looks for later in a running render', async () => {
   await using harness = await start();
   const seen: boolean[] = [];
   harness.custom = async ({ view }, _findings, signal) => {

@@ -22,14 +22,14 @@ import { passLiveObjects, passTests } from './config-gate.ts';
 import { FetchedContents } from './contents.ts';
 import { Watching } from '../store/index.ts';
 
-/** What one judge does, in every run, from the moment on when the caller asks. */
+/** What one validator does, in every run, from the moment on when the caller asks. */
 const EVENTS = ['pass', 'refuse', 'warn', 'throw', 'hang', 'abort', 'term lost'] as const;
 type Event = (typeof EVENTS)[number];
 
 type Outcome =
   /** Success, for everybody to see. */
   | 'published'
-  /** Failure, with the words of the judge. */
+  /** Failure, with the words of the validator. */
   | 'refused'
   /** Neither: it is tried again, or whoever asked is told that there is no answer. */
   | 'no verdict'
@@ -129,7 +129,7 @@ const PROPERTY = { haproxy: 'judge', external: 'external', custom: 'custom' } as
 
 describe.each(Object.keys(TABLE))('%s', (caller) => {
   it.each(cases.filter((one) => one.caller === caller))(
-    'a judge of kind $kind that is to $event: $wanted',
+    'a validator of kind $kind that is to $event: $wanted',
     async ({ kind, event, ask, wanted }) => {
       const off = new AbortController();
       const { promise: hung, resolve: unhang } = Promise.withResolvers<void>();
@@ -182,7 +182,7 @@ function misbehaviours(
     refuse: async (_candidate, findings) => findings.add({ severity: 'error', message: 'no' }),
     warn: async (_candidate, findings) => findings.add({ severity: 'warning', message: 'hm' }),
     throw: async () => {
-      throw new Error('the judge is broken');
+      throw new Error('the validator is broken');
     },
     hang: async () => await hung,
     abort: async () => callOff(),
@@ -224,7 +224,7 @@ async function reconcile({ harness, arm, signal }: Scene): Promise<Outcome> {
   signal.addEventListener('abort', () => void harness.stop());
   harness.source.put('ingresses', ingress('two'));
   await harness.settle();
-  // Not longer than a judge may take: what goes on then is another try.
+  // Not longer than a validator may take: what goes on then is another try.
   await harness.clock.advance(10_000);
   await harness.settle();
   const told = harness.told.slice(before.told);
@@ -263,7 +263,7 @@ async function admission({ harness, arm, signal }: Scene): Promise<Outcome> {
   arm();
   const object = ingress('two');
   const asking = harness.controller
-    .judgeProposal({ watch: 'ingresses', object }, signal)
+    .validateProposal({ watch: 'ingresses', object }, signal)
     .then((answer): Outcome => (answer.allowed ? 'published' : failure(answer.error)), failure);
   return await answer(harness, asking);
 }
@@ -324,7 +324,7 @@ async function preflight({ harness, arm, signal }: Scene): Promise<Outcome> {
   const parts = {
     pipeline,
     hooks: host.hooks,
-    judge: host.use(VALIDATOR_BINARY),
+    validator: host.use(VALIDATOR_BINARY),
     clock: harness.clock,
     contents: new FetchedContents(undefined, harness.clock),
     quarantine,
@@ -375,7 +375,7 @@ async function promotion({ harness, arm, signal }: Scene): Promise<Outcome> {
   const term = harness.term.current.signal;
   const context = { signal: AbortSignal.any([signal, term]), caller: 'promotion' } as const;
   const asking = fetched
-    .judge((contents) => {
+    .validate((contents) => {
       // Without the new content everybody is content again: it is to blame.
       return pipeline.evaluate({ ...input, contents }, context);
     })

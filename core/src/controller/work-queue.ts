@@ -6,10 +6,10 @@ export const KEYS = [
   'load', // the configuration set
   'config', // validate the loaded configuration
   'pods', // deploy the current plan to pods that lack it
-  'contents', // judge changed `http.fetch` contents
+  'contents', // validate changed `http.fetch` contents
   'endpoints', // deploy only the endpoints, while renders wait for HAProxy
   'reconcile', // render the objects and validate the result
-  'recheck', // the same for unchanged objects: a judge may give another verdict
+  'recheck', // the same for unchanged objects: a validator may give another verdict
   'retry', // validate quarantined objects again
   'check', // let HAProxy check a deployed plan
 ] as const;

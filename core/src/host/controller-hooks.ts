@@ -23,6 +23,7 @@ export function createHooks(): Hooks {
     plan: new SyncBailHook(['input'], 'plan'),
     deploy: new AsyncSeriesHook(['deployment', 'outcomes', 'context'], 'deploy'),
     rendered: new SyncHook(['plan', 'facts'], 'rendered'),
+    validated: new SyncHook(['plan', 'verdict', 'facts'], 'validated'),
     judged: new SyncHook(['plan', 'verdict', 'facts'], 'judged'),
     applied: new SyncHook(['plan', 'outcomes', 'facts'], 'applied'),
     released: new SyncHook(['rendered', 'facts'], 'released'),
@@ -38,6 +39,7 @@ export function createHooks(): Hooks {
 export const controllerRules = Object.freeze({
   observers: [
     'rendered',
+    'validated',
     'judged',
     'applied',
     'released',
@@ -66,7 +68,7 @@ function checkSet(hooks: Hooks): void {
   exactlyOne(
     hooks.validate.for('haproxy').taps,
     'validate:haproxy',
-    "judge of kind 'haproxy'",
+    "validator of kind 'haproxy'",
     'enable the plugin that runs haproxy -c: without it nothing may be deployed',
   );
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PluginError } from '../contract/errors.ts';
+import type { ValidatorKind } from '../contract/finding.ts';
 import { API_VERSION, type PluginDefinition } from '../contract/plugin.ts';
 import { schemaProblems } from '../config/schema-problems.ts';
 import { VALIDATOR_KINDS } from './guard.ts';
@@ -16,6 +17,7 @@ const Definition = z.strictObject({
   apiVersion: z.literal(API_VERSION),
   options: schema,
   config: z.strictObject({ key: z.string().min(1), schema }).optional(),
+  validator: z.enum(VALIDATOR_KINDS).optional(),
   judge: z.enum(VALIDATOR_KINDS).optional(),
   after: z.array(z.string()).optional(),
   setup: z.custom<object>((value) => typeof value === 'function', 'must be a function'),
@@ -36,6 +38,12 @@ export function checkDefinition<H>(use: string, value: unknown): PluginDefinitio
   throw new PluginError('PLUGIN_API', name, describeProblems(Definition, result.error, value), {
     cause: result.error,
   });
+}
+
+export function validatorKindOf(
+  plugin: Pick<PluginDefinition, 'validator' | 'judge'>,
+): ValidatorKind | undefined {
+  return plugin.validator ?? plugin.judge;
 }
 
 /** Returns the file position of the value at a path. */

@@ -1,4 +1,5 @@
 import type { ValidatorKind } from '../contract/finding.ts';
+import { validatorKindOf } from './definition.ts';
 import type { PluginOrigin } from './enabled.ts';
 import type { Host } from './host.ts';
 import { redact } from './logging/redact.ts';
@@ -9,6 +10,7 @@ export interface PluginDescription {
   readonly position: number;
   readonly origin: PluginOrigin;
   readonly apiVersion: number;
+  /** Its kind, if it is a validator. */
   readonly judge?: ValidatorKind;
   readonly after: readonly string[];
   readonly hooks: readonly string[];
@@ -23,7 +25,7 @@ export function describePlugins<H extends object>(host: Host<H>): PluginDescript
     position: index + 1,
     origin,
     apiVersion: plugin.apiVersion,
-    ...(plugin.judge === undefined ? {} : { judge: plugin.judge }),
+    ...(validatorKindOf(plugin) && { judge: validatorKindOf(plugin)! }),
     after: plugin.after ?? [],
     hooks: host.hooksOf(plugin.name),
     services: host.servicesOf(plugin.name),

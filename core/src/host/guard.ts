@@ -32,17 +32,17 @@ export interface NamedHook {
   /** The name in errors and metrics, such as `validate:haproxy`. */
   readonly name: string;
   readonly hook: AnyHook;
-  readonly judges: boolean;
+  readonly validates: boolean;
 }
 
 export function eachHook(hooks: object): NamedHook[] {
   return Object.entries(hooks).flatMap(([key, hook]: [string, unknown]): NamedHook[] => {
-    if (!(hook instanceof HookMap)) return [{ key, name: key, hook: hook as AnyHook, judges: false }];
+    if (!(hook instanceof HookMap)) return [{ key, name: key, hook: hook as AnyHook, validates: false }];
     return VALIDATOR_KINDS.map((kind) => ({
       key,
       name: `${key}:${kind}`,
       hook: hook.for(kind) as AnyHook,
-      judges: true,
+      validates: true,
     }));
   });
 }

@@ -257,7 +257,7 @@ describe('tapping', () => {
       'judges without being one',
       ({ hooks }) =>
         (hooks as unknown as { validate: { tap(...args: unknown[]): void } }).validate.tap('a', () => {}),
-      "declare `judge` ('haproxy', 'external', 'custom')",
+      "declare `validator` ('haproxy', 'external', 'custom')",
     ],
   ])('%s is a start error', async (_, setup, message) => {
     await expect(start(plugin('a', setup))).rejects.toMatchObject({
@@ -273,10 +273,10 @@ describe('tapping', () => {
     expect(late).toThrow('taps are made during setup');
   });
 
-  it('nothing is a start error for a judge', async () => {
+  it('nothing is a start error for a validator', async () => {
     await expect(start(plugin('a', () => {}, { judge: 'custom' }))).rejects.toMatchObject({
       code: 'PLUGIN_SET',
-      message: "a: declares the judge kind 'custom' but judges nothing: tap hooks.validate in setup",
+      message: "a: declares the validator kind 'custom' but validates nothing: tap hooks.validate in setup",
     });
   });
 

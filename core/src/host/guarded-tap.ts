@@ -8,7 +8,7 @@ import type { PendingRuns } from './pending.ts';
 export type Run = (...args: unknown[]) => unknown;
 
 /** Decides what a failed tap means: an error for the caller of a stage, a log line for an observer, an error finding for a validator. */
-export type HookRole = 'stage' | 'observer' | 'judge';
+export type HookRole = 'stage' | 'observer' | 'validator';
 
 /** Milliseconds, or a function of the hook's arguments. */
 export type Deadline = number | ((...args: never[]) => number);
@@ -94,7 +94,7 @@ export class GuardedTap {
   /** Prepares the callback's arguments and the handlers of its result and errors, which depend on the `HookRole`. */
   #settlement(args: readonly unknown[]): Settlement {
     const { role } = this.#hook;
-    if (role === 'judge') {
+    if (role === 'validator') {
       const record = this.#collector(args).open(this.#plugin, signalOf(args));
       const own = [args[0], record.collector, ...args.slice(2)];
       return { args: own, done: () => record.finish(), failed: (error) => record.fail(error) };
@@ -186,7 +186,7 @@ export class GuardedTap {
 
   #collector(args: readonly unknown[]): ValidatorCollector {
     if (isValidatorCollector(args[1])) return args[1];
-    throw new Bug(`${this.#hook.name} must be called with a judge collector: use runValidators`);
+    throw new Bug(`${this.#hook.name} must be called with a validator collector: use runValidators`);
   }
 }
 

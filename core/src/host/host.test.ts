@@ -78,7 +78,7 @@ describe('starting', () => {
     ['options without a schema', { ...plugin('a'), options: {} }, 'must be a zod schema'],
     ['no setup', { ...plugin('a'), setup: 1 }, 'must be a function'],
     ['a misspelt key', { ...plugin('a'), afer: [] }, 'unknown key "afer", did you mean "after"?'],
-    ['an unknown judge kind', { ...plugin('a'), judge: 'haprox' }, 'did you mean "haproxy"?'],
+    ['an unknown validator kind', { ...plugin('a'), judge: 'haprox' }, 'did you mean "haproxy"?'],
   ])('refuses a definition with %s', async (_, definition, message) => {
     await expect(
       start([{ plugin: definition as Plugin, origin: { use: './x.mjs', from: 'config' } }]).started,
@@ -170,13 +170,13 @@ describe('the rules of the controller', () => {
       'no haproxy judge',
       [source],
       ['core'],
-      "exactly one judge of kind 'haproxy' is needed, none is enabled",
+      "exactly one validator of kind 'haproxy' is needed, none is enabled",
     ],
     [
-      'a judge of another kind instead',
+      'a validator of another kind instead',
       [source, { ...haproxy, judge: 'custom' }],
       ['core'],
-      "exactly one judge of kind 'haproxy' is needed, none is enabled",
+      "exactly one validator of kind 'haproxy' is needed, none is enabled",
     ],
     [
       'two haproxy judges',

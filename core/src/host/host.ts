@@ -7,6 +7,7 @@ import { withDeadline } from '../tools/deadline.ts';
 import { parseEnabled, type EnabledPlugin, type ReadyPlugin } from './enabled.ts';
 import { disposeAll } from './disposal.ts';
 import { askChecks } from './health.ts';
+import { validatorKindOf } from './definition.ts';
 import { eachHook, guardHook } from './guard.ts';
 import type { Deadline } from './guarded-tap.ts';
 import { noMeter, RelayMeter } from './meter.ts';
@@ -163,8 +164,12 @@ export class Host<H extends object> {
       pending: this.#pending,
       stopped: this.#stop.signal,
     };
-    for (const { key, name, hook, judges } of eachHook(hooks)) {
-      const role = judges ? 'judge' : observers.includes(key as keyof H & string) ? 'observer' : 'stage';
+    for (const { key, name, hook, validates } of eachHook(hooks)) {
+      const role = validates
+        ? 'validator'
+        : observers.includes(key as keyof H & string)
+          ? 'observer'
+          : 'stage';
       const deadline = deadlines[key as keyof H] ?? DEFAULT_DEADLINE_MS;
       guardHook(hook, { name, role, deadline }, shared);
     }
@@ -199,12 +204,13 @@ export class Host<H extends object> {
   /** Refuses a validator plugin that does not tap `validate`, since it would silently pass everything. */
   #checkValidators(): void {
     for (const { plugin, record } of this.#loaded) {
-      if (plugin.judge === undefined) continue;
-      if ([...record.hooks].some((hook) => hook.endsWith(`:${plugin.judge}`))) continue;
+      const kind = validatorKindOf(plugin);
+      if (kind === undefined) continue;
+      if ([...record.hooks].some((hook) => hook.endsWith(`:${kind}`))) continue;
       throw new PluginError(
         'PLUGIN_SET',
         plugin.name,
-        `declares the judge kind '${plugin.judge}' but judges nothing: tap hooks.validate in setup`,
+        `declares the validator kind '${kind}' but validates nothing: tap hooks.validate in setup`,
       );
     }
   }

@@ -5,6 +5,7 @@ import type { HealthCheck, PluginContext, PluginDefinition, PluginHooks } from '
 import type { z } from 'zod';
 import type { ServiceKey } from '../contract/service-key.ts';
 import { METER } from '../contract/services.ts';
+import { validatorKindOf } from './definition.ts';
 import { isSync, VALIDATOR_KINDS, type AnyHook } from './guard.ts';
 import type { Run } from './guarded-tap.ts';
 import type { PluginRecord } from './plugin-record.ts';
@@ -53,8 +54,9 @@ function hookViews<H extends object>(
 ): PluginHooks<H> {
   const view = (name: string, hook: unknown): object => {
     if (!(hook instanceof HookMap)) return hookView(name, hook as AnyHook, plugin.name, record);
-    if (plugin.judge === undefined) return closedView(name, plugin.name);
-    return hookView(`${name}:${plugin.judge}`, hook.for(plugin.judge) as AnyHook, plugin.name, record);
+    const kind = validatorKindOf(plugin);
+    if (kind === undefined) return closedView(name, plugin.name);
+    return hookView(`${name}:${kind}`, hook.for(kind) as AnyHook, plugin.name, record);
   };
   const views = Object.entries(hooks).map(([name, hook]: [string, unknown]) => [name, view(name, hook)]);
   return Object.freeze(Object.fromEntries(views)) as PluginHooks<H>;
@@ -91,9 +93,14 @@ function hookView(name: string, hook: AnyHook, plugin: string, record: PluginRec
 function closedView(name: string, plugin: string): object {
   const refuse = (): never => {
     const kinds = VALIDATOR_KINDS.map((kind) => `'${kind}'`).join(', ');
-    throw new PluginError('PLUGIN_API', plugin, `taps ${name} without a kind: declare \`judge\` (${kinds})`, {
-      hook: name,
-    });
+    throw new PluginError(
+      'PLUGIN_API',
+      plugin,
+      `taps ${name} without a kind: declare \`validator\` (${kinds})`,
+      {
+        hook: name,
+      },
+    );
   };
   return Object.freeze({ name, tap: refuse, tapPromise: refuse });
 }

@@ -10,7 +10,7 @@ export interface ValidatorRecord {
 
 /** The collector that `validate` hooks are called with. It records which validators started, finished and failed. */
 export interface ValidatorCollector extends FindingCollector {
-  open(judge: string, signal: AbortSignal | undefined): ValidatorRecord;
+  open(validator: string, signal: AbortSignal | undefined): ValidatorRecord;
 }
 
 export function isValidatorCollector(value: unknown): value is ValidatorCollector {

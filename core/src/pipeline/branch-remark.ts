@@ -8,10 +8,10 @@ function branchOf(version: string): string {
 /** Warns if pods run another HAProxy branch (major.minor) than the binary used for validation. */
 export async function branchRemark(
   fleet: Pick<Fleet, 'pods'> | undefined,
-  judge: ValidatorBinary,
+  validator: ValidatorBinary,
 ): Promise<readonly Finding[]> {
   const versions = (fleet?.pods() ?? []).flatMap(({ haproxyVersion }) => haproxyVersion ?? []);
-  const own = branchOf(await judge.version());
+  const own = branchOf(await validator.version());
   const others = [...new Set(versions.map(branchOf))].filter((branch) => branch !== own).sort();
   if (others.length === 0) return [];
   const message =

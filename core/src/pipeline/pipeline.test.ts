@@ -64,7 +64,7 @@ async function stage({
     });
   }
   hooks.rendered.tap('test', () => void told.push('rendered'));
-  hooks.judged.tap('test', (_plan, { kind }) => void told.push(`judged ${kind}`));
+  hooks.validated.tap('test', (_plan, { kind }) => void told.push(`judged ${kind}`));
   const { observers, deadlines } = controllerRules;
   await Host.start({ hooks, observers, deadlines, plugins: [], log: memoryLog(), clock });
   const pipeline = new Pipeline({
@@ -180,13 +180,13 @@ describe('evaluate', () => {
     expect(asked).toBe(2);
   });
 
-  it('gives no verdict without a judge of HAProxy, and tells nobody of one', async () => {
+  it('gives no verdict without a validator of HAProxy, and tells nobody of one', async () => {
     const without = await stage({ judge: null });
     expect(await evaluate(without)).toMatchObject({ verdict: { kind: 'interrupted' } });
     expect(without.told).toEqual(['rendered']);
   });
 
-  it('gives no verdict when a judge throws', async () => {
+  it('gives no verdict when a validator throws', async () => {
     const broken = await stage({
       judge() {
         throw new Error('broken');
@@ -212,7 +212,7 @@ describe('evaluate', () => {
   });
 
   it.each(['nothing', 'an error'] as const)(
-    'publishes no verdict when called off while a judge finds %s',
+    'publishes no verdict when called off while a validator finds %s',
     async (what) => {
       const off = await stage({
         judge(findings, abort) {

@@ -45,14 +45,14 @@ export interface Prepared {
 }
 
 /** The verdict of some validators, and the time that they took. */
-export interface Judged {
+export interface TimedVerdict {
   readonly verdict: Verdict;
   readonly validationMs: number;
 }
 
 interface AllValidated extends Rendering {
-  readonly haproxy: Judged;
-  readonly others: Judged;
+  readonly haproxy: TimedVerdict;
+  readonly others: TimedVerdict;
 }
 
 function validatedByOthers({ candidate, findings, durations }: PendingCheck): Omit<AllValidated, 'haproxy'> {
@@ -119,7 +119,7 @@ export class Pipeline {
    * @throws Refused for errors of the templates or the plan; Cancelled when the signal aborts.
    */
   async evaluate(subject: RenderSubject, context: HookContext): Promise<Evaluation> {
-    return await this.judge(await this.renderCandidate(subject, context), context);
+    return await this.validate(await this.renderCandidate(subject, context), context);
   }
 
   /** The render step of `evaluate`. */
@@ -137,16 +137,21 @@ export class Pipeline {
     return { candidate: Object.freeze({ rendered, config, view, fleet }), renderMs };
   }
 
-  /** Asks HAProxy alone, and reports to no observer. `judge` completes the validation. */
-  askHaproxy(candidate: Candidate, context: HookContext): Promise<Judged> {
-    return this.#judge(['haproxy'], candidate, context);
+  /** Asks HAProxy alone, and reports to no observer. `validate` completes the validation. */
+  askHaproxy(candidate: Candidate, context: HookContext): Promise<TimedVerdict> {
+    return this.#validate(['haproxy'], candidate, context);
   }
 
   /** The validation step of `evaluate`. @param asked HAProxy's verdict, if the caller has it. */
-  async judge(rendering: Rendering, context: HookContext, asked?: Judged): Promise<Evaluation> {
+  async validate(rendering: Rendering, context: HookContext, asked?: TimedVerdict): Promise<Evaluation> {
     const haproxy = asked ?? (await this.askHaproxy(rendering.candidate, context));
-    const others = await this.#judge(OTHER_VALIDATORS, rendering.candidate, context);
+    const others = await this.#validate(OTHER_VALIDATORS, rendering.candidate, context);
     return await this.#answer({ ...rendering, haproxy, others }, context);
+  }
+
+  /** @deprecated Use `validate`. */
+  judge(...asked: Parameters<Pipeline['validate']>): Promise<Evaluation> {
+    return this.validate(...asked);
   }
 
   /**
@@ -155,27 +160,27 @@ export class Pipeline {
    */
   async validateFirstPhase(rendering: Rendering, context: HookContext): Promise<FirstPhase> {
     const { candidate, renderMs } = rendering;
-    const others = await this.#judge(OTHER_VALIDATORS, candidate, context);
+    const others = await this.#validate(OTHER_VALIDATORS, candidate, context);
     if (others.verdict.kind === 'passed') {
       const { findings } = others.verdict;
       const durations = { renderMs, validationMs: others.validationMs };
       return { kind: 'pending', pending: Object.freeze({ candidate, findings, durations }) };
     }
-    const haproxy = await this.#judge(['haproxy'], candidate, context);
+    const haproxy = await this.#validate(['haproxy'], candidate, context);
     return { kind: 'complete', evaluation: await this.#answer({ ...rendering, haproxy, others }, context) };
   }
 
   /** Renders and asks all validators but HAProxy. Undefined unless they pass the render. */
   async renderIfOthersPass(subject: RenderSubject, context: HookContext): Promise<Rendered | undefined> {
     const { candidate } = await this.renderCandidate(subject, context);
-    const { verdict } = await this.#judge(OTHER_VALIDATORS, candidate, context);
+    const { verdict } = await this.#validate(OTHER_VALIDATORS, candidate, context);
     return verdict.kind === 'passed' ? candidate.rendered : undefined;
   }
 
   /** Has HAProxy check a render that all other validators passed. @throws Cancelled when the signal aborts. */
   async completeCheck(pending: PendingCheck, context: HookContext): Promise<Evaluation> {
     check(context);
-    const haproxy = await this.#judge(['haproxy'], pending.candidate, context);
+    const haproxy = await this.#validate(['haproxy'], pending.candidate, context);
     return await this.#answer({ ...validatedByOthers(pending), haproxy }, context);
   }
 
@@ -195,12 +200,17 @@ export class Pipeline {
     check(context);
     const validationMs = haproxy.validationMs + others.validationMs;
     if (verdict.kind !== 'interrupted') {
-      hooks.judged.call(rendered.plan, verdict, { durationMs: validationMs, caller: context.caller });
+      for (const hook of [hooks.validated, hooks.judged])
+        hook.call(rendered.plan, verdict, { durationMs: validationMs, caller: context.caller });
     }
     return { rendered, verdict, haproxy: haproxy.verdict, durations: { renderMs, validationMs } };
   }
 
-  async #judge(kinds: readonly ValidatorKind[], candidate: Candidate, context: HookContext): Promise<Judged> {
+  async #validate(
+    kinds: readonly ValidatorKind[],
+    candidate: Candidate,
+    context: HookContext,
+  ): Promise<TimedVerdict> {
     const { hooks, clock } = this.#parts;
     const start = clock.now();
     const verdict = await runValidators({ hooks }, kinds, candidate, context);

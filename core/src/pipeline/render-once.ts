@@ -11,7 +11,7 @@ export interface OnceOptions {
   readonly hooks: Pick<Hooks, 'validate'>;
   readonly fleet: Fleet | undefined;
   /** Undefined without a HAProxy program. */
-  readonly judge: ValidatorBinary | undefined;
+  readonly validator: ValidatorBinary | undefined;
 }
 
 /** One render over the live store. */
@@ -31,9 +31,9 @@ const paths: FleetFacts['paths'] = Object.freeze({
 /** The newest supported version, used without a HAProxy program. */
 const NEWEST = '3.4.0';
 
-export async function fleetFacts({ fleet, judge }: OnceOptions): Promise<FleetFacts> {
+export async function fleetFacts({ fleet, validator }: OnceOptions): Promise<FleetFacts> {
   const facts = fleet?.facts() ?? { paths };
-  const haproxyVersion = facts.haproxyVersion ?? (await judge?.version()) ?? NEWEST;
+  const haproxyVersion = facts.haproxyVersion ?? (await validator?.version()) ?? NEWEST;
   return Object.freeze({ ...facts, haproxyVersion });
 }
 

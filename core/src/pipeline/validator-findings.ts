@@ -36,15 +36,19 @@ export class ValidatorFindings implements ValidatorCollector {
     this.#options = options;
   }
 
-  open(judge: string, signal: AbortSignal | undefined): ValidatorRecord {
-    const entry = new Entry(judge, { kind: this.#kind, rendered: this.#rendered, ...this.#options }, signal);
+  open(validator: string, signal: AbortSignal | undefined): ValidatorRecord {
+    const entry = new Entry(
+      validator,
+      { kind: this.#kind, rendered: this.#rendered, ...this.#options },
+      signal,
+    );
     this.#entries.push(entry);
     return entry;
   }
 
   /** Always throws: findings must be added through a `ValidatorRecord`, which attributes them to a plugin. */
   add(): never {
-    throw new Bug('a finding was added past the record of its judge');
+    throw new Bug('a finding was added past the record of its validator');
   }
 
   get findings(): Finding[] {
@@ -53,7 +57,7 @@ export class ValidatorFindings implements ValidatorCollector {
 
   /** Always throws: a missing answer must be reported through a `ValidatorRecord`, which attributes it to a plugin. */
   unanswered(): never {
-    throw new Bug('a missing answer was noted past the record of its judge');
+    throw new Bug('a missing answer was noted past the record of its validator');
   }
 
   /** Whether a validator that finished found an error. Errors of unfinished validators are no verdict. */
@@ -64,7 +68,7 @@ export class ValidatorFindings implements ValidatorCollector {
   /** The failure reason of each expected validator that did not finish. */
   unfinished(expected: readonly string[]): string[] {
     const reasons = this.#entries.flatMap((entry) => entry.unfinished);
-    const missing = expected.slice(this.#entries.length).map((judge) => `${judge} was not asked`);
+    const missing = expected.slice(this.#entries.length).map((validator) => `${validator} was not asked`);
     return [...reasons, ...missing];
   }
 }
@@ -80,21 +84,21 @@ class Entry implements ValidatorRecord {
   #foundError = false;
   /** The external validators that this plugin called without getting an answer, each with the reason. */
   readonly #unanswered: string[] = [];
-  readonly #judge: string;
+  readonly #validator: string;
   readonly #facts: EntryFacts;
   readonly #signal: AbortSignal | undefined;
   #garbled: Error | undefined;
   #reason = 'has not answered';
 
-  constructor(judge: string, facts: EntryFacts, signal: AbortSignal | undefined) {
-    this.#judge = judge;
+  constructor(validator: string, facts: EntryFacts, signal: AbortSignal | undefined) {
+    this.#validator = validator;
     this.#facts = facts;
     this.#signal = signal;
   }
 
   readonly collector = Object.freeze({
     add: (finding: ReportedFinding): void => this.#add(finding),
-    unanswered: (judge: string, message: string): void => this.#noteUnanswered(judge, message),
+    unanswered: (validator: string, message: string): void => this.#noteUnanswered(validator, message),
   });
 
   finish(): void {
@@ -110,7 +114,7 @@ class Entry implements ValidatorRecord {
       return;
     }
     const text = error instanceof Error ? error.message : String(error);
-    const prefix = `${this.#judge}: `;
+    const prefix = `${this.#validator}: `;
     this.#reason = text.startsWith(prefix) ? text.slice(prefix.length) : text;
     this.#put({ severity: 'error', message: this.#reason });
     this.state = 'failed';
@@ -121,7 +125,7 @@ class Entry implements ValidatorRecord {
   }
 
   get unfinished(): readonly string[] {
-    return this.state === 'finished' ? this.#unanswered : [`${this.#judge}: ${this.#reason}`];
+    return this.state === 'finished' ? this.#unanswered : [`${this.#validator}: ${this.#reason}`];
   }
 
   /** Drops findings that a validator reports after its deadline. */
@@ -132,12 +136,12 @@ class Entry implements ValidatorRecord {
     this.#foundError ||= reported.severity === 'error';
   }
 
-  #noteUnanswered(judge: string, message: string): void {
+  #noteUnanswered(validator: string, message: string): void {
     if (this.state !== 'running') return;
-    const finding = { judge, severity: 'error', message } as const;
+    const finding = { judge: validator, severity: 'error', message } as const;
     this.#checkReported(finding);
     this.#put(finding);
-    this.#unanswered.push(`${judge}: ${message}`);
+    this.#unanswered.push(`${validator}: ${message}`);
   }
 
   #checkReported(reported: ReportedFinding): void {
@@ -157,7 +161,7 @@ class Entry implements ValidatorRecord {
       Object.freeze({
         ...reported,
         ...(isHidden && { message: SECRET_WORDS }),
-        judge: reported.judge ?? this.#judge,
+        judge: reported.judge ?? this.#validator,
         phase: kind,
         ...(provenance === undefined ? {} : { provenance }),
       }),

@@ -54,7 +54,7 @@ const finds =
 const fine: Judge = () => {};
 
 describe('runValidators', () => {
-  it('passes when every judge finished without an error, warnings included', async () => {
+  it('passes when every validator finished without an error, warnings included', async () => {
     const { host } = await hostOf(judge('a', 'haproxy', fine), judge('b', 'custom', finds('warning')));
     const verdict = await runValidators(host, ['haproxy', 'custom'], candidate, contextOf());
     expect(verdict).toEqual({
@@ -63,7 +63,7 @@ describe('runValidators', () => {
     });
   });
 
-  it('asks every judge again on every call, also after one refused', async () => {
+  it('asks every validator again on every call, also after one refused', async () => {
     const asked: string[] = [];
     const noting =
       (name: string, run: Judge): Judge =>
@@ -86,7 +86,10 @@ describe('runValidators', () => {
   it('does not pass without a haproxy judge, when its kind is asked for', async () => {
     const { host } = await hostOf(judge('b', 'custom', fine));
     const verdict = await runValidators(host, ['haproxy', 'custom'], candidate, contextOf());
-    expect(verdict).toMatchObject({ kind: 'interrupted', reason: 'no judge of kind haproxy is installed' });
+    expect(verdict).toMatchObject({
+      kind: 'interrupted',
+      reason: 'no validator of kind haproxy is installed',
+    });
     expect((await runValidators(host, ['external', 'custom'], candidate, contextOf())).kind).toBe('passed');
   });
 
@@ -97,7 +100,7 @@ describe('runValidators', () => {
         name: 'a',
         apiVersion: 1,
         options: z.strictObject({}),
-        judge: 'haproxy',
+        validator: 'haproxy',
         setup({ name, hooks }) {
           hooks.validate.tap(name, (asking, findings) => {
             asked.push(asking.rendered === rendered ? 'rendered' : 'proof');
@@ -136,7 +139,7 @@ describe('runValidators', () => {
     });
   });
 
-  it('refuses when one judge threw and another, which finished, found an error', async () => {
+  it('refuses when one validator threw and another, which finished, found an error', async () => {
     const { host } = await hostOf(
       judge('a', 'custom', () => Promise.reject(new Error('boom'))),
       judge('b', 'custom', finds('error')),
@@ -144,7 +147,7 @@ describe('runValidators', () => {
     expect((await runValidators(host, ['custom'], candidate, contextOf())).kind).toBe('refused');
   });
 
-  it('tells a judge whose time is up, goes on, and takes nothing from it afterwards', async () => {
+  it('tells a validator whose time is up, goes on, and takes nothing from it afterwards', async () => {
     const { promise: release, resolve } = Promise.withResolvers<void>();
     let told: AbortSignal | undefined;
     let late: Promise<void> | undefined;
@@ -190,7 +193,7 @@ describe('runValidators', () => {
     expect(verdict).toMatchObject({ kind: 'interrupted', reason: 'cancelled' });
   });
 
-  it('waits for a judge that ignores the abort no longer than a grace', async () => {
+  it('waits for a validator that ignores the abort no longer than a grace', async () => {
     const abort = new AbortController();
     const { host, clock } = await hostOf(judge('deaf', 'custom', () => new Promise<void>(() => {})));
     const answer = runValidators(host, ['custom'], candidate, contextOf(abort.signal));
@@ -205,22 +208,25 @@ describe('runValidators', () => {
     ['no message', { severity: 'error' }],
     ['a line that is none', { severity: 'warning', message: 'x', path: 'a', line: 0 }],
     ['nothing', undefined],
-  ])('does not take %s for an answer, even from a judge that catches the complaint', async (_, garbled) => {
-    const { host } = await hostOf(
-      judge('a', 'custom', (findings) => {
-        try {
-          findings.add(garbled as never);
-        } catch {
-          // as a careless author would
-        }
-      }),
-    );
-    const verdict = await runValidators(host, ['custom'], candidate, contextOf());
-    expect(verdict.kind).toBe('interrupted');
-    expect(verdict.findings).toMatchObject([{ judge: 'a', severity: 'error' }]);
-  });
+  ])(
+    'does not take %s for an answer, even from a validator that catches the complaint',
+    async (_, garbled) => {
+      const { host } = await hostOf(
+        judge('a', 'custom', (findings) => {
+          try {
+            findings.add(garbled as never);
+          } catch {
+            // as a careless author would
+          }
+        }),
+      );
+      const verdict = await runValidators(host, ['custom'], candidate, contextOf());
+      expect(verdict.kind).toBe('interrupted');
+      expect(verdict.findings).toMatchObject([{ judge: 'a', severity: 'error' }]);
+    },
+  );
 
-  it('names the validator that a judge speaks for, and says where a line comes from', async () => {
+  it('names the validator that a validator speaks for, and says where a line comes from', async () => {
     const { host } = await hostOf(
       judge('a', 'external', (findings) => {
         findings.add({ judge: 'waf', severity: 'error', message: 'x', path: 'maps/a.map', line: 2 });
@@ -251,7 +257,7 @@ describe('runValidators', () => {
     expect(await said('validate')).toMatchObject([{ message: "unknown word 'hunter2'" }]);
   });
 
-  it('gives no verdict when one that a judge asks did not answer, unless another found an error', async () => {
+  it('gives no verdict when one that a validator asks did not answer, unless another found an error', async () => {
     const found: { severity: 'error' | 'warning' } = { severity: 'warning' };
     const { host } = await hostOf(
       judge('a', 'external', (findings) => {

@@ -20,7 +20,7 @@ export async function runValidators(
   candidate: Candidate,
   context: HookContext,
 ): Promise<Verdict> {
-  if (kinds.length === 0) throw new Bug('no kind of judge was asked for');
+  if (kinds.length === 0) throw new Bug('no kind of validator was asked for');
   const frozen = Object.freeze({ ...candidate });
   const findings: Finding[] = [];
   const unfinished: string[] = [];
@@ -29,7 +29,8 @@ export async function runValidators(
     if (context.signal.aborted) break;
     const hook = host.hooks.validate.for(kind);
     const expected = hook.taps.map(({ name }) => name);
-    if (kind === 'haproxy' && expected.length === 0) unfinished.push('no judge of kind haproxy is installed');
+    if (kind === 'haproxy' && expected.length === 0)
+      unfinished.push('no validator of kind haproxy is installed');
     const collector = new ValidatorFindings(kind, candidate.rendered, {
       showsSecrets: context.caller === 'validate',
     });

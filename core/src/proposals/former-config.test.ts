@@ -33,7 +33,7 @@ async function start(store: StateStore, template: string): Promise<Harness> {
 
 async function answer(harness: Harness, name: string, spec: object = {}): Promise<string> {
   const proposal = { watch: 'ingresses', object: ingress(name, spec) };
-  const answered = await harness.controller.judgeProposal(proposal, signal);
+  const answered = await harness.controller.validateProposal(proposal, signal);
   return answered.allowed ? 'allowed' : answered.error.message;
 }
 

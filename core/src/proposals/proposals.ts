@@ -9,7 +9,7 @@ import {
   type Rendered,
   type RenderInput,
 } from '../contract/index.ts';
-import type { Judged, Pipeline, Rendering } from '../pipeline/index.ts';
+import type { TimedVerdict, Pipeline, Rendering } from '../pipeline/index.ts';
 import { overlay } from '../store/index.ts';
 import { asError } from '../tools/as-error.ts';
 import { unlessAborted } from '../tools/deadline.ts';
@@ -20,7 +20,7 @@ import { SharedChecks, type Member } from './shared-checks.ts';
 import { untilAllAbort } from './until-all-abort.ts';
 
 export interface ProposalsOptions {
-  readonly pipeline: Pick<Pipeline, 'renderCandidate' | 'askHaproxy' | 'judge'>;
+  readonly pipeline: Pick<Pipeline, 'renderCandidate' | 'askHaproxy' | 'validate'>;
   /** The live state, with quarantined objects replaced by their fallbacks. */
   readonly served: () => RenderInput | undefined;
   readonly clock: Clock;
@@ -71,7 +71,7 @@ export class Proposals {
   }
 
   /** @throws Retry while no configuration serves, or too many proposals wait; Cancelled */
-  async judge(
+  async validate(
     proposal: Proposal,
     signal: AbortSignal,
     options: ProposalOptions = {},
@@ -118,7 +118,7 @@ export class Proposals {
       const { proposal, context, skipsCertificates, resolve } = waiting;
       const rendering = await this.#render(served, waiting);
       if (rendering === undefined) continue;
-      const answer = (haproxy: Judged): void => resolve({ served, rendering, haproxy });
+      const answer = (haproxy: TimedVerdict): void => resolve({ served, rendering, haproxy });
       if (base === undefined) await pipeline.askHaproxy(rendering.candidate, context).then(answer, resolve);
       else {
         const footprint = footprintOf(base, rendering.candidate.rendered);
@@ -127,7 +127,7 @@ export class Proposals {
         await new Promise((resume) => setImmediate(resume));
       }
     }
-    if (base !== undefined) await new SharedChecks({ pipeline, served, base }).judge(members);
+    if (base !== undefined) await new SharedChecks({ pipeline, served, base }).validate(members);
   }
 
   /** Undefined if the live state does not render. Each proposal, which may repair it, is then checked by itself. */

@@ -14,7 +14,7 @@ async function held() {
     await promise;
   };
   const propose = (name: string, signal = new AbortController().signal) =>
-    rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal);
+    rig.controller.validateProposal({ watch: 'ingresses', object: ingress(name) }, signal);
   const after = async (ms: number): Promise<readonly string[]> => {
     await rig.clock.advance(ms);
     await rig.settle();
@@ -106,7 +106,7 @@ it('a shared check without a verdict admits none of its proposals', async () => 
   rig.judge = () => Promise.reject(new Error('away'));
   const { signal } = new AbortController();
   const asked = ['a', 'b', 'c'].map((name) =>
-    rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal),
+    rig.controller.validateProposal({ watch: 'ingresses', object: ingress(name) }, signal),
   );
   expect(await Promise.all(asked)).toEqual(
     asked.map(() => ({ allowed: false, error: expect.any(Retry) as Error })),
@@ -120,7 +120,7 @@ it('two proposals that are valid alone and invalid together are both admitted: t
   };
   const { signal } = new AbortController();
   const asked = ['a', 'b', 'c'].map((name) =>
-    rig.controller.judgeProposal({ watch: 'ingresses', object: ingress(name) }, signal),
+    rig.controller.validateProposal({ watch: 'ingresses', object: ingress(name) }, signal),
   );
   expect(await Promise.all(asked)).toMatchObject(asked.map(() => ({ allowed: true })));
 });

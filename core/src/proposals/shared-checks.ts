@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { Cancelled, type Finding, type Rendered, type RenderInput } from '../contract/index.ts';
-import type { Judged, Pipeline, Rendering } from '../pipeline/index.ts';
+import type { TimedVerdict, Pipeline, Rendering } from '../pipeline/index.ts';
 import { overlay } from '../store/index.ts';
 import { withChangedCertificates } from './changed-certificates.ts';
 import { disjointGroups, type Change } from './disjoint-groups.ts';
@@ -12,14 +12,14 @@ export interface Member extends Change {
   readonly rendering: Rendering;
   readonly signal: AbortSignal;
   readonly skipsCertificates: boolean;
-  readonly answer: (haproxy: Judged) => void;
+  readonly answer: (haproxy: TimedVerdict) => void;
 }
 
 type Group = readonly Member[];
 
 interface Checked {
   readonly rendered: Rendered;
-  readonly haproxy: Judged;
+  readonly haproxy: TimedVerdict;
   /** False if certificates were left out that a member wants checked. A refusal counts anyway. */
   readonly isComplete: boolean;
 }
@@ -43,7 +43,7 @@ export class SharedChecks {
   }
 
   /** Resolves when each member has its answer, or was cancelled. */
-  async judge(members: Group): Promise<void> {
+  async validate(members: Group): Promise<void> {
     await Promise.all(disjointGroups(members).map((group) => this.#settle(group)));
   }
 

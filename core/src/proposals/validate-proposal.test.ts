@@ -32,7 +32,7 @@ async function start(): Promise<Harness> {
 }
 
 const propose = async (harness: Harness, object: KubeObject, watch = 'ingresses'): Promise<ProposalAnswer> =>
-  await harness.controller.judgeProposal({ watch, object }, signal);
+  await harness.controller.validateProposal({ watch, object }, signal);
 
 const refusal = (answer: ProposalAnswer): string => (answer.allowed ? 'allowed' : answer.error.message);
 
@@ -51,7 +51,7 @@ describe('a proposal', () => {
     expect(harness.fleet.deployments).toHaveLength(length);
   });
 
-  it('passes with the warnings of judges', async () => {
+  it('passes with the warnings of validators', async () => {
     await using harness = await start();
     harness.custom = async (_candidate, findings) => findings.add({ severity: 'warning', message: 'hm' });
     expect(await propose(harness, ingress('two'))).toMatchObject({
@@ -60,7 +60,7 @@ describe('a proposal', () => {
     });
   });
 
-  it('is denied with the words of the judge, or of the template', async () => {
+  it('is denied with the words of the validator, or of the template', async () => {
     await using harness = await start();
     harness.judge = refusingBackend('two');
     expect(refusal(await propose(harness, ingress('two')))).toBe('judge: no two');
@@ -82,13 +82,13 @@ describe('a proposal', () => {
     const answer = await propose(harness, ingress('three', { fail: true }));
     expect(!answer.allowed && answer.error).toBeInstanceOf(Refused);
     const fail = () => Promise.reject(new Retry('no validator'));
-    const pipeline = { renderCandidate: fail, askHaproxy: fail, judge: fail };
+    const pipeline = { renderCandidate: fail, askHaproxy: fail, validate: fail };
     const input = {
       view: new Store({ ingresses: { indexBy: [], ignoreFields: [] } }).view(),
     } as unknown as RenderInput;
     const proposal = { watch: 'ingresses', object: ingress('two') };
     const away = new Proposals({ pipeline, served: () => input, clock: harness.clock });
-    expect(await away.judge(proposal, signal)).toEqual({
+    expect(await away.validate(proposal, signal)).toEqual({
       allowed: false,
       error: new Retry('no validator'),
     });
@@ -101,7 +101,10 @@ describe('a proposal', () => {
     await expect(propose(harness, ingress('two'))).rejects.toThrow(Retry);
     await using serving = await start();
     await expect(
-      serving.controller.judgeProposal({ watch: 'ingresses', object: ingress('two') }, AbortSignal.abort()),
+      serving.controller.validateProposal(
+        { watch: 'ingresses', object: ingress('two') },
+        AbortSignal.abort(),
+      ),
     ).rejects.toThrow(Cancelled);
   });
 
@@ -146,7 +149,7 @@ it('a deletion is judged for its warnings and takes effect whatever they are', a
   await using harness = await start();
   harness.judge = refusing;
   const deletion = { watch: 'ingresses', delete: { namespace: 'ns', name: 'one' } };
-  expect(await harness.controller.judgeProposal(deletion, signal)).toMatchObject({
+  expect(await harness.controller.validateProposal(deletion, signal)).toMatchObject({
     allowed: true,
     findings: [{ message: 'no' }],
   });

@@ -12,16 +12,16 @@ import {
   type Rendered,
   type RenderInput,
 } from '../contract/index.ts';
-import { verdictError, type Judged, type Pipeline, type Rendering } from '../pipeline/index.ts';
+import { verdictError, type TimedVerdict, type Pipeline, type Rendering } from '../pipeline/index.ts';
 
 /** The render of one proposal on top of `served`, with HAProxy's verdict. */
 export interface Checked {
   readonly served: RenderInput;
   readonly rendering: Rendering;
-  readonly haproxy: Judged;
+  readonly haproxy: TimedVerdict;
 }
 
-type Validating = Pick<Pipeline, 'renderCandidate' | 'judge'>;
+type Validating = Pick<Pipeline, 'renderCandidate' | 'validate'>;
 
 /**
  * Asks the other validators, and answers. An invalid change is denied rather than quarantined.
@@ -34,7 +34,7 @@ export async function answerOf(
   { served, rendering, haproxy }: Checked,
   context: HookContext,
 ): Promise<ProposalAnswer> {
-  const { rendered, verdict } = await pipeline.judge(rendering, context, haproxy);
+  const { rendered, verdict } = await pipeline.validate(rendering, context, haproxy);
   const warnings = annotationEvents(rendered, proposal).map(warningOf);
   const allowed = { allowed: true, findings: [...verdict.findings, ...warnings] } as const;
   if (verdict.kind === 'passed' || 'delete' in proposal) return allowed;
@@ -78,7 +78,7 @@ async function isRefusedAlready(
   try {
     const live = await pipeline.renderCandidate(served, context);
     if (live.candidate.rendered.plan.id !== proposed.plan.id) return false;
-    return (await pipeline.judge(live, context)).verdict.kind === 'refused';
+    return (await pipeline.validate(live, context)).verdict.kind === 'refused';
   } catch (error) {
     if (error instanceof Cancelled) throw error;
     return false;

@@ -1,5 +1,6 @@
 import type { Candidate, Verdict, FindingCollector } from '../contract/finding.ts';
 import type { PluginDefinition } from '../contract/plugin.ts';
+import { validatorKindOf } from '../host/definition.ts';
 import { runValidators } from '../pipeline/validators.ts';
 import { startAlone, type AloneOptions } from './start-alone.ts';
 import type { ConfigSet } from '../contract/config.ts';
@@ -16,9 +17,10 @@ export async function askValidator(
   candidate: Candidate,
   { signal = new AbortController().signal, ...options }: AskValidatorOptions = {},
 ): Promise<Verdict> {
-  if (plugin.judge === undefined) throw new TypeError(`${plugin.name} declares no judge kind`);
+  const kind = validatorKindOf(plugin);
+  if (kind === undefined) throw new TypeError(`${plugin.name} declares no validator kind`);
   await using host = await startAlone(plugin, options);
-  return await runValidators(host, [plugin.judge], candidate, { signal, caller: 'validate' });
+  return await runValidators(host, [kind], candidate, { signal, caller: 'validate' });
 }
 
 /** Runs a source plugin and returns its config and libraries. @throws Refused when it provides none. */

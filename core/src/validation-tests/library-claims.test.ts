@@ -77,12 +77,12 @@ describe('judges and the fixtures of a library', () => {
     });
   });
 
-  it('fail where the judge refuses the configuration without objects, too', async () => {
+  it('fail where the validator refuses the configuration without objects, too', async () => {
     const result = await resultOf([contains('service web')], { findings: { custom: () => [error] } });
     expect(result).toMatchObject({ status: 'failed', reason: 'it was refused\ncustom-judge: not allowed' });
   });
 
-  it('have no result while the judge does not answer about the configuration without objects', async () => {
+  it('have no result while the validator does not answer about the configuration without objects', async () => {
     const findings: TestSetup['findings'] = {
       custom: (text) => {
         if (text.includes('service web')) return [error];

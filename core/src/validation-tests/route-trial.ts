@@ -39,7 +39,7 @@ export class RouteTrial implements AsyncDisposable {
     this.#addresses = parts.rendered.plan.binds.map(({ address }) => address);
   }
 
-  async judge(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome> {
+  async validate(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome> {
     const opened = await (this.#opened ??= this.#open());
     if (opened.kind !== 'open') return opened;
     const bind = chooseBind(this.#addresses, request);

@@ -22,7 +22,7 @@ function unclaimedFailure(test: ValidationTest, outcome: RenderOutcome): string 
     : verdictFailure(outcome.verdict, outcome.judged);
 }
 
-type Judged = Omit<TestResult, 'name' | 'source' | 'durationMs'>;
+type TestOutcome = Omit<TestResult, 'name' | 'source' | 'durationMs'>;
 
 function statusOf(reason: string | undefined, assertions: readonly AssertionResult[]): TestResult['status'] {
   if (reason !== undefined || assertions.some(({ failure }) => failure !== undefined)) return 'failed';
@@ -52,7 +52,7 @@ async function validateAll(
   { test }: PreparedTest,
   outcome: RenderOutcome,
   trials: Trials,
-): Promise<Judged> {
+): Promise<TestOutcome> {
   const results: AssertionResult[] = [];
   for (const assertion of test.assertions) results.push(await checkAssertion(assertion, outcome, trials));
   const { assertions, notes } = excuseOlderCopies(config, test, results);
@@ -65,7 +65,7 @@ async function validateAll(
   };
 }
 
-async function checkTest(stage: TestStage, name: string): Promise<Judged> {
+async function checkTest(stage: TestStage, name: string): Promise<TestOutcome> {
   const prepared = prepareTest(stage.config, name);
   const skip = skipReason(stage, prepared);
   if (skip !== undefined) return { status: 'skipped', reason: skip, assertions: [] };
@@ -110,7 +110,7 @@ function reasonOf(error: unknown): string {
 /** Runs one test. An unexpected error fails the test and becomes its reason. @throws Cancelled */
 async function runTest(stage: TestStage, name: string): Promise<TestResult> {
   const started = stage.clock.now();
-  let judged: Judged;
+  let judged: TestOutcome;
   try {
     judged = await checkTest(stage, name);
   } catch (error) {
@@ -191,7 +191,7 @@ async function validateWithoutObjects(
   const empty = { ...prepared, fixtures: {} };
   const judged = await renderOrRefusal(stage, empty);
   if (judged instanceof Refused) return undefined;
-  const verdict = await stage.judge(judged, empty, kindsFor(prepared.test, stage));
+  const verdict = await stage.validate(judged, empty, kindsFor(prepared.test, stage));
   return verdict.kind === 'refused' ? undefined : { verdict, judged };
 }
 
@@ -214,12 +214,12 @@ async function validateWhole(
     if (without === undefined) throw whole;
     return { ...without, notes: [`templates refuse its fixtures: ${whole.message}`] };
   }
-  const verdict = await stage.judge(whole, prepared, kindsFor(test, stage));
+  const verdict = await stage.validate(whole, prepared, kindsFor(test, stage));
   const answer = { verdict, judged: whole, notes: [] };
   if (test.origin.kind === 'config' || verdict.kind !== 'refused' || isRefusedByHaproxy(verdict))
     return answer;
   const without = await validateWithoutObjects(stage, prepared);
   return without === undefined
     ? answer
-    : { ...without, notes: [['judges refuse its fixtures:', ...errorsOf(verdict, whole)].join('\n')] };
+    : { ...without, notes: [['validators refuse its fixtures:', ...errorsOf(verdict, whole)].join('\n')] };
 }

@@ -34,7 +34,7 @@ export interface TestStage {
   /** @throws Refused, Cancelled */
   readonly render: (render: TestRender) => Promise<Rendered>;
   /** Asks validators of these kinds about the render of a test. */
-  readonly judge: (
+  readonly validate: (
     rendered: Rendered,
     prepared: PreparedTest,
     kinds: readonly ValidatorKind[],

@@ -157,7 +157,7 @@ describe('a run', () => {
         tests: { a: { assertions: [contains('x')] }, b: { assertions: [contains('x')] } },
       }),
       render: ({ prepared }) => Promise.reject(new Error(`${prepared.name} is on fire`)),
-      judge: () => Promise.resolve({ kind: 'passed', findings: [] }),
+      validate: () => Promise.resolve({ kind: 'passed', findings: [] }),
       signal: new AbortController().signal,
       clock: systemClock,
     });
@@ -205,7 +205,7 @@ describe('a run', () => {
     const asked: string[] = [];
     const report = await runTests({
       tests: { t: { assertions }, u: { assertions: [contains('global')] } },
-      judge: undefined,
+      validator: undefined,
       asked,
     });
     expect(asked).toEqual(['custom', 'custom']);
@@ -225,13 +225,13 @@ describe('a run', () => {
     );
   });
 
-  it('asks no HAProxy for requests where the judge cannot start any', async () => {
+  it('asks no HAProxy for requests where the validator cannot start any', async () => {
     const request = { path: '/' };
     const tests = { t: { assertions: [{ type: 'routes', request, expect: { status: 200 } }] } };
     const report = await runTests({ tests });
     expect(report.tests[0]).toMatchObject({
       status: 'unjudged',
-      assertions: [{ unjudged: 'the judge of HAProxy configurations cannot start HAProxy' }],
+      assertions: [{ unjudged: 'the validator of HAProxy configurations cannot start HAProxy' }],
     });
   });
 

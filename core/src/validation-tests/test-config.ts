@@ -26,7 +26,7 @@ export interface ConfigUnderTest {
   /** The HAProxy version is that of the local binary, because tests have no pods. */
   readonly fleet: FleetFacts;
   /** Undefined if HAProxy is missing. Assertions that need it are then not judged. */
-  readonly judge: ValidatorBinary | undefined;
+  readonly validator: ValidatorBinary | undefined;
   readonly only?: readonly string[];
   readonly observer?: TestObserver;
 }
@@ -68,7 +68,7 @@ class Configurations {
 }
 
 function stageOf(under: ConfigUnderTest, context: HookContext): Omit<TestStage, 'clock' | 'signal'> {
-  const { pipeline, hooks, merged, served, fleet, judge } = under;
+  const { pipeline, hooks, merged, served, fleet, validator } = under;
   const prepare = (changed: MergedConfig): MergedConfig => pipeline.prepare(changed, served).config;
   const config = under.config ?? prepare(merged);
   const configurations = new Configurations(merged, config, prepare);
@@ -96,14 +96,14 @@ function stageOf(under: ConfigUnderTest, context: HookContext): Omit<TestStage, 
       };
       return await pipeline.render(subject, context);
     },
-    judge: (rendered, prepared, kinds) => {
+    validate: (rendered, prepared, kinds) => {
       const view = fixtureView(config.watchedResources, prepared.fixtures);
       const candidate = { rendered, config: configurations.for(prepared), view, fleet };
       return runValidators({ hooks }, kinds, candidate, context);
     },
-    ...(judge === undefined
+    ...(validator === undefined
       ? { noHaproxy: 'there is no HAProxy here' }
-      : { haproxyVersion: fleet.haproxyVersion, ...(judge.probe && { probe: judge.probe }) }),
+      : { haproxyVersion: fleet.haproxyVersion, ...(validator.probe && { probe: validator.probe }) }),
   };
 }
 

@@ -39,7 +39,7 @@ export class Trial implements Trials, AsyncDisposable {
 
   async route(request: RouteRequest, expect: RouteExpectation): Promise<AssertionOutcome> {
     const { probe, signal, render } = this.#stage;
-    if (probe === undefined) return unjudged('the judge of HAProxy configurations cannot start HAProxy');
+    if (probe === undefined) return unjudged('the validator of HAProxy configurations cannot start HAProxy');
     this.#routes ??= new RouteTrial({
       rendered: this.#rendered,
       settings: this.#prepared.settings,
@@ -47,7 +47,7 @@ export class Trial implements Trials, AsyncDisposable {
       render: ({ settings, ...own }) => render({ prepared: this.#prepared, settings, probe: own }),
       signal,
     });
-    return await this.#routes.judge(request, expect);
+    return await this.#routes.validate(request, expect);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

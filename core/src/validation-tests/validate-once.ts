@@ -22,13 +22,13 @@ export async function validateOnce(
   signal: AbortSignal,
   { only, observer }: ValidateOptions,
 ): Promise<Validated> {
-  const { pipeline, hooks, judge, clock } = options;
+  const { pipeline, hooks, validator, clock } = options;
   const context = { signal, caller: 'validate' } as const;
   const merged = pipeline.merge(await pipeline.load(context));
   const fleet = await fleetFacts({ ...options, fleet: undefined });
   // Tests may use every kind of object, because fixtures need no API server.
   const served = (): boolean => true;
-  const under = { pipeline, hooks, clock, merged, served, fleet, judge };
+  const under = { pipeline, hooks, clock, merged, served, fleet, validator };
   const selected = { ...(only && { only }), ...(observer && { observer }) };
   return { config: merged, report: await testConfig({ ...under, ...selected }, context) };
 }

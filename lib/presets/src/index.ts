@@ -146,7 +146,7 @@ export interface ClusterChoice {
 }
 
 /** `haptic run` in a cluster: configuration and objects from its API, one leader, HAProxy pods with agents. */
-export function clusterPreset(judge: ValidatorChoice, choice: ClusterChoice): Preset<Hooks> {
+export function clusterPreset(validator: ValidatorChoice, choice: ClusterChoice): Preset<Hooks> {
   const { kubeconfig, context, namespace, configName } = choice;
   const connection = {
     ...(kubeconfig !== undefined && { kubeconfig }),
@@ -168,7 +168,7 @@ export function clusterPreset(judge: ValidatorChoice, choice: ClusterChoice): Pr
       { use: '@haptic/pod-discovery', plugin: podDiscovery },
       // Must precede the plugins, such as `ingress`, that register with it to get addresses into their objects' status.
       { use: '@haptic/publish', plugin: publish },
-      ...common(judge, false),
+      ...common(validator, false),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'discover' } },
       contents,
       ...answering({}),
@@ -179,13 +179,13 @@ export function clusterPreset(judge: ValidatorChoice, choice: ClusterChoice): Pr
 }
 
 /** `haptic run` without a cluster: the host configuration names the folders and the HAProxy pods. */
-export function foldersPreset(judge: ValidatorChoice, annotations?: readonly string[]): Preset<Hooks> {
+export function foldersPreset(validator: ValidatorChoice, annotations?: readonly string[]): Preset<Hooks> {
   return {
     version: packageVersion,
     plugins: [
       measuring({}),
       { use: '@haptic/source-file', plugin: sourceFile, options: libraryOptions(annotations) },
-      ...common(judge, true),
+      ...common(validator, true),
       { use: '@haptic/deploy-agent', plugin: deployAgent, options: { mode: 'static' } },
       { use: '@haptic/state-file', plugin: stateFile },
       contents,
@@ -196,17 +196,17 @@ export function foldersPreset(judge: ValidatorChoice, annotations?: readonly str
 
 /** `haptic up`: folders, one agent and one HAProxy. */
 export function localPreset(
-  judge: ValidatorChoice,
+  validator: ValidatorChoice,
   choice: FolderChoice,
   agentConfig?: string,
 ): Preset<Hooks> {
-  const haproxy = judge.haproxy === undefined ? {} : { haproxy: judge.haproxy };
+  const haproxy = validator.haproxy === undefined ? {} : { haproxy: validator.haproxy };
   return {
     version: packageVersion,
     plugins: [
       measuring(onFreePort),
       ...folders(choice),
-      ...common(judge, true, choice.annotations),
+      ...common(validator, true, choice.annotations),
       {
         use: '@haptic/deploy-agent',
         plugin: deployAgent,
@@ -227,14 +227,14 @@ export function localPreset(
 
 /** `haptic render` and `haptic validate`: folders without a deployment. */
 export function onceOnlyPreset(
-  judge: ValidatorChoice,
+  validator: ValidatorChoice,
   choice: Omit<FolderChoice, 'watch'>,
   watch = false,
 ): Preset<Hooks> {
   const hasObjects = choice.resources !== undefined;
   const plugins = [
     ...folders({ ...choice, watch, strict: true }),
-    ...common(judge, hasObjects, choice.annotations),
+    ...common(validator, hasObjects, choice.annotations),
     contents,
   ];
   return { version: packageVersion, plugins };

@@ -69,7 +69,7 @@ export default definePlugin({
       deadline,
       log,
       meter,
-      judge: (request, signal) =>
+      validate: (request, signal) =>
         validateReview(
           { controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } },
           request,

@@ -10,7 +10,7 @@ import { redacted, reviewBody, reviewSchema, type ReviewAnswer, type ReviewReque
 
 export interface ServerOptions {
   readonly credentials: FollowedCredentials;
-  readonly judge: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer>;
+  readonly validate: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer>;
   /** Time limit for validating one request, in milliseconds. It must be shorter than the API server's webhook timeout. */
   readonly deadline: number;
   readonly log: Log;
@@ -35,7 +35,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
 
 /** `POST /validate` for API servers, over TLS. */
 export function createServer(options: ServerOptions): FastifyInstance<Server> {
-  const { credentials, judge, deadline, log, meter } = options;
+  const { credentials, validate, deadline, log, meter } = options;
   const kinds = new KindLabels();
   const server = fastify({
     bodyLimit: BODY_LIMIT,
@@ -61,7 +61,7 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
     const asked = review.data.request;
     const stop = meter.time(DURATION);
     using limit = new TimeLimit(Math.min(deadline, announcedTimeout(request.query)));
-    const answer = redacted(await judge(asked, limit.signal));
+    const answer = redacted(await validate(asked, limit.signal));
     stop();
     const { kind } = asked.object ?? asked.oldObject ?? { kind: 'unknown' };
     const result = answer.allowed ? 'allowed' : answer.code === 503 ? 'not_judged' : 'denied';

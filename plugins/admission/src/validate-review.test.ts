@@ -55,7 +55,7 @@ async function ask(
   const proposals: Proposal[] = [];
   const controller = {
     served: () => (served === null ? undefined : served),
-    judgeProposal: (proposal: Proposal) => {
+    validateProposal: (proposal: Proposal) => {
       proposals.push(proposal);
       return answer?.() ?? Promise.resolve({ allowed: true, findings: [] } as ProposalAnswer);
     },

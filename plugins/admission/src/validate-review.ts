@@ -15,7 +15,7 @@ import { apiVersionOf, proposedObject, type ReviewAnswer, type ReviewRequest } f
 import { isSelected, namesItsSecret } from './selection.ts';
 
 export interface ReviewValidator {
-  readonly controller: Pick<ControllerAccess, 'served' | 'judgeProposal'>;
+  readonly controller: Pick<ControllerAccess, 'served' | 'validateProposal'>;
   /** Tells which objects belong to this installation. If undefined, all do. */
   readonly interests: Pick<ObjectInterests, 'isWanted' | 'readNamed'> | undefined;
   readonly options?: ProposalOptions;
@@ -44,7 +44,7 @@ export async function validateReview(
   });
   let warnings: readonly string[] = [];
   for (const one of proposals) {
-    const answer = await judge(() => controller.judgeProposal(one, signal, options), signal);
+    const answer = await validate(() => controller.validateProposal(one, signal, options), signal);
     if (!answer.allowed) return answer;
     warnings = [...warnings, ...(answer.warnings ?? [])];
   }
@@ -81,7 +81,7 @@ function proposal(
   return isHere ? [{ watch, delete: { namespace, name } }] : [];
 }
 
-async function judge(ask: () => Promise<ProposalAnswer>, signal: AbortSignal): Promise<ReviewAnswer> {
+async function validate(ask: () => Promise<ProposalAnswer>, signal: AbortSignal): Promise<ReviewAnswer> {
   try {
     const answer = await ask();
     if (answer.allowed) return { allowed: true, warnings: answer.findings.map(describe) };
@@ -90,7 +90,7 @@ async function judge(ask: () => Promise<ProposalAnswer>, signal: AbortSignal): P
       : unanswered(answer.error.message);
   } catch (error) {
     if (error instanceof Cancelled && !signal.aborted) throw error;
-    return unanswered(signal.aborted ? 'the judges did not answer in time' : (error as Error).message);
+    return unanswered(signal.aborted ? 'the validators did not answer in time' : (error as Error).message);
   }
 }
 

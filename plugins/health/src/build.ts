@@ -15,12 +15,12 @@ export interface Build extends BuildFacts {
 
 export async function describeBuild(
   controller: Pick<ControllerAccess, 'plugins'>,
-  judge: Pick<ValidatorBinary, 'version'>,
+  validator: Pick<ValidatorBinary, 'version'>,
   facts: () => Promise<BuildFacts>,
 ): Promise<Build> {
   const [build, haproxyVersion, plugins] = await Promise.all([
     facts(),
-    judge.version(),
+    validator.version(),
     Promise.all(controller.plugins().map(withDigest)),
   ]);
   return { ...build, haproxyVersion, plugins };

@@ -45,6 +45,7 @@ async function world(options: object = {}): Promise<World> {
     health: () => Promise.resolve(state.checks),
     plugins: () => state.plugins,
     served: () => undefined,
+    validateProposal: () => Promise.reject(new Error('not asked here')),
     judgeProposal: () => Promise.reject(new Error('not asked here')),
   };
   const host = await Host.start({

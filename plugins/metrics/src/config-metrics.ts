@@ -26,29 +26,29 @@ function firstOf(validators: readonly string[]): string {
 export function measureConfig(
   {
     rendered,
-    judged,
+    validated,
     configAccepted,
     configRejected,
-  }: Pick<PluginHooks<Hooks>, 'rendered' | 'judged' | 'configAccepted' | 'configRejected'>,
+  }: Pick<PluginHooks<Hooks>, 'rendered' | 'validated' | 'configAccepted' | 'configRejected'>,
   name: string,
   meter: Meter,
 ): void {
-  const validated = (current?: RejectionReason | typeof PASSED): void => {
+  const show = (current?: RejectionReason | typeof PASSED): void => {
     for (const reason of [PASSED, ...REJECTED])
       meter.gauge(CONFIG_VALIDATED, Number(reason === current), { reason });
     meter.gauge(CONFIG_HELD, Number(HELD.some((reason) => reason === current)));
   };
-  validated();
+  show();
   const rejected = (reason: RejectionReason, validator: string, by = 1): void =>
     meter.count(CONFIG_REJECTED, { reason, validator }, by);
   for (const reason of REJECTED) rejected(reason, reason === 'HAProxyValidationFailed' ? HAPROXY : '', 0);
-  configAccepted.tap(name, () => validated(PASSED));
+  configAccepted.tap(name, () => show(PASSED));
   /** The validator that refused the new configuration; empty if none did. */
   let refusedBy = '';
   rendered.tap(name, (_plan, { caller }) => {
     if (caller === 'load-gate') refusedBy = '';
   });
-  judged.tap(name, (_plan, { kind, findings }, { caller }) => {
+  validated.tap(name, (_plan, { kind, findings }, { caller }) => {
     if (kind !== 'refused') return;
     const errors = findings.filter(({ severity }) => severity === 'error');
     const validator = firstOf(errors.map(validatorOf));
@@ -58,7 +58,7 @@ export function measureConfig(
       rejected(validator === HAPROXY ? 'HAProxyValidationFailed' : 'LoadGateFailed', validator);
   });
   configRejected.tap(name, (_error, { reason }) => {
-    validated(reason);
+    show(reason);
     rejected(reason, refusedBy);
     refusedBy = '';
   });

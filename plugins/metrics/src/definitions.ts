@@ -11,7 +11,7 @@ export const RECONCILIATIONS: MetricDefinition = {
 };
 export const RECONCILIATION_DURATION: MetricDefinition = {
   name: 'haptic_reconciliation_duration_seconds',
-  help: 'Duration of a render for the pods with all its judges.',
+  help: 'Duration of a render for the pods with all its validators.',
 };
 export const RECONCILIATION_ERRORS: MetricDefinition = {
   name: 'haptic_reconciliation_errors_total',
@@ -32,7 +32,7 @@ export const RENDER_ERRORS: MetricDefinition = {
 };
 export const VALIDATION_DURATION: MetricDefinition = {
   name: 'haptic_validation_duration_seconds',
-  help: 'Duration of a judge for one set of files, for all callers and results.',
+  help: 'Duration of a validator for one set of files, for all callers and results.',
   labels: ['judge'],
 };
 

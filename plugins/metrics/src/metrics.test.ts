@@ -49,13 +49,13 @@ function services(state: Pick<World, 'status' | 'pods' | 'term'>) {
   ];
 }
 
-/** A judge that takes 40 ms. */
+/** A validator that takes 40 ms. */
 function slowValidator(clock: ReturnType<typeof fakeClock>) {
   return definePlugin({
     name: 'slow',
     apiVersion: 1,
     options: z.strictObject({}),
-    judge: 'external',
+    validator: 'external',
     setup({ name, hooks }) {
       hooks.validate.tapPromise(name, () => clock.advance(40));
     },
@@ -143,9 +143,13 @@ test('a whole life is what the golden scrape says', async () => {
   hooks.configAccepted.call({} as never, undefined);
   hooks.rendered.call(one, { durationMs: 20, caller: 'reconcile' });
   await judge(here);
-  hooks.judged.call(one, { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'reconcile' });
+  hooks.validated.call(one, { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'reconcile' });
   hooks.rendered.call(plan('asked'), { durationMs: 20, caller: 'admission' });
-  hooks.judged.call(plan('asked'), { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'admission' });
+  hooks.validated.call(
+    plan('asked'),
+    { kind: 'passed', findings: [] },
+    { durationMs: 40, caller: 'admission' },
+  );
   hooks.refused.call({ stage: 'render', error: new Error('x') });
   here.pods = [pod('a', one), pod('b', one)];
   applied(here, one, [took('a', 'reload', ['skew:op dance']), took('b', 'runtime')]);
@@ -163,7 +167,7 @@ test('a whole life is what the golden scrape says', async () => {
   await expect(scrape).toMatchFileSnapshot(join(import.meta.dirname, 'testing/golden-scrape.txt'));
 });
 
-/** Asks the external judge. */
+/** Asks the external validator. */
 async function judge({ hooks }: World): Promise<void> {
   const ledger = { open: () => ({ collector: {}, finish() {}, fail() {} }) };
   const context = { signal: always, caller: 'reconcile' } as const;
@@ -171,12 +175,16 @@ async function judge({ hooks }: World): Promise<void> {
 }
 
 describe('reconciles', () => {
-  test('take as long as the render and its judges, whenever these answer', async () => {
+  test('take as long as the render and its validators, whenever these answer', async () => {
     const here = await world();
     const [one, two] = [plan('one'), plan('two')];
     here.hooks.rendered.call(one, { durationMs: 100, caller: 'reconcile' });
     here.hooks.rendered.call(two, { durationMs: 1, caller: 'reconcile' });
-    here.hooks.judged.call(one, { kind: 'refused', findings: [] }, { durationMs: 400, caller: 'reconcile' });
+    here.hooks.validated.call(
+      one,
+      { kind: 'refused', findings: [] },
+      { durationMs: 400, caller: 'reconcile' },
+    );
     here.hooks.refused.call({ stage: 'validate', plan: one, verdict: { kind: 'refused', findings: [] } });
     expect(await here.value('haptic_reconciliation_total')).toBe(2);
     expect(await here.value('haptic_reconciliation_duration_seconds_sum')).toBe(0.5);
@@ -319,7 +327,7 @@ describe('states', () => {
     } as const;
     const policy = { ...finding, judge: 'policy', phase: 'external' } as const;
     const judged = (findings: readonly Finding[], caller: Caller): void =>
-      here.hooks.judged.call(plan('one'), { kind: 'refused', findings }, { durationMs: 1, caller });
+      here.hooks.validated.call(plan('one'), { kind: 'refused', findings }, { durationMs: 1, caller });
     expect(await count('HAProxyValidationFailed', 'haproxy')).toBe(0);
     judged([policy, finding], 'reconcile');
     judged([finding], 'load-gate');

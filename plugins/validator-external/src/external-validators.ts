@@ -45,7 +45,7 @@ export class ExternalValidators {
   }
 
   /** @throws Cancelled when the signal aborts */
-  async judge(
+  async validate(
     validators: readonly Validator[],
     candidate: Pick<Candidate, 'rendered' | 'fleet'>,
     findings: FindingCollector,
@@ -201,7 +201,7 @@ const LONGEST_MESSAGE = 4_000;
  * @param isFile Whether the file set has this path. Other paths become part of the message.
  */
 export function findingsOf(
-  judge: string,
+  validator: string,
   { errors, warnings }: Response,
   isFile: (path: string) => boolean,
 ): readonly ReportedFinding[] {
@@ -211,11 +211,11 @@ export function findingsOf(
   ): ReportedFinding[] => {
     const findings = diagnostics
       .slice(0, MOST_FINDINGS)
-      .map((diagnostic) => ({ judge, severity, ...placed(diagnostic, isFile) }));
+      .map((diagnostic) => ({ judge: validator, severity, ...placed(diagnostic, isFile) }));
     const more = diagnostics.length - findings.length;
     return more === 0
       ? findings
-      : [...findings, { judge, severity, message: `and ${more} more of its ${severity}s` }];
+      : [...findings, { judge: validator, severity, message: `and ${more} more of its ${severity}s` }];
   };
   return [...toFindings('error', errors), ...toFindings('warning', warnings)];
 }

@@ -16,20 +16,20 @@ export { validatorsOf, validatorsSchema, type Validator } from './validators.ts'
 /** Twice the longest timeout, because a request may first wait in the queue for another one. */
 const DEADLINE_MS = 2 * LONGEST_TIMEOUT_MS + 5_000;
 
-/** The `external` judge. Asks all validators of the configuration by protocol version 1. */
+/** The `external` validator. Asks all validators of the configuration by protocol version 1. */
 export default definePlugin({
   name: 'validator-external',
   apiVersion: API_VERSION,
-  judge: 'external',
+  validator: 'external',
   config: { key: VALIDATORS_KEY, schema: validatorsSchema },
   options,
   setup({ name, hooks, clock, log, meter, health, onDispose }, { skip }) {
-    const judge = new ExternalValidators({ clock, log, meter });
-    onDispose(() => judge.close());
+    const external = new ExternalValidators({ clock, log, meter });
+    onDispose(() => external.close());
     let serving: readonly Validator[] = [];
     hooks.configAccepted.tap(name, (config) => {
       serving = validatorsOf(config);
-      judge.measureOnly(serving.map((validator) => validator.name));
+      external.measureOnly(serving.map((validator) => validator.name));
     });
     health('validators', async () => {
       const problems = serving.map(async ({ name, socketPath }) => {
@@ -43,7 +43,7 @@ export default definePlugin({
       async (candidate, findings, { signal, caller }) => {
         const skipped = caller === 'validate' ? skip : [];
         const validators = validatorsOf(candidate.config).filter(({ name }) => !skipped.includes(name));
-        await judge.judge(validators, candidate, findings, signal);
+        await external.validate(validators, candidate, findings, signal);
       },
     );
   },

@@ -1,6 +1,6 @@
 import { API_VERSION, definePlugin, VALIDATOR_BINARY, type PluginContext } from '@haptic/core/contract';
 import { findBinary } from './binary.ts';
-import { Judge } from './validator.ts';
+import { HaproxyValidator } from './validator.ts';
 import { options } from './options.ts';
 import { HaproxyProbe } from './probe/haproxy-probe.ts';
 import { purposeOf } from './slots.ts';
@@ -12,11 +12,11 @@ function validateNothing({ name, hooks, log }: PluginContext, reason: string): v
   hooks.validate.tap(name, (_candidate, findings) => findings.unanswered(name, reason));
 }
 
-/** The `haproxy` judge. Runs `haproxy -c` on every file set. */
+/** The `haproxy` validator. Runs `haproxy -c` on every file set. */
 export default definePlugin({
   name: 'validator-haproxy',
   apiVersion: API_VERSION,
-  judge: 'haproxy',
+  validator: 'haproxy',
   options,
   async setup(context, { binary: wanted, optional, ...limits }) {
     const binary = await findBinary(wanted).catch((error: Error) => {
@@ -24,16 +24,16 @@ export default definePlugin({
       throw error;
     });
     if (binary instanceof Error) return validateNothing(context, binary.message);
-    const judge = new Judge({ binary, ...limits });
-    context.onDispose(() => judge.dispose());
-    const version = await judge.version();
+    const validator = new HaproxyValidator({ binary, ...limits });
+    context.onDispose(() => validator.dispose());
+    const version = await validator.version();
     const abandoned = await removeAbandoned();
     context.log.info({ binary, version, abandoned }, 'checks configurations with haproxy -c');
     const probe = new HaproxyProbe({ binary, maxOutput: limits.maxOutput });
     context.onDispose(() => probe.dispose());
     context.provide(VALIDATOR_BINARY, {
-      version: () => judge.version(),
-      checkMs: () => judge.checkMs(),
+      version: () => validator.version(),
+      checkMs: () => validator.checkMs(),
       probe,
     });
     // Twice the timeout, because a check may first wait in the queue for another one.
@@ -41,7 +41,7 @@ export default definePlugin({
     context.hooks.validate.tapPromise(
       { name: context.name, deadlineMs },
       async ({ rendered }, findings, asked) => {
-        for (const finding of await judge.judge(rendered, asked.signal, purposeOf(asked)))
+        for (const finding of await validator.validate(rendered, asked.signal, purposeOf(asked)))
           findings.add(finding);
       },
     );

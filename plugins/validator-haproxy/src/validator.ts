@@ -25,7 +25,7 @@ const CRASHES: ReadonlySet<NodeJS.Signals> = new Set(['SIGSEGV', 'SIGABRT', 'SIG
 const KEPT_DURATIONS = 5;
 
 /** Checks file sets with `haproxy -c`. */
-export class Judge {
+export class HaproxyValidator {
   readonly #options: ValidatorOptions;
   readonly #staging: Staging;
   readonly #launcher: Launcher;
@@ -58,7 +58,7 @@ export class Judge {
    * @throws Cancelled when the signal aborts, also in the queue
    * @throws Retry without an answer
    */
-  async judge(
+  async validate(
     rendered: Rendered,
     signal: AbortSignal,
     purpose: Purpose = 'request',

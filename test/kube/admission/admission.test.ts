@@ -9,7 +9,7 @@ import { Installation } from '../../support/installation.ts';
 import { servedSerial } from './asked.ts';
 import { validatedWatch, WebhookPlace } from './webhook.ts';
 
-/** A custom judge that refuses wildcard hosts. */
+/** A custom validator that refuses wildcard hosts. */
 const judge = {
   use: join(root, 'examples/plugins/no-wildcard-hosts.mjs'),
   options: { allow: ['*.shop.test'] },

@@ -20,14 +20,14 @@ export interface Asked {
 export async function startAsked(
   files: CredentialFiles,
   port: number,
-  judge: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer> = () =>
+  validate: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer> = () =>
     Promise.resolve({ allowed: true }),
 ): Promise<Asked> {
   const clock = fakeClock();
   const [log, meter] = [memoryLog(), memoryMeter(clock)];
   const credentials = new FollowedCredentials({ files, log, clock });
   onCleanup(async () => credentials[Symbol.dispose]());
-  const server = createServer({ credentials, judge, deadline: 9_000, log, meter });
+  const server = createServer({ credentials, validate, deadline: 9_000, log, meter });
   onCleanup(() => server.close());
   await server.listen({ host: '127.0.0.1', port });
   const count = (): number =>

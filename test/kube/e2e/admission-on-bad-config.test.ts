@@ -16,7 +16,7 @@ const noOrigins = await whyNoOrigins();
 const SLOW = 360_000;
 const patience = { deadlineMs: 90_000 };
 
-/** A custom judge whose message identifies a denial. */
+/** A custom validator whose message identifies a denial. */
 const judge = {
   use: join(root, 'examples/plugins/no-wildcard-hosts.mjs'),
   // Used by the validation tests of the libraries, which the long run has.

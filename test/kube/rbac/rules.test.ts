@@ -51,7 +51,7 @@ describe('the rules that the chart ships', () => {
   });
 });
 
-/** A judge that refuses wildcard hosts, so that objects are quarantined, kept in the state, and get an Event. */
+/** A validator that refuses wildcard hosts, so that objects are quarantined, kept in the state, and get an Event. */
 const judge = { use: `${root}/examples/plugins/no-wildcard-hosts.mjs`, options: { allow: ['*.shop.test'] } };
 
 /**

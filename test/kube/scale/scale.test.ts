@@ -39,7 +39,7 @@ withOwnClusters((start) => {
           'ms to serving': ms,
           'peak RSS, MiB': peak / MIB,
           'CPU of the controller, s': own,
-          'CPU of its judges, s': children,
+          'CPU of its validators, s': children,
         });
         expectNotFarAbove('seconds to serving', ms / 1_000, 8);
         expectNotFarAbove('peak RSS, MiB', peak / MIB, 400);

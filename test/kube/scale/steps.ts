@@ -115,7 +115,7 @@ async function isValidated(harness: ScaleHarness, controller: Controller): Promi
   return (await counted(controller, 'haptic_webhook_requests_total')) > before;
 }
 
-/** What the judge runs, on what is deployed. */
+/** What the validator runs, on what is deployed. */
 async function bareCheck({ pod, haproxy }: ScaleHarness): Promise<() => Promise<unknown>> {
   const { paths } = await agentState(pod);
   return () => execa(haproxy, ['-c', '-dr', '-C', paths.base, '-f', 'haproxy.cfg'], { stdin: 'ignore' });

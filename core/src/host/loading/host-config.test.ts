@@ -97,7 +97,7 @@ describe('readHostConfig', () => {
     expect((await problems({ folder }))[0]?.message).toContain('there are several host configurations');
   });
 
-  it('refuses what it cannot read instead of passing over it: the judges in it would be missing', async () => {
+  it('refuses what it cannot read instead of passing over it: the validators in it would be missing', async () => {
     await mkdir(join(folder, 'haptic.config.yaml'));
     expect(await problems({ folder })).toEqual([
       { where: 'haptic.config.yaml', message: expect.stringContaining('cannot be read: EISDIR') as string },

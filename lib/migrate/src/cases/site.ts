@@ -130,7 +130,7 @@ async function render(
     annotations,
   };
   await using renderer = await controllerOf(options, choice, pathsOf(haproxy));
-  return (await renderer.renderOnce(options.signal, { judge: false })).rendered;
+  return (await renderer.renderOnce(options.signal, { validate: false })).rendered;
 }
 
 /** A controller with only the shipped plugins. A host configuration in the working directory is ignored. */

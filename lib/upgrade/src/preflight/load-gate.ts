@@ -73,10 +73,10 @@ export async function passLoadGate(installation: Installation, options: GateOpti
       )
     );
   };
-  const judge = host.use(VALIDATOR_BINARY);
-  const haproxyVersion = await judge.version();
+  const validator = host.use(VALIDATOR_BINARY);
+  const haproxyVersion = await validator.version();
   const fleet = { paths, haproxyVersion };
-  const under = { pipeline, hooks: host.hooks, clock: systemClock, merged, served, fleet, judge };
+  const under = { pipeline, hooks: host.hooks, clock: systemClock, merged, served, fleet, validator };
   const report = await testConfig(under, context);
   refuseFailures(report);
   return { report, skippedValidators, haproxyVersion };

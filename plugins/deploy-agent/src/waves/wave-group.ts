@@ -66,7 +66,7 @@ export class WaveGroup {
     return this.#halt?.isUnhealthy === true ? this.#halt : undefined;
   }
 
-  judge(order: WaveOrder, members: readonly Member[]): Place {
+  placeOf(order: WaveOrder, members: readonly Member[]): Place {
     const { pod, planId, loads } = order;
     const isKnown = this.#seen.hasAll(order.kinds);
     if (!loads && isKnown) return { kind: 'plain' };

@@ -48,7 +48,7 @@ export class Waves {
   }
 
   enter(order: WaveOrder): Entry {
-    const place = this.#judge(order);
+    const place = this.#placeOf(order);
     this.#queued.delete(order.pod);
     if (place.kind === 'wait' || (order.loads && !this.lane.tryTake(order.pod))) {
       const reason = this.#reasonOf(place);
@@ -138,7 +138,7 @@ export class Waves {
         this.#queued.delete(pod);
         continue;
       }
-      const place = this.#judge(order);
+      const place = this.#placeOf(order);
       const mayGo = place.kind !== 'wait' && (!order.loads || this.lane.isFreeFor(pod));
       if (!mayGo && this.#reasonOf(place) === reason) continue;
       if (mayGo && order.loads) this.lane.reserve(pod);
@@ -148,9 +148,9 @@ export class Waves {
     if (isReleased) this.#options.released();
   }
 
-  #judge(order: WaveOrder): Place {
+  #placeOf(order: WaveOrder): Place {
     const members = this.#options.members().filter(({ version }) => version === order.version);
-    return this.#group(order.version).judge(order, members);
+    return this.#group(order.version).placeOf(order, members);
   }
 
   #reasonOf(place: Place): string {

@@ -15,7 +15,7 @@ export interface DebugOptions {
 
 const PAGES: Readonly<Record<string, string>> = {
   config: 'the configuration that serves, merged',
-  plan: 'the last plan that every judge passed',
+  plan: 'the last plan that every validator passed',
   files: 'the files of that plan',
   events: 'the Events of that plan',
   resources: 'watched resources: counts, or the objects of ?watch=NAME',

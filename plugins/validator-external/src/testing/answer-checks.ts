@@ -8,18 +8,18 @@ type Check = (session: Session) => Promise<void>;
 export const answerChecks: Readonly<Record<string, Check>> = {
   'answers a request with exactly one frame and keeps the connection': async (session) => {
     using peer = await session.connect();
-    await session.judge(peer);
+    await session.validate(peer);
     await peer.staysQuiet(session.options.quietMs);
   },
 
   'answers one request after the other on one connection': async (session) => {
     using peer = await session.connect();
-    for (let request = 0; request < 3; request++) await session.judge(peer);
+    for (let request = 0; request < 3; request++) await session.validate(peer);
   },
 
   'says the same about the same file': async (session) => {
     using peer = await session.connect();
-    const [first, second] = [await session.judge(peer), await session.judge(peer)];
+    const [first, second] = [await session.validate(peer), await session.validate(peer)];
     if (first.result !== second.result)
       throw new Error(`first it said "${first.result}", then "${second.result}"`);
   },
@@ -27,9 +27,9 @@ export const answerChecks: Readonly<Record<string, Check>> = {
   'answers several connections at a time': async (session) => {
     const peers = await Promise.all(Array.from({ length: 4 }, () => session.connect()));
     try {
-      await Promise.all(peers.map((peer) => session.judge(peer)));
+      await Promise.all(peers.map((peer) => session.validate(peer)));
       // Use one connection while the others stay open and idle.
-      await session.judge(peers[3]!);
+      await session.validate(peers[3]!);
     } finally {
       for (const peer of peers) peer[Symbol.dispose]();
     }
@@ -50,18 +50,18 @@ export const answerChecks: Readonly<Record<string, Check>> = {
     using peer = await session.connect();
     const { file } = session.options;
     const data = { path: 'maps/rider.map', content: 'key value\n', kind: 'data' };
-    await session.judge(peer, file, { files: [file, data], staged_root: '/no-such-folder' });
+    await session.validate(peer, file, { files: [file, data], staged_root: '/no-such-folder' });
   },
 
   'ignores fields that it does not know': async (session) => {
     using peer = await session.connect();
     const { file } = session.options;
-    await session.judge(peer, file, { files: [{ ...file, unknown: [1] }], unknown: { a: null } });
+    await session.validate(peer, file, { files: [{ ...file, unknown: [1] }], unknown: { a: null } });
   },
 
   'takes text in any script': async (session) => {
     using peer = await session.connect();
-    await session.judge(peer, { ...session.options.file, content: 'żółw – 亀 🐢 "\\" \u0001\n' });
+    await session.validate(peer, { ...session.options.file, content: 'żółw – 亀 🐢 "\\" \u0001\n' });
   },
 
   'takes a request of 8 MiB': async (session) => {
@@ -71,7 +71,7 @@ export const answerChecks: Readonly<Record<string, Check>> = {
       files: [file, { path: 'maps/large.map', content, kind: 'data' }],
     });
     const room = MAX_BODY - Buffer.byteLength(session.request(file, rider('')));
-    await session.judge(peer, file, rider('x'.repeat(room)));
+    await session.validate(peer, file, rider('x'.repeat(room)));
   },
 };
 
@@ -81,7 +81,7 @@ export function sampleChecks({ options: { samples = {} } }: Session): Readonly<R
     `says "${result}" about ${file.path}`,
     async (session) => {
       using peer = await session.connect();
-      const answer = await session.judge(peer, file);
+      const answer = await session.validate(peer, file);
       if (answer.result !== result) throw new Error(`it said: ${JSON.stringify(answer)}`);
     },
   ]);

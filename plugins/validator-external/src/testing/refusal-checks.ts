@@ -11,17 +11,17 @@ function refuses(body: string, mustSay?: RegExp): Check {
     const { message } = await session.provoke(peer, body);
     if (mustSay?.test(message) === false)
       throw new Error(`the message "${message}" does not match ${mustSay}`);
-    await session.judge(peer);
+    await session.validate(peer);
   };
 }
 
 /** Expects that the validator still answers. */
 async function goesOn(session: Session): Promise<void> {
   using before = await session.connect();
-  await session.judge(before);
+  await session.validate(before);
   await before.staysQuiet(session.options.quietMs);
   using after = await session.connect();
-  await session.judge(after);
+  await session.validate(after);
 }
 
 /** Checks for invalid requests and broken connections. */

@@ -52,7 +52,7 @@ export class Session {
   }
 
   /** Sends a valid request. */
-  async judge(peer: Peer, file: SampleFile = this.options.file, more: object = {}): Promise<Answer> {
+  async validate(peer: Peer, file: SampleFile = this.options.file, more: object = {}): Promise<Answer> {
     return aboutFile(file, await this.ask(peer, this.request(file, more)));
   }
 
