@@ -20,9 +20,11 @@ templateSnippets:
           {% if settings.forwardedTarget === "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
-          {# Never with a condition: many releases of HAProxy then merge slashes instead, without an error. #}
-          http-request normalize-uri percent-decode-unreserved
-          http-request normalize-uri percent-to-uppercase
+          {# With a condition but without "strict", many releases of HAProxy merge slashes instead. "strict" refuses a stray "%". #}
+          acl stray-percent var(txn.sent) -m reg %(?![0-9A-Fa-f]{2})
+          http-request set-pathq %[var(txn.normal)] if stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
+          http-request normalize-uri percent-decode-unreserved strict if unusual !{ var(txn.normal) -m found }
+          http-request normalize-uri percent-to-uppercase strict if unusual !{ var(txn.normal) -m found }
           {% if settings.forwardedTarget !== "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}

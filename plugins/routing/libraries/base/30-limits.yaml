@@ -10,6 +10,8 @@ templateSnippets:
       {% set reserve = routing.features.hasOwnBufferSize ? 1024 : 7168 %}
           tune.bufsize {{ size + reserve }}
           tune.maxrewrite {{ reserve }}
+          {# The default cache of a thread holds so few buffers of this size that most requests would call the allocator. #}
+          tune.memory.hot-size 4194304
           tune.http.maxhdr {{ settings.limits.headers }}
 
   base-connection-limit:

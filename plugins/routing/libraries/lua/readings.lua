@@ -18,6 +18,10 @@ local upper_escapes = replacing("%%%x%x", string.upper)
 local without_parameters = replacing(";[^/]*", "")
 local function decoded_again(path) return upper_escapes((path:gsub("%%(%x%x)", unreserved):gsub("%%25", "%%"))) end
 
+-- What HAProxy's percent-decode-unreserved and percent-to-uppercase do, for a target with a "%" that begins no escape.
+local function unreserved_of(hex) return unreserved[hex:upper()] end
+core.register_converters("normal-escapes", function(target) return upper_escapes((target:gsub("%%(%x%x)", unreserved_of))) end)
+
 local SEPARATORS = {
   without_parameters,
   replacing("\\", "/"),
