@@ -48,7 +48,7 @@ export default definePlugin({
         'expected "service" or "url"',
       )
       .exactOptional(),
-    /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits ten seconds. */
+    /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits a second longer. */
     deadline: positiveMilliseconds.refine((ms) => ms <= 29_000, 'must be at most 29000').default(9_000),
     /** Lets `haproxy -c` load only the certificates that a change touches. The render gate still checks all. */
     skipUnchangedCertificates: z.boolean().default(false),
@@ -81,7 +81,7 @@ export default definePlugin({
     const bound = (server.server.address() as AddressInfo).port;
     log.info({ host, port: bound }, 'validates changes of objects before they are stored');
     onListening?.(bound);
-    if (register !== undefined) registerWebhook(context, register, credentials);
+    if (register !== undefined) registerWebhook(context, register, credentials, deadline);
   },
 });
 
@@ -89,6 +89,7 @@ function registerWebhook(
   context: PluginContext,
   register: z.output<typeof registerSchema>,
   credentials: FollowedCredentials,
+  deadlineMs: number,
 ): void {
   const { clock, log, signal } = context;
   const { api, namespace } = context.use(KUBE);
@@ -104,6 +105,7 @@ function registerWebhook(
       namespace,
       names: ['ca', 'agent-tls', 'controller-tls', 'https', 'state'].map((use) => `${name}-${use}`),
     },
+    deadlineMs,
     clock,
     log,
   });

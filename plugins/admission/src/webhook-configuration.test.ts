@@ -31,6 +31,15 @@ function webhooks(
 }
 
 describe('a webhook configuration', () => {
+  test.each([
+    [500, 10],
+    [9_000, 10],
+    [14_500, 16],
+    [29_000, 30],
+  ])('lets API servers wait for a deadline of %i ms', (deadlineMs, timeoutSeconds) => {
+    expect(webhooks({ pages: {} }, { deadlineMs })).toMatchObject([{ timeoutSeconds }]);
+  });
+
   test('has a webhook with a valid domain name for each watch', () => {
     const names = webhooks({ pages: {}, Pages: {}, tls_pages: {}, _: {}, silent: { admission: false } }).map(
       ({ name }) => name,

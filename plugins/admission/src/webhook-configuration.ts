@@ -10,6 +10,8 @@ export interface WebhookTarget {
   readonly clientConfig: Readonly<Record<string, unknown>>;
   /** The Ingress classes of this installation, as in `spec.ingressClassName` or the class annotation. `''` stands for no class. */
   readonly ingressClasses: readonly string[];
+  /** The time that a validation may take. API servers wait a second longer, and at least ten. */
+  readonly deadlineMs?: number;
   /**
    * Secrets and ConfigMaps that controllers need to work. They are never sent to the webhook: once its certificate has expired, it would
    * block the write of a new one.
@@ -58,7 +60,7 @@ export function webhookConfiguration(
   target: WebhookTarget,
   watches: Readonly<Record<string, WatchContent>>,
 ): object {
-  const { name, clientConfig } = target;
+  const { name, clientConfig, deadlineMs = 0 } = target;
   const judged = Object.entries(watches).filter(([, { admission }]) => admission);
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',
@@ -71,7 +73,7 @@ export function webhookConfiguration(
       sideEffects: 'None',
       failurePolicy: 'Fail',
       matchPolicy: 'Equivalent',
-      timeoutSeconds: 10,
+      timeoutSeconds: Math.max(10, Math.ceil(deadlineMs / 1_000) + 1),
       rules: [rule(watch)],
       ...selectors(watch),
       matchConditions: conditions(watch, target),

@@ -56,6 +56,7 @@ export interface WebhookRegistrationOptions {
   readonly leads: () => boolean;
   /** Objects of the installation itself, which are never sent to the webhook. */
   readonly own: { readonly namespace: string; readonly names: readonly string[] };
+  readonly deadlineMs: number;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -168,7 +169,7 @@ export class WebhookRegistration {
   }
 
   async #webhooks({ config, view }: RenderInput): Promise<readonly object[]> {
-    const { interests, own, place } = this.#options;
+    const { interests, own, place, deadlineMs } = this.#options;
     const caBundle = (await readFile(place.ca)).toString('base64');
     const classes = Object.entries(config.watchedResources)
       .filter(([name, { resources }]) => resources === 'ingressclasses' && view.watches.includes(name))
@@ -179,6 +180,7 @@ export class WebhookRegistration {
       clientConfig: { ...place.clientConfig, caBundle },
       ingressClasses: ['', ...new Set(classes)].toSorted().filter((name) => isOwnClass(name, interests())),
       own,
+      deadlineMs,
     };
     const made = webhookConfiguration(target, config.watchedResources);
     return (made as { readonly webhooks: readonly object[] }).webhooks;
