@@ -277,9 +277,11 @@ templateSnippets:
           {% if settings.forwardedTarget === "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
-          {# Never with a condition: many releases of HAProxy then merge slashes instead, without an error. #}
-          http-request normalize-uri percent-decode-unreserved
-          http-request normalize-uri percent-to-uppercase
+          {# With a condition but without "strict", many releases of HAProxy merge slashes instead. "strict" refuses a stray "%". #}
+          acl stray-percent var(txn.sent) -m reg %(?![0-9A-Fa-f]{2})
+          http-request set-pathq %[var(txn.normal)] if stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
+          http-request normalize-uri percent-decode-unreserved strict if unusual !{ var(txn.normal) -m found }
+          http-request normalize-uri percent-to-uppercase strict if unusual !{ var(txn.normal) -m found }
           {% if settings.forwardedTarget !== "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
@@ -389,6 +391,8 @@ templateSnippets:
       {% set reserve = routing.features.hasOwnBufferSize ? 1024 : 7168 %}
           tune.bufsize {{ size + reserve }}
           tune.maxrewrite {{ reserve }}
+          {# The default cache of a thread holds so few buffers of this size that most requests would call the allocator. #}
+          tune.memory.hot-size 4194304
           tune.http.maxhdr {{ settings.limits.headers }}
 
   base-connection-limit:
@@ -901,6 +905,10 @@ files:
       local upper_escapes = replacing("%%%x%x", string.upper)
       local without_parameters = replacing(";[^/]*", "")
       local function decoded_again(path) return upper_escapes((path:gsub("%%(%x%x)", unreserved):gsub("%%25", "%%"))) end
+
+      -- What HAProxy's percent-decode-unreserved and percent-to-uppercase do, for a target with a "%" that begins no escape.
+      local function unreserved_of(hex) return unreserved[hex:upper()] end
+      core.register_converters("normal-escapes", function(target) return upper_escapes((target:gsub("%%(%x%x)", unreserved_of))) end)
 
       local SEPARATORS = {
         without_parameters,
