@@ -1,20 +1,17 @@
 import { readFile } from 'node:fs/promises';
 import type { Log } from '@haptic/core/contract';
+import { FlowPool, type FlowLimits } from './flow-pool.ts';
 import { keyOf, portsSchema } from './ports.ts';
-import { UdpListener, type FlowLimits } from './udp-listener.ts';
+import { UdpListener } from './udp-listener.ts';
 
-/**
- * A client's UDP session (flow) ends after `idleMs` without traffic. `flows` is the maximum number of sessions, divided equally among the
- * ports: each session takes one of the agent's file descriptors.
- */
-const LIMITS = { idleMs: 60_000, flows: 8_192 };
+const LIMITS: FlowLimits = { idleMs: 60_000, flows: 8_192 };
 const RETRY_MS = 2_000;
 
 /** Keeps one UDP listener open for each port that the rendered ports file lists. */
 export class UdpForwarder {
   readonly #file: string;
   readonly #log: Log;
-  readonly #limits: FlowLimits;
+  readonly #pool: FlowPool;
   readonly #listeners = new Map<string, UdpListener>();
   #text: string | undefined;
   #problem = '';
@@ -22,10 +19,10 @@ export class UdpForwarder {
   #retry: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(file: string, log: Log, { idleMs, flows } = LIMITS) {
+  constructor(file: string, log: Log, limits = LIMITS) {
     this.#file = file;
     this.#log = log;
-    this.#limits = { idleMs, flows: () => flows / this.#listeners.size };
+    this.#pool = new FlowPool(limits);
   }
 
   /** Syncs the listeners with the ports file. Failures are logged once and retried; an invalid file changes nothing. */
@@ -63,7 +60,7 @@ export class UdpForwarder {
     const problems: string[] = [];
     for (const port of ports) {
       try {
-        const listener = this.#listeners.get(keyOf(port)) ?? (await UdpListener.open(port, this.#limits));
+        const listener = this.#listeners.get(keyOf(port)) ?? (await UdpListener.open(port, this.#pool));
         this.#listeners.set(keyOf(port), listener);
         listener.setTargets(port.targets);
       } catch (error) {

@@ -1,6 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
+import type { FlowPool, FlowUser } from './flow-pool.ts';
 import { chooseServer, keyOf, type Endpoint, type UdpTarget } from './ports.ts';
 
 /** A client's session with one server. Each flow has its own upstream socket, which maps replies back to the client. */
@@ -12,33 +13,27 @@ interface Flow {
   waiting: Buffer[] | undefined;
 }
 
-export interface FlowLimits {
-  readonly idleMs: number;
-  /** The maximum number of clients. At the limit, a new client replaces the one that was idle longest. */
-  readonly flows: () => number;
-}
-
 /** Beyond this many unsent datagrams of a socket, further ones are dropped. */
 const MOST_QUEUED = 256;
 
 /** Forwards the datagrams of one address. A client keeps its server until it is idle or the server is removed. */
-export class UdpListener {
+export class UdpListener implements FlowUser {
   readonly #socket: Socket;
-  readonly #limits: FlowLimits;
+  readonly #pool: FlowPool;
   /** The session of each client, least recently used first. */
   readonly #flows = new Map<string, Flow>();
   #targets: readonly UdpTarget[] = [];
   #turn = 0;
 
-  private constructor(socket: Socket, limits: FlowLimits) {
+  private constructor(socket: Socket, pool: FlowPool) {
     this.#socket = socket;
-    this.#limits = limits;
+    this.#pool = pool;
     // Socket errors are ignored: each only means a lost datagram.
     socket.on('error', () => {}).on('message', (data, client) => this.#forward(data, client));
   }
 
   /** @throws Error if the address cannot be bound */
-  static async open(at: Endpoint, limits: FlowLimits): Promise<UdpListener> {
+  static async open(at: Endpoint, pool: FlowPool): Promise<UdpListener> {
     const socket = socketFor(at);
     try {
       await once(socket.bind(at.port, at.address), 'listening');
@@ -46,13 +41,17 @@ export class UdpListener {
       socket.close();
       throw error;
     }
-    return new UdpListener(socket, limits);
+    return new UdpListener(socket, pool);
   }
 
   setTargets(targets: readonly UdpTarget[]): void {
     this.#targets = targets;
     const wanted = new Set(targets.flatMap(({ weight, servers }) => (weight > 0 ? servers.map(keyOf) : [])));
     for (const [key, { server }] of this.#flows) if (!wanted.has(keyOf(server))) this.#end(key);
+  }
+
+  endIdlest(): void {
+    this.#end(this.#flows.keys().next().value!);
   }
 
   async close(): Promise<void> {
@@ -74,15 +73,12 @@ export class UdpListener {
   #begin(key: string, client: Endpoint): Flow | undefined {
     const server = chooseServer(this.#targets, this.#turn++);
     if (server === undefined) return undefined;
-    for (const oldest of this.#flows.keys()) {
-      if (this.#flows.size < this.#limits.flows()) break;
-      this.#end(oldest);
-    }
+    this.#pool.take(this);
     const socket = socketFor(server);
     const end = (): void => {
       if (this.#flows.get(key) === flow) this.#end(key);
     };
-    const flow: Flow = { server, socket, idle: setTimeout(end, this.#limits.idleMs), waiting: [] };
+    const flow: Flow = { server, socket, idle: setTimeout(end, this.#pool.idleMs), waiting: [] };
     // After "port unreachable" the next datagram of the client goes to another server.
     socket.on('error', end);
     socket.on('connect', () => {
@@ -103,6 +99,7 @@ export class UdpListener {
   #end(key: string): void {
     const { idle, socket } = this.#flows.get(key)!;
     this.#flows.delete(key);
+    this.#pool.release(this);
     clearTimeout(idle);
     socket.close();
   }
