@@ -19,6 +19,7 @@ export interface Subject {
   /** Addresses and names of a server. */
   readonly ips?: readonly string[];
   readonly names?: readonly string[];
+  readonly uris?: readonly string[];
   /** Default: a month from now. */
   readonly notAfter?: Date;
   /** URL of an OCSP responder. */
@@ -99,6 +100,7 @@ export class CertificateAuthority {
         new x509.ExtendedKeyUsageExtension([server, client]),
         new x509.SubjectAlternativeNameExtension([
           ...(subject.names ?? []).map((value) => ({ type: 'dns' as const, value })),
+          ...(subject.uris ?? []).map((value) => ({ type: 'url' as const, value })),
           ...(subject.ips ?? []).map((value) => ({ type: 'ip' as const, value })),
         ]),
       ],

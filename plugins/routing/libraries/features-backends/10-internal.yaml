@@ -16,6 +16,7 @@ templateSnippets:
           {# Requests with a route come from clients, whose headers must not choose a server. #}
           http-request set-var(txn.probe) req.fhdr(x-haptic-probe) if !{ var(txn.r) -m found }
           http-request set-var(txn.named) var(txn.probe)
+          http-request set-var(txn.server_name) req.fhdr(x-haptic-nameless) if { var(txn.probe) -m found }
           acl backs-off var(txn.r),{# field flags #} -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request set-var(txn.called) req.fhdr(x-haptic-called) if !{ var(txn.r) -m found }

@@ -24,11 +24,22 @@ local function alternative_names(certificate)
   end
 end
 
+-- A wildcard stands for one label, in the certificate or in the wanted name.
+local function is_same_host(a, b)
+  if a == b then return true end
+  local first, parent = a:match("^([^.]+)(%..+)$")
+  local other, other_parent = b:match("^([^.]+)(%..+)$")
+  return parent ~= nil and parent == other_parent and (first == "*" or other == "*")
+end
+
+local function from_hex(hex) return F.unescape(hex:gsub("..", "%%%0")) end
+
 local function has_name(certificate, wanted)
   for _, name in F.each(alternative_names(certificate)) do
-    local kind = KINDS[name.tag]
-    local hex = (kind == "dns" and name.content:lower() or name.content):gsub(".", function(c) return ("%02x"):format(c:byte()) end)
-    if kind and wanted:find(":" .. kind .. "-" .. hex .. ":", 1, true) then return "yes" end
+    for kind, hex in wanted:gmatch("(%a+)%-(%x+)") do
+      local text = KINDS[name.tag] == kind and from_hex(hex)
+      if text and (text == name.content or kind == "dns" and is_same_host(name.content:lower(), text)) then return "yes" end
+    end
   end
   return "no"
 end
@@ -37,20 +48,28 @@ end
 local checked = F.cache(1 << 20)
 core.register_converters("has-name", function(hex, wanted)
   local key = hex .. wanted
-  return checked.values[key] or checked.put(key, has_name(F.unescape(hex:gsub("..", "%%%0")), wanted), #key)
+  return checked.values[key] or checked.put(key, has_name(from_hex(hex), wanted), #key)
 end)
 
-local PROBE = "OPTIONS * HTTP/1.1\r\nhost: localhost\r\nx-haptic-backend: %s\r\nx-haptic-probe: %s\r\nconnection: close\r\n\r\n"
+local PROBE = "OPTIONS * HTTP/1.1\r\nhost: localhost\r\nx-haptic-backend: %s\r\nx-haptic-probe: %s\r\n%sconnection: close\r\n\r\n"
 -- Microseconds. A verdict is renewed in the background, and ends if nothing has used it for long.
 local RENEW_PASSED, RENEW_FAILED, KEEP = 10e6, 1e6, 30e6
 local verdicts = F.cache(4 << 20)
 
-local function probe(verdict, backend, name)
-  local ok, answer = pcall(F.call, PROBE:format(backend, name))
-  verdict.passed, verdict.time, verdict.is_pending = ok and type(answer) == "table", F.microseconds(), false
+-- HAProxy refuses a certificate that lacks the server name which it has sent, so such a server gets connections without one.
+local NAMED, NAMELESS = "named", "nameless"
+
+local function passes(backend, name, header)
+  local ok, answer = pcall(F.call, PROBE:format(backend, name, header))
+  return ok and type(answer) == "table"
 end
 
--- Whether the server has one of the names; nil until its probe has ended.
+local function probe(verdict, backend, name)
+  local passed = passes(backend, name, "") and NAMED or passes(backend, name, "x-haptic-nameless: /\r\n") and NAMELESS
+  verdict.passed, verdict.time, verdict.is_pending = passed, F.microseconds(), false
+end
+
+-- How the server shows one of the names, or false; nil until its probe has ended.
 local function has_passed(backend, name, address, now)
   local key = backend .. " " .. name .. " " .. address
   local verdict = verdicts.values[key] or verdicts.put(key, { time = 0 }, #key + 150)
@@ -61,23 +80,29 @@ local function has_passed(backend, name, address, now)
   return verdict.passed
 end
 
--- "*" if all servers that are up have passed, else the name of one that has; and whether a probe has to end first.
+-- "*" if all servers that are up have passed in one way, else the name of one that has; that way; and whether a probe has to end first.
 local function choose(txn, backend)
-  local passed, up, waits, now = {}, 0, false, F.microseconds()
+  local passed, ways, is_uniform, waits, now = {}, {}, true, false, F.microseconds()
   for name, server in pairs(core.backends[backend].servers) do
     local ok, state = pcall(txn.f.srv_is_up, txn.f, backend .. "/" .. name)
     if ok and (state == true or state == 1) and not server:is_draining() then
       local verdict = has_passed(backend, name, server:get_addr() or "", now)
-      passed[#passed + 1], up, waits = verdict and name or nil, up + 1, waits or verdict == nil
+      if verdict then
+        passed[#passed + 1], ways[#ways + 1] = name, verdict
+      end
+      is_uniform, waits = is_uniform and verdict and verdict == ways[1], waits or verdict == nil
     end
   end
-  return #passed == up and "*" or #passed > 0 and passed[math.random(#passed)], waits
+  if is_uniform then return "*", ways[1], waits end
+  local index = #passed > 0 and math.random(#passed)
+  return passed[index], ways[index], waits
 end
 
 core.register_action("choose-named-server", { "http-req" }, function(txn)
   for _ = 1, 1000 do
-    local name, waits = choose(txn, txn.f:be_name())
+    local name, way, waits = choose(txn, txn.f:be_name())
     if name then txn:set_var("txn.named", name) end
+    if way == NAMELESS then txn:set_var("txn.server_name", "/") end
     if name or not waits then return end
     core.msleep(10)
   end

@@ -78,7 +78,7 @@ export interface BackendTls {
   readonly sni?: string | { readonly from: 'host' };
   /** The name to verify if there is no `sni`. */
   readonly verifyHost?: string;
-  /** The server's certificate must have one of these subjectAltNames, or the client gets 502. */
+  /** The server's certificate must have one of these subjectAltNames, or the client gets 502. If it lacks a fixed `sni`, none is sent. */
   readonly subjectAltNames?: readonly { readonly kind: 'dns' | 'uri'; readonly value: string }[];
   /** `secret` is `namespace/name`; `pem` has the chain and the key, and is secret. */
   readonly clientCertificate?: { readonly secret: string; readonly pem: string };

@@ -9,7 +9,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The accepted subjectAltNames of the server, as the argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
-  /** True if `tls.sni` is not among the accepted subjectAltNames. HAProxy verifies only the SNI name, so Lua must probe the server. */
+  /** True with subjectAltNames. HAProxy verifies only the SNI name, and takes a common name for it, so Lua must probe the server. */
   readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }
@@ -31,7 +31,7 @@ export function profileFeatures({ tls, ...features }: BackendFeatures): ProfileF
     ...(typeof balance === 'object' && { hashFormat: logFormat(balance.hash) }),
     ...(names.length > 0 && {
       serverNames: `:${names.join(':')}:`,
-      probesNames: !tls?.subjectAltNames?.some(({ kind, value }) => kind === 'dns' && value === tls.sni),
+      probesNames: true,
     }),
     ...(protocol === 'fastcgi' && { application: applicationOf(fastcgi) }),
   };

@@ -38,9 +38,14 @@ export function featureKeywords(features: BackendFeatures, common: Words, ofServ
   ];
 }
 
-function checkKeywords({ healthCheck }: BackendFeatures, common: Words): Words {
-  if (healthCheck === undefined) return common;
-  if (healthCheck === false) {
+/** Whether a certificate may lack the SNI name, so that HAProxy's own checks would fail. The probes for the names replace them. */
+function acceptsOtherNames({ subjectAltNames = [], sni }: BackendTls = {}): boolean {
+  return typeof sni === 'string' && subjectAltNames.some(({ kind, value }) => kind !== 'dns' || value !== sni);
+}
+
+function checkKeywords({ healthCheck, tls }: BackendFeatures, common: Words): Words {
+  if (healthCheck === undefined && !acceptsOtherNames(tls)) return common;
+  if (!healthCheck) {
     return common.filter(
       (word, at) => word !== 'check' && word !== 'observe' && common[at - 1] !== 'observe',
     );
@@ -76,7 +81,7 @@ export function tlsKeywords(tls: BackendTls): Words {
       verify: ca === undefined ? 'none' : 'required',
       'ca-file': ca === 'system' ? '@system-ca' : ca && filePath('ca', authorityName(tls)),
       'crl-file': ca && tls.crl && filePath('ca', authorityName(tls)),
-      sni: sniExpression(sni),
+      sni: sniExpression(tls),
       'check-sni': typeof sni === 'string' ? sni : undefined,
       verifyhost: ca && tls.verifyHost,
       crt: clientCertificate && filePath('certificate', certificateName(clientCertificate.secret)),
@@ -88,8 +93,10 @@ export function tlsKeywords(tls: BackendTls): Words {
   ];
 }
 
-function sniExpression(sni: BackendTls['sni']): string {
+function sniExpression({ sni, subjectAltNames }: BackendTls): string {
   // Use an unset variable to send no SNI. By default HAProxy 3.4 would send the request's host and verify against it.
   if (sni === undefined) return 'var(txn.no_sni)';
+  // server-names.lua sets the variable to "/" for a server whose certificate lacks the name. The expression then has no value.
+  if (typeof sni === 'string' && subjectAltNames?.length) return `var(txn.server_name,${sni}),word(1,/)`;
   return typeof sni === 'string' ? `str(${sni})` : 'req.hdr(host),host_only';
 }
