@@ -332,7 +332,9 @@ validationTests:
           metadata: { name: main, namespace: shop }
           spec:
             gatewayClassName: test
-            listeners: [{ name: web, port: 64080, protocol: HTTP }, { name: database, port: 64432, protocol: TCP }]
+            listeners:
+              - { name: web, port: 64080, protocol: HTTP, allowedRoutes: { namespaces: { from: All } } }
+              - { name: database, port: 64432, protocol: TCP }
       httproutes:
         - apiVersion: gateway.networking.k8s.io/v1
           kind: HTTPRoute
@@ -340,9 +342,14 @@ validationTests:
           spec:
             parentRefs: [{ name: main }]
             hostnames: [shop.test]
-            rules:
-              - backendRefs: [{ name: web, port: 80 }]
-              - { matches: [{ path: { value: /bank } }], backendRefs: [{ namespace: bank, name: web, port: 80 }] }
+            rules: [{ backendRefs: [{ name: web, port: 80 }] }]
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: HTTPRoute
+          metadata: { name: app, namespace: guest }
+          spec:
+            parentRefs: [{ name: main, namespace: shop }]
+            hostnames: [shop.test]
+            rules: [{ matches: [{ path: { value: /bank } }], backendRefs: [{ namespace: bank, name: web, port: 80 }] }]
       services:
         - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
     assertions:
@@ -350,4 +357,4 @@ validationTests:
       - { type: deterministic }
       - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/ shop_web_80' }
       - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/bank/ _500' }
-      - { type: contains, target: events, pattern: '^HTTPRoute shop/app RefNotPermitted: ' }
+      - { type: contains, target: events, pattern: '^HTTPRoute guest/app RefNotPermitted: ' }

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { backend, CONTROLLER, gateway, object, route, to } from '../support/gateway-objects.ts';
+import { backend, CONTROLLER, gateway, gatewayClass, object, route, to } from '../support/gateway-objects.ts';
 import { gatewayHarness } from './harness.ts';
 
 const load = await gatewayHarness();
@@ -236,4 +236,93 @@ test.each([
   expect(own.fields({}, { generation: 7, time: 'now' })).toMatchObject({
     parents: [{ conditions: expect.arrayContaining([expect.objectContaining({ type, status, message })]) }],
   });
+});
+
+const tlsPolicy = (name: string, validation: object, target: object = {}) =>
+  object('BackendTLSPolicy', name, { targetRefs: [{ name: 'web', ...target }], validation: { hostname: 'a.test', ...validation } });
+
+test.each([
+  [{ caCertificateRefs: [{ name: 'gone' }] }, 'Accepted False NoValidCACertificate'],
+  [{ wellKnownCACertificates: 'a.test/own' }, 'Accepted False Invalid'],
+])('a BackendTLSPolicy with %j is %s, and its routes say so', (validation, fault) => {
+  const [own, app] = [tlsPolicy('tls', validation), route('app', [to('web')])];
+  expect(faultsOf(own, app, main, ...web)).toContain(fault);
+  expect(faultsOf(app, own, main, ...web)).toEqual(['ResolvedRefs False InvalidBackendTLS']);
+});
+
+test('a BackendTLSPolicy for a port that its Service lacks says so', () => {
+  const own = tlsPolicy('tls', { wellKnownCACertificates: 'System' }, { sectionName: 'htps' });
+  expect(faultsOf(own, route('app', [to('web')]), main, ...web)).toContain('Accepted False TargetNotFound');
+});
+
+test('a GRPCRoute cannot use a port for WebSockets', () => {
+  const service = { ...web[0]!, spec: { ports: [{ port: 80, appProtocol: 'kubernetes.io/ws' }] } };
+  expect(faultsOf(route('app', [to('web')], {}, 'GRPCRoute'), main, service)).toEqual(['ResolvedRefs False UnsupportedProtocol']);
+});
+
+test('a class with parameters is not accepted, and its Gateways get no port', async () => {
+  const parametersRef = { group: '', kind: 'ConfigMap', name: 'own' };
+  const internal = { ...object('GatewayClass', '', { controllerName: CONTROLLER, parametersRef }), metadata: { name: 'internal' } };
+  const own = gateway('main', [{ port: 8000 }], { gatewayClassName: 'internal' });
+  expect(faultsOf(internal)).toContain('Accepted False InvalidParameters');
+  expect(faultsOf(own, internal)).toContain('Accepted False InvalidParameters');
+  expect(Buffer.from((await load([own, internal]).render()).files.read('haproxy.cfg')).toString()).not.toContain(':8000');
+});
+
+test('the features of a class are sorted', () => {
+  const { supportedFeatures } = statusOf([gatewayClass]) as { supportedFeatures: { name: string }[] };
+  const names = supportedFeatures.map(({ name }) => name);
+  expect(names).toEqual(names.toSorted());
+});
+
+test('a listener with filters is refused', () => {
+  const filters = { requests: [policy('office')] };
+  expect(faultsOf(gateway('main', [{ port: 8000, filters }]))).toContain('Accepted False UnsupportedValue');
+});
+
+test('fields without an effect are reported', async () => {
+  const options = { 'a.test/b': 'c' };
+  const own = tlsPolicy('tls', { wellKnownCACertificates: 'System' });
+  const cors = { allowOrigins: ['*'], allowCredentials: true, exposeHeaders: ['*', 'x-shown'] };
+  const { plan, files } = await load([
+    gateway('main', [{ port: 8000 }, { port: 8443, protocol: 'TLS', tls: { mode: 'Passthrough', options } }], { defaultScope: 'All' }),
+    route('app', [{ ...to('web'), filters: [{ type: 'CORS', cors }] }]),
+    { ...own, spec: { ...(own['spec'] as object), options } },
+    ...web,
+  ]).render();
+  const messages = plan.events.map(({ message }) => message).join();
+  for (const field of ['defaultScope', 'tls.options', 'spec.options', 'exposeHeaders']) expect(messages).toContain(field);
+  expect(Buffer.from(files.read('maps/features.map')).toString()).toContain('"expose":"x-shown"');
+});
+
+test('of routes of one age, the first by "namespace/name" is served', async () => {
+  const open = gateway('main', [{ port: 8000, allowedRoutes: { namespaces: { from: 'All' } } }]);
+  const parentRefs = [{ namespace: 'default', name: 'main' }];
+  const teams = ['team', 'team-a'].flatMap((home) => [route(`${home}/x`, [to('web')], { parentRefs }), ...backend('web', 1, home)]);
+  const { files } = await load([open, ...teams]).render();
+  expect(Buffer.from(files.read('maps/paths.map')).toString()).toContain('/*/ team-a_web_80');
+});
+
+test("the ports of ListenerSets count for their own namespace, not for their Gateway's", async () => {
+  const limited = await gatewayHarness({ settings: { gateway: { services: { enabled: true, portsPerNamespace: 2 } } } });
+  const listeners = [1, 2, 3].map((port) => ({ name: `p${port}`, port, protocol: 'TCP' }));
+  const resources = limited([
+    gateway('main', [{}], { allowedListeners: { namespaces: { from: 'All' } } }),
+    object('ListenerSet', 'tenant/own', { parentRef: { namespace: 'default', name: 'main' }, listeners }),
+    gateway('next', [{}], {}, 1),
+  ]).resources();
+  const services = resources.filter(({ kind }) => kind === 'Service');
+  expect(services.map(({ spec }) => (spec as { ports: unknown[] }).ports.length)).toEqual([3, 1]);
+});
+
+test('a route beyond the budget is refused by that Gateway alone, and is not counted as attached', async () => {
+  const limited = await gatewayHarness({ controller: { budgets: { routes: 1 } } });
+  const gateways = ['main', 'next'].map((name, index) => gateway(name, [{ port: 8000 + index, protocol: 'TCP' }]));
+  const app = route('app', [to('web')], { parentRefs: [{ name: 'main' }, { name: 'next' }] }, 'TCPRoute');
+  const contents = limited([...gateways, app, ...web]).statuses().map(({ content }) => content).join();
+  expect(contents.match(/"attachedRoutes":\d|"False","reason":"UnsupportedValue"/g)).toEqual([
+    '"attachedRoutes":1',
+    '"attachedRoutes":0',
+    '"False","reason":"UnsupportedValue"',
+  ]);
 });

@@ -26,7 +26,7 @@ export function hostsOf({ hostnames }: RouteSpec): readonly HostPattern[] {
 
 /**
  * The listeners that a parentRef attaches the route to, or why there is none. An attached route depends only on the listeners that it
- * names and shares hosts with.
+ * names, that take its kind, and that it shares hosts with.
  */
 export function attach(
   route: KubeObject,
@@ -36,7 +36,7 @@ export function attach(
 ): readonly ParentListener[] | Fault {
   const isAllowed = ({ kinds, owner, allowedRoutes }: ParentListener): boolean =>
     kinds.includes(route.kind) && mayAttach(route, owner, allowedRoutes.namespaces, lookups);
-  const attached = lookups.ask(matching(key, ref, hosts), key).filter(isAllowed);
+  const attached = lookups.ask(matching(route.kind, key, ref, hosts), key).filter(isAllowed);
   if (attached.length > 0) return attached;
   const parent = lookups.ask(({ parents }) => parents.get(key), key)!;
   const named = parent.listeners.filter((listener) => isNamed(listener, ref));
@@ -57,12 +57,12 @@ function isNamed({ name, port }: ParentListener, ref: ParentRef): boolean {
   return name === (ref.sectionName ?? name) && port === (ref.port ?? port);
 }
 
-function matching(key: string, ref: ParentRef, hosts: readonly HostPattern[]) {
+function matching(kind: string, key: string, ref: ParentRef, hosts: readonly HostPattern[]) {
   return ({ parents }: Topology): readonly ParentListener[] =>
     parents
       .get(key)
       ?.listeners.filter(
-        (one) => isNamed(one, ref) && hosts.some((host) => intersection(host, one.hostname)),
+        (one) => isNamed(one, ref) && one.kinds.includes(kind) && hosts.some((host) => intersection(host, one.hostname)),
       ) ?? [];
 }
 

@@ -19,9 +19,13 @@ const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode'
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
 
-/** Merges this controller's conditions into the live status. Conditions of other types are kept. */
+/** Merges this controller's conditions into the live status. Conditions of other types are kept, as are those for a later generation. */
 function merged(own: Part, live: Fields | undefined, { generation, time }: StatusStamp): Fields {
   const before = listOf(live?.['conditions']);
+  const isLater = own.conditions.some(({ type }) =>
+    before.some((one) => one['type'] === type && Number(one['observedGeneration']) > generation),
+  );
+  if (isLater) return { ...own, conditions: before };
   const wanted = own.conditions.map((one) => ({ ...one, observedGeneration: generation }));
   return { ...own, conditions: mergeConditions(before, wanted, OCCASIONAL, time) ?? before };
 }
