@@ -17,7 +17,12 @@ interface Schema {
 }
 
 interface Definition {
-  readonly spec: { readonly versions: readonly { readonly name: string; readonly schema: { readonly openAPIV3Schema: Schema } }[] };
+  readonly spec: {
+    readonly versions: readonly {
+      readonly name: string;
+      readonly schema: { readonly openAPIV3Schema: Schema };
+    }[];
+  };
 }
 
 const NO_LIMIT = new Set<unknown>([undefined, 0, 2 ** 31 - 1]);
@@ -44,11 +49,18 @@ const ELSEWHERE =
 
 const { definitions } = await conformanceSuite();
 
-test.each(Object.entries(SPECS))('a folder knows the fields and limits of a %s as its definition has them', async (kind, specOf) => {
-  const { spec } = parse(await readFile(join(definitions, `${GROUP}_${pluralOf(kind)}.yaml`), 'utf8')) as Definition;
-  for (const { name, schema } of spec.versions) {
-    const own = factsOf(z.toJSONSchema(specOf(name)) as Schema, 'spec').filter((fact) => !OLDER.test(fact));
-    const theirs = factsOf(schema.openAPIV3Schema.properties!['spec']!, 'spec').filter((fact) => !ELSEWHERE.test(fact));
-    expect([...new Set(own).symmetricDifference(new Set(theirs))]).toEqual([]);
-  }
-});
+test.each(Object.entries(SPECS))(
+  'a folder knows the fields and limits of a %s as its definition has them',
+  async (kind, specOf) => {
+    const { spec } = parse(
+      await readFile(join(definitions, `${GROUP}_${pluralOf(kind)}.yaml`), 'utf8'),
+    ) as Definition;
+    for (const { name, schema } of spec.versions) {
+      const own = factsOf(z.toJSONSchema(specOf(name)) as Schema, 'spec').filter((fact) => !OLDER.test(fact));
+      const theirs = factsOf(schema.openAPIV3Schema.properties!['spec']!, 'spec').filter(
+        (fact) => !ELSEWHERE.test(fact),
+      );
+      expect([...new Set(own).symmetricDifference(new Set(theirs))]).toEqual([]);
+    }
+  },
+);

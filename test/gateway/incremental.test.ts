@@ -6,13 +6,26 @@ import { backend, gateway, object, route, to } from '../support/gateway-objects.
 import { gatewayHarness } from './harness.ts';
 
 const authority = await CertificateAuthority.create('authority');
-const certificate = async () => tlsSecret('default', 'tls', await authority.issue({ commonName: 'a', names: ['*.test'] }));
+const certificate = async () =>
+  tlsSecret('default', 'tls', await authority.issue({ commonName: 'a', names: ['*.test'] }));
 
-const secure = (hostname: string) => ({ port: 8443, protocol: 'HTTPS', hostname, tls: { certificateRefs: [{ name: 'tls' }] } });
+const secure = (hostname: string) => ({
+  port: 8443,
+  protocol: 'HTTPS',
+  hostname,
+  tls: { certificateRefs: [{ name: 'tls' }] },
+});
 const main = (...more: readonly object[]) =>
-  gateway('main', [secure('*.test'), { port: 9000, protocol: 'TCP' }, ...more], { allowedListeners: { namespaces: { from: 'All' } } });
+  gateway('main', [secure('*.test'), { port: 9000, protocol: 'TCP' }, ...more], {
+    allowedListeners: { namespaces: { from: 'All' } },
+  });
 const set = (name: string, host = name, second = 0) =>
-  object('ListenerSet', name, { parentRef: { name: 'main' }, listeners: [{ name, ...secure(`${host}.test`) }] }, second);
+  object(
+    'ListenerSet',
+    name,
+    { parentRef: { name: 'main' }, listeners: [{ name, ...secure(`${host}.test`) }] },
+    second,
+  );
 const onSet = (name: string) => route(name, [to('web')], { parentRefs: [{ kind: 'ListenerSet', name }] });
 
 const start: Readonly<Record<string, KubeObject | undefined>> = {
@@ -59,7 +72,9 @@ test.each<[string, typeof start, readonly string[]]>([
   const objects = objectsOf({ ...start, ...change });
   const second = load(objects);
   const result = await outcome(second);
-  const translated = second.statuses().filter((status) => status.object.kind.endsWith('Route') && !before.has(status));
+  const translated = second
+    .statuses()
+    .filter((status) => status.object.kind.endsWith('Route') && !before.has(status));
   expect(translated.map((status) => status.object.metadata.name)).toEqual(expected);
   await cold([]).render();
   expect(result).toEqual(await outcome(cold(structuredClone(objects))));

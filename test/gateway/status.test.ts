@@ -239,7 +239,10 @@ test.each([
 });
 
 const tlsPolicy = (name: string, validation: object, target: object = {}) =>
-  object('BackendTLSPolicy', name, { targetRefs: [{ name: 'web', ...target }], validation: { hostname: 'a.test', ...validation } });
+  object('BackendTLSPolicy', name, {
+    targetRefs: [{ name: 'web', ...target }],
+    validation: { hostname: 'a.test', ...validation },
+  });
 
 test.each([
   [{ caCertificateRefs: [{ name: 'gone' }] }, 'Accepted False NoValidCACertificate'],
@@ -257,16 +260,23 @@ test('a BackendTLSPolicy for a port that its Service lacks says so', () => {
 
 test('a GRPCRoute cannot use a port for WebSockets', () => {
   const service = { ...web[0]!, spec: { ports: [{ port: 80, appProtocol: 'kubernetes.io/ws' }] } };
-  expect(faultsOf(route('app', [to('web')], {}, 'GRPCRoute'), main, service)).toEqual(['ResolvedRefs False UnsupportedProtocol']);
+  expect(faultsOf(route('app', [to('web')], {}, 'GRPCRoute'), main, service)).toEqual([
+    'ResolvedRefs False UnsupportedProtocol',
+  ]);
 });
 
 test('a class with parameters is not accepted, and its Gateways get no port', async () => {
   const parametersRef = { group: '', kind: 'ConfigMap', name: 'own' };
-  const internal = { ...object('GatewayClass', '', { controllerName: CONTROLLER, parametersRef }), metadata: { name: 'internal' } };
+  const internal = {
+    ...object('GatewayClass', '', { controllerName: CONTROLLER, parametersRef }),
+    metadata: { name: 'internal' },
+  };
   const own = gateway('main', [{ port: 8000 }], { gatewayClassName: 'internal' });
   expect(faultsOf(internal)).toContain('Accepted False InvalidParameters');
   expect(faultsOf(own, internal)).toContain('Accepted False InvalidParameters');
-  expect(Buffer.from((await load([own, internal]).render()).files.read('haproxy.cfg')).toString()).not.toContain(':8000');
+  expect(
+    Buffer.from((await load([own, internal]).render()).files.read('haproxy.cfg')).toString(),
+  ).not.toContain(':8000');
 });
 
 test('the features of a class are sorted', () => {
@@ -285,26 +295,36 @@ test('fields without an effect are reported', async () => {
   const own = tlsPolicy('tls', { wellKnownCACertificates: 'System' });
   const cors = { allowOrigins: ['*'], allowCredentials: true, exposeHeaders: ['*', 'x-shown'] };
   const { plan, files } = await load([
-    gateway('main', [{ port: 8000 }, { port: 8443, protocol: 'TLS', tls: { mode: 'Passthrough', options } }], { defaultScope: 'All' }),
+    gateway(
+      'main',
+      [{ port: 8000 }, { port: 8443, protocol: 'TLS', tls: { mode: 'Passthrough', options } }],
+      { defaultScope: 'All' },
+    ),
     route('app', [{ ...to('web'), filters: [{ type: 'CORS', cors }] }]),
     { ...own, spec: { ...(own['spec'] as object), options } },
     ...web,
   ]).render();
   const messages = plan.events.map(({ message }) => message).join();
-  for (const field of ['defaultScope', 'tls.options', 'spec.options', 'exposeHeaders']) expect(messages).toContain(field);
+  for (const field of ['defaultScope', 'tls.options', 'spec.options', 'exposeHeaders'])
+    expect(messages).toContain(field);
   expect(Buffer.from(files.read('maps/features.map')).toString()).toContain('"expose":"x-shown"');
 });
 
 test('of routes of one age, the first by "namespace/name" is served', async () => {
   const open = gateway('main', [{ port: 8000, allowedRoutes: { namespaces: { from: 'All' } } }]);
   const parentRefs = [{ namespace: 'default', name: 'main' }];
-  const teams = ['team', 'team-a'].flatMap((home) => [route(`${home}/x`, [to('web')], { parentRefs }), ...backend('web', 1, home)]);
+  const teams = ['team', 'team-a'].flatMap((home) => [
+    route(`${home}/x`, [to('web')], { parentRefs }),
+    ...backend('web', 1, home),
+  ]);
   const { files } = await load([open, ...teams]).render();
   expect(Buffer.from(files.read('maps/paths.map')).toString()).toContain('/*/ team-a_web_80');
 });
 
 test("the ports of ListenerSets count for their own namespace, not for their Gateway's", async () => {
-  const limited = await gatewayHarness({ settings: { gateway: { services: { enabled: true, portsPerNamespace: 2 } } } });
+  const limited = await gatewayHarness({
+    settings: { gateway: { services: { enabled: true, portsPerNamespace: 2 } } },
+  });
   const listeners = [1, 2, 3].map((port) => ({ name: `p${port}`, port, protocol: 'TCP' }));
   const resources = limited([
     gateway('main', [{}], { allowedListeners: { namespaces: { from: 'All' } } }),
@@ -317,9 +337,14 @@ test("the ports of ListenerSets count for their own namespace, not for their Gat
 
 test('a route beyond the budget is refused by that Gateway alone, and is not counted as attached', async () => {
   const limited = await gatewayHarness({ controller: { budgets: { routes: 1 } } });
-  const gateways = ['main', 'next'].map((name, index) => gateway(name, [{ port: 8000 + index, protocol: 'TCP' }]));
+  const gateways = ['main', 'next'].map((name, index) =>
+    gateway(name, [{ port: 8000 + index, protocol: 'TCP' }]),
+  );
   const app = route('app', [to('web')], { parentRefs: [{ name: 'main' }, { name: 'next' }] }, 'TCPRoute');
-  const contents = limited([...gateways, app, ...web]).statuses().map(({ content }) => content).join();
+  const contents = limited([...gateways, app, ...web])
+    .statuses()
+    .map(({ content }) => content)
+    .join();
   expect(contents.match(/"attachedRoutes":\d|"False","reason":"UnsupportedValue"/g)).toEqual([
     '"attachedRoutes":1',
     '"attachedRoutes":0',

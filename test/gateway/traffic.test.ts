@@ -28,7 +28,9 @@ const on = (name: string, rules: readonly object[], kind = 'HTTPRoute'): KubeObj
   route(name, rules, { hostnames: [`${name}.test`] }, kind);
 
 function tlsPolicy(name: string, subjectAltNames: readonly string[] = []): KubeObject {
-  const names = subjectAltNames.map((value) => (value.includes(':') ? { type: 'URI', uri: value } : { type: 'Hostname', hostname: value }));
+  const names = subjectAltNames.map((value) =>
+    value.includes(':') ? { type: 'URI', uri: value } : { type: 'Hostname', hostname: value },
+  );
   const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'ca' }];
   const validation = { hostname: 'api.svc.test', caCertificateRefs, subjectAltNames: names };
   return object('BackendTLSPolicy', name, { targetRefs: [{ group: '', kind: 'Service', name }], validation });
@@ -36,7 +38,10 @@ function tlsPolicy(name: string, subjectAltNames: readonly string[] = []): KubeO
 
 function withProtocol(name: string, port: number, appProtocol: string): readonly KubeObject[] {
   const [service, slice] = backend(name, port);
-  return [{ ...service!, spec: { ports: [{ name: 'http', port: 80, ...(appProtocol && { appProtocol }) }] } }, slice!];
+  return [
+    { ...service!, spec: { ports: [{ name: 'http', port: 80, ...(appProtocol && { appProtocol }) }] } },
+    slice!,
+  ];
 }
 
 /** The certificate of a pod, the subjectAltNames of its policy, and the server name that it gets; null if it gets no request. */
@@ -54,10 +59,13 @@ const NAMES: readonly (readonly [Partial<Subject>, readonly string[], string | n
 const posts: number[] = [];
 const namedPods = await Promise.all(
   NAMES.map(async ([subject, names], index) => {
-    const server = createServer(await authority.issue({ commonName: 'pod', ...subject }), (request, response) => {
-      if (request.method === 'POST') posts.push(index);
-      response.end((request.socket as TLSSocket).servername || 'none');
-    });
+    const server = createServer(
+      await authority.issue({ commonName: 'pod', ...subject }),
+      (request, response) => {
+        if (request.method === 'POST') posts.push(index);
+        response.end((request.socket as TLSSocket).servername || 'none');
+      },
+    );
     const name = `names-${index}`;
     return [on(name, [to(name)]), tlsPolicy(name, names), ...backend(name, await listening(server))];
   }),
@@ -79,7 +87,11 @@ const PROTOCOLS = [
 ] as const;
 const protocolPods = PROTOCOLS.flatMap(([kind, appProtocol, hasPolicy, pod], index) => {
   const name = `protocol-${index}`;
-  return [on(name, [to(name)], kind), ...(hasPolicy ? [tlsPolicy(name)] : []), ...withProtocol(name, grpcPorts[pod], appProtocol)];
+  return [
+    on(name, [to(name)], kind),
+    ...(hasPolicy ? [tlsPolicy(name)] : []),
+    ...withProtocol(name, grpcPorts[pod], appProtocol),
+  ];
 });
 
 const copies: string[] = [];
@@ -95,7 +107,10 @@ const recorder = (name: string) =>
 const PODS = ['both', 'service', 'method', 'rest', 'copy'];
 const calling = (name: string, method: object) => ({ ...to(name), matches: [{ method }] });
 const mirror = { type: 'RequestMirror', requestMirror: { backendRef: { name: 'copy', port: 80 } } };
-const editing = (requestHeaderModifier: object) => ({ ...to('web'), filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier }] });
+const editing = (requestHeaderModifier: object) => ({
+  ...to('web'),
+  filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier }],
+});
 
 const common = [
   core('ConfigMap', 'ca', { 'ca.crt': authority.pair.cert }),
@@ -123,7 +138,14 @@ const common = [
   on('sockets', [to('sockets')], 'GRPCRoute'),
   on('mirrored', [{ ...to('echo'), filters: [mirror] }], 'GRPCRoute'),
   on('removed', [editing({ remove: ['X-Forwarded-For'] })]),
-  on('replaced', [editing({ set: [{ name: 'x-forwarded-for', value: 'first' }, { name: 'X-Forwarded-For', value: 'second' }] })]),
+  on('replaced', [
+    editing({
+      set: [
+        { name: 'x-forwarded-for', value: 'first' },
+        { name: 'X-Forwarded-For', value: 'second' },
+      ],
+    }),
+  ]),
   on('retried', [{ ...to('web'), retry: { attempts: 2, codes: [503] } }]),
 ];
 
@@ -141,10 +163,17 @@ function objectsOn(ports: Readonly<Record<'http' | 'tls' | 'stream', number>>): 
     ]),
     route('patient', [{ ...to('web'), timeouts: { request: '99999h' } }], within('secure', 'l0')),
     route('decrypted', [to('web')], within('secure', 'l3'), 'TCPRoute'),
-    gateway('shared', [{ hostname: '*.shop.test' }, { hostname: 'pay.shop.test' }, { hostname: '*.bank.shop.test' }]),
+    gateway('shared', [
+      { hostname: '*.shop.test' },
+      { hostname: 'pay.shop.test' },
+      { hostname: '*.bank.shop.test' },
+    ]),
     gateway('younger', [{ hostname: 'pay.shop.test' }], {}, 1),
     route('wide', [to('web')], within('shared', 'l0')),
-    route('cart', [{ ...to('web'), matches: [{ path: { value: '/cart' } }] }], { ...within('shared', 'l2'), hostnames: ['a.bank.shop.test'] }),
+    route('cart', [{ ...to('web'), matches: [{ path: { value: '/cart' } }] }], {
+      ...within('shared', 'l2'),
+      hostnames: ['a.bank.shop.test'],
+    }),
     route('late', [to('web')], within('younger', 'l0')),
     ingress('old', { host: '*.shop.test', paths: { '/old': 'legacy' } }),
   ];
@@ -175,9 +204,14 @@ forNewestAnd('3.0', ({ binary }) => {
     expect(await podOf(ports.http, path)).toBe(pod);
   });
 
-  test.each(['gone', 'empty', 'sockets'])('a call without a valid backend is UNAVAILABLE: %s', async (name) => {
-    await expect(grpcClient(ports.http, `${name}.test`).once('a')).rejects.toMatchObject({ code: grpcStatus.UNAVAILABLE });
-  });
+  test.each(['gone', 'empty', 'sockets'])(
+    'a call without a valid backend is UNAVAILABLE: %s',
+    async (name) => {
+      await expect(grpcClient(ports.http, `${name}.test`).once('a')).rejects.toMatchObject({
+        code: grpcStatus.UNAVAILABLE,
+      });
+    },
+  );
 
   test.each(PROTOCOLS.map((row, index) => [...row, index] as const))(
     'a %s to the appProtocol "%s", with a policy: %s, reaches a %s server',
@@ -231,16 +265,21 @@ forNewestAnd('3.0', ({ binary }) => {
     ['b.bank.shop', '/', 'legacy'],
     ['a.bank.shop', '/', 'legacy'],
     ['a.bank.shop', '/cart', 'web'],
-  ])('on the port of the Ingresses, listeners keep their hosts: %s.test%s goes to %s', async (host, path, server) => {
-    expect(await ask(ports.shared, host, { path })).toMatchObject({ seen: { server } });
-  });
+  ])(
+    'on the port of the Ingresses, listeners keep their hosts: %s.test%s goes to %s',
+    async (host, path, server) => {
+      expect(await ask(ports.shared, host, { path })).toMatchObject({ seen: { server } });
+    },
+  );
 
   test('a TCPRoute gets the stream that its listener has decrypted', async () => {
     expect(await secureGet(ports.stream, 'any.test')).toMatchObject({ status: 200 });
   });
 
   test('the time-out of a rule holds on a port that also has TLS listeners', async () => {
-    expect(await secureGet(ports.tls, 'ec.shop.test', { path: '/?sleep=2600' })).toMatchObject({ status: 200 });
+    expect(await secureGet(ports.tls, 'ec.shop.test', { path: '/?sleep=2600' })).toMatchObject({
+      status: 200,
+    });
   });
 
   test.each([
@@ -265,7 +304,11 @@ forNewestAnd('3.0', ({ binary }) => {
 forNewestAnd('3.0', ({ binary }) => {
   test('a stream of gRPC outlives the time-outs of requests', async () => {
     const port = await freePort();
-    const objects = [gateway('main', [{ port }]), on('silent', [to('echo')], 'GRPCRoute'), ...backend('echo', grpcPorts.plain)];
+    const objects = [
+      gateway('main', [{ port }]),
+      on('silent', [to('echo')], 'GRPCRoute'),
+      ...backend('echo', grpcPorts.plain),
+    ];
     await serveFolder(binary, objects, { timeouts: { client: '1s', server: '1s' } });
     const stream = grpcClient(port, 'silent.test').each();
     const answers: unknown[] = [];

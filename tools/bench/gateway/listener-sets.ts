@@ -20,7 +20,13 @@ async function addRoutes(testbed: Testbed, index: number): Promise<void> {
   const spec = { parentRefs: [{ kind: 'ListenerSet', name }], hostnames: [`${name}.test`] };
   await testbed.addService(namespace, name);
   for (let path = 0; path < ROUTES_OF_SET; path += 1)
-    await testbed.create(route(`${namespace}/${name}-${path}`, [{ ...to(name), matches: [{ path: { value: `/${path}` } }] }], spec));
+    await testbed.create(
+      route(
+        `${namespace}/${name}-${path}`,
+        [{ ...to(name), matches: [{ path: { value: `/${path}` } }] }],
+        spec,
+      ),
+    );
 }
 
 function addSet(testbed: Testbed, index: number): Promise<void> {
@@ -45,12 +51,20 @@ export const listenersets: Scenario = async (testbed, { sets, samples }) => {
   await manyAtOnce(Math.ceil((Math.max(sets, FEW) + 2 * samples) / SETS_OF_NAMESPACE), async (index) => {
     const namespace = namespaceOf(index * SETS_OF_NAMESPACE);
     await testbed.create(kubeObject('v1', 'Namespace', namespace));
-    await testbed.create(tlsSecret(namespace, 'certificate', await authority.issue({ commonName: namespace, names: ['*.test'] })));
+    await testbed.create(
+      tlsSecret(
+        namespace,
+        'certificate',
+        await authority.issue({ commonName: namespace, names: ['*.test'] }),
+      ),
+    );
   });
   let count = 0;
   const among = async (size: number) => {
     const first = count;
-    await manyAtOnce(size - first, (index) => addSet(testbed, first + index).then(() => addRoutes(testbed, first + index)));
+    await manyAtOnce(size - first, (index) =>
+      addSet(testbed, first + index).then(() => addRoutes(testbed, first + index)),
+    );
     count = Math.max(size, first);
     await untilServed(testbed, count - 1);
     await testbed.atRest();

@@ -29,7 +29,11 @@ const { values, positionals } = parseArgs({
 });
 const numbers = [values.routes ?? '1', values.sets, values.samples];
 
-if (values.help || !positionals.every((name) => name in SCENARIOS) || !numbers.every((text) => /^[1-9]\d*$/.test(text))) {
+if (
+  values.help ||
+  !positionals.every((name) => name in SCENARIOS) ||
+  !numbers.every((text) => /^[1-9]\d*$/.test(text))
+) {
   console.error(`usage: ${USAGE}`);
   process.exit(values.help ? 0 : 2);
 }
@@ -38,9 +42,15 @@ try {
   const testbed = await Testbed.open(values.haproxy);
   for (const [name, [run, usual = 0]] of Object.entries(SCENARIOS)) {
     if (positionals.length > 0 && !positionals.includes(name)) continue;
-    const sizes = { routes: Number(values.routes ?? usual), sets: Number(values.sets), samples: Number(values.samples) };
+    const sizes = {
+      routes: Number(values.routes ?? usual),
+      sets: Number(values.sets),
+      samples: Number(values.samples),
+    };
     const figures = Object.entries(await run(testbed, sizes));
-    console.log(`${name}: ${figures.map(([what, value]) => `${what} ${Number(value.toFixed(value < 10 ? 2 : 0))}`).join(', ')}`);
+    console.log(
+      `${name}: ${figures.map(([what, value]) => `${what} ${Number(value.toFixed(value < 10 ? 2 : 0))}`).join(', ')}`,
+    );
     await testbed.deleteRoutes();
   }
 } finally {

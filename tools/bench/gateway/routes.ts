@@ -18,7 +18,10 @@ const routeTo = (name: string, service = 'web', more: object = {}) =>
 export const fromNow = () => ({ since: performance.now(), deadlineMs: 600_000 });
 
 /** The milliseconds until a host is served, and how many answers were neither 404 nor 200. */
-async function untilServed(testbed: Testbed, name: string): Promise<{ readonly ms: number; readonly errors: number }> {
+async function untilServed(
+  testbed: Testbed,
+  name: string,
+): Promise<{ readonly ms: number; readonly errors: number }> {
   let errors = 0;
   const ms = await timeUntil(async () => {
     const answer = await testbed.answer(`${name}.test`);
@@ -46,7 +49,11 @@ async function newRoutes(testbed: Testbed, count: number, pauseMs: number) {
 }
 
 /** Sends a request every 5 ms while `work` runs, and returns the answers. */
-async function underTraffic(testbed: Testbed, name: string, work: () => Promise<void>): Promise<readonly (string | number)[]> {
+async function underTraffic(
+  testbed: Testbed,
+  name: string,
+  work: () => Promise<void>,
+): Promise<readonly (string | number)[]> {
   await untilServed(testbed, name);
   const answers: Promise<string | number>[] = [];
   const timer = setInterval(() => answers.push(testbed.answer(`${name}.test`)), 5);
@@ -65,7 +72,9 @@ export const attached: Scenario = async (testbed, { routes }) => {
     timeUntil(async () => {
       await sleep(20);
       const { status } = await testbed.get('Gateway', 'main');
-      return (status as { listeners?: { attachedRoutes: number }[] }).listeners?.[0]?.attachedRoutes === count;
+      return (
+        (status as { listeners?: { attachedRoutes: number }[] }).listeners?.[0]?.attachedRoutes === count
+      );
     }, fromNow());
   await manyAtOnce(routes, (index) => testbed.create(routeTo(`route-${index}`)));
   const setupMs = await untilCount(routes);
@@ -74,11 +83,16 @@ export const attached: Scenario = async (testbed, { routes }) => {
 };
 
 /** Each route is created when the one before is served. */
-export const propagation: Scenario = async (testbed, { routes }) => ({ routes, ...(await newRoutes(testbed, routes, 0)) });
+export const propagation: Scenario = async (testbed, { routes }) => ({
+  routes,
+  ...(await newRoutes(testbed, routes, 0)),
+});
 
 /** Under traffic, a route alternates between two Services, one of them with a filter. */
 export const changes: Scenario = async (testbed, { samples }) => {
-  const filters = [{ type: 'ResponseHeaderModifier', responseHeaderModifier: { add: [{ name: 'x-added', value: '1' }] } }];
+  const filters = [
+    { type: 'ResponseHeaderModifier', responseHeaderModifier: { add: [{ name: 'x-added', value: '1' }] } },
+  ];
   await testbed.addService(testbed.namespace, 'other', testbed.pods.addresses.slice(1, 2));
   await testbed.apply(routeTo('changing'));
   const answers = await underTraffic(testbed, 'changing', async () => {
@@ -112,7 +126,9 @@ export const failover: Scenario = async (testbed) => {
       await stop(flapping, POD_PORT);
       await sleep(5000);
       await start(flapping, POD_PORT);
-      returns.push(await timeUntil(async () => (await testbed.answer('failover.test')) === flapping, fromNow()));
+      returns.push(
+        await timeUntil(async () => (await testbed.answer('failover.test')) === flapping, fromNow()),
+      );
     }
   });
   return { ...tally(answers), returnMs: Math.max(...returns) };

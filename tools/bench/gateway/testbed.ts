@@ -20,7 +20,8 @@ import { haproxyBinary } from '../../haproxy/index.ts';
 import { kubePrograms } from '../../kube/index.ts';
 
 export const POD_PORT = 8080;
-const LIBRARIES = 'base features features-access features-backends features-http ingress ssl annotations gateway'.split(' ');
+const LIBRARIES =
+  'base features features-access features-backends features-http ingress ssl annotations gateway'.split(' ');
 
 function resourceOf({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): Resource {
   return { apiVersion, kind, resource: `${kind.toLowerCase()}s`, namespaced: kind !== 'Namespace' };
@@ -39,7 +40,12 @@ export class Testbed {
   readonly #controller: Controller;
   readonly #client: Pool;
 
-  private constructor(installation: Installation, controller: Controller, pods: ApplicationPods, tlsPort: number) {
+  private constructor(
+    installation: Installation,
+    controller: Controller,
+    pods: ApplicationPods,
+    tlsPort: number,
+  ) {
     this.#installation = installation;
     this.#controller = controller;
     this.#client = new Pool(`http://127.0.0.1:${installation.port}`, { headersTimeout: 10_000 });
@@ -59,12 +65,17 @@ export class Testbed {
     const pods = await applicationPods(4);
     for (const address of pods.addresses) await pods.start(address, POD_PORT);
     const [haproxy, haptic] = [await haproxyBinary(version), installedCommand];
-    const kubeconfig = await installation.controllerKubeconfig(controllerRules(LIBRARIES, { also: ['gateway'] }));
+    const kubeconfig = await installation.controllerKubeconfig(
+      controllerRules(LIBRARIES, { also: ['gateway'] }),
+    );
     const pod = await installation.startPod('haproxy-0', haproxy, { haptic });
     const controller = await installation.startController([pod], { haptic, haproxy, kubeconfig });
     const testbed = new Testbed(installation, controller, pods, await freePort());
     await testbed.addService(name, 'web');
-    await until(async () => (await testbed.answer('none.test')) === 404, { deadlineMs: 120_000, what: 'the Gateway serves' });
+    await until(async () => (await testbed.answer('none.test')) === 404, {
+      deadlineMs: 120_000,
+      what: 'the Gateway serves',
+    });
     return testbed;
   }
 
@@ -92,7 +103,11 @@ export class Testbed {
     await this.#api.json({ method: 'DELETE', path, timeout: 600_000 });
   }
 
-  async addService(namespace: string, name: string, addresses = this.pods.addresses.slice(0, 1)): Promise<void> {
+  async addService(
+    namespace: string,
+    name: string,
+    addresses = this.pods.addresses.slice(0, 1),
+  ): Promise<void> {
     // The API server would take minutes to find thousands of free addresses.
     await this.create(service(name, { namespace, spec: { clusterIP: 'None' } }));
     await this.create(slice(name, addresses, POD_PORT, { namespace }));
@@ -101,7 +116,11 @@ export class Testbed {
   /** The address of the pod that answers, or the status of an error; 0 without an answer. */
   async answer(host: string): Promise<string | number> {
     try {
-      const { statusCode, body } = await this.#client.request({ method: 'GET', path: '/', headers: { host } });
+      const { statusCode, body } = await this.#client.request({
+        method: 'GET',
+        path: '/',
+        headers: { host },
+      });
       const text = await body.text();
       return statusCode === 200 ? text : statusCode;
     } catch {
@@ -140,5 +159,10 @@ async function install(installation: Installation): Promise<void> {
     addresses: [{ value: '127.0.0.1' }],
     allowedListeners: all,
   });
-  await installation.apply(...libraries, configObject(namespace, libraries, { settings }), gatewayClass, main);
+  await installation.apply(
+    ...libraries,
+    configObject(namespace, libraries, { settings }),
+    gatewayClass,
+    main,
+  );
 }

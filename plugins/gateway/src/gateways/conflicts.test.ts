@@ -9,9 +9,15 @@ const object = { apiVersion: 'v1', kind: 'Gateway', metadata: { name: 'main' } }
 function reasons(objects: readonly (readonly string[])[]): string {
   const conflicts = new Conflicts();
   const all = objects.flatMap((texts) => {
-    const listeners = texts.map((text) => text.split(' ')).map(([protocol, port, hostname]) => ({ name: 'a', protocol, port: Number(port), hostname }));
+    const listeners = texts
+      .map((text) => text.split(' '))
+      .map(([protocol, port, hostname]) => ({ name: 'a', protocol, port: Number(port), hostname }));
     const spec = gatewaySpec.parse({ gatewayClassName: 'a', listeners });
-    return conflicts.add(spec.listeners.map((one) => resolveListener(one, object, { object, spec }, { ask: () => undefined as never })));
+    return conflicts.add(
+      spec.listeners.map((one) =>
+        resolveListener(one, object, { object, spec }, { ask: () => undefined as never }),
+      ),
+    );
   });
   return all.map(({ refusal }) => refusal?.reason.replace('Conflict', '') ?? 'ok').join(' ');
 }

@@ -13,7 +13,10 @@ function portWith(hosts: Readonly<Record<string, readonly string[]>>): Port {
       return { keyType, names, secret: { apiVersion: 'v1', kind: 'Secret', metadata: { name: text } } };
     });
     const hostname = parseHost(host, 'suffix')!;
-    return [hostKey(hostname), { protocol: 'HTTPS', hostname, certificates } as unknown as GatewayListener] as const;
+    return [
+      hostKey(hostname),
+      { protocol: 'HTTPS', hostname, certificates } as unknown as GatewayListener,
+    ] as const;
   });
   return { name: 'tls-443', number: 443, transport: 'tls', listeners: new Map(listeners) };
 }
@@ -29,14 +32,25 @@ test.each([
   [{ 'a.t': ['ec a.t'], '': ['ec *.t', 'rsa b.t'] }, ['ec * *.t !b.t', 'rsa * b.t', 'ec a.t']],
   [{ '*.t': ['ec *.t x.y.t z.u'] }, ['ec *.t x.y.t']],
 ])('the listeners %j get the lines %j', (hosts, lines) => {
-  expect(crtList(portWith(hosts), 'HTTPS').map(({ keyType, filters }) => [keyType, ...filters].join(' '))).toEqual(lines);
+  expect(
+    crtList(portWith(hosts), 'HTTPS').map(({ keyType, filters }) => [keyType, ...filters].join(' ')),
+  ).toEqual(lines);
 });
 
 test.each([
   [['a.t', 'b.t'], []],
-  [['a.t', '*.t', 'a.u'], ['*.t', 'a.t']],
-  [['*.a.t', '*.t', 't'], ['*.a.t', '*.t']],
-  [['', 'a.t'], ['*', 'a.t']],
+  [
+    ['a.t', '*.t', 'a.u'],
+    ['*.t', 'a.t'],
+  ],
+  [
+    ['*.a.t', '*.t', 't'],
+    ['*.a.t', '*.t'],
+  ],
+  [
+    ['', 'a.t'],
+    ['*', 'a.t'],
+  ],
 ])('of the listeners %j, these overlap: %j', (hosts, expected) => {
   const found = overlapping(portWith(Object.fromEntries(hosts.map((host) => [host, []]))));
   expect(Array.from(found, ({ hostname }) => hostKey(hostname)).sort()).toEqual(expected);

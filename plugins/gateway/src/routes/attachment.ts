@@ -62,7 +62,10 @@ function matching(kind: string, key: string, ref: ParentRef, hosts: readonly Hos
     parents
       .get(key)
       ?.listeners.filter(
-        (one) => isNamed(one, ref) && one.kinds.includes(kind) && hosts.some((host) => intersection(host, one.hostname)),
+        (one) =>
+          isNamed(one, ref) &&
+          one.kinds.includes(kind) &&
+          hosts.some((host) => intersection(host, one.hostname)),
       ) ?? [];
 }
 

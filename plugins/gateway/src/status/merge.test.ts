@@ -10,7 +10,11 @@ const live = (type: string, observedGeneration: number) => ({ type, status: 'Fal
 test('conditions of others keep their places, and an own one that has ended is removed', () => {
   const before = [live('Other', 9), live('Accepted', 6), live('PartiallyInvalid', 6), live('Last', 1)];
   expect(ownStatus(object, { conditions }).fields({ conditions: before }, stamp)).toEqual({
-    conditions: [before[0], { ...conditions[0], observedGeneration: 7, lastTransitionTime: 'now' }, before[3]],
+    conditions: [
+      before[0],
+      { ...conditions[0], observedGeneration: 7, lastTransitionTime: 'now' },
+      before[3],
+    ],
   });
 });
 
@@ -20,7 +24,10 @@ test('a condition for a later generation stays', () => {
 });
 
 test('a full list of ancestors gets no further entry', () => {
-  const ancestors = Array.from({ length: 16 }, (_, index) => ({ controllerName: 'other', ancestorRef: { index } }));
+  const ancestors = Array.from({ length: 16 }, (_, index) => ({
+    controllerName: 'other',
+    ancestorRef: { index },
+  }));
   const status = sharedStatus(object, 'ancestors', 'own', [{ ancestorRef: { name: 'main' }, conditions }]);
   expect(status.fields({ ancestors }, stamp)).toEqual({ ancestors });
 });

@@ -40,7 +40,9 @@ export function featureKeywords(features: BackendFeatures, common: Words, ofServ
 
 /** Whether a certificate may lack the SNI name, so that HAProxy's own checks would fail. The probes for the names replace them. */
 function acceptsOtherNames({ subjectAltNames = [], sni }: BackendTls = {}): boolean {
-  return typeof sni === 'string' && subjectAltNames.some(({ kind, value }) => kind !== 'dns' || value !== sni);
+  return (
+    typeof sni === 'string' && subjectAltNames.some(({ kind, value }) => kind !== 'dns' || value !== sni)
+  );
 }
 
 function checkKeywords({ healthCheck, tls }: BackendFeatures, common: Words): Words {

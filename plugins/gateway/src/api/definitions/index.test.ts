@@ -3,7 +3,13 @@ import { objectChecks } from '../checks.ts';
 import { violationsOf } from './index.ts';
 
 const apiVersion = 'gateway.networking.k8s.io/v1';
-const route = (spec: object, more: object = {}) => ({ apiVersion, kind: 'HTTPRoute', metadata: { name: 'app' }, spec, ...more });
+const route = (spec: object, more: object = {}) => ({
+  apiVersion,
+  kind: 'HTTPRoute',
+  metadata: { name: 'app' },
+  spec,
+  ...more,
+});
 const check = objectChecks.find((one) => one.apiVersion === apiVersion && one.kind === 'HTTPRoute')!;
 const rule = { backendRefs: [{ name: 'web', port: 80 }] };
 
@@ -16,7 +22,9 @@ test.each([
   [route({ rules: [{ filters: [{ type: 'CORS' }] }] }), 'spec.rules.0.filters.0.cors', /missing/],
   [route({ rules: [{ timeouts: { request: '1d' } }] }), 'spec.rules.0.timeouts.request', /duration/],
 ])('a folder refuses %j', (object, path, message) => {
-  expect(check.problems(object).map((problem) => [problem.path.join('.'), problem.message])).toEqual([[path, expect.stringMatching(message)]]);
+  expect(check.problems(object).map((problem) => [problem.path.join('.'), problem.message])).toEqual([
+    [path, expect.stringMatching(message)],
+  ]);
 });
 
 test.each([
