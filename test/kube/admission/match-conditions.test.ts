@@ -80,6 +80,10 @@ forEachCluster((cluster) => {
     const place = await WebhookPlace.open(await tempDir());
     const asked = await startAsked(place.tls, place.port);
     const { api } = cluster();
+    // Kubernetes creates this ConfigMap in each new namespace, and a webhook for ConfigMaps would be asked about it.
+    await until(() => api.json({ path: `/api/v1/namespaces/${name}/configmaps/kube-root-ca.crt` }), {
+      what: 'the namespace is ready',
+    });
     await place.register(cluster(), `haptic-${name}`, watches);
     // API servers need a moment to load a new webhook; a dry run calls it, too.
     const first = Object.values(watches)[0]!;
