@@ -37,8 +37,18 @@ const fsModuleCachePath = join(
   manifests.digest('hex').slice(0, 16),
 );
 
+/** Tests in `test/` that need no other program. They belong to the inner loop, `npm run test:unit`. */
+const withoutPrograms = ['test/{architecture,known-faults,repository}.test.ts', 'test/golden/*.test.ts'];
+/** Tests of tools that start vitest or Go. */
+const slowTools = 'tools/{run-tests,kube/go-build}.test.ts';
+
 export default defineConfig({
   test: {
+    coverage: {
+      include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.ts'],
+      exclude: ['**/testing/**'],
+      reporter: ['text-summary', 'html'],
+    },
     fsModuleCachePath,
     reporters: ['default', new TotalsReporter()],
     sequence: { sequencer: LongestFirst },
@@ -49,8 +59,8 @@ export default defineConfig({
           setupFiles,
           name: 'unit',
           ...workers,
-          include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts'],
-          exclude: ['**/*.soak.test.ts'],
+          include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts', ...withoutPrograms],
+          exclude: ['**/*.soak.test.ts', '**/node_modules/**', slowTools],
           testTimeout: 120_000,
         },
       },
@@ -60,8 +70,8 @@ export default defineConfig({
           setupFiles,
           name: 'integration',
           ...mixed,
-          include: ['test/**/*.test.ts'],
-          exclude: ['test/{kube,install,chart/cluster}/**', '**/*.soak.test.ts'],
+          include: ['test/**/*.test.ts', slowTools],
+          exclude: ['test/{kube,install,chart/cluster}/**', '**/*.soak.test.ts', ...withoutPrograms],
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },

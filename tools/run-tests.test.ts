@@ -35,6 +35,7 @@ test('passes', async () => {
 /** Runs these test files in a folder of their own; returns the exit code and the closing lines. */
 async function runTests(
   files: Readonly<Record<string, string>>,
+  wanted = /^(?:unsteady|more than|skipped|\d+ passed)/,
 ): Promise<{ readonly exitCode: number | undefined; readonly closing: readonly string[] }> {
   const dir = await mkdtemp(join(tmpdir(), 'haptic-run-tests-'));
   onTestFinished(() => rm(dir, { recursive: true }));
@@ -49,7 +50,7 @@ async function runTests(
   });
   const closing = stdout
     .split('\n')
-    .filter((line) => /^(?:unsteady|more than|skipped|\d+ passed)/.test(line));
+    .filter((line) => wanted.test(line));
   return { exitCode, closing };
 }
 
@@ -79,5 +80,15 @@ test('more than three unsteady files fail the run', async () => {
   expect(closing.slice(-2)).toEqual([
     'more than 3 unsteady files count as one failure',
     '8 passed, 1 failed, 0 skipped',
+  ]);
+});
+
+test('the slowest files are listed first', async () => {
+  const slow = `import { test } from 'vitest'; test('waits', () => new Promise((done) => setTimeout(done, 3000)));`;
+  const { closing } = await runTests({ passes, slow }, /^the slowest|^ +\d+ s {2}/);
+  expect(closing).toEqual([
+    expect.stringContaining('the slowest of 2 files'),
+    expect.stringMatching(/[1-9]\d* s {2}slow\.test\.ts$/),
+    expect.stringMatching(/ s {2}passes\.test\.ts$/),
   ]);
 });

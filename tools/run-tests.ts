@@ -8,6 +8,7 @@ import {
   type Vitest,
 } from 'vitest/node';
 import { endChildrenWithThisProcess } from '../test/haproxy/end-with-parent.ts';
+import { slowestFiles } from './slowest-files.ts';
 import { printTotals, totalsOf } from './totals-reporter.ts';
 
 /**
@@ -83,6 +84,7 @@ async function run(args: readonly string[]): Promise<void> {
   const hasFailed = (module: TestModule): boolean =>
     !['passed', 'skipped'].includes(module.state()) || errorsIn(module).length > 0;
 
+  const slowest = slowestFiles(vitest.state.getTestModules());
   const unsteady: string[] = [];
   const failed = vitest.state.getTestModules().filter(hasFailed);
   for (const module of failed.length > MOST_REPEATED ? [] : failed) {
@@ -100,7 +102,7 @@ async function run(args: readonly string[]): Promise<void> {
 
   const modules = vitest.state.getTestModules();
   const totals = totalsOf(modules, unhandled);
-  for (const line of unsteady.toSorted()) console.log(line);
+  for (const line of [...slowest, ...unsteady.toSorted()]) console.log(line);
   if (unsteady.length > MOST_UNSTEADY) {
     console.log(`more than ${MOST_UNSTEADY} unsteady files count as one failure`);
     totals.failed += 1;

@@ -18,7 +18,8 @@ test('the largest frame is taken, a larger one refused at its announcement', () 
   const largest = Buffer.alloc(MAX_FRAME_BYTES, 'x');
   const reader = new FrameReader();
   expect(reader.push(frameHeader(MAX_FRAME_BYTES))).toBeUndefined();
-  expect(reader.push(largest)).toEqual(largest);
+  // `toEqual` takes seconds for a buffer of this size.
+  expect(reader.push(largest)?.equals(largest)).toBe(true);
   expect(() => new FrameReader().push(frameHeader(MAX_FRAME_BYTES + 1))).toThrow(
     'announced an answer of 8388609',
   );
