@@ -59,7 +59,11 @@ export default defineConfig({
           setupFiles,
           name: 'unit',
           ...workers,
-          include: ['{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts', 'tools/**/*.test.ts', ...withoutPrograms],
+          include: [
+            '{core,agent,cli,lib/*,plugins/*}/src/**/*.test.ts',
+            'tools/**/*.test.ts',
+            ...withoutPrograms,
+          ],
           exclude: ['**/*.soak.test.ts', '**/node_modules/**', slowTools],
           testTimeout: 120_000,
         },

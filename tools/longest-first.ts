@@ -6,8 +6,6 @@ export const LONG = [
   'test/kube/chaos/chaos.test.ts',
   'test/kube/publish/faults.test.ts',
   'test/kube/certificates/installation.test.ts',
-  'test/kube/scale/scale.test.ts',
-  'test/kube/chaos/memory.test.ts',
   'test/kube/lease/lease-chaos.test.ts',
   'test/kube/pods/pods.test.ts',
   'test/kube/upgrade/preflight.test.ts',

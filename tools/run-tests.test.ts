@@ -48,9 +48,7 @@ async function runTests(
     extendEnv: false,
     reject: false,
   });
-  const closing = stdout
-    .split('\n')
-    .filter((line) => wanted.test(line));
+  const closing = stdout.split('\n').filter((line) => wanted.test(line));
   return { exitCode, closing };
 }
 

@@ -17,6 +17,13 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        # The first gives the quick answer. The second also repeats the tests that should not depend on a version.
+        versions: [where-they-matter, all]
+    env:
+      HAPTIC_VERSIONS: ${{ matrix.versions }}
     # The tests take their programs from Debian, and need root for network namespaces and for building the image.
     container:
       image: node:24-trixie

@@ -5,7 +5,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { fleetPod, startFleet } from './fleet.ts';
 import type { World } from './world.ts';
 
@@ -54,7 +54,7 @@ forEachVersion(({ binary }) => {
   });
 }, versionsOfOwnLogic);
 
-forEachVersion(({ binary }) => {
+forNewestAnd('3.0', ({ binary }) => {
   test('a listener whose address only HAProxy can test is left out as well', async () => {
     const { pod } = await fleetPod(binary);
     const fleet = await startFleet([pod]);

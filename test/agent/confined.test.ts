@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { request } from '../haproxy/raw-request.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { Deployer } from './deployer.ts';
 import { Pod } from './pod.ts';
 import type { World } from './world.ts';
@@ -39,7 +39,7 @@ function whyNot(): string | undefined {
   }
 }
 
-forNewestAnd('3.0', ({ binary }) => {
+forEachVersion(({ binary }) => {
   test('works for an unknown user on a read-only root file system', async (context) => {
     const reason = whyNot();
     if (reason !== undefined) context.skip(reason);
@@ -64,7 +64,7 @@ forNewestAnd('3.0', ({ binary }) => {
     expect((await deployer.deploy(more)).reply.body).toMatchObject({ outcome: 'runtime' });
     expect((await request(pod.port, { path: '/fixed' })).status).toBe(200);
   });
-});
+}, versionsOfOwnLogic);
 
 test('the agent does not load the Kubernetes client', async () => {
   const hook = `import { registerHooks } from 'node:module';

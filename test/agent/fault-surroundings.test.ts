@@ -3,7 +3,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { onCleanup } from '../haproxy/cleanup.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { pointsOf, textsForFaults } from './fault-points.ts';
 import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
@@ -67,7 +67,9 @@ forNewestAnd('3.0', ({ binary }) => {
       await disturb(faulty, { does: does as Fault['does'], rows });
     });
   }
+});
 
+forEachVersion(({ binary }) => {
   test('an apply on a full disk changes nothing', { timeout }, async (context) => {
     if (process.getuid?.() !== 0) context.skip('only root can mount a small file system');
     const pod = await Pod.create(binary);
@@ -99,4 +101,4 @@ forNewestAnd('3.0', ({ binary }) => {
       mend: () => rm(join(pod.baseDir, dirname(FILLER)), { recursive: true, force: true }),
     });
   });
-});
+}, versionsOfOwnLogic);

@@ -10,7 +10,7 @@ import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { traffic } from '../haproxy/traffic.ts';
 import { until } from '../haproxy/until.ts';
-import { forNewestAnd } from '../haproxy/versions.ts';
+import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { applyOf, planIdOf, type Files } from './plan.ts';
 import { Pod } from './pod.ts';
 
@@ -100,7 +100,7 @@ forNewestAnd('3.0', ({ binary }) => {
   });
 });
 
-forNewestAnd('3.0', ({ binary }) => {
+forEachVersion(({ binary }) => {
   test('a reload within the interval is scheduled, loads the newest files, and its result is reported', async () => {
     const { pod, good } = await running(binary, { 'reload-interval-min': '1500' });
     const [two, three] = [pod.site('two'), pod.site('three')];
@@ -261,4 +261,4 @@ forNewestAnd('3.0', ({ binary }) => {
     const small = applyOf(pod.site('small'), { token: { epoch: 1, seq: 3 }, expect: planIdOf(good) });
     expect((await pod.apply(small)).body).toMatchObject({ outcome: 'reload' });
   });
-});
+}, versionsOfOwnLogic);

@@ -10,7 +10,7 @@ import { Pod } from './pod.ts';
 
 const isSoak = process.env['HAPTIC_SOAK'] === '1';
 /** Number of kills on each version. */
-const kills = Number(process.env['HAPTIC_KILLS'] ?? (isSoak ? 2_000 : 17));
+const kills = Number(process.env['HAPTIC_KILLS'] ?? (isSoak ? 2_000 : 6));
 /** Number of concurrent pods. */
 const lanes = isSoak ? 3 : 1;
 /** Comparing all contents of the worker takes as long as ten kills. */

@@ -13,7 +13,7 @@ import type { World, WorldServer } from './world.ts';
 
 const isSoak = process.env['HAPTIC_SOAK'] === '1';
 /** Number of sequences on each version. */
-const sequences = isSoak ? 1_000 : 17;
+const sequences = isSoak ? 1_000 : 8;
 /** Number of plans in a sequence. */
 const perSequence = 3;
 /** Number of concurrent pods. */

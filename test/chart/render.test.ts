@@ -2,16 +2,20 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { shippedLibraries } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
+import { inShortRun } from '../support/soak.ts';
 import { chart, helm, profiles, render, renderText } from './helm.ts';
 
 const SUFFIX: unknown = expect.stringMatching(/-[0-9a-f]{16}$/);
 
-test.each(profiles)('helm lint accepts the profile $name', async ({ file }) => {
-  await helm(['lint', chart, '--strict', `--values=${file}`]);
-});
+test.each(inShortRun(profiles, ({ name }) => ['default', 'everything'].includes(name)))(
+  'helm lint accepts the profile $name',
+  async ({ file }) => {
+    await helm(['lint', chart, '--strict', `--values=${file}`]);
+  },
+);
 
 test('a packed chart renders the same', async () => {
   const folder = await tempDir();
@@ -30,8 +34,12 @@ const libraries = shippedLibraries.map((path) => ({
 describe('libraries', () => {
   const all = { values: { libraries: { gateway: true } } };
 
-  test.each(libraries)('$name is embedded byte for byte, comments included', async ({ name, text }) => {
-    const rendered = await renderText(all);
+  let rendered = '';
+  beforeAll(async () => {
+    rendered = await renderText(all);
+  });
+
+  test.each(libraries)('$name is embedded byte for byte, comments included', ({ name, text }) => {
     expect(rendered.includes(`\n  revision: ${name}-`)).toBe(true);
     expect(rendered.includes(`\n${text.replaceAll(/^/gm, '  ')}\n`)).toBe(true);
   });

@@ -6,6 +6,7 @@ import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { profiles, render } from './helm.ts';
 import { hapticCommand } from '../program/index.ts';
+import { isSoak } from '../support/soak.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -37,7 +38,9 @@ test('the tests of all libraries pass with the configuration of every profile', 
     const config = { ...kind, metadata: { name: 'profile' }, spec: JSON.parse(spec) as object };
     await writeFile(join(folder, 'config.yaml'), JSON.stringify(config));
     const [node, ...program] = hapticCommand;
-    const args = ['validate', `--config=${folder}`, `--haproxy=${haproxy}`];
+    // The short run has all tests for the default configuration, and one check by HAProxy for the others.
+    const tests = isSoak || names.includes('default') ? [] : ['--test=base-without-routes'];
+    const args = ['validate', `--config=${folder}`, `--haproxy=${haproxy}`, ...tests];
     const { exitCode, all } = await execa(node, [...program, ...args], {
       cwd: root,
       all: true,

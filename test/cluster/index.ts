@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { kubeMinors, type KubeMinor, type KubePrograms } from '../../tools/kube/index.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
+import { hasAllVersions } from '../support/soak.ts';
 import { ClusterAccess } from './access.ts';
 import type { ClusterOffer } from './offer.ts';
 import { TestCluster, type ClusterOptions } from './test-cluster.ts';
@@ -13,6 +14,9 @@ export { TestCluster } from './test-cluster.ts';
 
 /** The release for tests that need only one. */
 export const currentMinor: KubeMinor = '1.37';
+
+/** For tests that do not depend on the release: the current one. `HAPTIC_VERSIONS=all` and the long run take all releases. */
+export const minorsOfOwnLogic: readonly KubeMinor[] = hasAllVersions ? kubeMinors : [currentMinor];
 
 /**
  * Declares the tests once for each release, or for the given ones, on the cluster that all test files share. Each test creates its own

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { traffic, type TrafficReport } from '../haproxy/traffic.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { noTrace, pidsOf, place, processesOf, up, type Place, type Up } from './haptic-process.ts';
 import { ingress } from '../support/yaml-objects.ts';
 import { answer, HOST, site } from './site.ts';
@@ -66,65 +66,62 @@ async function kill(run: Up, find: (run: Up) => Promise<number>): Promise<Traffi
   return load.stop();
 }
 
-forEachVersion(
-  ({ binary }) => {
-    test(
-      'what is killed comes back; only without HAProxy do requests fail, and not for long',
-      LONG,
-      async () => {
-        const { dir, write } = await site();
-        const run = await up({ haproxy: binary, resources: [dir] });
-        await untilTidy(run, 'the start');
-        for (const [name, find] of Object.entries(programs)) {
-          const { failures, outageMs } = await kill(run, find);
-          console.log(`requests failed for ${Math.round(outageMs)} ms after a kill of ${name}`);
-          if (/master|worker/.test(name)) expect(outageMs, name).toBeLessThanOrEqual(LONGEST_OUTAGE_MS);
-          else expect(failures, name).toEqual([]);
-          await untilTidy(run, `a kill of ${name}`);
-          // A change of a file takes effect again.
-          const path = `/after-${Object.keys(programs).indexOf(name)}`;
-          expect(await answer(run.port)).toBe('app');
-          await write('more.yaml', ingress('more', 'more.example', { [path]: 'app' }));
-          await until(async () => (await answer(run.port, 'more.example', path)) === 'app', {
-            deadlineMs: 30_000,
-            what: `an edit after a kill of ${name}`,
-          });
-        }
-      },
-    );
+forEachVersion(({ binary }) => {
+  test(
+    'what is killed comes back; only without HAProxy do requests fail, and not for long',
+    LONG,
+    async () => {
+      const { dir, write } = await site();
+      const run = await up({ haproxy: binary, resources: [dir] });
+      await untilTidy(run, 'the start');
+      for (const [name, find] of Object.entries(programs)) {
+        const { failures, outageMs } = await kill(run, find);
+        console.log(`requests failed for ${Math.round(outageMs)} ms after a kill of ${name}`);
+        if (/master|worker/.test(name)) expect(outageMs, name).toBeLessThanOrEqual(LONGEST_OUTAGE_MS);
+        else expect(failures, name).toEqual([]);
+        await untilTidy(run, `a kill of ${name}`);
+        // A change of a file takes effect again.
+        const path = `/after-${Object.keys(programs).indexOf(name)}`;
+        expect(await answer(run.port)).toBe('app');
+        await write('more.yaml', ingress('more', 'more.example', { [path]: 'app' }));
+        await until(async () => (await answer(run.port, 'more.example', path)) === 'app', {
+          deadlineMs: 30_000,
+          what: `an edit after a kill of ${name}`,
+        });
+      }
+    },
+  );
 
-    test('a killed haptic up leaves no process, and can be started again', LONG, async () => {
-      const { dir } = await site();
-      const at = await place();
-      const first = await up({ haproxy: binary, resources: [dir], at });
-      process.kill(first.pid, 'SIGKILL');
-      await until(async () => (await processesOf(at)).length === 0, {
-        deadlineMs: 30_000,
-        what: 'no orphan',
-      });
-      expect((await readdir(at.dir)).filter((name) => name.startsWith('haptic-up-'))).toEqual([]);
-      const second = await up({ haproxy: binary, resources: [dir], at, port: first.port });
-      expect(await answer(second.port)).toBe('app');
-      process.kill(second.pid, 'SIGTERM');
-      expect(await second.ended).toBe(0);
-      await noTrace(at, 30_000);
+  test('a killed haptic up leaves no process, and can be started again', LONG, async () => {
+    const { dir } = await site();
+    const at = await place();
+    const first = await up({ haproxy: binary, resources: [dir], at });
+    process.kill(first.pid, 'SIGKILL');
+    await until(async () => (await processesOf(at)).length === 0, {
+      deadlineMs: 30_000,
+      what: 'no orphan',
     });
+    expect((await readdir(at.dir)).filter((name) => name.startsWith('haptic-up-'))).toEqual([]);
+    const second = await up({ haproxy: binary, resources: [dir], at, port: first.port });
+    expect(await answer(second.port)).toBe('app');
+    process.kill(second.pid, 'SIGTERM');
+    expect(await second.ended).toBe(0);
+    await noTrace(at, 30_000);
+  });
 
-    test('after all programs were killed at once, haptic up can be started again', LONG, async () => {
-      const { dir } = await site();
-      const at = await place();
-      const first = await up({ haproxy: binary, resources: [dir], at });
-      const pids = [first.pid, ...(await programsOf(at)), ...(await pidsOf(at, 'haptic-guard'))];
-      expect(pids.length).toBe(4);
-      for (const pid of pids) process.kill(pid, 'SIGKILL');
-      await first.ended;
-      // No process is left that could end HAProxy, so it serves until the next start.
-      expect(await answer(first.port)).toBe('app');
-      const orphans = await haproxyPids(at);
-      const second = await up({ haproxy: binary, resources: [dir], at });
-      expect(await answer(second.port)).toBe('app');
-      expect((await pidsOf(at, 'master.sock')).filter((pid) => orphans.includes(pid))).toEqual([]);
-    });
-  },
-  process.env['HAPTIC_SOAK'] === '1' ? undefined : ['3.4'],
-);
+  test('after all programs were killed at once, haptic up can be started again', LONG, async () => {
+    const { dir } = await site();
+    const at = await place();
+    const first = await up({ haproxy: binary, resources: [dir], at });
+    const pids = [first.pid, ...(await programsOf(at)), ...(await pidsOf(at, 'haptic-guard'))];
+    expect(pids.length).toBe(4);
+    for (const pid of pids) process.kill(pid, 'SIGKILL');
+    await first.ended;
+    // No process is left that could end HAProxy, so it serves until the next start.
+    expect(await answer(first.port)).toBe('app');
+    const orphans = await haproxyPids(at);
+    const second = await up({ haproxy: binary, resources: [dir], at });
+    expect(await answer(second.port)).toBe('app');
+    expect((await pidsOf(at, 'master.sock')).filter((pid) => orphans.includes(pid))).toEqual([]);
+  });
+}, versionsOfOwnLogic);

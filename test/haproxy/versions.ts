@@ -6,6 +6,7 @@ import {
   type HaproxyMinor,
 } from '../../tools/haproxy/index.ts';
 import { recordedReason } from '../../tools/haproxy/unavailable-record.ts';
+import { hasAllVersions } from '../support/soak.ts';
 
 /** A HAProxy to test with. */
 export interface Haproxy {
@@ -14,9 +15,10 @@ export interface Haproxy {
   readonly binary: string;
 }
 
-/** For tests that do not depend on the version of HAProxy: the newest one. The long run takes all versions. */
-export const versionsOfOwnLogic: readonly HaproxyMinor[] =
-  process.env['HAPTIC_SOAK'] === '1' ? supportedVersions : supportedVersions.slice(-1);
+/** For tests that do not depend on the version of HAProxy: the newest one. `HAPTIC_VERSIONS=all` and the long run take all versions. */
+export const versionsOfOwnLogic: readonly HaproxyMinor[] = hasAllVersions
+  ? supportedVersions
+  : supportedVersions.slice(-1);
 
 /** Why this machine lacks a version. */
 interface Missing {
@@ -40,7 +42,7 @@ export function forEachVersion(
   }
 }
 
-/** For tests that take long: the newest version and one older version. The long run takes all versions. */
+/** For tests that take long: the newest version and one older version. `HAPTIC_VERSIONS=all` and the long run take all versions. */
 export function forNewestAnd(older: HaproxyMinor, declare: (haproxy: Haproxy) => void): void {
   forEachVersion(declare, [...new Set([...versionsOfOwnLogic, older])]);
 }

@@ -19,7 +19,7 @@ import { freePort } from '../haproxy/free-port.ts';
 import { startHaproxy } from '../haproxy/start-haproxy.ts';
 import { siteOptions } from '../features/site.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { seed as firstSeed, seeded } from '../random.ts';
 import { routes as guardedRoutes } from '../requests/reading-cases.ts';
 import type { Request } from '../routing/oracle.ts';
@@ -142,7 +142,7 @@ async function compare(
   return wire.status;
 }
 
-forNewestAnd('3.0', (haproxy) => {
+forEachVersion((haproxy) => {
   test(`why agrees with the wire for ${SETS * REQUESTS} random requests over ${SETS} random rule sets`, async () => {
     const { port } = await upstream();
     await using controller = await compose({
@@ -209,4 +209,4 @@ forNewestAnd('3.0', (haproxy) => {
     }
     expect(refusals).toBeGreaterThan(10);
   });
-});
+}, versionsOfOwnLogic);

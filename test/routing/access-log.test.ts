@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { origin, seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { apps } from './objects.ts';
 import { startSite, upstream, type Site } from '../support/proxy.ts';
 import { secureGet } from './tls-client.ts';
@@ -29,7 +29,7 @@ async function logOf({ port, haproxy }: Site): Promise<readonly Record<string, u
     .filter((line) => line['host'] === host);
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   const start = (settings: object): Promise<Site> =>
     startSite(haproxy, {
       objects,

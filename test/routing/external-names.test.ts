@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { dnsServer } from '../haproxy/dns-server.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { startSite } from '../support/proxy.ts';
 
@@ -61,7 +61,7 @@ function objects(port: number): Readonly<Record<string, readonly KubeObject[]>> 
   };
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test('fault 67, fault 68: HAProxy resolves the name of a Service without ports, and again when it changes', async () => {
     let address: string = addresses[0];
     const dns = await dnsServer(() => address);

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ask, echo, echoPort, listening, type Question } from '../features/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { serviceObject, sliceObject } from './rules.ts';
 import { startSite } from '../support/proxy.ts';
@@ -275,5 +275,5 @@ export function testIsolation(runsOfEachVersion: number): void {
       },
       60_000 + runsOfEachVersion * 10_000,
     );
-  });
+  }, versionsOfOwnLogic);
 }

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { DIALECTS } from '../../lib/presets/src/shipped-libraries.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { hapticCommand } from '../program/index.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -49,11 +49,13 @@ forEachVersion((haproxy) => {
   test('the shipped libraries pass their validation tests', async () => {
     expect(await validate(haproxy.binary)).toMatchObject(allPassed(11));
   });
+});
 
+forEachVersion((haproxy) => {
   test('they pass them with other settings', async () => {
     const folder = await tempDir();
     await writeFile(join(folder, 'config.yaml'), OPERATORS);
     const dialects = DIALECTS.flatMap((name) => ['--annotations', name]);
     expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed(14));
   });
-});
+}, versionsOfOwnLogic);

@@ -10,7 +10,7 @@ import { CertificateAuthority } from '../cluster/certificates.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { listen } from '../haproxy/listen.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { noise } from '../random.ts';
 import { grpcClient, grpcServer } from './grpc-echo.ts';
 import { apps, namespace, type App } from './objects.ts';
@@ -54,7 +54,7 @@ async function checksum(chunks: AsyncIterable<Buffer>): Promise<object> {
 const largeSum = await checksum(Readable.from(large));
 const nextRequest = () => once(web, 'request') as Promise<[IncomingMessage, ServerResponse]>;
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   let site: Site;
   let secure: number;
   beforeAll(async () => {

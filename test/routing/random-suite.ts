@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { seed as first } from '../random.ts';
 import { withoutFastPath } from './libraries.ts';
 import { randomSet, requestsPerSet } from './random-run.ts';
@@ -10,7 +10,7 @@ const SETS_ON_OLDER = 4;
 
 /** Declares tests that compare HAProxy with the oracle, for this many random rule sets and each version. */
 export function compareWithOracle(most: number): void {
-  forEachVersion((haproxy) => {
+  forNewestAnd('3.0', (haproxy) => {
     const sets = versionsOfOwnLogic.includes(haproxy.minor) ? most : SETS_ON_OLDER;
     test(`${sets} random rule sets, ${sets * requestsPerSet} requests, are decided as the oracle does`, async () => {
       const { port: upstreamPort } = await upstream();

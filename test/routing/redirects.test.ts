@@ -1,6 +1,6 @@
 import type { Redirect, Route, RouteSource } from '@haptic/routing';
 import { expect, test } from 'vitest';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { ruleSource } from './rules.ts';
 import { startSite } from '../support/proxy.ts';
@@ -56,7 +56,7 @@ function source(conditions: Route['conditions']): RouteSource {
   };
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test.each([
     ['plain', []],
     ['conditional', [{ kind: 'method', value: 'GET' }]],

@@ -158,7 +158,7 @@ forEachVersion((haproxy) => {
     const paths = ['/', '//path', '/lookup'];
     expect(await Promise.all(paths.map((path) => https('slow.test', { path })))).toEqual([200, 403, 403]);
   });
-});
+}, versionsOfOwnLogic);
 
 forEachVersion(({ binary }) => {
   test('released copies of everything pass the validation tests of the libraries', async () => {

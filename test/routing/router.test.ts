@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { requestBytes, type HeaderOrQuery, type Rule } from './case-table.ts';
 import { replaceOnce } from './libraries.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
@@ -36,7 +36,7 @@ async function residentMegabytes({ haproxy }: Site): Promise<number> {
   return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024;
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test('a list that needs several map lines works to its end', async () => {
     const rules = Array.from({ length: 600 }, (_, order) => {
       return rule(order, '/', {

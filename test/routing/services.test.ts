@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { listen } from '../haproxy/listen.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { apps, ingressOf } from './objects.ts';
 import { startSite, type Site } from '../support/proxy.ts';
 
@@ -62,7 +62,7 @@ async function servers({ port }: Site, name: string): Promise<string> {
   return [...seen].toSorted().join(' ');
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   let site: Site;
   beforeAll(async () => {
     process.env['HAPTIC_ZONE'] = 'north';

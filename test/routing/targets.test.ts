@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { caseRules } from './case-run.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { haproxyName, ruleSource, servicesOf } from './rules.ts';
@@ -18,7 +18,7 @@ async function countsOf(site: Site, path: string): Promise<Readonly<Record<strin
   return counts;
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test('traffic is shared by weight', async () => {
     const objects = servicesOf(caseRules, (await upstream()).port);
     const site = await startSite(haproxy, { sources: [ruleSource(caseRules)], objects });

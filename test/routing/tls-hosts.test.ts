@@ -6,7 +6,7 @@ import { objectRef, type ClientCertificates, type HostTls } from '@haptic/routin
 import { expect, test } from 'vitest';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import type { Seen } from '../haproxy/origin.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { handshake, secureGet, type SecureAnswer, type SecureRequest } from './tls-client.ts';
 import { tlsOrigin } from './tls-origin.ts';
@@ -58,7 +58,7 @@ function forwarded({ body }: SecureAnswer): Readonly<Record<string, string>> {
   return Object.fromEntries((JSON.parse(body) as Seen).headers);
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   const ownListener = { 'frontend-bind-own': { template: '{# include "ssl-bind-options" #}' } };
   test.each([
     ['are resumed by default', {}, true],

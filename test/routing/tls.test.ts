@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forNewestAnd } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { render, type Site } from '../support/proxy.ts';
 import { handshake } from './tls-client.ts';
@@ -83,7 +83,7 @@ const wildcards = await Promise.all(
 );
 const wide = [{ hosts: ['*.x.test', '*.y.test'], secretName: 'wide' }];
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test('faults 23, 29: each host has the certificate of its Secret; a bad Secret affects only its own hosts', async () => {
     const garbage = { cert: 'garbage', key: 'garbage' };
     const [shop, other] = [

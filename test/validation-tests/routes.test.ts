@@ -13,7 +13,7 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { noProcesses, processesIn } from '../haproxy/processes.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 
 const { cert, key } = await (
   await CertificateAuthority.create('test')
@@ -263,4 +263,4 @@ frontend more from base
     child.kill('SIGKILL');
     await noProcesses(dir);
   });
-});
+}, versionsOfOwnLogic);

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { noProcesses } from '../haproxy/processes.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
 import { startValidator } from './start-validator.ts';
@@ -59,4 +59,4 @@ forEachVersion(({ binary }) => {
     await judge.dispose();
     expect(await readdir(temp)).toEqual([]);
   });
-});
+}, versionsOfOwnLogic);

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { noProcesses, processesIn } from '../haproxy/processes.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
 import { startValidator, starters } from './start-validator.ts';
@@ -73,7 +73,7 @@ forEachVersion(({ binary }) => {
       expect(await readdir(temp)).toEqual([]);
     });
   });
-});
+}, versionsOfOwnLogic);
 
 test('an answer that is not wanted any more is not begun', async () => {
   const { judge, temp } = await startValidator('/bin/true');

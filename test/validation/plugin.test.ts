@@ -3,7 +3,7 @@ import { askValidator, memoryLog, pluginContract } from '@haptic/core/testing';
 import { VALIDATOR_BINARY, type Candidate, type Provenance } from '@haptic/core/contract';
 import { describe, expect, test } from 'vitest';
 import validator from '../../plugins/validator-haproxy/src/index.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
 import { script } from './start-validator.ts';
@@ -67,7 +67,7 @@ forEachVersion(({ binary, minor }) => {
       new RegExp(`^${minor.replace('.', '\\.')}\\.`),
     );
   });
-});
+}, versionsOfOwnLogic);
 
 test('a missing binary, and one that is not HAProxy, are start errors with the mend', async () => {
   await expect(

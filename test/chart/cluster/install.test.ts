@@ -2,11 +2,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { forEachCluster } from '../../cluster/index.ts';
+import { kubeMinors, type KubePrograms } from '../../../tools/kube/index.ts';
+import { forEachCluster, minorsOfOwnLogic, type ClusterAccess } from '../../cluster/index.ts';
 import { tempDir } from '../../haproxy/temp-dir.ts';
 import { until } from '../../haproxy/until.ts';
 import { sharedDefinitions } from '../../kube/definitions.ts';
 import { chart, helm, profiles, renderText } from '../helm.ts';
+import { hasAllVersions } from '../../support/soak.ts';
 import { foreignDefinitions } from './foreign-definitions.ts';
 
 /** Kinds of the chart. */
@@ -16,13 +18,17 @@ const KINDS = [
   'ingressclasses,validatingwebhookconfigurations',
 ].join(',');
 
-forEachCluster((cluster, programs) => {
-  async function kubectl(args: readonly string[], input = ''): Promise<string> {
+function kubectlOf(cluster: () => ClusterAccess, programs: KubePrograms) {
+  return async (args: readonly string[], input = ''): Promise<string> => {
     const dir = await tempDir();
     await writeFile(join(dir, 'kubeconfig'), cluster().adminKubeconfig);
     const flags = [`--kubeconfig=${dir}/kubeconfig`, `--cache-dir=${dir}/cache`];
     return (await execa(programs.kubectl, [...args, ...flags], { input, timeout: 120_000 })).stdout;
-  }
+  };
+}
+
+forEachCluster((cluster, programs) => {
+  const kubectl = kubectlOf(cluster, programs);
 
   test('a release is installed, changed and removed without a trace', async () => {
     await using namespace = await cluster().namespace({ 'pod-security.kubernetes.io/enforce': 'restricted' });
@@ -43,26 +49,34 @@ forEachCluster((cluster, programs) => {
     await helm(['uninstall', release, args[0]!], { kubeconfig });
     expect(await ofRelease(KINDS)).toBe('');
   });
+}, minorsOfOwnLogic);
 
-  describe('every object and every field is known to the API server', () => {
-    beforeAll(async () => {
-      await sharedDefinitions(cluster().api);
-      const files = (await foreignDefinitions()).map((file) => `--filename=${file}`);
-      await kubectl(['apply', '--server-side', ...files]);
-      await kubectl(['wait', '--for=condition=Established', '--timeout=60s', ...files]);
-    });
+// The oldest release knows the fewest fields.
+forEachCluster(
+  (cluster, programs) => {
+    const kubectl = kubectlOf(cluster, programs);
 
-    test.each(profiles)('with the profile $name', async ({ name, file }) => {
-      await using namespace = await cluster().namespace();
-      const text = await renderText({ namespace: namespace.name, args: [`--values=${file}`] });
-      // Libraries are large and alike in all profiles, and one profile has them all.
-      const documents = text
-        .split(/^(?=---\n)/m)
-        .filter((document) => name === 'everything' || !/^kind: HAProxyTemplateLibrary$/m.test(document));
-      await kubectl(
-        ['apply', '--server-side', '--dry-run=server', '--validate=strict', '--filename=-'],
-        documents.join(''),
-      );
+    describe('every object and every field is known to the API server', () => {
+      beforeAll(async () => {
+        await sharedDefinitions(cluster().api);
+        const files = (await foreignDefinitions()).map((file) => `--filename=${file}`);
+        await kubectl(['apply', '--server-side', ...files]);
+        await kubectl(['wait', '--for=condition=Established', '--timeout=60s', ...files]);
+      });
+
+      test.each(profiles)('with the profile $name', async ({ name, file }) => {
+        await using namespace = await cluster().namespace();
+        const text = await renderText({ namespace: namespace.name, args: [`--values=${file}`] });
+        // Libraries are large and alike in all profiles, and one profile has them all.
+        const documents = text
+          .split(/^(?=---\n)/m)
+          .filter((document) => name === 'everything' || !/^kind: HAProxyTemplateLibrary$/m.test(document));
+        await kubectl(
+          ['apply', '--server-side', '--dry-run=server', '--validate=strict', '--filename=-'],
+          documents.join(''),
+        );
+      });
     });
-  });
-});
+  },
+  hasAllVersions ? kubeMinors : kubeMinors.slice(0, 1),
+);

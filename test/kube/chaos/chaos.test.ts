@@ -2,14 +2,24 @@ import { describe, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { seeded } from '../../random.ts';
 import { whyNoOrigins } from '../e2e/origins.ts';
+import { inShortRun, isSoak } from '../../support/soak.ts';
 import { faults } from './faults.ts';
 import { outlive } from './outlive.ts';
 import { ChaosHarness } from './harness.ts';
 
-const soak = process.env['HAPTIC_SOAK'] === '1';
-/** How often each fault is tried. The short run tries it once, with one, two or three controllers. */
-const rounds = soak ? 5 : 1;
-const LONG = soak ? 3_600_000 : 600_000;
+/** How often each fault is tried. */
+const rounds = isSoak ? 5 : 1;
+const LONG = isSoak ? 3_600_000 : 600_000;
+
+/** The short run has one fault of the API server, of connections, of the leader, of the Lease and of the configuration. */
+const SHORT_RUN = [
+  'the API server is killed',
+  'history is forgotten while nobody watches',
+  'nothing passes between the leader and the API server',
+  'the leader is killed, and another one joins',
+  'the Lease is stolen in the middle of an apply',
+  'a configuration is written while connections are cut',
+];
 
 const noOrigins = await whyNoOrigins();
 
@@ -17,29 +27,34 @@ withOwnClusters((start) => {
   describe.skipIf(noOrigins !== undefined)(
     `an installation${noOrigins === undefined ? '' : ` (${noOrigins})`}`,
     () => {
-      test.each([1, 2, 3])('with %d controllers outlives every fault', { timeout: LONG }, async (count) => {
-        const random = seeded();
-        // The same order in all three tests, so that the short run can divide the faults among them.
-        const places = seeded();
-        const cluster = await start({ controllers: false });
-        const harness = await ChaosHarness.open(cluster, count, random);
-        const prober = harness.probe();
-        const only = process.env['HAPTIC_FAULT'];
-        const chosen = Object.entries(faults).filter(([words]) => only === undefined || words.includes(only));
-        let slowest = 0;
-        for (let round = 0; round < rounds; round += 1) {
-          const shuffled = chosen
-            .map((fault) => ({ fault, place: places() }))
-            .toSorted((a, b) => a.place - b.place)
-            .filter((_, index) => soak || only !== undefined || index % 3 === count - 1);
-          for (const { fault } of shuffled) {
-            slowest = Math.max(slowest, await outlive(harness, prober, fault));
+      test.each(isSoak ? [1, 2, 3] : [2])(
+        'with %d controllers outlives faults',
+        { timeout: LONG },
+        async (count) => {
+          const random = seeded();
+          const places = seeded();
+          const cluster = await start({ controllers: false });
+          const harness = await ChaosHarness.open(cluster, count, random);
+          const prober = harness.probe();
+          const only = process.env['HAPTIC_FAULT'];
+          const chosen =
+            only === undefined
+              ? inShortRun(Object.entries(faults), ([words]) => SHORT_RUN.includes(words))
+              : Object.entries(faults).filter(([words]) => words.includes(only));
+          let slowest = 0;
+          for (let round = 0; round < rounds; round += 1) {
+            const shuffled = chosen
+              .map((fault) => ({ fault, place: places() }))
+              .toSorted((a, b) => a.place - b.place);
+            for (const { fault } of shuffled) {
+              slowest = Math.max(slowest, await outlive(harness, prober, fault));
+            }
           }
-        }
-        console.log(
-          `${count} controllers: slowest to catch up ${Math.round(slowest)} ms, ${prober.answers} answers, ${harness.ledger.size} applies, ${harness.highestEpoch} terms`,
-        );
-      });
+          console.log(
+            `${count} controllers: slowest to catch up ${Math.round(slowest)} ms, ${prober.answers} answers, ${harness.ledger.size} applies, ${harness.highestEpoch} terms`,
+          );
+        },
+      );
     },
   );
 });

@@ -11,6 +11,7 @@ import { configObject, libraryObject, testsOf } from '../../support/config-objec
 import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
 import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
+import { inShortRun } from '../../support/soak.ts';
 
 const noOrigins = await whyNoOrigins();
 const SLOW = 360_000;
@@ -156,64 +157,70 @@ forEachCluster(
     describe.skipIf(noOrigins !== undefined)(
       `the webhook${noOrigins === undefined ? '' : ` (${noOrigins})`}`,
       () => {
-        test.each(refused)('goes on with $what', { timeout: SLOW }, async ({ reason, words, ...content }) => {
-          await using namespace = await cluster().namespace();
-          const haproxy = await haproxyBinary('3.4');
-          const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
-          const { addresses, port } = await startOrigins(1);
-          const [address = ''] = addresses;
-          await installation.install();
-          await installation.apply(
-            ingressClass,
-            ingress('app', { host: 'app.test' }),
-            service('app'),
-            slice('app', [address], port),
-          );
-          const pod = await installation.startPod('haproxy-0', haproxy);
-          const webhook = await WebhookPlace.open(installation.at.dir);
-          const options = { host: '127.0.0.1', port: webhook.port, tls: webhook.tls };
-          const plugins = [judge, { use: '@haptic/admission', enabled: true, options }];
-          const first = await installation.startController([pod], { haproxy, plugins });
-          await installation.untilAnswers(pod, 'app.test', address, first);
-          await webhook.register(cluster(), `haptic-${namespace.name}`, {
-            ingresses: validatedWatch({ namespaces: [namespace.name] }),
-          });
-          // API servers take a moment to follow a new webhook.
-          await until(async () => (await wrongWith(installation, first)).length === 0, patience);
+        test.each(inShortRun(refused, (_, index) => index === 1))(
+          'goes on with $what',
+          { timeout: SLOW },
+          async ({ reason, words, ...content }) => {
+            await using namespace = await cluster().namespace();
+            const haproxy = await haproxyBinary('3.4');
+            const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);
+            const { addresses, port } = await startOrigins(1);
+            const [address = ''] = addresses;
+            await installation.install();
+            await installation.apply(
+              ingressClass,
+              ingress('app', { host: 'app.test' }),
+              service('app'),
+              slice('app', [address], port),
+            );
+            const pod = await installation.startPod('haproxy-0', haproxy);
+            const webhook = await WebhookPlace.open(installation.at.dir);
+            const options = { host: '127.0.0.1', port: webhook.port, tls: webhook.tls };
+            const plugins = [judge, { use: '@haptic/admission', enabled: true, options }];
+            const first = await installation.startController([pod], { haproxy, plugins });
+            await installation.untilAnswers(pod, 'app.test', address, first);
+            await webhook.register(cluster(), `haptic-${namespace.name}`, {
+              ingresses: validatedWatch({ namespaces: [namespace.name] }),
+            });
+            // API servers take a moment to follow a new webhook.
+            await until(async () => (await wrongWith(installation, first)).length === 0, patience);
 
-          // The invalid configuration arrives while the previous one serves.
-          await served(pod, () =>
-            steadyWhile(installation, first, async () => {
-              await installation.apply(...objects(installation, content));
-              expect(await untilSays(installation, reason)).toMatch(words);
-            }),
-          );
-          await installation.apply(ingress('second', { host: 'second.test', service: 'app' }));
-          await installation.untilAnswers(pod, 'second.test', address, first);
+            // The invalid configuration arrives while the previous one serves.
+            await served(pod, () =>
+              steadyWhile(installation, first, async () => {
+                await installation.apply(...objects(installation, content));
+                expect(await untilSays(installation, reason)).toMatch(words);
+              }),
+            );
+            await installation.apply(ingress('second', { host: 'second.test', service: 'app' }));
+            await installation.untilAnswers(pod, 'second.test', address, first);
 
-          // After a restart the former configuration still validates changes, and the pods keep serving.
-          const again = await served(pod, async () => {
-            process.kill(first.pid, 'SIGTERM');
-            expect(await first.ended).toBe(0);
-            const controller = await installation.startController([pod], { haproxy, plugins });
-            await controller.untilLogged('a configuration was rejected');
-            expect((await controller.health('/livez')).status).toBe(200);
-            expect((await controller.health('/readyz')).status).toBe(503);
-            await until(async () => (await answer(installation, 'good.test')) === 'admitted', patience);
-            expect(await answer(installation, '*.bad.test')).toContain('the host *.bad.test is not allowed');
-            return controller;
-          });
-          expect(await installation.answer(pod, 'second.test')).toBe(address);
+            // After a restart the former configuration still validates changes, and the pods keep serving.
+            const again = await served(pod, async () => {
+              process.kill(first.pid, 'SIGTERM');
+              expect(await first.ended).toBe(0);
+              const controller = await installation.startController([pod], { haproxy, plugins });
+              await controller.untilLogged('a configuration was rejected');
+              expect((await controller.health('/livez')).status).toBe(200);
+              expect((await controller.health('/readyz')).status).toBe(503);
+              await until(async () => (await answer(installation, 'good.test')) === 'admitted', patience);
+              expect(await answer(installation, '*.bad.test')).toContain(
+                'the host *.bad.test is not allowed',
+              );
+              return controller;
+            });
+            expect(await installation.answer(pod, 'second.test')).toBe(address);
 
-          // The configuration is corrected without a restart.
-          await served(pod, async () => {
-            await installation.apply(...objects(installation));
-            await untilSays(installation, 'ValidationSucceeded');
-            await until(async () => (await wrongWith(installation, again)).length === 0, patience);
-          });
-          await installation.apply(ingress('third', { host: 'third.test', service: 'app' }));
-          await installation.untilAnswers(pod, 'third.test', address, again);
-        });
+            // The configuration is corrected without a restart.
+            await served(pod, async () => {
+              await installation.apply(...objects(installation));
+              await untilSays(installation, 'ValidationSucceeded');
+              await until(async () => (await wrongWith(installation, again)).length === 0, patience);
+            });
+            await installation.apply(ingress('third', { host: 'third.test', service: 'app' }));
+            await installation.untilAnswers(pod, 'third.test', address, again);
+          },
+        );
       },
     );
   },

@@ -6,6 +6,7 @@ import { configObject, libraryObject } from '../../support/config-objects.ts';
 import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
 import { Installation, type Controller, type HaproxyPod } from '../../support/installation.ts';
+import { inShortRun } from '../../support/soak.ts';
 
 const noOrigins = await whyNoOrigins();
 const SLOW = 240_000;
@@ -47,11 +48,12 @@ forEachCluster(
     describe.skipIf(noOrigins !== undefined)(
       `a configuration${noOrigins === undefined ? '' : ` (${noOrigins})`}`,
       () => {
-        test.each([
+        const orders: readonly [string, readonly number[]][] = [
           ['the one that is needed first', [0, 1, 2]],
           ['the one that needs it first', [1, 0, 2]],
           ['the config first', [2, 1, 0]],
-        ])(
+        ];
+        test.each(inShortRun(orders, ([name]) => name === 'the one that needs it first'))(
           'of several objects is taken once it is whole, written with %s',
           { timeout: SLOW },
           async (_, order) => {

@@ -5,7 +5,7 @@ import { getObject, leaseResource, replaceObject } from '@haptic/kube';
 import kubeConnection from '@haptic/kube-connection';
 import leader from '@haptic/leader';
 import { describe, expect, test } from 'vitest';
-import { forEachCluster } from '../../cluster/index.ts';
+import { forEachCluster, minorsOfOwnLogic } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { until } from '../../haproxy/until.ts';
 import { controllerKubeconfig } from './kubeconfig.ts';
@@ -188,4 +188,4 @@ forEachCluster((cluster) => {
       expect(await getObject(cluster().api, lease(namespace.name))).toBeUndefined();
     });
   });
-});
+}, minorsOfOwnLogic);

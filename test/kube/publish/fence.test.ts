@@ -9,7 +9,7 @@ import {
 } from '@haptic/kube';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { onlyOver } from '../../../plugins/publish/src/writing/owner.ts';
-import { forEachCluster } from '../../cluster/index.ts';
+import { forEachCluster, minorsOfOwnLogic } from '../../cluster/index.ts';
 import { sharedDefinitions } from '../definitions.ts';
 
 interface Kind {
@@ -114,4 +114,4 @@ forEachCluster((cluster) => {
       });
     },
   );
-});
+}, minorsOfOwnLogic);

@@ -10,8 +10,8 @@ import { closedLoop, MIB, percentile, residentMemory, tell, timeUntil } from './
 import { counted } from './metrics.ts';
 import { createForeignIngresses, createReleases, resources, siteHost, siteName } from './objects.ts';
 
-/** Goals are printed. A long run fails only far above them, because other work may slow the machine, and a short run never. */
-const FAR_ABOVE = process.env['HAPTIC_SOAK'] === '1' ? 3 : Infinity;
+/** Goals are printed. A run fails only far above them, because other work may slow the machine. */
+const FAR_ABOVE = 3;
 
 export function expectNotFarAbove(what: string, value: number, goal: number): void {
   expect(value, `${what}; the goal is ${goal}`).toBeLessThan(goal * FAR_ABOVE);

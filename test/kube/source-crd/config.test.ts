@@ -1,7 +1,7 @@
 import { createObject, deleteObject, getObject, replaceObject } from '@haptic/kube';
 import type { KubeObject } from '@haptic/core/contract';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { forEachCluster, proxyTo } from '../../cluster/index.ts';
+import { forEachCluster, minorsOfOwnLogic, proxyTo } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { configs, libraries, sharedDefinitions } from '../definitions.ts';
 import { sourceHarness, type SourceHarness as World } from './harness.ts';
@@ -142,4 +142,4 @@ forEachCluster((cluster) => {
       expect(here.source.configChanges()).toBe(before + 1);
     });
   });
-});
+}, minorsOfOwnLogic);

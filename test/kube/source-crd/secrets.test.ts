@@ -1,7 +1,7 @@
 import type { ObjectInterest } from '@haptic/core/contract';
 import { deleteObject } from '@haptic/kube';
 import { describe, expect, test } from 'vitest';
-import { forEachCluster, proxyTo } from '../../cluster/index.ts';
+import { forEachCluster, minorsOfOwnLogic, proxyTo } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import {
   change,
@@ -129,4 +129,4 @@ forEachCluster((cluster) => {
       await untilNames(filled, 'secrets', ['cert', 'last']);
     });
   });
-});
+}, minorsOfOwnLogic);

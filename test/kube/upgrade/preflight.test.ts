@@ -25,6 +25,7 @@ const widgets = { apiVersions: ['example.com/v1'], resources: 'widgets' };
 const validators = [{ name: 'policy', socketPath: '/nonexistent/policy.sock', files: ['*'] }];
 const judge = `
 import { z } from '@haptic/core/contract';
+import { isSoak } from '../../support/soak.ts';
 const refuse = (candidate, findings) => findings.add({ severity: 'error', message: 'not on Fridays' });
 const setup = ({ hooks }) => hooks.validate.tap('own', refuse);
 export default { name: 'own', apiVersion: 1, judge: 'custom', options: z.object({}), setup };
@@ -103,18 +104,21 @@ forEachCluster(
       });
     });
 
-    test('with every library, its processes together stay below half of the memory limit of the Job', async () => {
-      const values = { libraries: { annotations: ['ingress-nginx', 'haproxy-ingress', 'haproxytech'] } };
-      const job = (await render({ values })).hooks.find(
-        ({ kind, metadata }) => kind === 'Job' && metadata.name === 'haptic-preflight',
-      )!;
-      const [, gibibytes] = /"limits":\{[^}]*"memory":"(\d+)Gi"/.exec(JSON.stringify(job))!;
-      const { output, peakMiB } = await measuredPreflight(values, await asAnyone());
-      console.log(`haptic preflight with every library: ${peakMiB} MiB`);
-      expect(output).toMatch(/^0: /);
-      expect(peakMiB).toBeGreaterThan(50);
-      expect(peakMiB).toBeLessThan((Number(gibibytes) * 1024) / 2);
-    });
+    test.runIf(isSoak)(
+      'with every library, its processes together stay below half of the memory limit of the Job',
+      async () => {
+        const values = { libraries: { annotations: ['ingress-nginx', 'haproxy-ingress', 'haproxytech'] } };
+        const job = (await render({ values })).hooks.find(
+          ({ kind, metadata }) => kind === 'Job' && metadata.name === 'haptic-preflight',
+        )!;
+        const [, gibibytes] = /"limits":\{[^}]*"memory":"(\d+)Gi"/.exec(JSON.stringify(job))!;
+        const { output, peakMiB } = await measuredPreflight(values, await asAnyone());
+        console.log(`haptic preflight with every library: ${peakMiB} MiB`);
+        expect(output).toMatch(/^0: /);
+        expect(peakMiB).toBeGreaterThan(50);
+        expect(peakMiB).toBeLessThan((Number(gibibytes) * 1024) / 2);
+      },
+    );
 
     test.each([
       ['GET /apis', 500, /^2: .*failed cluster: GET \/apis: 500/s],

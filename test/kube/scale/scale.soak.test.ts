@@ -11,12 +11,7 @@ import {
   measureHandOver,
 } from './steps.ts';
 
-const soak = process.env['HAPTIC_SOAK'] === '1';
-/** The goals apply to the large numbers; the small ones only test that the measurement works. */
-const size = soak
-  ? { sites: 3_000, changes: 50, writes: 100, ingresses: 40_000, releases: 500, bytes: 900_000 }
-  : { sites: 100, changes: 10, writes: 10, ingresses: 200, releases: 5, bytes: 900_000 };
-const LONG = soak ? 3_600_000 : 300_000;
+const size = { sites: 3_000, changes: 50, writes: 100, ingresses: 40_000, releases: 500, bytes: 900_000 };
 
 const noOrigins = await whyNoOrigins();
 
@@ -25,10 +20,9 @@ withOwnClusters((start) => {
     `${size.sites} sites${noOrigins === undefined ? '' : ` (${noOrigins})`}`,
     () => {
       test.each([
-        // The short run takes the installation with more kinds of objects.
-        ...(soak ? [['without certificates', false] as const] : []),
-        ['with one certificate each', true] as const,
-      ])('are served soon after a start, %s', { timeout: LONG }, async (_, certificates) => {
+        ['without certificates', false],
+        ['with one certificate each', true],
+      ])('are served soon after a start, %s', async (_, certificates) => {
         const cluster = await start({ controllers: false });
         const harness = await ScaleHarness.open(cluster, { sites: size.sites, certificates });
         const webhook = await Webhook.prepare(harness);

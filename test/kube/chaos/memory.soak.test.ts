@@ -6,9 +6,7 @@ import { faults } from './faults.ts';
 import { outlive } from './outlive.ts';
 import { ChaosHarness } from './harness.ts';
 
-const soak = process.env['HAPTIC_SOAK'] === '1';
-const rounds = soak ? 30 : 3;
-const LONG = soak ? 3_600_000 : 600_000;
+const rounds = 30;
 const MIB = 1024 * 1024;
 const noOrigins = await whyNoOrigins();
 
@@ -17,7 +15,8 @@ const names = [
   'every connection is cut',
   'a configuration is written object by object',
   'a broken configuration is written, and mended',
-  ...(soak ? (['history is forgotten while nobody watches', 'the API server is killed'] as const) : []),
+  'history is forgotten while nobody watches',
+  'the API server is killed',
 ] as const;
 
 function mean(numbers: readonly number[]): number {
@@ -28,7 +27,7 @@ withOwnClusters((start) => {
   describe.skipIf(noOrigins !== undefined)(
     `memory${noOrigins === undefined ? '' : ` (${noOrigins})`}`,
     () => {
-      test(`of one process is the same after ${rounds} rounds of faults`, { timeout: LONG }, async () => {
+      test(`of one process is the same after ${rounds} rounds of faults`, async () => {
         const cluster = await start({ controllers: false });
         const harness = await ChaosHarness.open(cluster, 1, seeded(1));
         const prober = harness.probe();
@@ -44,7 +43,7 @@ withOwnClusters((start) => {
         const [, ...warm] = heaps;
         const third = Math.ceil(warm.length / 3);
         const grown = mean(warm.slice(-third)) - mean(warm.slice(0, third));
-        expect(grown / MIB, 'MiB more in the last rounds than in the first').toBeLessThan(soak ? 2 : 4);
+        expect(grown / MIB, 'MiB more in the last rounds than in the first').toBeLessThan(2);
       });
     },
   );
