@@ -1,33 +1,27 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { main } from '@haptic/cli';
 import { anyHaproxy, HaproxyUnavailable } from '../../tools/haproxy/index.ts';
-import { endpointSlice, startOrigins } from './origins.ts';
+import { startPlayground } from './playground.ts';
 
-/** Installs HAProxy if there is none, starts the servers, and runs `haptic up` on the folder `resources`. */
+/** Installs HAProxy if there is none, starts the servers, and runs `haptic up` on the folder `resources` and the playground. */
 async function start(): Promise<void> {
   const haproxy = await anyHaproxy({ log: (line) => console.error(line) });
-  const { origins, stop } = await startOrigins(['hello', 'shop', 'cart']);
-  const endpoints = await mkdtemp(join(tmpdir(), 'haptic-quickstart-'));
+  const generated = await mkdtemp(join(tmpdir(), 'haptic-quickstart-'));
+  const folder = process.env['PLAYGROUND'] ?? join(import.meta.dirname, '../../playground');
+  const playground = await startPlayground(folder, generated);
   try {
-    for (const origin of origins) {
-      await writeFile(join(endpoints, `${origin.service}.json`), endpointSlice(origin));
-    }
-    const resources = join(import.meta.dirname, 'resources');
     await main([
       'up',
-      '--haproxy',
-      haproxy,
-      '--resources',
-      resources,
-      '--resources',
-      endpoints,
+      `--haproxy=${haproxy}`,
+      ...playground.resources.map((path) => `--resources=${path}`),
+      `--config=${process.env['HAPTIC_CONFIG'] ?? playground.config}`,
       ...process.argv.slice(2),
     ]);
   } finally {
-    stop();
-    await rm(endpoints, { recursive: true, force: true });
+    playground.stop();
+    await rm(generated, { recursive: true, force: true });
   }
 }
 

@@ -1,15 +1,22 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { freePort } from '../haproxy/free-port.ts';
 import { request } from '../haproxy/raw-request.ts';
+import { tempDir } from '../haproxy/temp-dir.ts';
+import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { secureGet } from '../routing/tls-client.ts';
+import { asYaml, ingress } from '../support/objects.ts';
 import { noTrace, place, processesOf, start, untilServing } from './haptic-process.ts';
+import { renameIntoPlace } from './site.ts';
 
 forEachVersion(() => {
   test('npm start serves the examples, and Ctrl-C ends all processes', async () => {
     const { dir, env } = await place();
     const [port, httpsPort] = [await freePort(), await freePort()];
-    const at = { dir, env: { ...env, HAPTIC_HTTP_PORT: String(port), HAPTIC_HTTPS_PORT: String(httpsPort) } };
+    const ports = { HAPTIC_HTTP_PORT: String(port), HAPTIC_HTTPS_PORT: String(httpsPort) };
+    const playground = await tempDir();
+    const at = { dir, env: { ...env, ...ports, PLAYGROUND: playground } };
     const startedAt = performance.now();
     const run = start('npm', ['start'], at);
     await untilServing(run, () => run.stdout().includes('Ctrl-C stops everything.'));
@@ -31,6 +38,9 @@ forEachVersion(() => {
     expect(await answer('shop.localhost', '/cartoon')).toBe('200 shop answers GET /cartoon');
     expect(await answer('unknown.localhost')).toBe('404 no route');
     expect((await secureGet(httpsPort, 'hello.localhost')).body).toContain('hello answers GET /');
+    const own = asYaml([ingress('app', { host: 'app.localhost' })]);
+    await renameIntoPlace(join(playground, 'objects'), 'app.yaml', own);
+    await until(async () => (await answer('app.localhost')) === '200 app got GET /');
     // The example causes no warning.
     expect(run.stderr()).toBe('');
 
