@@ -83,11 +83,12 @@ test('tests draw random numbers from test/random.ts alone, whose seed is fixed',
   expect(await search(tests, pattern)).toEqual([]);
 });
 
-test('no binary and nothing large is committed', async () => {
+test('nothing large is committed, and no binary but the screenshots of the manual', async () => {
   const found = await Promise.all(
     files.map(async (path) => {
       const { size } = await stat(join(root, path));
       if (size > 1024 * 1024) return [`${path} has ${size} bytes`];
+      if (/^docs\/images\/[\w-]+\.png$/.test(path) && size < 200 * 1024) return [];
       return (await readFile(join(root, path))).includes(0) ? [`${path} is binary`] : [];
     }),
   );
