@@ -51,7 +51,9 @@ function objectsOf({ name, namespace = 'default', port, pods }: Application): re
     metadata: { name: `${name}-${index}`, namespace, labels: { 'kubernetes.io/service-name': name } },
     addressType: 'IPv4',
     ports: [{ ...port, name: '', port: podPort }],
-    endpoints: [{ addresses: ['127.0.0.1'], targetRef: { kind: 'Pod', namespace, name: `${name}-${index}` } }],
+    endpoints: [
+      { addresses: ['127.0.0.1'], targetRef: { kind: 'Pod', namespace, name: `${name}-${index}` } },
+    ],
   }));
   return [
     { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec: { ports: [port] } },

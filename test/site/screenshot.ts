@@ -24,9 +24,15 @@ try {
   onCleanup(() => playground.stop());
   await writeFile(join(folder, 'objects/app.yaml'), asYaml(objects));
   const run = await up({ haproxy: await haproxyBinary('3.4'), resources: playground.resources });
-  for (const [host, count] of Object.entries({ 'api.localhost': 37, 'app.localhost': 124, 'shop.localhost': 58 }))
+  for (const [host, count] of Object.entries({
+    'api.localhost': 37,
+    'app.localhost': 124,
+    'shop.localhost': 58,
+  }))
     for (let sent = 0; sent < count; sent += 1) await request(run.port, { host, path: '/' });
-  const page = await (await startBrowser()).newPage({ viewport: { width: 1100, height: 690 }, deviceScaleFactor: 1.4 });
+  const page = await (
+    await startBrowser()
+  ).newPage({ viewport: { width: 1100, height: 690 }, deviceScaleFactor: 1.4 });
   await page.goto(String(run.events().find(({ event }) => event === 'serving')!['page']));
   await page.screenshot({ path: join(root, 'docs/images/status-page.png') });
 } finally {
