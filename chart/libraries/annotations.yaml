@@ -1,4 +1,4 @@
-# The annotations of HAPTIC. Each sets a field of the feature model. docs/annotations.md explains the declarations.
+# The annotations of HAPTIC. Each sets a field of the feature model. docs/extend/configuration.md explains the declarations.
 
 reservedNames: []
 
@@ -26,7 +26,7 @@ settings:
     fastcgiSections: []
     # Further applications of the firewall's agent that Ingresses may choose, each with the ModSecurity rules that it has.
     wafApplications: {}
-    # Other controllers. While the library of one is off, its annotations get an Event.
+    # Other controllers. While the library of one is off, its annotations get an Event. Append a prefix if yours had its own.
     dialects:
       ingress-nginx: { prefixes: [nginx.ingress.kubernetes.io/], classes: [nginx] }
       haproxy-ingress: { prefixes: [haproxy-ingress.github.io/, ingress.kubernetes.io/], classes: [haproxy-ingress] }

@@ -1,4 +1,4 @@
-# Gateway API. The plugin "gateway" translates the objects; this library opens their ports. docs/gateway.md explains it.
+# Gateway API. The plugin "gateway" translates the objects; this library opens their ports. docs/reference/gateway.md explains it.
 
 reservedNames: []
 
@@ -94,6 +94,7 @@ settings:
       enabled: false
       # Ports of the HAProxy pods; each port of each Gateway takes one.
       firstPort: 20000
+      # The last of these ports.
       lastPort: 23999
       # So many of them are always bound for HTTP, and need no reload.
       httpPorts: 128
@@ -101,6 +102,7 @@ settings:
       portsPerNamespace: 256
       # They replace those of a Gateway's spec.infrastructure.
       annotations: {}
+      # Merged into the spec of each Service.
       spec: { type: LoadBalancer }
 
 maps:

@@ -1,4 +1,4 @@
-# TLS: each host gets the certificate that its Ingress names, chosen by the server name that the client sends. docs/tls.md explains it.
+# TLS: each host gets the certificate that its Ingress names, chosen by the server name that the client sends. docs/concepts/tls.md explains it.
 
 reservedNames: []
 
@@ -15,13 +15,17 @@ settings:
     listeners: {}
     # Secret for hosts without a certificate of their own: "namespace/name". Empty: a self-signed certificate.
     defaultCertificate: ''
+    # The protocols, in order of preference.
     alpn: h2,http/1.1
-    # Mozilla's intermediate profile, guideline 6.0.
+    # The oldest version. This and the next three follow Mozilla's intermediate profile, guideline 6.0.
     minVersion: TLSv1.2
+    # For TLS 1.2 and 1.3.
     curves: X25519:prime256v1:secp384r1
+    # For TLS 1.2.
     ciphers: ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305
+    # For TLS 1.3.
     cipherSuites: TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256
-    # Plain HTTP requests for hosts with a certificate of their own are redirected to this port of the same host.
+    # Plain HTTP requests for hosts with a certificate of their own are redirected to this port of the same host. Codes: 301, 302, 303, 307, 308.
     redirect: { enabled: true, code: 308, port: 443 }
     # The header Strict-Transport-Security, such as "max-age=63072000". Browsers remember it, so it is empty by default.
     hsts: ''

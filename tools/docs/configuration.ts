@@ -5,7 +5,7 @@ import { clusterPreset } from '../../lib/presets/src/index.ts';
 import { keyOf, schemaRows, typeOf, type Schema, type SchemaRow } from './schema-rows.ts';
 import { code, table } from '../../cli/src/docs/table.ts';
 
-const INTRODUCTION = `# Configuration
+const INTRODUCTION = `# Kinds
 
 Every key of the configuration kinds, as \`kubectl explain htplcfg.spec\` shows them. \`npm run docs\` writes this page.
 [Settings](settings.md) lists what the shipped libraries read under \`settings\`, and explains durations and sizes.
@@ -14,7 +14,13 @@ Every key of the configuration kinds, as \`kubectl explain htplcfg.spec\` shows 
 beside one another. Unknown keys are refused.
 `;
 
-/** The text of docs/configuration.md. */
+/** The table of the keys `controller` and `tenancy`, for the page of settings. */
+export function controllerSettings(): string {
+  const [config] = configurationKinds(clusterPreset({}, {}));
+  return tableOf(rowsOf(config!).filter(({ key }) => /^(?:controller|tenancy)\./.test(key)));
+}
+
+/** The text of docs/reference/configuration.md. */
 export function configurationPage(): string {
   const [config, library, published] = configurationKinds(clusterPreset({}, {})) as [
     KindDefinition,

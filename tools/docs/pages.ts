@@ -1,9 +1,15 @@
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { annotationPages } from './annotations.ts';
+import { commandsPage } from './commands.ts';
 import { configurationPage } from './configuration.ts';
+import { eventsPage } from './events.ts';
 import { featureReferencePage } from './features.ts';
+import { metricsPage } from './metrics.ts';
+import { pluginApiPage } from './plugin-api.ts';
+import { pluginOptionsPage } from './plugin-options.ts';
 import { servicesPage } from './services.ts';
+import { settingsPage } from './settings.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
@@ -13,6 +19,12 @@ const docs = fileURLToPath(new URL('../../docs/reference/', import.meta.url));
 export async function pages(): Promise<Readonly<Record<string, string>>> {
   const texts = {
     ...(await annotationPages()),
+    'commands.md': await commandsPage(),
+    'events.md': eventsPage(),
+    'metrics.md': metricsPage(),
+    'plugin-api.md': await pluginApiPage(),
+    'plugin-options.md': pluginOptionsPage(),
+    'settings.md': settingsPage(),
     'configuration.md': configurationPage(),
     'feature-reference.md': featureReferencePage(),
     'services.md': await servicesPage(),

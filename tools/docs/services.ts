@@ -1,37 +1,6 @@
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import manifest from '../../package.json' with { type: 'json' };
-
-const root = join(import.meta.dirname, '../..');
+import { commentAbove, declarationOf, exportedNames, productSources, type Source } from './declarations.ts';
 
 const KEY = /^export const (\w+): ServiceKey<(.+)> =\s+serviceKey\(/gm;
-
-interface Source {
-  readonly path: string;
-  readonly text: string;
-}
-
-function sources(): readonly Source[] {
-  return globSync(
-    manifest.workspaces.map((folder) => `${folder}/src/**/*.ts`),
-    { cwd: root },
-  )
-    .filter((path) => !/\.test\.ts$|\/testing\//.test(path))
-    .toSorted()
-    .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
-}
-
-/** The comment that ends right above a position, or an empty text. */
-function commentAbove(text: string, at: number): string {
-  const before = text.slice(0, at);
-  return before.endsWith('*/\n') ? before.slice(before.lastIndexOf('/**')) : '';
-}
-
-/** The declaration of a service's interface, if it stands beside the key. */
-function declarationOf(type: string, text: string): string {
-  const found = new RegExp(`^export interface ${/^\w+$/.test(type) ? type : '-'}\\b[^]*?^}`, 'm').exec(text);
-  return found === null ? '' : `${commentAbove(text, found.index)}${found[0].replace('export ', '')}\n`;
-}
 
 function providersOf(name: string, all: readonly Source[]): string {
   const providing = all.filter(({ text }) => new RegExp(`(?:provide|offer)\\(\\s*${name}\\b`).test(text));
@@ -45,14 +14,13 @@ function providersOf(name: string, all: readonly Source[]): string {
 /** By exported name, the import paths of the package that have it. */
 async function importPaths(): Promise<ReadonlyMap<string, readonly string[]>> {
   const paths = new Map<string, readonly string[]>();
-  for (const [entry, { source }] of Object.entries(manifest.exports))
-    for (const name of Object.keys((await import(join(root, source))) as object))
-      paths.set(name, [...(paths.get(name) ?? []), join('haptic', entry)]);
+  for (const [path, names] of await exportedNames())
+    for (const name of names) paths.set(name, [...(paths.get(name) ?? []), path]);
   return paths;
 }
 
 export async function servicesPage(): Promise<string> {
-  const [all, paths] = [sources(), await importPaths()];
+  const [all, paths] = [productSources(), await importPaths()];
   const services = all
     .flatMap(({ path, text }) => [...text.matchAll(KEY)].map((key) => ({ path, text, key, name: key[1]! })))
     .filter(({ name }) => paths.has(name))
@@ -71,7 +39,7 @@ export async function servicesPage(): Promise<string> {
     '<!-- Written by `npm run docs` from the declarations of the services. -->',
     '',
     'A [plugin](../extend/plugins.md) gets a service by `use(KEY)`, or by `tryUse(KEY)` if its provider may be absent: `haptic up` has no `kube-connection`, for example.',
-    'Your plugins are set up after the shipped ones. Services of `haptic/agent` exist only [in the agent](../project/agent.md#plugins), and of the others only `METER` does.',
+    'Your plugins are set up after the shipped ones. Services of `haptic/agent` exist only [in the agent](../extend/agent-plugins.md), and of the others only `METER` does.',
     '',
     '| key | import from | provided by |',
     '| --- | --- | --- |',
