@@ -1,4 +1,4 @@
-# One image for all containers of HAPTIC: controller, agent, HAProxy and jobs differ only in the command. See docs/image.md.
+# One image for all containers of HAPTIC: controller, agent, HAProxy and jobs differ only in the command. See docs/operate/image.md.
 ARG NODE_VERSION=24
 ARG HAPROXY_BRANCH=3.4
 ARG HELM_IMAGE=helm-from-source

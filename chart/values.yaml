@@ -26,7 +26,7 @@ commonLabels: {}
 libraries:
   # Serves Ingresses.
   ingress: true
-  # Serves https with the certificates that Ingresses name, and redirects to it (docs/concepts/tls.md).
+  # Serves https with the certificates that Ingresses name, and redirects to it (docs/guides/https.md).
   ssl: true
   # Whose annotations are read: haptic, ingress-nginx, haproxy-ingress, haproxytech. Each includes haptic (docs/concepts/annotations.md).
   annotations: [haptic]
@@ -125,7 +125,7 @@ certificates:
 controller:
   # One leads, the others are ready to take over.
   replicas: 2
-  # The request covers 3,000 sites and their checks, the limit 30,000 (docs/project/performance.md).
+  # The request covers 3,000 sites and their checks, the limit 30,000 (docs/operate/production.md).
   resources:
     requests: { cpu: 100m, memory: 320Mi }
     limits: { memory: 2Gi }
@@ -197,26 +197,26 @@ haproxy:
   hostPorts: {}
   # Use the network of the nodes. HAProxy then listens on `hostPorts`, or on 8080 and 8443 (docs/operate/platforms.md).
   hostNetwork: false
-  # How long a new pod must be ready before the next old one stops: until every load balancer sends to it (docs/operate/install.md).
+  # How long a new pod must be ready before the next old one stops: until every load balancer sends to it (docs/operate/production.md).
   minReadySeconds: 0
   # How pods are replaced, as `strategy` of a Deployment. Empty: a new pod is ready before an old one stops, unless they use ports of the node.
   updateStrategy: {}
-  # How long a pod that stops still accepts connections: until every load balancer has noticed (docs/operate/install.md).
+  # How long a pod that stops still accepts connections: until every load balancer has noticed (docs/operate/production.md).
   shutdownDelaySeconds: 10
   # How long open connections may last after that.
   drainSeconds: 300
-  # Limits also set the threads and connections of HAProxy (docs/project/agent.md).
+  # Limits also set the threads and connections of HAProxy (docs/operate/production.md).
   resources:
     requests: { cpu: 250m, memory: 256Mi }
   # The sidecar that changes and reloads HAProxy.
   agent:
-    # The limit covers the largest message and its files (docs/project/agent.md).
+    # The limit covers the largest message and its files (docs/operate/production.md).
     resources:
       requests: { cpu: 10m, memory: 96Mi }
       limits: { memory: 512Mi }
     # More arguments of `haptic agent`, such as [--reload-interval-min=5s].
     args: []
-    # Plugins of the agent (docs/extend/plugins.md): [{ use: ./audit.mjs }].
+    # Plugins of the agent (docs/extend/agent-plugins.md): [{ use: ./audit.mjs }].
     plugins: []
     # Files of these plugins by name. `--set-file` reads them from disk.
     pluginFiles: {}
@@ -251,7 +251,7 @@ haproxy:
   # Pods of a higher PriorityClass displace others.
   priorityClassName: ''
 
-# For Prometheus and Grafana (docs/reference/metrics.md). All but the dashboard needs the kinds of the Prometheus Operator.
+# For Prometheus and Grafana (docs/guides/prometheus.md). All but the dashboard needs the kinds of the Prometheus Operator.
 monitoring:
   # PodMonitor or ServiceMonitor: scrapes controllers and agents. Empty: neither.
   monitor: ''
@@ -288,7 +288,7 @@ crds:
   # A Job updates them before each release, which Helm itself does not.
   apply: true
 
-# A Job checks each release before any of its objects is applied (docs/operate/upgrades.md).
+# A Job checks each release before any of its objects is applied (docs/operate/preflight.md).
 preRolloutValidation:
   # Switches the Job on. The image must belong to this chart.
   enabled: true

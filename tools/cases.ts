@@ -12,7 +12,7 @@ import { haproxyBinary, isSupported, supportedVersions } from './haproxy/index.t
 
 const HELP = `Usage: npm run cases -- [FILE…] [options]
 
-Sends the requests of a case table through a real HAProxy; docs/cases.md describes the table. Without a file: the shipped table.
+Sends the requests of a case table through a real HAProxy; docs/extend/cases.md describes the table. Without a file: the shipped table.
 
   --haproxy <which>  ${supportedVersions.join(', ')}, all, or the path of a program (default: HAPTIC_HAPROXY, else the newest)
   --id <patterns>    only these cases: 'rw-*,cors-list'

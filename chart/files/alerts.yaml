@@ -1,5 +1,5 @@
 # The alerts of the PrometheusRule. The chart replaces CONTROLLERS and HAPROXIES by the value of `job` of this installation's pods.
-# docs/metrics.md says for each alert what to do.
+# docs/operate/alerts.md says for each alert what to do.
 groups:
   - name: haptic
     rules:

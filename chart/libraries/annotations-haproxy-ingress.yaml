@@ -1,4 +1,4 @@
-# The annotations of haproxy-ingress 0.16, each with the annotations of HAPTIC that it means. See docs/annotations.md.
+# The annotations of haproxy-ingress 0.16, each with the annotations of HAPTIC that it means. See docs/concepts/annotations.md.
 
 reservedNames: []
 

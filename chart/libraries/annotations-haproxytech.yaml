@@ -1,4 +1,4 @@
-# The annotations of HAProxy Technologies' controller 3.2, each with the annotations of HAPTIC that it means. See docs/annotations.md.
+# The annotations of HAProxy Technologies' controller 3.2, each with the annotations of HAPTIC that it means. See docs/concepts/annotations.md.
 
 reservedNames: []
 

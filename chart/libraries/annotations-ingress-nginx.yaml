@@ -1,4 +1,4 @@
-# The annotations of ingress-nginx 1.15, each with the annotations of HAPTIC that it means. See docs/annotations.md.
+# The annotations of ingress-nginx 1.15, each with the annotations of HAPTIC that it means. See docs/concepts/annotations.md.
 
 reservedNames: []
 
@@ -174,9 +174,9 @@ annotations:
   nginx.ingress.kubernetes.io/opentelemetry-operation-name: { type: string, invalidThere: ingress-ignored, doc: Name of the span., unsupported: HAProxy exports no spans }
 
   # Snippets and ModSecurity
-  nginx.ingress.kubernetes.io/configuration-snippet: { type: text, syntax: nginx-location-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the location block., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
-  nginx.ingress.kubernetes.io/server-snippet: { type: text, syntax: nginx-server-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
-  nginx.ingress.kubernetes.io/auth-snippet: { type: text, syntax: nginx-auth-snippet, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., differs: Common lines are translated; others are reported and may close the routes (docs/nginx-snippets.md). }
+  nginx.ingress.kubernetes.io/configuration-snippet: { type: text, syntax: nginx-location-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the location block., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }
+  nginx.ingress.kubernetes.io/server-snippet: { type: text, syntax: nginx-server-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }
+  nginx.ingress.kubernetes.io/auth-snippet: { type: text, syntax: nginx-auth-snippet, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/stream-snippet: { type: text, invalidThere: ingress-ignored, doc: nginx lines for TCP and UDP., unsupported: lines of nginx cannot run; use a TCPRoute }
   nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
   nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Loads the OWASP rule set., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }

@@ -122,7 +122,7 @@ annotations:
   haproxy-haptic.org/https-redirect-drop-slash: { feature: route.httpsRedirect.dropSlash, type: bool, needs: [https-redirect], doc: Drops a slash at the end of the location. }
 
   # Rules
-  haproxy-haptic.org/rules: { feature: route.rules, type: text, list: lines, syntax: rules, accepts: 'ACTION [if TEST [and TEST]…]', security: true, doc: 'Answers, redirects, rewrites and headers under conditions, such as "respond 403 if $uri ~ ^/admin" (docs/nginx-snippets.md).' }
+  haproxy-haptic.org/rules: { feature: route.rules, type: text, list: lines, syntax: rules, accepts: 'ACTION [if TEST [and TEST]…]', security: true, doc: 'Answers, redirects, rewrites and headers under conditions, such as "respond 403 if $uri ~ ^/admin" (docs/reference/rules.md).' }
   haproxy-haptic.org/host-rules: { feature: rules.hostRules, type: text, list: lines, syntax: rules, accepts: 'ACTION [if TEST [and TEST]…]', security: true, doc: 'As rules, for all Ingresses of the host in this namespace.' }
 
   # Access

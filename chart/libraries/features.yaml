@@ -1,4 +1,4 @@
-# Features of routes: the rules, and the Lua code that reads a route's program. docs/features.md explains them.
+# Features of routes: the rules, and the Lua code that reads a route's program. docs/concepts/features.md explains them.
 # Needs the libraries features-http, features-access and features-backends.
 # Generated from plugins/routing/libraries/features by `npm run libraries`.
 
@@ -23,9 +23,9 @@ settings:
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.
     limitedClients: 200k
-    # Salts the values of affinity cookies, which are hashes of the servers' addresses.
+    # Salts the values of affinity cookies, which are hashes of the servers' addresses. A secret value keeps clients from guessing them.
     cookieKey: haptic
-    # The web application firewall: "HOST:PORT" of a Coraza SPOA, and the name of the application in its configuration.
+    # The web application firewall: "HOST:PORT" of a Coraza SPOA, the name of the application in its configuration, and its time limit.
     waf: { agent: '', application: haptic, timeout: 1s }
 
 maps:

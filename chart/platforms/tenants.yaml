@@ -11,5 +11,5 @@ networkPolicies:
   # HAProxy's metrics name the Services and pods of all tenants.
   metricsFrom:
     - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
-  # Only the installation knows these addresses. Without them, every pod can ask the webhook (docs/platforms.md).
+  # Only the installation knows these addresses. Without them, every pod can ask the webhook (docs/operate/platforms.md).
   apiServers: []

@@ -33,7 +33,7 @@ function describe(error: unknown, terminal: Terminal): string {
     return head + problems.map(formatProblem).join('\n');
   }
   if (error instanceof PluginError)
-    return `${label} ${error.message} (${error.code}, see docs/errors.md)${causes(error)}`;
+    return `${label} ${error.message} (${error.code}, see docs/reference/errors.md)${causes(error)}`;
   if (error instanceof Error) return `${label} ${error.message}${causes(error)}`;
   return `${label} ${String(error)}`;
 }

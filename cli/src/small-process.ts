@@ -1,4 +1,4 @@
-/** Settings that reduce the memory of a process. docs/performance.md has the figures. */
+/** Settings that reduce the memory of a process. docs/project/performance.md has the figures. */
 interface Memory {
   /** Options of Node.js: `--name` or `--name=value`. */
   readonly flags: readonly string[];

@@ -5,8 +5,8 @@ import { agentSchema, agentSettings } from '../../plugins/deploy-agent/src/agent
 import { optionsSchema } from '../../plugins/deploy-agent/src/options.ts';
 import { podSelectorSchema } from '../../plugins/pod-discovery/src/pod-selector.ts';
 
-test('docs/concepts/deploy.md shows existing options with their defaults', async () => {
-  const text = await readFile(new URL('../../docs/concepts/deploy.md', import.meta.url), 'utf8');
+test('docs/project/controller.md shows existing options with their defaults', async () => {
+  const text = await readFile(new URL('../../docs/project/controller.md', import.meta.url), 'utf8');
   const shown = /```yaml\n(.*?)```/s.exec(text)?.[1] ?? '';
   const { options } = parse(shown) as { readonly options: Record<string, unknown> };
   const { waves, ...rest } = options;
@@ -15,8 +15,8 @@ test('docs/concepts/deploy.md shows existing options with their defaults', async
   expect(optionsSchema.parse(rest)).toEqual(parsed);
 });
 
-test('docs/concepts/deploy.md shows the settings for discovered pods with their defaults', async () => {
-  const text = await readFile(new URL('../../docs/concepts/deploy.md', import.meta.url), 'utf8');
+test('docs/project/controller.md shows the settings for discovered pods with their defaults', async () => {
+  const text = await readFile(new URL('../../docs/project/controller.md', import.meta.url), 'utf8');
   const [, config, found] = [...text.matchAll(/```yaml\n(.*?)```/gs)].map(
     ([, yaml]) => parse(yaml!) as unknown,
   );

@@ -129,8 +129,8 @@ forEachVersion(
         join(import.meta.dirname, '../data/agent-metrics.txt'),
       );
       expect(text).not.toContain(expected);
-      const page = await readFile(join(import.meta.dirname, '../../docs/project/agent.md'), 'utf8');
-      const documented = new Set(page.match(/\bhaptic_(?:agent|plugin)_\w+/g));
+      const page = await readFile(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
+      const documented = new Set(page.match(/\bhaptic_(?:agent_(?!version_skew)|plugin_)\w+/g));
       expect(documented).toEqual(new Set([...series.map(({ name }) => name), 'haptic_plugin_errors_total']));
     });
   },

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, test, type TestContext } from 'vitest';
 import { promtool } from '../../tools/prometheus/promtool.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { definedIn } from '../metrics/definitions.ts';
+import { definedIn } from '../../tools/docs/metrics.ts';
 import { cases } from './alert-cases.ts';
 import { haproxySeries } from './haproxy-series.ts';
 import { render } from './helm.ts';
@@ -57,7 +57,7 @@ describe('every series exists', () => {
   /** Labels that Prometheus or the monitors add to all series. */
   const added = ['job', 'instance', 'namespace', 'le'];
   const metrics = new Map<string, readonly string[]>(
-    definedIn('core/src', 'lib/kube/src', 'agent/src', 'plugins').map(({ name, labels }) => [name, labels]),
+    definedIn(/^/).map(({ name, labels }) => [name, labels]),
   );
   beforeAll(async () => {
     const { spec } = rendered.one('PodMonitor', 'haptic-haproxy');
@@ -154,8 +154,8 @@ describe('promtool', () => {
   });
 });
 
-test('docs/reference/metrics.md says for each alert what to do', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
+test('docs/operate/alerts.md says for each alert what to do', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../docs/operate/alerts.md'), 'utf8');
   const documented = [...page.matchAll(/^\| `(Haptic\w+)`/gm)].map(([, alert]) => alert!);
   expect(documented).toEqual(rules().map(({ alert }) => alert));
 });

@@ -11,7 +11,8 @@ import { place, root } from './haptic-process.ts';
 
 /** Pages whose blocks are not run here, by the test that runs them. */
 const runBy: Readonly<Record<string, string>> = {
-  'docs/concepts/deploy.md': 'test/agent/deploy-docs.test.ts',
+  'docs/project/controller.md': 'test/agent/deploy-docs.test.ts',
+  'docs/extend/agent-plugins.md': 'test/plugins/agent-plugin.test.ts',
   'docs/operate/image.md': 'test/image/image.test.ts',
   'docs/operate/install.md': 'test/chart/docs.test.ts',
   'docs/operate/kubernetes.md': 'plugins/publish/src/documentation.test.ts',
@@ -29,7 +30,7 @@ const notRun: Readonly<Record<string, string>> = {
   'docs/extend/cases.md': 'the form of the tables that test/annotations/cases.test.ts runs',
   'docs/operate/certificates.md': 'needs an API server: test/kube/certificates',
   'docs/reference/services.md': 'declarations, generated from the source',
-  'docs/reference/settings.md': 'one line of a template',
+  'docs/reference/plugin-api.md': 'declarations, generated from the source',
   'docs/project/testing.md': 'shows how tests of this project begin',
 };
 

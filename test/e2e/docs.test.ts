@@ -115,7 +115,7 @@ test('docs/reference/commands.md names all commands and environment variables, a
   for await (const file of glob('test/data/help/*.txt', { cwd: root })) {
     help.push(await readFile(join(root, file), 'utf8'));
     const command = basename(file, '.txt').replace(/(?<=^(?:agent|docs))-/, ' ');
-    expect(page).toContain(command === 'haptic' ? '`haptic help COMMAND`' : command);
+    expect(page).toContain(command === 'haptic' ? '`haptic help COMMAND`' : `## haptic ${command}\n`);
   }
   expect(variables(page)).toEqual(variables(help.join('\n')));
 });

@@ -1,19 +1,16 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { familiesOf } from '@haptic/prometheus/testing';
-import { definedIn, tableBehind } from './definitions.ts';
+import { definedIn } from '../../tools/docs/metrics.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
 const golden = readFileSync(join(root, 'plugins/metrics/src/testing/golden-scrape.txt'), 'utf8');
 
-const own = definedIn('plugins/metrics/src');
-const others = definedIn('core/src', 'lib/kube/src', 'plugins').filter(
-  ({ name }) => !own.some((of) => of.name === name),
-);
+const own = definedIn(/^plugins\/metrics\//);
+const all = definedIn(/^/);
 
-test('the table of the controller is the golden scrape', () => {
+test('the definitions that the reference is made of give the golden scrape', () => {
   const scraped = familiesOf(golden)
     .filter(({ name }) => !name.startsWith('haptic_plugin_'))
     .map(({ name, help, samples }) => ({
@@ -23,25 +20,21 @@ test('the table of the controller is the golden scrape', () => {
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   expect(scraped).toEqual(own);
-  expect(tableBehind('controller', page)).toEqual(own);
 });
 
-test('the table of plugins and the host is what they define', () => {
-  expect(others.map(({ name }) => name)).toEqual(
-    expect.arrayContaining(['haptic_quarantined_objects', 'haptic_plugin_errors_total']),
-  );
-  expect(tableBehind('plugins', page)).toEqual(others);
-});
-
-test('metrics that the page speaks of are there', () => {
-  const names = new Set([...own, ...others, ...definedIn('agent/src')].map(({ name }) => name));
-  const spokenOf = page.match(/\bhaptic_\w+/g)!.map((name) => name.replace(/_bucket$/, ''));
+test('the metrics that the manual speaks of exist', () => {
+  const names = new Set(all.map(({ name }) => name));
+  const pages = globSync('docs/{operate,concepts,reference,project}/*.md', { cwd: root });
+  const spokenOf = pages
+    .flatMap((page) => readFileSync(join(root, page), 'utf8').match(/\bhaptic_\w+[a-z]\b/g) ?? [])
+    .map((name) => name.replace(/_bucket$/, ''));
+  expect(spokenOf).toEqual(expect.arrayContaining(['haptic_quarantined_objects', 'haptic_plugin_errors_total']));
   expect(spokenOf.filter((name) => !names.has(name))).toEqual([]);
 });
 
 test('no label has as many values as there are objects, hosts, paths or plans', () => {
   const unbounded =
     /^(?:.*_)?(?:host|path|route|url|object|name|namespace|plan|digest|uid|revision|backend|server)$/;
-  const labels = new Set([...own, ...others, ...definedIn('agent/src')].flatMap((metric) => metric.labels));
+  const labels = new Set(all.flatMap((metric) => metric.labels));
   expect([...labels].filter((label) => unbounded.test(label))).toEqual([]);
 });

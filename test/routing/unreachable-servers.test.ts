@@ -55,9 +55,9 @@ async function stateOf(site: Site, port: number): Promise<string> {
   return row?.[columns.indexOf('status')]?.split(' ')[0] ?? 'missing';
 }
 
-/** The snippets of the example in docs/concepts/routing.md that defines this one. */
+/** The snippets of the example in docs/extend/extension-points.md that defines this one. */
 async function documentedSnippets(name: string): Promise<object> {
-  const page = await readFile(join(import.meta.dirname, '../../docs/concepts/routing.md'), 'utf8');
+  const page = await readFile(join(import.meta.dirname, '../../docs/extend/extension-points.md'), 'utf8');
   const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gm)].map(([, text = '']) => text);
   const example = parse(examples.find((text) => text.includes(`${name}:`)) ?? '') as {
     readonly templateSnippets: object;

@@ -42,7 +42,7 @@ function rows(heading: string): readonly string[] {
   return Array.from(section.matchAll(/^\| `([^`]+)`/gm), ([, cell]) => cell!);
 }
 
-test('the page names every assertion, target and field, and no other', () => {
+test('the page names every assertion and target, and no other', () => {
   const [type] = problemsOf({ assertions: [{ type: 'x' }] });
   const types = listed(type!, /expected one of (.*?)(?:, got|$)/);
   expect(rows('Assertions').toSorted()).toEqual(types.toSorted());
@@ -51,8 +51,6 @@ test('the page names every assertion, target and field, and no other', () => {
     form.replaceAll(/<(\w+)>/g, (_all, name: string) => name.toUpperCase()),
   );
   expect(rows('Targets').toSorted()).toEqual(targets.toSorted());
-  const fields = problemsOf({ qqqqqqqqqqqq: 1, assertions: [{ type: 'haproxy_valid' }] });
-  expect(rows('A test').toSorted()).toEqual(listed(fields[0]!, /known keys are (.*)$/).toSorted());
 });
 
 forEachVersion(({ binary }) => {

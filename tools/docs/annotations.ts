@@ -33,8 +33,11 @@ export async function annotationPages(): Promise<Readonly<Record<string, string>
   const pages = [{ name: 'HAPTIC', prefixes: [OWN_PREFIX] }, ...tables.dialects].map(({ name, prefixes }) => {
     const isOwn = prefixes[0] === OWN_PREFIX;
     const topics = topicsOf(isOwn ? 'annotations' : `annotations-${name}`);
+    const order = [...topics.keys()];
     const byTopic = Map.groupBy(
-      entries.filter(({ prefix }) => prefix === prefixes[0]),
+      entries
+        .filter(({ prefix }) => prefix === prefixes[0])
+        .toSorted((one, other) => order.indexOf(one.name) - order.indexOf(other.name)),
       (entry) => topics.get(entry.name) ?? 'Others',
     );
     const text = page(`Annotations of ${name}`, 'the library, and the examples in test/data/annotations', [
@@ -66,7 +69,7 @@ function topicsOf(library: string): ReadonlyMap<string, string> {
 }
 
 function guidesOf(topic: string): readonly string[] {
-  const links = GUIDES[topic]?.map((name) => `[${name.replaceAll('-', ' ')}](../guides/${name}.md)`);
+  const links = GUIDES[topic]?.map((name) => `[${name}](../guides/${name}.md)`);
   return links === undefined ? [] : [`Guides: ${links.join(', ')}.`];
 }
 
@@ -84,7 +87,7 @@ function rowOf(entry: AnnotationEntry): readonly string[] {
 }
 
 /** A value that test/annotations/examples.test.ts reads, as YAML in one line; if possible a short one, and not the default. */
-export function exampleOf({ name, default: usual }: AnnotationEntry): string {
+function exampleOf({ name, default: usual }: AnnotationEntry): string {
   const values = bothSpellings.flatMap((example) => annotationsOf(example)[name] ?? []).filter(Boolean);
   const value = values.find((one) => one !== usual && one.length <= 60) ?? values.toSorted((a, b) => a.length - b.length)[0];
   if (value === undefined) return '';

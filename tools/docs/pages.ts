@@ -5,6 +5,7 @@ import { commandsPage } from './commands.ts';
 import { configurationPage } from './configuration.ts';
 import { eventsPage } from './events.ts';
 import { featureReferencePage } from './features.ts';
+import { signposts } from './former-names.ts';
 import { metricsPage } from './metrics.ts';
 import { pluginApiPage } from './plugin-api.ts';
 import { pluginOptionsPage } from './plugin-options.ts';
@@ -13,11 +14,11 @@ import { settingsPage } from './settings.ts';
 import { templateReferencePage } from './template-reference.ts';
 import { valuesPage } from './values.ts';
 
-const docs = fileURLToPath(new URL('../../docs/reference/', import.meta.url));
+const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
 
 /** The generated pages by their paths. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
-  const texts = {
+  const reference = {
     ...(await annotationPages()),
     'commands.md': await commandsPage(),
     'events.md': eventsPage(),
@@ -31,7 +32,11 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
     'values.md': valuesPage(),
     'template-reference.md': await templateReferencePage(),
   };
-  const formatted = Object.entries(texts).map(async ([name, text]) => {
+  const texts = [
+    ...Object.entries(reference).map(([name, text]) => [`reference/${name}`, text] as const),
+    ...Object.entries(signposts()),
+  ];
+  const formatted = texts.map(async ([name, text]) => {
     const filepath = `${docs}${name}`;
     return [filepath, await format(text, { ...(await resolveConfig(filepath)), filepath })] as const;
   });

@@ -4,8 +4,9 @@ import { page, plain, unaligned } from './page.ts';
 
 const EMBEDDING = 'a part of the controller, for programs that embed it';
 
-export const PURPOSES: Readonly<Record<string, string>> = {
+const PURPOSES: Readonly<Record<string, string>> = {
   'haptic/contract': "`definePlugin`, `z`, [errors](errors.md), the types of hooks and plans, the core's services",
+  'haptic/collections': 'lists whose cost follows the change',
   'haptic/tools': 'deadlines, back-off, digests',
   'haptic/routing': '`ROUTES`, to add a source of routes; the model of routes',
   'haptic/features': '`defineFeature` and `FEATURES`, for [your own feature](../extend/own-features.md)',
@@ -50,9 +51,11 @@ function commentOf(name: string, all: readonly Source[]): string {
 export async function pluginApiPage(): Promise<string> {
   const [all, names] = [sources(), await exportedNames()];
   const imports = [...names.keys()].toSorted().map((path) => [code(path), PURPOSES[path] ?? '']);
-  const tools = names.get('haptic/testing')!.toSorted().map((name) => [code(name), plain(commentOf(name, all))]);
+  const tools = names.get('haptic/testing')!.toSorted().map((name) => [code(name), plain(commentOf(name, all))])
+    // Former names of renamed functions have no declaration.
+    .filter(([, use]) => use !== '');
   return page('Plugin API', 'the declarations of the contract', [
-    '[Plugins](../extend/plugins.md) has examples, and [Services](services.md) lists what plugins offer each other. The API says `judge` for a validator.',
+    '[Plugins](../extend/plugins.md) has examples, and [Services](services.md) lists what plugins offer each other. `judge` is the earlier word for a validator; those names still work.',
     '## Imports',
     'Shipped plugins import nothing else of HAPTIC.',
     unaligned(table(['import', 'has'], imports)),

@@ -10,6 +10,7 @@ Commands and the chart set some options themselves: \`haptic plugins\` prints th
 
 interface Options extends Schema {
   readonly default?: unknown;
+  readonly const?: string;
   readonly oneOf?: readonly Options[];
   readonly anyOf?: readonly Options[];
 }
@@ -33,20 +34,23 @@ function rowsOf(options: z.ZodType, files: readonly Source[]): readonly (readonl
     new Map(variants(json(io)).flatMap((one) => schemaRows(one).map(({ path, schema }) => [keyOf(path), schema])));
   // zod puts the default of a converted value, such as a duration, only into the schema of the output.
   const outputs = rows('output');
-  return [...rows('input')]
-    .filter(([, schema]) => Object.keys(schema).length > 0) // Functions, which no file can give.
-    .map(([key, schema]) => {
-      const value = schema.default ?? outputs.get(key)?.default;
-      const isShown = value !== undefined && schema.properties === undefined;
-      const choices = schema.enum === undefined ? '' : ` One of ${schema.enum.map(code).join(', ')}.`;
-      return [code(key), isShown ? code(value) : '', plain(commentOf(key.split('.').at(-1)!, files)) + choices];
-    });
+  const modes = variants(json('input')).flatMap(({ properties }) => (properties?.['mode'] as Options | undefined)?.const ?? []);
+  return [...rows('input')].flatMap(([key, schema]) => {
+    const value = schema.default ?? outputs.get(key)?.default;
+    const meaning = plain(commentOf(key.split('.').at(-1)!, files));
+    const isGroup = schema.properties !== undefined;
+    const isFunction = Object.keys(schema).length === 0 && value === undefined;
+    if (isFunction || (isGroup && meaning === '')) return [];
+    const values = key === 'mode' ? modes : schema.enum;
+    const choices = values === undefined ? '' : ` One of ${values.map(code).join(', ')}.`;
+    return [[code(key), value === undefined || isGroup ? '' : code(value), meaning + choices]];
+  });
 }
 
 /** The comment above the key in a zod schema of the plugin. */
 function commentOf(key: string, files: readonly Source[]): string {
   const comments = files
-    .filter(({ path }) => /\/src\/(?:options|index|plugin)\.ts$/.test(path))
+    .filter(({ path }) => /\/src\/(?:options|index|plugin|[\w-]+-settings)\.ts$/.test(path))
     .flatMap(({ text }) => [...text.matchAll(new RegExp(`^ +${key}: `, 'gm'))].map(({ index }) => commentAbove(text, index)));
   return commentText(comments.find((comment) => comment !== '') ?? '');
 }

@@ -66,10 +66,15 @@ function below(map: YAMLMap<Scalar<string>>, above: readonly string[]): readonly
 /** The groups of settings with a section of their own. */
 const GROUPS = ['timeouts', 'limits', 'ssl', 'features', 'annotations', 'gateway'];
 
+function textOf(value: unknown): string {
+  if (typeof value === 'string') return value;
+  return stringify(value, { collectionStyle: 'flow', lineWidth: 0, defaultKeyType: 'PLAIN', defaultStringType: 'QUOTE_SINGLE' });
+}
+
 function tableOf(settings: readonly Setting[]): string {
   const rows = settings.map(({ path, meaning, default: value }) => [
     code(path.join('.')),
-    value === '' ? '' : code(stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).replaceAll(/\s+/g, ' ').trim()),
+    value === '' ? '' : code(textOf(value).replaceAll(/\s+/g, ' ').trim()),
     plain(meaning),
   ]);
   return unaligned(table(['setting', 'default', 'meaning'], rows));

@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { isSupported, supportedVersions } from '../haproxy/index.ts';
 import { buildRelease, problemsOf } from './release.ts';
 
-/** `npm run release`: see docs/release.md. */
+/** `npm run release`: see docs/project/release.md. */
 const { values } = parseArgs({
   options: {
     repository: { type: 'string', default: '' },

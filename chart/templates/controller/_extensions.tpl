@@ -1,4 +1,4 @@
-{{/* The files of the host ConfigMap: the host configuration (docs/plugins.md) and the operator's plugins, which it names by relative paths. */}}
+{{/* The files of the host ConfigMap: the host configuration (docs/extend/plugins.md) and the operator's plugins, which it names by relative paths. */}}
 {{- define "haptic.hostFiles" -}}
 haptic.config.yaml: |
   {{- dict "plugins" (include "haptic.plugins" . | fromJson).plugins | toYaml | nindent 2 }}

@@ -256,7 +256,7 @@ export interface AnnotationContent {
   /** If true, routes answer 503 as long as the value is invalid. */
   readonly security: boolean;
   readonly doc: string;
-  // For a value that is a list: how its items are separated. docs/configuration.md describes this field and the following ones.
+  // For a value that is a list: how its items are separated. docs/reference/configuration.md describes this field and the following ones.
   readonly list?: 'commas' | 'blanks' | 'lines';
   readonly pattern?: string;
   readonly accepts?: string;

@@ -1,6 +1,6 @@
 import type { ObjectRef } from './object.ts';
 
-/** Error codes of plugins. docs/errors.md describes each code and its solution. */
+/** Error codes of plugins. docs/reference/errors.md describes each code and its solution. */
 export const PLUGIN_ERROR_CODES = [
   'PLUGIN_IMPORT',
   'PLUGIN_API',

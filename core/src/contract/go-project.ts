@@ -7,5 +7,5 @@ export const GO_PROJECT = 'the Go project that is also called HAPTIC';
 export function goFormProblem(spec: unknown, fields: readonly string[]): string | undefined {
   const found = isJsonObject(spec) ? fields.filter((field) => Object.hasOwn(spec, field)) : [];
   if (found.length === 0) return undefined;
-  return `this is the form of ${GO_PROJECT} (it has ${found.join(', ')}). This program shares its names, but cannot read it; see docs/go-project.md`;
+  return `this is the form of ${GO_PROJECT} (it has ${found.join(', ')}). This program shares its names, but cannot read it; see docs/project/go-project.md`;
 }

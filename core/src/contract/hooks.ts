@@ -14,7 +14,7 @@ import type { QuarantineChange } from './quarantine.ts';
 import type { RenderPlan, Rendered } from './render-plan.ts';
 import type { RenderInput } from './render-input.ts';
 
-/** Why the pipeline runs. `load-gate` validates a new configuration, `promotion` newly fetched URL bodies. See docs/validation.md. */
+/** Why the pipeline runs. `load-gate` validates a new configuration, `promotion` newly fetched URL bodies. See docs/concepts/validation.md. */
 export type Caller = 'reconcile' | 'admission' | 'load-gate' | 'promotion' | 'preflight' | 'validate';
 
 /** Passed to every tap of a stage as the last argument. */
@@ -36,7 +36,7 @@ export interface ConfigSetCollector {
   provide(sources: readonly ConfigSource[]): void;
 }
 
-/** The hooks of the controller. The core calls them and plugins tap them. docs/plugins.md describes the rules. */
+/** The hooks of the controller. The core calls them and plugins tap them. docs/extend/plugins.md describes the rules. */
 export interface Hooks {
   readonly load: AsyncSeriesHook<[ConfigSetCollector, HookContext]>;
   readonly merge: SyncWaterfallHook<[MergedConfig, ConfigSet]>;

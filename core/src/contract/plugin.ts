@@ -62,7 +62,7 @@ export interface PluginContext<H = Hooks> {
   readonly onDispose: (dispose: () => void | Promise<void>) => void;
 }
 
-/** The definition of a plugin, described in docs/plugins.md. */
+/** The definition of a plugin, described in docs/extend/plugins.md. */
 export interface PluginDefinition<S extends z.ZodType = z.ZodType, H = Hooks> {
   readonly name: string;
   readonly apiVersion: typeof API_VERSION;

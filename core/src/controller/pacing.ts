@@ -1,4 +1,4 @@
-/** All rules about when `haproxy -c` runs in the background. docs/validation.md states the bounds that follow from them. */
+/** All rules about when `haproxy -c` runs in the background. docs/concepts/validation.md states the bounds that follow from them. */
 
 /** How many checks may follow each other without a pause, after a quiet time. */
 export const MOST_CREDIT = 4;

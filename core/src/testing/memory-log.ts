@@ -15,6 +15,7 @@ export interface MemoryLog extends Log {
   child(bindings: object): MemoryLog;
 }
 
+/** A log that keeps its records in memory. */
 export function memoryLog(): MemoryLog {
   return logInto([], {});
 }

@@ -60,6 +60,7 @@ export function isSecure({ url }: { readonly url?: string | undefined }): boolea
 }
 
 const staticSchema = z.strictObject({
+  /** Where the pods come from: the option `pods`, child processes, or the cluster. */
   mode: z.literal('static'),
   /** Required for agents at https://. */
   tls: tlsSchema.optional(),
@@ -82,6 +83,7 @@ const localSchema = z.strictObject({
   spawn: z.strictObject({ command: z.string().min(1), args: z.array(z.string()).default([]) }),
   /** The host configuration of the agent. */
   agentConfig: z.string().min(1).optional(),
+  /** The shortest time between two reloads. */
   reloadIntervalMin: milliseconds.default(0),
   /** How long running requests may take to finish at shutdown. */
   drain: milliseconds.default(1_000),

@@ -37,7 +37,7 @@ export function foreignDefinition(live: KubeObject, ours: KubeObject): Problem |
   const named = lost.slice(0, MOST_NAMED).join(', ') + (lost.length > MOST_NAMED ? ' and more' : '');
   return {
     where: live.metadata.name,
-    message: `this definition is not replaced, because its objects would lose ${named}. It may belong to ${GO_PROJECT} (see docs/go-project.md), or to a newer release`,
+    message: `this definition is not replaced, because its objects would lose ${named}. It may belong to ${GO_PROJECT} (see docs/project/go-project.md), or to a newer release`,
   };
 }
 

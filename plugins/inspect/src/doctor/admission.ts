@@ -28,7 +28,7 @@ export function ofAdmission(
       subject: 'webhook',
       message: `HAProxy takes ${seconds(checkMs)} to check the configuration with its ${counted(certificates, 'certificate')}; a burst of writes takes up to ${CHECKS_IN_A_BURST} checks, and is denied after ${seconds(admission.deadlineMs)}`,
       next: hasMany
-        ? "set the chart's value webhook.skipUnchangedCertificates=true (docs/admission.md)"
+        ? "set the chart's value webhook.skipUnchangedCertificates=true (docs/operate/admission.md)"
         : "give the controller more processor time: the chart's value controller.resources",
     },
   ];

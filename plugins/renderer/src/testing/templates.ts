@@ -88,6 +88,7 @@ export function templateConfig(set: TemplateSet): MergedConfig {
 }
 
 /** @throws Refused */
+/** Compiles a template set. */
 export function compileTemplates(set: TemplateSet): Program {
   const names = createNames((text) => createHash('sha256').update(text).digest('hex'));
   if (set.data !== undefined) {
@@ -99,6 +100,7 @@ export function compileTemplates(set: TemplateSet): Program {
   return compileConfig(templateConfig(set), names, { dropped: new Set(set.dropped) });
 }
 
+/** Compiles and renders a template set. */
 export async function renderTemplates(
   set: TemplateSet,
   options: Partial<RenderOptions> = {},

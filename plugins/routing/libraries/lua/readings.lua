@@ -1,5 +1,5 @@
 -- Applications differ in whether %2F, a backslash, ";" and a second decoding separate segments. A path is served only if none of its
--- readings leads to a guard that its route lacks. docs/requests.md explains it, and guards/reading-tables.ts writes the entries.
+-- readings leads to a guard that its route lacks. docs/concepts/requests.md explains it, and guards/reading-tables.ts writes the entries.
 -- luacheck: read globals tables MODE
 -- luacheck: globals readings
 readings = {}

@@ -1,5 +1,5 @@
 -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
--- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
+-- Converters over one string; each thread has its own state. docs/project/haproxy.md describes the maps.
 -- luacheck: read globals tables
 collectgarbage("generational")
 

@@ -1,4 +1,4 @@
--- Searches the maps of routes, for router.lua and readings.lua. Each thread has its own state. docs/routing.md describes the maps.
+-- Searches the maps of routes, for router.lua and readings.lua. Each thread has its own state. docs/project/haproxy.md describes the maps.
 -- luacheck: globals tables
 local hostm = Map.new("maps/hosts.map", Map._str)
 local pathm = Map.new("maps/paths.map", Map._beg)

@@ -7,7 +7,7 @@ import type { Stage } from './stages.ts';
 /** What a guard judges: who the client is, where it comes from, how often it asks, or what it sends. */
 export type GuardKind = 'identity' | 'source' | 'rate' | 'content';
 
-/** All that HAPTIC knows about one feature of routes. docs/features.md shows how to write one. */
+/** All that HAPTIC knows about one feature of routes. docs/extend/own-features.md shows how to write one. */
 export interface FeatureDefinition<Value = unknown> {
   /** The field of `Features`, of an annotation's `feature: route.NAME`, and of a policy's `spec.extensions`. */
   readonly name: string;

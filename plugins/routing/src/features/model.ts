@@ -5,7 +5,7 @@ export type * from './text.ts';
 
 /**
  * Request processing for a route besides routing. Each field has a definition in `shipped`; plugins add theirs by declaration merging. All values reach HAProxy through
- * maps. Durations are milliseconds and sizes bytes. docs/features.md describes the behaviour.
+ * maps. Durations are milliseconds and sizes bytes. docs/concepts/features.md describes the behaviour.
  */
 export interface Features {
   /** Features of wider scopes, the operator's first. They run besides the route's own, which cannot replace them. */
