@@ -48,7 +48,7 @@ export async function writeResults(
     name,
     ...columns.map((wanted) => cell(found.find(({ column }) => column === wanted))),
   ]);
-  const lines = [['', ...columns], ['---', ...columns.map(() => '--:')], ...rows];
+  const lines = [['measured', ...columns], ['---', ...columns.map(() => '--:')], ...rows];
   const table = lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   const source = `Written by \`${command}\` on ${availableParallelism()} cores of ${cpus()[0]?.model}.`;
   const text = [page.slice(0, from) + mark, table, source, page.slice(to)].join('\n\n');
