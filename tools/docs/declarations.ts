@@ -9,15 +9,18 @@ export interface Source {
   readonly text: string;
 }
 
+let read: readonly Source[] | undefined;
+
 /** The files of all packages, without tests. */
 export function sources(): readonly Source[] {
-  return globSync(
+  read ??= globSync(
     manifest.workspaces.map((folder) => `${folder}/src/**/*.ts`),
     { cwd: root },
   )
     .filter((path) => !path.endsWith('.test.ts'))
     .toSorted()
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
+  return read;
 }
 
 /** The same without the helpers for tests. */

@@ -31,7 +31,7 @@ test('every setting has a comment in its library, which the reference shows', ()
 test('the reference of Events has the reasons that renders report, and no others', () => {
   const listed = Object.values(REASONS_BY_TOPIC).flatMap((reasons) => Object.keys(reasons));
   const source = productSources()
-    .filter(({ path }) => /^plugins\/(?:routing|ingress|renderer)\//.test(path))
+    .filter(({ path }) => /^plugins\/(?:routing|ingress|renderer)\/|^core\/src\/contract\//.test(path))
     .map(({ text }) => text)
     .join('\n');
   const reported = Array.from(source.matchAll(/\breason: '([A-Z]\w+)'/g), ([, reason]) => reason!);
