@@ -1,4 +1,4 @@
-# The structure of haproxy.cfg: one fixed frontend that routes all requests by map files. docs/routing.md explains it.
+# The structure of haproxy.cfg: one fixed frontend that routes all requests by map files. docs/concepts/requests.md explains it.
 # Generated from plugins/routing/libraries/base by `npm run libraries`.
 
 reservedNames:
@@ -26,22 +26,31 @@ settings:
   readiness: { bind: '' }
   # Address with HAProxy's own metrics for Prometheus, at /metrics. Empty: none.
   metrics: { bind: '' }
-  # Durations: "500ms", "30s", "1m30s", "2h", "1d".
   timeouts:
+    # How long a server may take to accept a connection. Then another one is tried.
     connect: 2s
+    # The longest silence of a client that should send or read.
     client: 50s
+    # The longest silence of a server. Then the client gets 504.
     server: 50s
+    # How long a request waits for a server that has reached its limit of connections.
     queue: 30s
+    # The longest silence of a WebSocket or TCP connection.
     tunnel: 1h
+    # The time for all headers of a request, however the client spreads them. Then it gets 408.
     httpRequest: 10s
+    # How long an idle connection waits for its next request.
     httpKeepAlive: 60s
   limits:
-    # The first line and all headers of a request or response. Each request in flight takes twice as much memory.
+    # The first line and all headers of a request or response, from 15k to 512k. The default takes what nginx takes.
+    # Each request in flight needs up to two buffers, which are 7k larger, for the headers that rules add.
     headerBytes: 33k
+    # The number of headers of a request or response.
     headers: 1000
     # Larger request bodies are answered 413. 0: no limit.
     body: 0
-    # Open connections of one address, or IPv6 /64, to one HAProxy pod. 0: no limit.
+    # Open connections of one address, or IPv6 /64, to one HAProxy pod, except trusted proxies. 0: no limit.
+    # Set it only if HAProxy sees the addresses of clients, directly or by the PROXY protocol.
     connectionsPerClient: 0
   # The Service for requests that match no rule: "namespace/name:port". Empty: they are answered 404.
   defaultBackend: ''
@@ -49,7 +58,7 @@ settings:
   topologyHints: false
   # Serve Services of type ExternalName, whose authors can lead requests to every address that HAProxy reaches.
   externalNames: false
-  # Which address of an external name HAProxy takes if there are both: ipv4 or ipv6.
+  # Which address of an external name HAProxy takes if there are both: ipv4 or ipv6. Choose ipv4 where pods have no IPv6.
   externalNameFamily: ipv6
   # Begins every server line. Three failed connections make HAProxy check a server each second, three failed checks take it out
   # of the balance until it accepts a connection. A server without failures is checked once an hour.
@@ -699,7 +708,7 @@ files:
     template: |
       {% verbatim %}
       do -- tables.lua
-      -- Searches the maps of routes, for router.lua and readings.lua. Each thread has its own state. docs/routing.md describes the maps.
+      -- Searches the maps of routes, for router.lua and readings.lua. Each thread has its own state. docs/project/haproxy.md describes the maps.
       -- luacheck: globals tables
       local hostm = Map.new("maps/hosts.map", Map._str)
       local pathm = Map.new("maps/paths.map", Map._beg)
@@ -887,7 +896,7 @@ files:
       {% verbatim %}
       do -- readings.lua
       -- Applications differ in whether %2F, a backslash, ";" and a second decoding separate segments. A path is served only if none of its
-      -- readings leads to a guard that its route lacks. docs/requests.md explains it, and guards/reading-tables.ts writes the entries.
+      -- readings leads to a guard that its route lacks. docs/concepts/requests.md explains it, and guards/reading-tables.ts writes the entries.
       -- luacheck: read globals tables MODE
       -- luacheck: globals readings
       readings = {}
@@ -1043,7 +1052,7 @@ files:
       {% verbatim %}
       do -- router.lua
       -- Routes requests that need more than one lookup: wildcard and default hosts, less specific tables, conditions.
-      -- Converters over one string; each thread has its own state. docs/routing.md describes the maps.
+      -- Converters over one string; each thread has its own state. docs/project/haproxy.md describes the maps.
       -- luacheck: read globals tables
       collectgarbage("generational")
 

@@ -28,7 +28,9 @@ test('the metrics that the manual speaks of exist', () => {
   const spokenOf = pages
     .flatMap((page) => readFileSync(join(root, page), 'utf8').match(/\bhaptic_\w+[a-z]\b/g) ?? [])
     .map((name) => name.replace(/_bucket$/, ''));
-  expect(spokenOf).toEqual(expect.arrayContaining(['haptic_quarantined_objects', 'haptic_plugin_errors_total']));
+  expect(spokenOf).toEqual(
+    expect.arrayContaining(['haptic_quarantined_objects', 'haptic_plugin_errors_total']),
+  );
   expect(spokenOf.filter((name) => !names.has(name))).toEqual([]);
 });
 

@@ -29,7 +29,9 @@ export default defineAgentPlugin({
 
 test('the page shows the example', async () => {
   const code = await readFile(join(example, 'host-counts.mjs'), 'utf8');
-  expect(await readFile(join(root, 'docs/extend/agent-plugins.md'), 'utf8')).toContain(`\`\`\`js\n${code}\`\`\``);
+  expect(await readFile(join(root, 'docs/extend/agent-plugins.md'), 'utf8')).toContain(
+    `\`\`\`js\n${code}\`\`\``,
+  );
 });
 
 test.each([

@@ -49,7 +49,10 @@ Each example is a value from the tests; the text names the annotations that it n
         unaligned(table(['annotation', 'example', 'effect'], members.map(rowOf))),
       ]),
     ]);
-    return [`annotations/${name.toLowerCase()}.md`, text.replaceAll(/\]\(\.\.\/(?=\w)/g, '](../../')] as const;
+    return [
+      `annotations/${name.toLowerCase()}.md`,
+      text.replaceAll(/\]\(\.\.\/(?=\w)/g, '](../../'),
+    ] as const;
   });
   return Object.fromEntries(pages);
 }
@@ -89,7 +92,13 @@ function rowOf(entry: AnnotationEntry): readonly string[] {
 /** A value that test/annotations/examples.test.ts reads, as YAML in one line; if possible a short one, and not the default. */
 function exampleOf({ name, default: usual }: AnnotationEntry): string {
   const values = bothSpellings.flatMap((example) => annotationsOf(example)[name] ?? []).filter(Boolean);
-  const value = values.find((one) => one !== usual && one.length <= 60) ?? values.toSorted((a, b) => a.length - b.length)[0];
+  const value =
+    values.find((one) => one !== usual && one.length <= 60) ??
+    values.toSorted((a, b) => a.length - b.length)[0];
   if (value === undefined) return '';
-  return code(value.includes('\n') ? JSON.stringify(value) : stringify(value, { version: '1.1', singleQuote: true, lineWidth: 0 }).trim());
+  return code(
+    value.includes('\n')
+      ? JSON.stringify(value)
+      : stringify(value, { version: '1.1', singleQuote: true, lineWidth: 0 }).trim(),
+  );
 }

@@ -18,7 +18,10 @@ export async function commandsPage(): Promise<string> {
   const commands = below(await createProgram(createTerminal(), []));
   const rows = commands.map((command) => {
     const name = nameOf(command);
-    return [`[${code(name)}](#${name.replaceAll(' ', '-')})`, plain(command.description().split(/(?<=\.) /)[0]!)];
+    return [
+      `[${code(name)}](#${name.replaceAll(' ', '-')})`,
+      plain(command.description().split(/(?<=\.) /)[0]!),
+    ];
   });
   return page('Commands', 'the help of the commands', [
     INTRODUCTION,
@@ -38,11 +41,17 @@ function nameOf(command: Command): string {
 function section(command: Command): readonly string[] {
   const help = command.createHelp();
   const rows = [
-    ...help.visibleArguments(command).map((one) => [code(one.name()), plain(help.argumentDescription(one)), '']),
+    ...help
+      .visibleArguments(command)
+      .map((one) => [code(one.name()), plain(help.argumentDescription(one)), '']),
     ...help
       .visibleOptions(command)
       .filter(({ long }) => long !== '--help')
-      .map((option) => [code(option.flags), meaningOf(option, help.optionDescription(option)), option.envVar ? code(option.envVar) : '']),
+      .map((option) => [
+        code(option.flags),
+        meaningOf(option, help.optionDescription(option)),
+        option.envVar ? code(option.envVar) : '',
+      ]),
   ];
   const notes = afterHelp(command);
   return [

@@ -24,7 +24,11 @@ Further ones wait (\`haptic_events_waiting\`), and are written if they still app
 
 export function eventsPage(): string {
   const topics = Object.entries(REASONS_BY_TOPIC).flatMap(([topic, reasons]) => {
-    const rows = Object.entries(reasons).map(([name, { meaning, advice }]) => [code(name), meaning, plain(advice)]);
+    const rows = Object.entries(reasons).map(([name, { meaning, advice }]) => [
+      code(name),
+      meaning,
+      plain(advice),
+    ]);
     return [`## ${topic}`, unaligned(table(['reason', 'meaning', 'what to do'], rows))];
   });
   return page('Events', 'the reasons that `haptic doctor` knows', [

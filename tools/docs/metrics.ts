@@ -31,7 +31,11 @@ Labels never contain objects, hosts or paths, so the number of series does not g
 All histograms have the same buckets, from a millisecond to a minute.`;
 
 function tableOf(path: RegExp): string {
-  const rows = definedIn(path).map(({ name, labels, help }) => [code(name), labels.map(code).join(', '), plain(help)]);
+  const rows = definedIn(path).map(({ name, labels, help }) => [
+    code(name),
+    labels.map(code).join(', '),
+    plain(help),
+  ]);
   return unaligned(table(['metric', 'labels', 'meaning'], rows));
 }
 

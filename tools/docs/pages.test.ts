@@ -12,7 +12,10 @@ test('the generated pages are those that their sources give (npm run docs writes
 });
 
 test('every page that the program, the chart or a released chart names exists', () => {
-  const charts = globSync(['chart/**/*.*', 'test/releases/*/**/*.*', 'Dockerfile'], { cwd: root, withFileTypes: true })
+  const charts = globSync(['chart/**/*.*', 'test/releases/*/**/*.*', 'Dockerfile'], {
+    cwd: root,
+    withFileTypes: true,
+  })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
   const texts = [...charts, ...productSources().map(({ text }) => text)];

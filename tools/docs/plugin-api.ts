@@ -1,11 +1,19 @@
 import { code, table } from '../../cli/src/docs/table.ts';
-import { commentAbove, commentText, declarationOf, exportedNames, sources, type Source } from './declarations.ts';
+import {
+  commentAbove,
+  commentText,
+  declarationOf,
+  exportedNames,
+  sources,
+  type Source,
+} from './declarations.ts';
 import { page, plain, unaligned } from './page.ts';
 
 const EMBEDDING = 'a part of the controller, for programs that embed it';
 
 const PURPOSES: Readonly<Record<string, string>> = {
-  'haptic/contract': "`definePlugin`, `z`, [errors](errors.md), the types of hooks and plans, the core's services",
+  'haptic/contract':
+    "`definePlugin`, `z`, [errors](errors.md), the types of hooks and plans, the core's services",
   'haptic/collections': 'lists whose cost follows the change',
   'haptic/tools': 'deadlines, back-off, digests',
   'haptic/routing': '`ROUTES`, to add a source of routes; the model of routes',
@@ -51,7 +59,10 @@ function commentOf(name: string, all: readonly Source[]): string {
 export async function pluginApiPage(): Promise<string> {
   const [all, names] = [sources(), await exportedNames()];
   const imports = [...names.keys()].toSorted().map((path) => [code(path), PURPOSES[path] ?? '']);
-  const tools = names.get('haptic/testing')!.toSorted().map((name) => [code(name), plain(commentOf(name, all))])
+  const tools = names
+    .get('haptic/testing')!
+    .toSorted()
+    .map((name) => [code(name), plain(commentOf(name, all))])
     // Former names of renamed functions have no declaration.
     .filter(([, use]) => use !== '');
   return page('Plugin API', 'the declarations of the contract', [

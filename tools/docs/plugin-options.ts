@@ -11,6 +11,7 @@ Commands and the chart set some options themselves: \`haptic plugins\` prints th
 interface Options extends Schema {
   readonly default?: unknown;
   readonly const?: string;
+  readonly properties?: Readonly<Record<string, Options>>;
   readonly oneOf?: readonly Options[];
   readonly anyOf?: readonly Options[];
 }
@@ -21,20 +22,26 @@ export function pluginOptionsPage(): string {
   const sections = [...new Map(entries.map(({ use, plugin }) => [use, plugin]))]
     .toSorted(([one], [other]) => (one < other ? -1 : 1))
     .flatMap(([use, { name, options }]) => {
-      const rows = rowsOf(options, all.filter(({ path }) => path.startsWith(`plugins/${name}/`)));
+      const rows = rowsOf(
+        options,
+        all.filter(({ path }) => path.startsWith(`plugins/${name}/`)),
+      );
       return rows.length === 0 ? [] : [`## ${use}`, unaligned(table(['option', 'default', 'meaning'], rows))];
     });
   return page('Options of plugins', 'the schemas of the shipped plugins', [INTRODUCTION, ...sections]);
 }
 
 function rowsOf(options: z.ZodType, files: readonly Source[]): readonly (readonly string[])[] {
-  const json = (io: 'input' | 'output'): Options => z.toJSONSchema(options, { io, unrepresentable: 'any', reused: 'inline' }) as Options;
+  const json = (io: 'input' | 'output'): Options =>
+    z.toJSONSchema(options, { io, unrepresentable: 'any', reused: 'inline' }) as Options;
   const variants = (schema: Options): readonly Options[] => schema.oneOf ?? schema.anyOf ?? [schema];
   const rows = (io: 'input' | 'output'): ReadonlyMap<string, Options> =>
-    new Map(variants(json(io)).flatMap((one) => schemaRows(one).map(({ path, schema }) => [keyOf(path), schema])));
+    new Map(
+      variants(json(io)).flatMap((one) => schemaRows(one).map(({ path, schema }) => [keyOf(path), schema])),
+    );
   // zod puts the default of a converted value, such as a duration, only into the schema of the output.
   const outputs = rows('output');
-  const modes = variants(json('input')).flatMap(({ properties }) => (properties?.['mode'] as Options | undefined)?.const ?? []);
+  const modes = variants(json('input')).flatMap(({ properties }) => properties?.['mode']?.const ?? []);
   return [...rows('input')].flatMap(([key, schema]) => {
     const value = schema.default ?? outputs.get(key)?.default;
     const meaning = plain(commentOf(key.split('.').at(-1)!, files));
@@ -51,6 +58,8 @@ function rowsOf(options: z.ZodType, files: readonly Source[]): readonly (readonl
 function commentOf(key: string, files: readonly Source[]): string {
   const comments = files
     .filter(({ path }) => /\/src\/(?:options|index|plugin|[\w-]+-settings)\.ts$/.test(path))
-    .flatMap(({ text }) => [...text.matchAll(new RegExp(`^ +${key}: `, 'gm'))].map(({ index }) => commentAbove(text, index)));
+    .flatMap(({ text }) =>
+      [...text.matchAll(new RegExp(`^ +${key}: `, 'gm'))].map(({ index }) => commentAbove(text, index)),
+    );
   return commentText(comments.find((comment) => comment !== '') ?? '');
 }

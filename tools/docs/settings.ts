@@ -68,7 +68,12 @@ const GROUPS = ['timeouts', 'limits', 'ssl', 'features', 'annotations', 'gateway
 
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
-  return stringify(value, { collectionStyle: 'flow', lineWidth: 0, defaultKeyType: 'PLAIN', defaultStringType: 'QUOTE_SINGLE' });
+  return stringify(value, {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+    defaultKeyType: 'PLAIN',
+    defaultStringType: 'QUOTE_SINGLE',
+  });
 }
 
 function tableOf(settings: readonly Setting[]): string {
@@ -81,7 +86,9 @@ function tableOf(settings: readonly Setting[]): string {
 }
 
 export function settingsPage(): string {
-  const groups = Map.groupBy(shippedSettings(), ({ path }) => (GROUPS.includes(path[0]!) ? path[0]! : 'General'));
+  const groups = Map.groupBy(shippedSettings(), ({ path }) =>
+    GROUPS.includes(path[0]!) ? path[0]! : 'General',
+  );
   return page('Settings', 'the comments of the shipped libraries', [
     INTRODUCTION,
     ...['General', ...GROUPS].flatMap((name) => [`## ${name}`, tableOf(groups.get(name)!)]),

@@ -27,12 +27,14 @@ type Reasons = Readonly<Record<string, Reason>>;
 
 const ROUTES: Reasons = {
   ClassMissing: {
-    meaning: 'The Ingress is not served: its IngressClass does not exist, or it names none and there is no default.',
+    meaning:
+      'The Ingress is not served: its IngressClass does not exist, or it names none and there is no default.',
     advice: 'add the IngressClass, or name one that exists',
     severity: 'error',
   },
   ClassForeign: {
-    meaning: "The class belongs to another controller. A cluster gets the Event only if the name is nearly one of HAPTIC's.",
+    meaning:
+      "The class belongs to another controller. A cluster gets the Event only if the name is nearly one of HAPTIC's.",
     advice: 'nothing, if the other controller is meant to serve it',
     command: none,
     severity: 'note',
@@ -77,7 +79,8 @@ const ROUTES: Reasons = {
     advice: 'merge rules, or spread them over several hosts',
   },
   BudgetExceeded: {
-    meaning: 'The namespace exceeds `controller.budgets`. Its newest routes get no traffic, or its newest hosts the default certificate.',
+    meaning:
+      'The namespace exceeds `controller.budgets`. Its newest routes get no traffic, or its newest hosts the default certificate.',
     advice: 'remove objects of the namespace, or raise controller.budgets',
     command: none,
     severity: 'error',
@@ -98,18 +101,21 @@ const BACKENDS: Reasons = {
     severity: 'error',
   },
   NoEndpoints: {
-    meaning: 'The Service answers 503: it has no EndpointSlice, or no ready endpoint. Endpoints objects are not read.',
+    meaning:
+      'The Service answers 503: it has no EndpointSlice, or no ready endpoint. Endpoints objects are not read.',
     advice: 'give the Service a ready endpoint; in a cluster, its selector must match ready pods',
     command: (object) => `${kubectl(object)} describe service ${shellWord(object.name)}`,
     severity: 'error',
   },
   BackendUnsupported: {
-    meaning: 'The rule answers 503: its backend is a `resource`, or an ExternalName without `settings.externalNames`.',
+    meaning:
+      'The rule answers 503: its backend is a `resource`, or an ExternalName without `settings.externalNames`.',
     advice: 'name a Service with endpoints',
     severity: 'error',
   },
   DefaultBackendMissing: {
-    meaning: 'The Service or port of `settings.defaultBackend` does not exist, so requests without a rule get 404.',
+    meaning:
+      'The Service or port of `settings.defaultBackend` does not exist, so requests without a rule get 404.',
     advice: 'create the Service, or correct settings.defaultBackend',
     command: services,
   },
@@ -117,11 +123,13 @@ const BACKENDS: Reasons = {
 
 const FEATURES: Reasons = {
   AnnotationInvalid: {
-    meaning: 'The value is invalid. The routes answer 503 if the annotation is a guard, and are served without it otherwise.',
+    meaning:
+      'The value is invalid. The routes answer 503 if the annotation is a guard, and are served without it otherwise.',
     advice: 'write one of the forms that the message names',
   },
   AnnotationObjectMissing: {
-    meaning: 'The Secret, ConfigMap or Service of an annotation is missing or unusable. A guard then answers 503.',
+    meaning:
+      'The Secret, ConfigMap or Service of an annotation is missing or unusable. A guard then answers 503.',
     advice: 'create the object that the message names, or name another',
   },
   AnnotationIgnored: {
@@ -133,11 +141,13 @@ const FEATURES: Reasons = {
     advice: 'correct the value that the message names',
   },
   FeatureUnavailable: {
-    meaning: 'A feature lacks its Service, its library, or the setting that allows it. A guard then answers 503.',
+    meaning:
+      'A feature lacks its Service, its library, or the setting that allows it. A guard then answers 503.',
     advice: 'add the Service or setting that the message names, or remove the feature',
   },
   CallContested: {
-    meaning: 'Another namespace has a route at the URL of an auth service or mirror. The call does not go there.',
+    meaning:
+      'Another namespace has a route at the URL of an auth service or mirror. The call does not go there.',
     advice: 'if that route is meant, list its Service in settings.features.otherNamespaces',
     command: none,
   },
@@ -156,7 +166,8 @@ const CERTIFICATES: Reasons = {
     severity: 'error',
   },
   CertificateInvalid: {
-    meaning: 'Certificate and key are unreadable or do not match, or a key is below 2048 bits (RSA) or 224 (ECDSA). Clients get the last valid or the default certificate.',
+    meaning:
+      'Certificate and key are unreadable or do not match, or a key is below 2048 bits (RSA) or 224 (ECDSA). Clients get the last valid or the default certificate.',
     ...newCertificate,
     severity: 'error',
   },
@@ -184,7 +195,8 @@ const CERTIFICATES: Reasons = {
     advice: 'name a Secret in spec.tls, or set settings.ssl.defaultCertificate',
   },
   DefaultCertificateInvalid: {
-    meaning: 'The Secret of `settings.ssl.defaultCertificate` is missing or invalid. Clients get the last valid or a self-signed certificate.',
+    meaning:
+      'The Secret of `settings.ssl.defaultCertificate` is missing or invalid. Clients get the last valid or a self-signed certificate.',
     ...newCertificate,
     severity: 'warning',
   },
@@ -206,7 +218,8 @@ const CERTIFICATES: Reasons = {
     advice: 'set the option where the message says, or remove it',
   },
   TicketKeysInvalid: {
-    meaning: 'The Secret of `settings.ssl.sharedSecret` has no valid keys, so clients get no session tickets.',
+    meaning:
+      'The Secret of `settings.ssl.sharedSecret` has no valid keys, so clients get no session tickets.',
     advice: 'put three keys into its entry "tickets"',
   },
   TlsOff: {
