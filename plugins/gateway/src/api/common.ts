@@ -60,11 +60,15 @@ export function withoutFaults<T>(values: readonly (T | Fault)[]): T[] {
 
 /** The API server treats null as absent, and YAML has it for a key without a value. */
 export function withoutNulls(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object' || value === null || !hasNull(value)) return value;
   if (Array.isArray(value)) return value.map(withoutNulls);
   return Object.fromEntries(
     Object.entries(value).flatMap(([key, item]) => (item === null ? [] : [[key, withoutNulls(item)]])),
   );
+}
+
+function hasNull(value: unknown): boolean {
+  return typeof value === 'object' && (value === null || Object.values(value).some(hasNull));
 }
 
 /** Returns a function that parses the `spec` of each object once. */

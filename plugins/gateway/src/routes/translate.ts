@@ -106,7 +106,8 @@ export function warningsOf(
 }
 
 function ownParents(object: KubeObject, lookups: Lookups<Topology>): readonly OwnParent[] {
-  const spec = readParents(object);
+  const whole = readRoute(object);
+  const spec = isFault(whole) ? readParents(object) : whole;
   return (isFault(spec) ? [] : spec.parentRefs).flatMap((ref) => {
     const key = parentKey(ref.kind, ref.namespace ?? namespaceOf(object), ref.name);
     const gateway = ref.group === GROUP ? lookups.ask(gatewayOf(key), key) : undefined;
