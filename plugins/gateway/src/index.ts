@@ -67,9 +67,8 @@ export default definePlugin({
         return model ? statuses.of(model, compilations?.shadowedOf(rendered)) : [];
       },
       resources(input) {
-        const topology = reader.topology(input);
-        if (!topology?.settings.gateway.services.enabled) return undefined;
-        return topology.gateways.flatMap((gateway) => resourcesOf(gateway, topology.sockets, topology));
+        const topology = reader.withServices(input);
+        return topology?.gateways.flatMap((gateway) => resourcesOf(gateway, topology.sockets, topology));
       },
     });
   },

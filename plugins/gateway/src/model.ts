@@ -8,6 +8,7 @@ import type { Gateway, Parent } from './gateways/gateway.ts';
 import type { RouteParents } from './gateways/route-parents.ts';
 import type { Sockets } from './gateways/sockets.ts';
 import { TopologyReader, type Topology } from './gateways/topology.ts';
+import type { Cluster } from './reading/cluster.ts';
 import { routeListener } from './routes/http-rule.ts';
 import { RouteLists, type TranslatedRoutes } from './routes/route-lists.ts';
 import { warningsOf } from './routes/translate.ts';
@@ -30,35 +31,41 @@ export interface ReaderOptions {
 
 export class ModelReader {
   readonly #stateOf: (view: StoreView) => StoreModel;
+  readonly #liveOf: (view: StoreView) => TopologyReader;
   readonly #models = new WeakMap<StoreView, { readonly config: object; readonly model: Model | undefined }>();
 
   constructor(options: ReaderOptions = {}) {
     this.#stateOf = perStore(() => new StoreModel(options));
+    this.#liveOf = perStore(() => new TopologyReader(options.impliedClass));
   }
 
-  /**
-   * This controller's Gateways and their ports; undefined without the template library "gateway". The library is detected by its watch
-   * `gatewayNamespaces`, because operators may have their own watch named `gateways`.
-   */
-  topology({ view, config }: Input): Topology | undefined {
-    if (!view.watches.includes('gatewayNamespaces')) return undefined;
-    return this.#stateOf(view).topology.read({ view, settings: readSettings(config.settings) });
+  /** The topology for the Services of Gateways; undefined if they get none. Its views are not those of renders, so it has its own state. */
+  withServices(input: Input): Topology | undefined {
+    const cluster = clusterOf(input);
+    return cluster?.settings.gateway.services.enabled ? this.#liveOf(input.view).read(cluster) : undefined;
   }
 
   read(input: Input): Model | undefined {
     const { view, config } = input;
     if (this.#models.get(view)?.config !== config) {
-      const topology = this.topology(input);
+      const cluster = clusterOf(input);
       const budget = Number(config.controller.budgets['routes'] ?? Infinity);
-      this.#models.set(view, { config, model: topology && this.#stateOf(view).read(topology, budget) });
+      this.#models.set(view, { config, model: cluster && this.#stateOf(view).read(cluster, budget) });
     }
     return this.#models.get(view)!.model;
   }
 }
 
+/** Undefined without the template library "gateway". Its watch `gatewayNamespaces` tells, since operators may have one named `gateways`. */
+function clusterOf({ view, config }: Input): Cluster | undefined {
+  return view.watches.includes('gatewayNamespaces')
+    ? { view, settings: readSettings(config.settings) }
+    : undefined;
+}
+
 /** Builds the models of one store, each from the one before. */
 class StoreModel {
-  readonly topology: TopologyReader;
+  readonly #topology: TopologyReader;
   readonly #routes = new RouteLists();
   readonly #violations: ToleratedViolations | undefined;
   readonly #listeners = lastResult(listenersOf);
@@ -67,11 +74,12 @@ class StoreModel {
   );
 
   constructor({ impliedClass, isUnchecked }: ReaderOptions) {
-    this.topology = new TopologyReader(impliedClass);
+    this.#topology = new TopologyReader(impliedClass);
     this.#violations = isUnchecked ? new ToleratedViolations() : undefined;
   }
 
-  read(topology: Topology, budget: number): Model {
+  read(cluster: Cluster, budget: number): Model {
+    const topology = this.#topology.read(cluster);
     const { gateways, sockets, ignored, parents } = topology;
     const lists = this.#routes.read(topology, budget);
     const warnings = joined([

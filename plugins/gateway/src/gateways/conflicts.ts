@@ -50,7 +50,7 @@ export function ownsHosts({ transport, refusal }: GatewayListener): boolean {
 }
 
 /** UDP has port numbers of its own. */
-const slotOf = ({ port, transport }: GatewayListener): number => (transport === 'udp' ? -port : port);
+export const slotOf = ({ port, transport }: GatewayListener): number => (transport === 'udp' ? -port : port);
 
 function marked(listener: GatewayListener, refusal: Fault | undefined): GatewayListener {
   return refusal && ownsHosts(listener) ? { ...listener, refusal } : listener;

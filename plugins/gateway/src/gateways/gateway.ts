@@ -1,14 +1,13 @@
 import { isIP } from 'node:net';
 import type { KubeObject } from '@haptic/core/contract';
-import { joined, perObject } from '@haptic/collections';
+import { joined } from '@haptic/collections';
 import { hostKey, quoted } from '@haptic/routing';
-import { compareAge, Fault, GROUP, isFault, namespaceOf } from '../api/common.ts';
-import { readClass, readGateway, readListenerSet, type GatewaySpec } from '../api/gateway.ts';
+import { Fault, isFault } from '../api/common.ts';
+import { readClass, readGateway, type GatewaySpec } from '../api/gateway.ts';
 import { certificateOf, type Certificate } from '../reading/certificates.ts';
-import { watchOf } from '../reading/cluster.ts';
-import { find, Translations, type Lookups } from '../reading/lookups.ts';
-import { mayAttach } from '../reading/permissions.ts';
-import { Conflicts, ownsHosts } from './conflicts.ts';
+import type { Cluster } from '../reading/cluster.ts';
+import { find, type Lookups } from '../reading/lookups.ts';
+import { Conflicts, ownsHosts, slotOf } from './conflicts.ts';
 import { resolveListener, type GatewayListener, type Transport } from './listener.ts';
 
 /** A Gateway or a ListenerSet: what routes attach to. */
@@ -36,12 +35,13 @@ export interface Gateway extends Parent {
 }
 
 const PARENT_NOT_ACCEPTED = new Fault('ParentNotAccepted', 'the Gateway is not accepted');
-const NOT_ALLOWED = new Fault(
-  'NotAllowed',
-  'spec.allowedListeners of the Gateway does not allow this namespace',
-);
 
-export function resolveGateway(object: KubeObject, lookups: Lookups): Gateway | Fault {
+export interface ClusterWithSets extends Cluster {
+  /** The ListenerSets that name a Gateway, the oldest first. */
+  setsOf(gateway: KubeObject): readonly Parent[];
+}
+
+export function resolveGateway(object: KubeObject, lookups: Lookups<ClusterWithSets>): Gateway | Fault {
   const spec = readGateway(object);
   if (isFault(spec)) return spec;
   const conflicts = new Conflicts();
@@ -49,12 +49,14 @@ export function resolveGateway(object: KubeObject, lookups: Lookups): Gateway | 
   const listeners = conflicts.add(
     spec.listeners.map((one) => resolveListener(one, object, { object, spec }, lookups)),
   );
-  const sets = setsOf(object, lookups).map((set): Parent => {
-    if (set.refusal) return set;
-    if (refusal) return { object: set.object, refusal: PARENT_NOT_ACCEPTED, listeners: [] };
-    const judged = conflicts.add(set.listeners);
-    return judged === set.listeners ? set : { ...set, listeners: judged };
-  });
+  const sets = lookups
+    .ask((cluster) => cluster.setsOf(object))
+    .map((set): Parent => {
+      if (set.refusal) return set;
+      if (refusal) return { object: set.object, refusal: PARENT_NOT_ACCEPTED, listeners: [] };
+      const judged = conflicts.add(set.listeners);
+      return judged === set.listeners ? set : { ...set, listeners: judged };
+    });
   const { clientCertificateRef: ref } = spec.tls.backend;
   const clientCertificate = ref && certificateOf(object, ref, 'InvalidClientCertificateRef', lookups);
   const ports = refusal ? [] : portsOf([listeners, ...sets.map((set) => set.listeners)]);
@@ -99,42 +101,20 @@ function classRefusal({ gatewayClassName: name }: GatewaySpec, lookups: Lookups)
   return refusal && new Fault(refusal.reason, `the GatewayClass ${name} is not accepted: ${refusal.message}`);
 }
 
-/** A ListenerSet is resolved again only when it, its Gateway or one of its references changes. */
-const setsOn = perObject(
-  (gateway: KubeObject) => new Translations((set, lookups: Lookups) => resolveSet(set, gateway, lookups)),
-);
-
-function setsOf(gateway: KubeObject, lookups: Lookups): readonly Parent[] {
-  const sets = setsOn(gateway);
-  const resolved = lookups.ask((cluster) =>
-    watchOf(cluster, 'listenersets')
-      .by('spec.parentRef.name', gateway.metadata.name)
-      .map((set) => sets.of(set, cluster)),
-  );
-  return resolved.filter((set) => set !== undefined).sort((a, b) => compareAge(a.object, b.object));
-}
-
-/** Undefined for a ListenerSet of another Gateway. */
-function resolveSet(object: KubeObject, gateway: KubeObject, lookups: Lookups): Parent | undefined {
-  const [own, spec] = [readListenerSet(object), readGateway(gateway)];
-  if (isFault(own) || isFault(spec)) return undefined;
-  const { group, kind, namespace = namespaceOf(object) } = own.parentRef;
-  if (group !== GROUP || kind !== 'Gateway' || namespace !== namespaceOf(gateway)) return undefined;
-  if (!mayAttach(object, gateway, spec.allowedListeners.namespaces, lookups))
-    return { object, refusal: NOT_ALLOWED, listeners: [] };
-  const listeners = own.listeners.map((one) =>
-    resolveListener(one, object, { object: gateway, spec }, lookups),
-  );
-  return { object, refusal: undefined, listeners };
-}
-
 function portsOf(lists: readonly (readonly GatewayListener[])[]): readonly Port[] {
-  const ports = new Map<string, Port & { readonly listeners: Map<string, GatewayListener> }>();
-  for (const listener of joined(lists).filter(ownsHosts)) {
+  const ports = new Map<number, Port & { readonly listeners: Map<string, GatewayListener> }>();
+  for (const listener of joined(lists)) {
+    if (!ownsHosts(listener)) continue;
     const { port: number, transport, hostname } = listener;
-    const name = `${transport}-${number}`;
-    if (!ports.has(name)) ports.set(name, { name, number, transport: transport!, listeners: new Map() });
-    ports.get(name)!.listeners.set(hostKey(hostname), listener);
+    const slot = slotOf(listener);
+    if (!ports.has(slot))
+      ports.set(slot, {
+        name: `${transport}-${number}`,
+        number,
+        transport: transport!,
+        listeners: new Map(),
+      });
+    ports.get(slot)!.listeners.set(hostKey(hostname), listener);
   }
   return [...ports.values()];
 }

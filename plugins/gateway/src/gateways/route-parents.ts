@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { orBefore, orEqual, sameItems } from '@haptic/collections';
+import { orBefore, orEqual, perObject, sameItems } from '@haptic/collections';
 import { hostKey } from '@haptic/routing';
 import { isFault, namespaceOf } from '../api/common.ts';
 import type { Settings } from '../settings.ts';
@@ -53,8 +53,9 @@ export type RouteParents = ReadonlyMap<string, RouteParent>;
 export const parentKey = (kind: string, namespace: string, name: string): string =>
   `${kind} ${namespace}/${name}`;
 
-export const keyOfParent = (object: KubeObject): string =>
-  parentKey(object.kind, namespaceOf(object), object.metadata.name);
+export const keyOfParent = perObject((object: KubeObject): string =>
+  parentKey(object.kind, namespaceOf(object), object.metadata.name),
+);
 
 /** Identifies, in `Lookups.ask`, the listeners with this `hostKey`. */
 export const keyOfHost = (host: string): string => `host ${host}`;

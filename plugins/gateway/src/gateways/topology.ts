@@ -7,6 +7,7 @@ import { watchOf, type Cluster } from '../reading/cluster.ts';
 import { Translations } from '../reading/lookups.ts';
 import type { Settings } from '../settings.ts';
 import { refusalOfClass, resolveGateway, type Gateway, type Port } from './gateway.ts';
+import { ListenerSets } from './listener-sets.ts';
 import { podSockets } from './pod-ports.ts';
 import { ParentReader, type RouteParents } from './route-parents.ts';
 import { directSockets, type Sockets } from './sockets.ts';
@@ -43,6 +44,7 @@ const QUARANTINED = new Fault('Invalid', 'the Gateway is in quarantine; its Even
 /** Reads the topology of one store. */
 export class TopologyReader {
   readonly #gateways = new Translations(resolveGateway);
+  readonly #sets = new ListenerSets();
   readonly #parents = new ParentReader();
   readonly #parentsOf = lastResult((gateways: readonly Gateway[], sockets: Sockets, settings: Settings) =>
     this.#parents.read(gateways, sockets, settings),
@@ -63,6 +65,8 @@ export class TopologyReader {
   }
 
   #resolve(cluster: Cluster): Omit<Topology, keyof Cluster> {
+    this.#sets.update(cluster);
+    const withSets = { ...cluster, setsOf: (gateway: KubeObject) => this.#sets.of(gateway) };
     const classes = ownClasses(cluster);
     const ignored = new Map<KubeObject, Fault>();
     const resolve = (objects: readonly KubeObject[]): Gateway[] => {
@@ -71,7 +75,7 @@ export class TopologyReader {
         if (isFault(isOwn)) ignored.set(object, isOwn);
         return isOwn === true;
       });
-      return withoutFaults(own.map((object) => this.#gateways.of(object, cluster)));
+      return withoutFaults(own.map((object) => this.#gateways.of(object, withSets)));
     };
     const watch = watchOf(cluster, 'gateways');
     const held = resolve(watch.unavailable()).map((gateway) => ({

@@ -22,6 +22,7 @@ export interface ConnectionPort extends BoundPort {
   /** The crt-list lines of the listeners with protocol `TLS` that terminate TLS. */
   readonly terminated: readonly CrtLine[];
   readonly clients: GatewayListener['clients'];
+  /** Of the section that a port for streams has. */
   readonly objects: readonly ObjectRef[];
 }
 
@@ -63,6 +64,6 @@ function describe(port: Port): Omit<ConnectionPort, keyof BoundPort> {
     https: crtList(port, 'HTTPS'),
     terminated: crtList(port, 'TLS'),
     clients: listeners.find(({ clients }) => clients)?.clients,
-    objects: [...new Set(listeners.map(({ owner }) => objectRef(owner)))],
+    objects: isStream(port) ? [...new Set(listeners.map(({ owner }) => objectRef(owner)))] : [],
   };
 }

@@ -1,11 +1,10 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { changedKeys, Input, joined, ListInput, sameItems } from '@haptic/collections';
+import { Input, joined, ListInput } from '@haptic/collections';
 import type { Route, RouteWarning, Shadowed } from '@haptic/routing';
-import { namespaceOf } from '../api/common.ts';
 import { ROUTE_WATCHES } from '../api/route.ts';
 import { changedParents } from '../gateways/route-parents.ts';
 import type { Topology } from '../gateways/topology.ts';
-import { watchOf } from '../reading/cluster.ts';
+import { changedObjects, watchOf } from '../reading/cluster.ts';
 import type { Stream } from './stream-rule.ts';
 import { streamWinners } from './stream-winners.ts';
 import { translateRoute, translateUnavailable, type TranslatedRoute } from './translate.ts';
@@ -71,7 +70,7 @@ export class RouteLists {
     // render; after one lookup, only changes of the objects that were looked up do.
     for (const name of [...BY_NAME, ...BY_NAMESPACE]) watchOf(topology, name).get('', '');
     this.#budget.set(budget);
-    this.#topology.set(topology, changedObjects(topology, this.#topology.value));
+    this.#topology.set(topology, changes(topology, this.#topology.value));
     for (const { watch, objects, quarantined } of this.#kinds) {
       objects.set(watchOf(topology, watch).list());
       quarantined.set(watchOf(topology, watch).unavailable());
@@ -87,21 +86,8 @@ export class RouteLists {
   }
 }
 
-/**
- * The objects that changed between two renders, as `namespace/name`, or as the namespace for the watches in `BY_NAMESPACE`. Only routes
- * that read one of them are rechecked. Undefined if all routes must be rechecked.
- */
-function changedObjects(now: Topology, before: Topology | undefined): readonly string[] | undefined {
-  if (before === undefined || !sameItems(unkeyed(now), unkeyed(before))) return undefined;
-  const keys = [
-    changedParents(now.parents, before.parents),
-    ...BY_NAME.map((name) => changedKeys(watchOf(now, name), watchOf(before, name))),
-    ...BY_NAMESPACE.map((name) => changedKeys(watchOf(now, name), watchOf(before, name), namespaceOf)),
-  ];
-  return keys.every((some) => some !== undefined) ? joined(keys) : undefined;
-}
-
-/** The inputs that all routes depend on, such as the settings. If one changes, the references of every route are rechecked. */
-function unkeyed(topology: Topology): readonly unknown[] {
-  return [topology.settings, ...watchOf(topology, 'backendtlspolicies').unavailable()];
+/** Undefined if all routes must be rechecked. */
+function changes(now: Topology, before: Topology | undefined): readonly string[] | undefined {
+  const objects = before && changedObjects(now, before, { byName: BY_NAME, byNamespace: BY_NAMESPACE });
+  return objects && joined([objects, changedParents(now.parents, before.parents)]);
 }
