@@ -43,7 +43,7 @@ export function metricsPage(): string {
   return page('Metrics', 'the definitions of the metrics', [
     INTRODUCTION,
     '## The controller',
-    'Only the leader has `haptic_fleet_converged`, `haptic_profiles` and `haptic_resources`. The label `reason` has the [reasons of the config](events.md#the-config).',
+    'Only the leader has `haptic_fleet_converged`, `haptic_profiles` and `haptic_resources`. The label `reason` has the [reasons of the config](events.md#the-config), and `validator` is `haproxy`, the name of another validator, or empty if none refused.',
     tableOf(/^plugins\/metrics\//),
     '## Plugins',
     'Each appears with its first value. Agents export the two metrics `haptic_plugin_*` too.',
