@@ -41,7 +41,14 @@ test('npm run docs:site builds every page, and all links and anchors have target
 
 test('the check of links finds missing pages, anchors and pictures', async () => {
   const dir = await tempDir();
-  const targets = ['./a.html#here', '#here', 'https://example.com/', './b.html', './a.html#there', '#nowhere'];
+  const targets = [
+    './a.html#here',
+    '#here',
+    'https://example.com/',
+    './b.html',
+    './a.html#there',
+    '#nowhere',
+  ];
   const links = targets.map((target) => `<a class="x" href="${target}">x</a>`).join('');
   await writeFile(join(dir, 'a.html'), `<h1 id="here"></h1>${links}<img src="c.png">`);
   expect(brokenLinks(dir)).toEqual([...targets.slice(3), 'c.png'].map((target) => `a.html: ${target}`));
@@ -75,15 +82,21 @@ describe.skipIf(chromiumPath === undefined)('the site in Chromium', () => {
     await page.waitForFunction('document.querySelector("#app").__vue_app__ !== undefined');
   }
 
-  test.each(LOOKS)('passes axe and fits $viewport.width pixels, $colorScheme', { timeout: 1_200_000 }, async (look) => {
-    const { page, faults } = await window(look);
-    for (const path of opened) {
-      await open(page, path);
-      expect.soft(await accessibilityProblems(page), path).toEqual([]);
-      expect.soft(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), path).toBe(true);
-    }
-    expect(faults).toEqual([]);
-  });
+  test.each(LOOKS)(
+    'passes axe and fits $viewport.width pixels, $colorScheme',
+    { timeout: 1_200_000 },
+    async (look) => {
+      const { page, faults } = await window(look);
+      for (const path of opened) {
+        await open(page, path);
+        expect.soft(await accessibilityProblems(page), path).toEqual([]);
+        expect
+          .soft(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), path)
+          .toBe(true);
+      }
+      expect(faults).toEqual([]);
+    },
+  );
 
   test('search finds a guide, the chosen form stays, and the button copies commands only', async () => {
     const { page, faults } = await window({ ...DESK, permissions: ['clipboard-read', 'clipboard-write'] });

@@ -12,7 +12,8 @@ const others = globSync(['*', 'docs/*'], { cwd: root }).filter((path) => pageAt(
 const hero = {
   name: 'HAPTIC',
   text: 'A HAProxy ingress controller',
-  tagline: 'For Ingress and Gateway API. The whole configuration is a template, and a real HAProxy checks it.',
+  tagline:
+    'For Ingress and Gateway API. The whole configuration is a template, and a real HAProxy checks it.',
   actions: [
     { theme: 'brand', text: 'Try it in five minutes', link: '/start/laptop' },
     { theme: 'alt', text: 'What HAPTIC is', link: '/start/what-is-haptic' },
@@ -54,7 +55,10 @@ export default defineConfig({
         _render: (text, env, md) =>
           /decisions\/|changelog|index\.md/i.test(env.relativePath) ? '' : md.renderAsync(text, env),
         miniSearch: {
-          searchOptions: { combineWith: 'AND', boostDocument: (id) => (/guides\/|start\//.test(String(id)) ? 2 : 1) },
+          searchOptions: {
+            combineWith: 'AND',
+            boostDocument: (id) => (/guides\/|start\//.test(String(id)) ? 2 : 1),
+          },
         },
       },
     },

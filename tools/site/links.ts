@@ -5,7 +5,9 @@ import { join } from 'node:path';
 export function brokenLinks(folder: string): readonly string[] {
   const files = new Set(globSync('**/*.*', { cwd: folder }));
   const pages = new Map(
-    [...files].filter((file) => file.endsWith('.html')).map((file) => [file, readFileSync(join(folder, file), 'utf8')]),
+    [...files]
+      .filter((file) => file.endsWith('.html'))
+      .map((file) => [file, readFileSync(join(folder, file), 'utf8')]),
   );
   // One page for each target: the navigation is on all of them.
   const broken = new Map<string, string>();
@@ -14,7 +16,10 @@ export function brokenLinks(folder: string): readonly string[] {
       const { protocol, pathname, hash } = new URL(target, `site://site/${page}`);
       if (protocol !== 'site:') continue;
       const file = decodeURIComponent(pathname).replace(/\/$/, '/index.html').slice(1);
-      const isThere = hash === '' ? files.has(file) : pages.get(file)?.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+      const isThere =
+        hash === ''
+          ? files.has(file)
+          : pages.get(file)?.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
       if (!isThere) broken.set(file + hash, `${page}: ${target}`);
     }
   }

@@ -29,7 +29,11 @@ export function markdownOptions(source: string | undefined): MarkdownOptions {
         const { realPath, path } = state.env as MarkdownEnv;
         const file = relative(root, realPath ?? path ?? root);
         // The site's first page has a title and an introduction of its own.
-        if (file === INDEX) state.tokens.splice(0, state.tokens.findIndex(({ tag }) => tag === 'h2'));
+        if (file === INDEX)
+          state.tokens.splice(
+            0,
+            state.tokens.findIndex(({ tag }) => tag === 'h2'),
+          );
         if (places.has(file)) for (const { children } of state.tokens) relink(children ?? [], file, source);
         state.tokens = withTabs(state.tokens, (type, nesting) => new state.Token(type, 'div', nesting));
       });
@@ -72,13 +76,18 @@ const FORM = /^# (Ingress|Gateway API)\n/;
 
 /** Two code blocks that begin with `# Ingress` and `# Gateway API` become tabs. */
 function withTabs(tokens: readonly Token[], container: (type: string, nesting: 1 | -1) => Token): Token[] {
-  const formAt = (index: number) => (tokens[index]?.type === 'fence' ? FORM.exec(tokens[index].content)?.[1] : undefined);
-  const starts = new Set(tokens.keys().filter((index) => formAt(index) === 'Ingress' && formAt(index + 1) === 'Gateway API'));
+  const formAt = (index: number) =>
+    tokens[index]?.type === 'fence' ? FORM.exec(tokens[index].content)?.[1] : undefined;
+  const starts = new Set(
+    tokens.keys().filter((index) => formAt(index) === 'Ingress' && formAt(index + 1) === 'Gateway API'),
+  );
   return tokens.flatMap((token, index) => {
     if (!starts.has(index) && !starts.has(index - 1)) return token;
     token.info += ` [${formAt(index)}]`;
     token.content = token.content.replace(FORM, '');
-    return starts.has(index) ? [container('container_code-group_open', 1), token] : [token, container('container_code-group_close', -1)];
+    return starts.has(index)
+      ? [container('container_code-group_open', 1), token]
+      : [token, container('container_code-group_close', -1)];
   });
 }
 
@@ -100,8 +109,13 @@ function diagrams({ renderer, utils }: MarkdownRenderer): void {
     const { info, content } = tokens[index]!;
     if (info !== 'mermaid') return fence(tokens, index, ...rest);
     const title = /^\s*accTitle: (.*)/m.exec(content)?.[1];
-    if (title === undefined) throw new Error(`this diagram needs a line "accTitle: what it shows":\n${content}`);
-    const svg = renderMermaidSVG(content.replaceAll(/^\s*acc(?:Title|Descr):.*\n/gm, ''), { transparent: true, padding: 8, layerSpacing: 26 })
+    if (title === undefined)
+      throw new Error(`this diagram needs a line "accTitle: what it shows":\n${content}`);
+    const svg = renderMermaidSVG(content.replaceAll(/^\s*acc(?:Title|Descr):.*\n/gm, ''), {
+      transparent: true,
+      padding: 8,
+      layerSpacing: 26,
+    })
       // The styles would load a font from another site. theme/style.css has the colours.
       .replace(/<style>[\s\S]*?<\/style>/, '')
       .replace(/ style="[^"]*"/, '');

@@ -50,7 +50,9 @@ export function sidebar(): DefaultTheme.SidebarItem[] {
   };
 
   let items: DefaultTheme.SidebarItem[] = [];
-  for (const [, level, heading, text, target] of read(INDEX).matchAll(/^(###?) (.*)|^- \[(.*?)\]\((.*?)\)/gm)) {
+  for (const [, level, heading, text, target] of read(INDEX).matchAll(
+    /^(###?) (.*)|^- \[(.*?)\]\((.*?)\)/gm,
+  )) {
     if (heading !== undefined) {
       items = [];
       if (level === '##') sections.push({ text: heading, collapsed: true, items });
