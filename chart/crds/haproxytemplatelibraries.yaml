@@ -319,6 +319,9 @@ spec:
                         type: string
                         description: Why it has no effect. With `security`, the routes answer 503.
                         minLength: 1
+                      removed:
+                        type: boolean
+                        description: True if the controller which defined the annotation ignores it, too.
                       invalidThere:
                         type: string
                         description: What an invalid value does in the controller which defined the annotation.

@@ -12,10 +12,14 @@ watchedResources:
 settings:
   annotations:
     assume: haproxy-ingress
+    dialects:
+      haproxy-ingress:
+        # What that controller does to every Ingress.
+        implies: { https-hosts: listed, path-type-default: begin }
 
 annotations:
   # Hosts and paths
-  haproxy-ingress.github.io/path-type: { type: enum, enum: [begin, exact, prefix, regex], means: {path-type: $(value)}, appliesTo: [ingress, service], doc: How ImplementationSpecific paths are matched., differs: 'Without it, such paths are prefixes. begin and regex paths are tried before prefixes without an access rule.' }
+  haproxy-ingress.github.io/path-type: { type: enum, enum: [begin, exact, prefix, regex], means: {path-type: $(value)}, appliesTo: [ingress, service], doc: 'How ImplementationSpecific paths are matched; begin by default.', differs: 'regex paths are tried before prefixes without an access rule.' }
   haproxy-ingress.github.io/http-header-match: { type: header-map, means: {match-headers: $(value)}, security: true, appliesTo: [ingress, service], doc: The path matches only requests with these headers. }
   haproxy-ingress.github.io/http-header-match-regex: { type: header-map, means: {match-headers-regex: $(value)}, security: true, appliesTo: [ingress, service], doc: The path matches only requests whose headers match these regular expressions. }
   haproxy-ingress.github.io/server-alias: { type: host, means: {aliases: $(value)}, doc: A further name of the host. }

@@ -16,7 +16,7 @@ settings:
     dialects:
       haproxytech:
         # What that controller does to every Ingress.
-        implies: { https-redirect: certificate }
+        implies: { https-redirect: certificate, https-hosts: all, path-type-default: trimmed-string-prefix }
 
 annotations:
   # Routing and redirects
@@ -25,7 +25,7 @@ annotations:
   haproxy.org/route-acl: { type: string, syntax: haproxytech-route-acl, means: {match-headers-regex: $(value)}, security: true, appliesTo: [service], doc: The Service gets the requests that match this ACL., differs: 'Only one test of rand(), hdr() or cook() is known.' }
   haproxy.org/request-redirect: { type: string, pattern: '(https?://)?[\w.-]+(:\d+)?', accepts: 'a host, with or without scheme and port', syntax: haproxytech-redirect, means: {redirect: $(value)$request_uri}, doc: Redirects to that host with the same path. }
   haproxy.org/request-redirect-code: { type: enum, enum: ['301', '302', '303', '307', '308'], means: {redirect-code: $(value)}, needs: [request-redirect], doc: The status of request-redirect. }
-  haproxy.org/ssl-redirect: { type: switch, values: {'true': {https-redirect: always}, 'false': {https-redirect: never}}, doc: 'Redirects to https. Without it, hosts with a certificate are redirected.' }
+  haproxy.org/ssl-redirect: { type: switch, values: {'true': {https-redirect: always}, 'false': {https-redirect: never}}, doc: 'Redirects to https. Without it, the hosts of an Ingress with spec.tls are redirected.' }
   haproxy.org/ssl-redirect-code: { type: enum, enum: ['301', '302', '303', '307', '308'], default: '302', means: {https-redirect-code: $(value)}, doc: The status of the redirect to https. }
   haproxy.org/ssl-redirect-port: { type: port, default: 8443, means: {https-redirect-port: $(value)}, doc: The port in the redirect to https. }
 

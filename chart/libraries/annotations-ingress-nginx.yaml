@@ -16,12 +16,16 @@ settings:
     dialects:
       ingress-nginx:
         # What that controller does to every Ingress.
-        implies: { proxy-headers: 'true', auth-open-rules: /.well-known/acme-challenge }
+        implies:
+          proxy-headers: 'true'
+          auth-open-rules: /.well-known/acme-challenge
+          path-type-default: string-prefix
+          https-hosts: all
 
 annotations:
   # Hosts and paths
-  nginx.ingress.kubernetes.io/use-regex: { type: bool, values: {'true': {path-type: host-regex}}, invalidThere: default, doc: 'Every path of the host, in all Ingresses, is a regular expression that ignores case.' }
-  nginx.ingress.kubernetes.io/rewrite-target: { type: string, means: {rewrite-path: $(value), path-type: host-regex}, invalidThere: default, doc: 'Replaces the whole path, with the groups $1 to $9. Implies use-regex.', differs: 'Escapes such as %2F stay escaped, and a target equal to the path rewrites nothing.' }
+  nginx.ingress.kubernetes.io/use-regex: { type: bool, values: {'true': {path-type: host-regex, path-type-if-rewritten: 'false'}}, invalidThere: default, doc: 'Every path of the host, in all Ingresses, is a regular expression that ignores case.' }
+  nginx.ingress.kubernetes.io/rewrite-target: { type: string, means: {rewrite-path: $(value), path-type: host-regex, path-type-if-rewritten: 'true'}, invalidThere: default, doc: 'Replaces the whole path, with the groups $1 to $9, and implies use-regex.', differs: 'Escapes such as %2F stay escaped, and a target equal to the path rewrites nothing.' }
   nginx.ingress.kubernetes.io/x-forwarded-prefix: { type: string, means: {request-headers: 'X-Forwarded-Prefix: $(value)'}, needs: [rewrite-target], invalidThere: ingress-ignored, doc: X-Forwarded-Prefix header to the pods. }
   nginx.ingress.kubernetes.io/server-alias: { type: string, list: commas, syntax: lines, means: {aliases: $(value)}, invalidThere: ingress-ignored, doc: More names for the host. }
 
@@ -33,7 +37,7 @@ annotations:
   nginx.ingress.kubernetes.io/temporal-redirect: { type: url, means: {redirect: $(value), redirect-unknown-paths: 'true'}, invalidThere: ingress-ignored, doc: '302 to this URL for every path.' }
   nginx.ingress.kubernetes.io/temporal-redirect-code: { type: int, min: 300, max: 307, default: 302, means: {redirect-code: $(value)}, needs: [temporal-redirect], invalidThere: ingress-ignored, doc: The status of temporal-redirect. }
   nginx.ingress.kubernetes.io/from-to-www-redirect: { type: bool, means: {redirect-from-www: $(value)}, invalidThere: ingress-ignored, doc: 'Redirects the name with www to the one without, or the reverse, whichever the Ingress does not have; 308.', differs: The location keeps a last slash and has no port. }
-  nginx.ingress.kubernetes.io/ssl-redirect: { type: bool, default: true, syntax: nginx-ssl-redirect, means: {https-redirect: $(value)}, invalidThere: default, doc: Redirects HTTP to HTTPS (308) when the host has a certificate. }
+  nginx.ingress.kubernetes.io/ssl-redirect: { type: bool, default: true, syntax: nginx-ssl-redirect, means: {https-redirect: $(value)}, invalidThere: default, doc: Redirects HTTP to HTTPS (308) when an Ingress of the host has spec.tls. }
   nginx.ingress.kubernetes.io/force-ssl-redirect: { type: bool, values: {'true': {https-redirect: always}}, invalidThere: default, doc: Redirects to HTTPS even without a certificate of its own. }
   nginx.ingress.kubernetes.io/preserve-trailing-slash: { type: bool, default: false, values: {'false': {https-redirect-drop-slash: 'true'}}, invalidThere: default, doc: Keeps a last slash in the redirect to https. }
   nginx.ingress.kubernetes.io/use-port-in-redirects: { type: bool, values: {'true': {https-redirect-port: '443'}}, invalidThere: default, doc: Names the HTTPS port in redirects. }
@@ -62,13 +66,13 @@ annotations:
   nginx.ingress.kubernetes.io/auth-keepalive: { type: int, invalidThere: default, doc: Idle connections kept to the auth service., unneeded: HAProxy manages these connections itself. }
   nginx.ingress.kubernetes.io/auth-keepalive-requests: { type: int, invalidThere: default, doc: Requests per kept connection., unneeded: HAProxy manages these connections itself. }
   nginx.ingress.kubernetes.io/auth-keepalive-timeout: { type: int, invalidThere: default, doc: Idle time of a kept connection., unneeded: HAProxy manages these connections itself. }
-  nginx.ingress.kubernetes.io/auth-keepalive-share-vars: { type: bool, invalidThere: default, doc: Shares nginx variables with the auth request., unsupported: there are no variables of nginx to share }
+  nginx.ingress.kubernetes.io/auth-keepalive-share-vars: { type: bool, invalidThere: default, doc: Shares nginx variables with the auth request., unneeded: HAProxy manages these connections itself. }
 
   # Limits
-  nginx.ingress.kubernetes.io/limit-rps: { type: int, min: 0, syntax: nginx-rate-per-second, values: {'0': {}}, means: {rate-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests per second and source; 503 beyond. }
-  nginx.ingress.kubernetes.io/limit-rpm: { type: int, min: 0, syntax: nginx-rate-per-minute, values: {'0': {}}, means: {rate-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests per minute and source. }
+  nginx.ingress.kubernetes.io/limit-rps: { type: int, min: 0, syntax: nginx-rate-per-second, values: {'0': {}}, means: {rate-limit: $(value)}, security: true, invalidThere: ingress-ignored, doc: Requests per second and source; 503 beyond. }
+  nginx.ingress.kubernetes.io/limit-rpm: { type: int, min: 0, syntax: nginx-rate-per-minute, values: {'0': {}}, means: {rate-limit: $(value)}, security: true, invalidThere: ingress-ignored, doc: Requests per minute and source. }
   nginx.ingress.kubernetes.io/limit-burst-multiplier: { type: int, min: 1, max: 1000, default: 5, invalidThere: default, doc: 'The burst size as a multiple of the rate limit.' }
-  nginx.ingress.kubernetes.io/limit-connections: { type: int, min: 0, values: {'0': {}}, means: {concurrency-limit: $(value), limit-status: '503'}, security: true, invalidThere: ingress-ignored, doc: Requests in progress per source; 503 beyond. }
+  nginx.ingress.kubernetes.io/limit-connections: { type: int, min: 0, syntax: nginx-connections, values: {'0': {}}, means: {concurrency-limit: $(value)}, security: true, invalidThere: ingress-ignored, doc: Requests in progress per source; 503 beyond. }
   nginx.ingress.kubernetes.io/limit-allowlist: { type: cidr-list, means: {limit-exempt: $(value)}, aliases: [limit-whitelist], invalidThere: ingress-ignored, doc: Sources without limits. }
   nginx.ingress.kubernetes.io/limit-rate: { type: int, min: 0, values: {'0': {}}, means: {bandwidth: $(value)k}, invalidThere: default, doc: Kilobytes per second of each response. }
   nginx.ingress.kubernetes.io/limit-rate-after: { type: int, values: {'0': {}}, invalidThere: default, doc: First part of the answer without limit., unsupported: HAProxy limits a response from its first byte }
@@ -76,7 +80,7 @@ annotations:
 
   # CORS
   nginx.ingress.kubernetes.io/enable-cors: { type: bool, values: {'true': {cors-preflight: allowed, cors-all-headers: 'true', cors-without-origin: 'true'}}, invalidThere: default, doc: Adds the CORS headers and answers OPTIONS with 204., differs: Responses that depend on the origin have the header Vary. }
-  nginx.ingress.kubernetes.io/cors-allow-origin: { type: text, default: '*', means: {cors-origins: $(value)}, needs: [enable-cors], invalidThere: default, doc: Origins that get the headers., differs: 'The whole origin is compared, not only its end. An invalid list allows no origin.' }
+  nginx.ingress.kubernetes.io/cors-allow-origin: { type: text, default: '*', syntax: nginx-origins, means: {cors-origins: $(value)}, needs: [enable-cors], invalidThere: default, doc: Origins that get the headers., differs: 'The whole origin is compared, not only its end. An invalid item never allows all origins.' }
   nginx.ingress.kubernetes.io/cors-allow-methods: { type: header-name, list: commas, accepts: a method, default: 'GET, PUT, POST, DELETE, PATCH, OPTIONS', means: {cors-methods: $(value)}, needs: [enable-cors], invalidThere: default, doc: Access-Control-Allow-Methods. }
   nginx.ingress.kubernetes.io/cors-allow-headers: { type: header-name, list: commas, default: 'DNT, Keep-Alive, User-Agent, X-Requested-With, If-Modified-Since, Cache-Control, Content-Type, Range, Authorization', means: {cors-headers: $(value)}, needs: [enable-cors], invalidThere: default, doc: Access-Control-Allow-Headers. }
   nginx.ingress.kubernetes.io/cors-allow-credentials: { type: bool, default: true, means: {cors-credentials: $(value)}, needs: [enable-cors], invalidThere: default, doc: Access-Control-Allow-Credentials; false leaves it out. }
@@ -85,7 +89,7 @@ annotations:
 
   # Headers
   nginx.ingress.kubernetes.io/upstream-vhost: { type: string, means: {upstream-host: $(value)}, invalidThere: ingress-ignored, doc: Host header to the pods. }
-  nginx.ingress.kubernetes.io/custom-headers: { type: config-map-ref, syntax: config-map-lines, means: {response-headers: $(value)}, invalidThere: default, doc: ConfigMap of response headers. }
+  nginx.ingress.kubernetes.io/custom-headers: { type: config-map-ref, syntax: nginx-literal-lines, means: {response-headers: $(value)}, invalidThere: default, doc: ConfigMap of response headers. }
   nginx.ingress.kubernetes.io/connection-proxy-header: { type: enum, enum: [close, keep-alive], values: {close: {keep-alive: 'false'}}, invalidThere: ingress-ignored, doc: Connection header to the pods., differs: 'With close, HAProxy ends the connection to the pod after each response. keep-alive is the default of HTTP/1.1, for which it sends no header.' }
   nginx.ingress.kubernetes.io/proxy-cookie-domain: { type: string, values: {'off': {}}, means: {rewrite-cookie-domain: $(value)}, invalidThere: default, doc: Replaces Domain in Set-Cookie. }
   nginx.ingress.kubernetes.io/proxy-cookie-path: { type: string, values: {'off': {}}, means: {rewrite-cookie-path: $(value)}, invalidThere: default, doc: Replaces the start of Path in Set-Cookie. }
@@ -115,7 +119,7 @@ annotations:
 
   # Balance and affinity
   nginx.ingress.kubernetes.io/load-balance: { type: enum, enum: [round_robin, ewma], values: {round_robin: {balance: roundrobin}, ewma: {balance: random}}, invalidThere: ingress-ignored, doc: How pods are chosen., differs: ewma takes the less busy of two random pods. }
-  nginx.ingress.kubernetes.io/upstream-hash-by: { type: string, unless: [affinity], means: {balance-hash: $(value)}, invalidThere: ingress-ignored, doc: Consistent hash over this value., differs: Keys get other pods than with nginx. Only the common variables of nginx are known. }
+  nginx.ingress.kubernetes.io/upstream-hash-by: { type: string, unless: [affinity], syntax: nginx-hash, means: {balance-hash: $(value)}, invalidThere: ingress-ignored, doc: Consistent hash over this value., differs: Keys get other pods than with nginx. Only the common variables of nginx are known. }
   nginx.ingress.kubernetes.io/upstream-hash-by-subset: { type: bool, invalidThere: ingress-ignored, doc: Maps a key to a group of pods., unsupported: HAProxy maps a key to one pod }
   nginx.ingress.kubernetes.io/upstream-hash-by-subset-size: { type: int, invalidThere: ingress-ignored, doc: Pods per group., unsupported: HAProxy maps a key to one pod }
   nginx.ingress.kubernetes.io/affinity: { type: enum, enum: [cookie], means: {cookie-path-of-rule: 'true'}, invalidThere: default, doc: Keeps a client on one pod by a cookie., differs: 'The cookie has other values, so each client gets a new pod once.' }
@@ -150,7 +154,7 @@ annotations:
   nginx.ingress.kubernetes.io/proxy-buffers-number: { type: int, invalidThere: default, doc: Response buffers., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-busy-buffers-size: { type: size, invalidThere: default, doc: Buffers that may be busy sending., unneeded: HAProxy streams responses. }
   nginx.ingress.kubernetes.io/proxy-max-temp-file-size: { type: size, invalidThere: default, doc: Disk for buffered answers., unneeded: HAProxy writes no files. }
-  nginx.ingress.kubernetes.io/http2-push-preload: { type: bool, invalidThere: ingress-ignored, doc: 'Pushes what Link: preload names.', unsupported: neither HAProxy nor browsers have server push }
+  nginx.ingress.kubernetes.io/http2-push-preload: { type: bool, invalidThere: ingress-ignored, doc: 'Pushes what Link: preload names.', unneeded: Neither nginx nor browsers have server push. }
 
   # TLS of the hosts
   nginx.ingress.kubernetes.io/ssl-passthrough: { type: bool, means: {ssl-passthrough: $(value)}, security: true, invalidThere: ingress-ignored, doc: Sends TLS through to the pods by SNI. }
@@ -164,11 +168,11 @@ annotations:
   nginx.ingress.kubernetes.io/auth-tls-pass-certificate-to-upstream: { type: bool, means: {client-certificate-forward: $(value)}, needs: [auth-tls-secret], invalidThere: ingress-ignored, doc: 'Sends the PEM, URL-encoded, as ssl-client-cert.', differs: 'The PEM text is built anew, so its line breaks and escapes may differ.' }
 
   # Errors and logs
-  nginx.ingress.kubernetes.io/default-backend: { type: service-ref, means: {fallback-service: $(value)}, invalidThere: ingress-ignored, doc: 'Serves requests while the Service has no endpoints, and custom-http-errors.' }
-  nginx.ingress.kubernetes.io/custom-http-errors: { type: int, min: 400, max: 599, list: commas, means: {error-statuses: $(value), error-service: $(default-backend), error-service-headers: "X-Namespace: $namespace\nX-Ingress-Name: $ingress_name\nX-Service-Name: $service_name\nX-Service-Port: $service_port"}, needs: [default-backend], invalidThere: ingress-ignored, doc: Replaces the pods' answers of these codes by the error service's., differs: 'Pages must fit one buffer, and the Ingress must name their Service.' }
+  nginx.ingress.kubernetes.io/default-backend: { type: service-ref, means: {fallback-service: $(value), fallback-headers: "X-Namespace: $namespace\nX-Ingress-Name: $ingress_name\nX-Service-Name: $service_name\nX-Service-Port: $service_port"}, invalidThere: ingress-ignored, doc: 'Serves requests while the Service has no endpoints, and custom-http-errors.' }
+  nginx.ingress.kubernetes.io/custom-http-errors: { type: int, min: 400, max: 599, list: commas, syntax: nginx-errors, means: {error-statuses: $(value)}, invalidThere: ingress-ignored, doc: 'Replaces the answers of these codes by those of default-backend, or else of settings.defaultBackend.', differs: Pages must fit one buffer. }
   nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: { type: bool, values: {'true': {error-service-own-only: 'true'}}, invalidThere: default, doc: Leaves the pods' error answers alone although codes are listed. }
   nginx.ingress.kubernetes.io/enable-access-log: { type: bool, means: {access-log: $(value)}, invalidThere: default, doc: 'false: no access log for the route.' }
-  nginx.ingress.kubernetes.io/enable-rewrite-log: { type: bool, invalidThere: default, doc: Logs rewrites at notice level., unsupported: HAProxy does not log rewrites }
+  nginx.ingress.kubernetes.io/enable-rewrite-log: { type: bool, invalidThere: default, doc: Logs rewrites at notice level., differs: 'HAProxy does not log rewrites; haptic why shows them.' }
   nginx.ingress.kubernetes.io/enable-opentelemetry: { type: bool, invalidThere: default, doc: Spans for the route., differs: 'HAProxy exports no spans. It passes the trace context on, and the JSON log has it.' }
   nginx.ingress.kubernetes.io/opentelemetry-trust-incoming-span: { type: bool, values: {'false': {request-headers-remove: 'traceparent, tracestate'}}, invalidThere: default, doc: Continues the client's trace., differs: HAProxy exports no spans. False removes the client's trace context. }
   nginx.ingress.kubernetes.io/opentelemetry-operation-name: { type: string, invalidThere: ingress-ignored, doc: Name of the span., unsupported: HAProxy exports no spans }
@@ -178,21 +182,21 @@ annotations:
   nginx.ingress.kubernetes.io/server-snippet: { type: text, syntax: nginx-server-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the server block., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/auth-snippet: { type: text, syntax: nginx-auth-snippet, needs: [auth-url], security: true, invalidThere: ingress-ignored, doc: nginx lines inside the auth request., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }
   nginx.ingress.kubernetes.io/stream-snippet: { type: text, invalidThere: ingress-ignored, doc: nginx lines for TCP and UDP., unsupported: lines of nginx cannot run; use a TCPRoute }
-  nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Sends requests through a firewall., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
-  nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, values: {'true': {waf: deny}}, security: true, invalidThere: default, doc: Loads the OWASP rule set., differs: The agent of settings.features.waf inspects with its own rules. Without one the routes answer 503. }
+  nginx.ingress.kubernetes.io/enable-modsecurity: { type: bool, syntax: nginx-firewall, means: {waf: $(value)}, security: true, invalidThere: default, doc: 'Sends requests through a firewall, which only logs unless modsecurity-snippet has SecRuleEngine On.', differs: 'The agent of settings.features.waf inspects with its own rules. Without one, nothing is logged.' }
+  nginx.ingress.kubernetes.io/enable-owasp-core-rules: { type: bool, syntax: nginx-firewall, means: {waf: $(value)}, security: true, invalidThere: default, doc: Loads the OWASP rule set., differs: 'The agent of settings.features.waf inspects with its own rules. Without one, nothing is logged.' }
   nginx.ingress.kubernetes.io/modsecurity-snippet: { type: text, list: lines, syntax: modsecurity, means: {waf: $(value)}, security: true, invalidThere: ingress-ignored, doc: Own ModSecurity rules., differs: 'Rules run in the agent. Those that settings.annotations.wafApplications does not list close the routes.' }
   nginx.ingress.kubernetes.io/modsecurity-transaction-id: { type: string, invalidThere: default, doc: Id of the WAF transaction., differs: The agent chooses the id. }
 
   # Removed from ingress-nginx, where they have no effect either
-  nginx.ingress.kubernetes.io/secure-backends: { type: text, doc: An annotation of earlier releases., unsupported: 'ingress-nginx has removed it; use backend-protocol: HTTPS' }
-  nginx.ingress.kubernetes.io/grpc-backend: { type: text, doc: An annotation of earlier releases., unsupported: 'ingress-nginx has removed it; use backend-protocol: GRPC' }
-  nginx.ingress.kubernetes.io/secure-verify-ca-secret: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it; use proxy-ssl-secret and proxy-ssl-verify }
-  nginx.ingress.kubernetes.io/session-cookie-hash: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it }
-  nginx.ingress.kubernetes.io/add-base-url: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it }
-  nginx.ingress.kubernetes.io/lua-resty-waf: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it }
-  nginx.ingress.kubernetes.io/enable-influxdb: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it }
-  nginx.ingress.kubernetes.io/global-rate-limit: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it; use limit-rps }
-  nginx.ingress.kubernetes.io/enable-opentracing: { type: text, doc: An annotation of earlier releases., unsupported: ingress-nginx has removed it }
+  nginx.ingress.kubernetes.io/secure-backends: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: 'ingress-nginx has removed it; use backend-protocol: HTTPS' }
+  nginx.ingress.kubernetes.io/grpc-backend: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: 'ingress-nginx has removed it; use backend-protocol: GRPC' }
+  nginx.ingress.kubernetes.io/secure-verify-ca-secret: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it; use proxy-ssl-secret and proxy-ssl-verify }
+  nginx.ingress.kubernetes.io/session-cookie-hash: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it }
+  nginx.ingress.kubernetes.io/add-base-url: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it }
+  nginx.ingress.kubernetes.io/lua-resty-waf: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it }
+  nginx.ingress.kubernetes.io/enable-influxdb: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it }
+  nginx.ingress.kubernetes.io/global-rate-limit: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it; use limit-rps }
+  nginx.ingress.kubernetes.io/enable-opentracing: { type: text, doc: An annotation of earlier releases., removed: true, unsupported: ingress-nginx has removed it }
 
 validationTests:
   annotations-ingress-nginx-guards:

@@ -16,6 +16,10 @@ settings:
     useDefaults: true
     # Whether annotations may name Secrets and ConfigMaps of other namespaces, and canaries join their Ingresses.
     crossNamespace: false
+    # What protecting annotations of a dialect that is off do: "warn" serves their routes without them, "close" answers 503.
+    whenOff: warn
+    # Annotations that no Ingress may have, by their full names. One that protects makes its routes answer 503.
+    refused: []
     # The dialect of Ingresses whose annotations and class show none. Each library of a dialect sets it.
     assume: ''
     # The ConfigMap "namespace/name" with the lists that annotations of haproxytech name as patterns/NAME.
@@ -28,9 +32,31 @@ settings:
     wafApplications: {}
     # Other controllers. While the library of one is off, its annotations get an Event. Append a prefix if yours had its own.
     dialects:
-      ingress-nginx: { prefixes: [nginx.ingress.kubernetes.io/], classes: [nginx] }
-      haproxy-ingress: { prefixes: [haproxy-ingress.github.io/, ingress.kubernetes.io/], classes: [haproxy-ingress] }
-      haproxytech: { prefixes: [haproxy.org/, haproxy.com/, ingress.kubernetes.io/], classes: [haproxytech] }
+      ingress-nginx:
+        prefixes: [nginx.ingress.kubernetes.io/]
+        classes: [nginx]
+        protecting:
+          [allowlist-source-range, auth-always-set-cookie, auth-cache-duration, auth-method, auth-proxy-set-headers,
+           auth-request-redirect, auth-response-headers, auth-secret, auth-secret-type, auth-snippet, auth-tls-match-cn,
+           auth-tls-secret, auth-tls-verify-client, auth-type, auth-url, configuration-snippet, denylist-source-range,
+           enable-modsecurity, enable-owasp-core-rules, limit-connections, limit-rpm, limit-rps, modsecurity-snippet, proxy-ssl-name,
+           proxy-ssl-secret, proxy-ssl-verify, server-snippet, ssl-passthrough, whitelist-source-range]
+      haproxy-ingress:
+        prefixes: [haproxy-ingress.github.io/, ingress.kubernetes.io/]
+        classes: [haproxy-ingress]
+        protecting:
+          [allowlist-source-header, allowlist-source-range, auth-headers-request, auth-headers-succeed, auth-method, auth-secret,
+           auth-tls-secret, auth-tls-verify-client, auth-url, config-backend, config-backend-early, config-backend-late,
+           config-tcp-service, denylist-source-range, http-header-match, http-header-match-regex, limit-connections, limit-rps, oauth,
+           oauth-headers, oauth-uri-prefix, secure-backends, secure-crt-secret, secure-sni, secure-verify-ca-secret,
+           secure-verify-hostname, ssl-options-backend, ssl-options-host, ssl-passthrough, tcp-service-port, waf, waf-mode,
+           whitelist-source-range]
+      haproxytech:
+        prefixes: [haproxy.org/, haproxy.com/, ingress.kubernetes.io/]
+        classes: [haproxytech]
+        protecting:
+          [allow-list, auth-secret, auth-type, backend-config-snippet, blacklist, deny-list, rate-limit-period, rate-limit-requests,
+           route-acl, server-ca, server-crt, server-ssl, src-ip-header, ssl-passthrough, whitelist]
 
 templateSnippets:
   section-defaults-annotations-tcp:
@@ -100,6 +126,8 @@ templateSnippets:
 annotations:
   # Hosts and paths
   haproxy-haptic.org/path-type: { feature: rules.pathType, type: enum, enum: [prefix, exact, begin, regex, host-regex], appliesTo: [ingress, service], doc: 'How paths of the type ImplementationSpecific match. `begin` ignores case and segments. `regex` is anchored at the start. `host-regex` makes every path of the host, in all Ingresses, such an expression that ignores case.' }
+  haproxy-haptic.org/path-type-default: { feature: rules.defaultPathType, type: enum, enum: [prefix, string-prefix, trimmed-string-prefix, begin], doc: 'How such paths match without `path-type`. With `string-prefix`, `/app` also matches `/app.php`; with `trimmed-string-prefix`, `/app/` does so too.' }
+  haproxy-haptic.org/path-type-if-rewritten: { feature: rules.pathTypeIfRewritten, type: bool, needs: [path-type], doc: '`path-type` holds only for rules whose path differs from `rewrite-path`; a Prefix counts with a last slash.' }
   haproxy-haptic.org/match-headers: { feature: rules.conditions, type: header-map, syntax: equal-headers, appliesTo: [ingress, service], security: true, doc: The rules match only requests with these headers. }
   haproxy-haptic.org/match-headers-regex: { feature: rules.conditions, type: header-map, syntax: matching-headers, appliesTo: [ingress, service], security: true, doc: The rules match only requests whose headers contain these regular expressions. }
   haproxy-haptic.org/aliases: { feature: rules.aliases, type: string, list: lines, syntax: hosts, accepts: 'a host, or ~ and a regular expression', doc: 'Further names for the first host of the Ingress, with all its rules in this namespace. Names that an Ingress has rules for are left out.' }
@@ -117,6 +145,7 @@ annotations:
   haproxy-haptic.org/redirect-from-www: { feature: rules.redirectFrom.www, type: bool, doc: 'Redirects the name with `www.` to the one without, or the reverse if the rule has it.' }
   haproxy-haptic.org/redirect-from-code: { feature: rules.redirectFrom.code, type: enum, enum: ['301', '302', '303', '307', '308'], default: '308', syntax: number, needs: [redirect-from, redirect-from-www], doc: The status of redirects from other hosts. }
   haproxy-haptic.org/https-redirect: { feature: route.httpsRedirect.when, type: enum, enum: [always, certificate, never], security: true, doc: 'When plain requests are redirected to https. `certificate`: if the host has one. Replaces `settings.ssl.redirect`.' }
+  haproxy-haptic.org/https-hosts: { feature: rules.httpsHosts, type: enum, enum: [listed, all], doc: 'Hosts that count as having a certificate although their Secret is missing: those that `spec.tls` lists, or all of an Ingress with `spec.tls`.' }
   haproxy-haptic.org/https-redirect-code: { feature: route.httpsRedirect.status, type: enum, enum: ['301', '302', '303', '307', '308'], syntax: number, needs: [https-redirect], doc: The status of the redirect to https; 308 by default. }
   haproxy-haptic.org/https-redirect-port: { feature: route.httpsRedirect.port, type: string, pattern: 'request|[1-9]\d{0,4}', accepts: a port or "request", syntax: number, needs: [https-redirect], doc: 'The port in the redirect to https. `request` keeps that of the header Host.' }
   haproxy-haptic.org/https-redirect-drop-slash: { feature: route.httpsRedirect.dropSlash, type: bool, needs: [https-redirect], doc: Drops a slash at the end of the location. }
@@ -314,10 +343,12 @@ annotations:
   haproxy-haptic.org/log-capture: { feature: route.capture.texts, type: string, list: lines, syntax: lines-with-variables, doc: 'Texts for the field `capture` of the JSON log, such as `$http_user_agent`.' }
   haproxy-haptic.org/log-capture-length: { feature: route.capture.length, type: int, min: 1, max: 1024, needs: [log-capture], doc: The most bytes of each text of `log-capture`; 128 by default. }
   haproxy-haptic.org/fallback-service: { feature: route.fallback, type: service-ref, syntax: service, doc: Gets the requests while the Service of a rule has no endpoints. }
+  haproxy-haptic.org/fallback-headers: { feature: route.fallbackHeaders, type: header-map, syntax: set-headers, needs: [fallback-service], doc: Further headers that the fallback gets. }
   haproxy-haptic.org/error-service: { feature: route.errorService.backend, type: service-ref, syntax: service, doc: 'A Service whose answer replaces responses with one of `error-statuses`.' }
-  haproxy-haptic.org/error-statuses: { feature: route.errorService.statuses, type: int, min: 400, max: 599, list: commas, default: '502, 503, 504', needs: [error-service], doc: The statuses that the error service replaces. }
-  haproxy-haptic.org/error-service-own-only: { feature: route.errorService.ownOnly, type: bool, needs: [error-service], doc: 'Replaces only errors of HAProxy, not those of the application.' }
-  haproxy-haptic.org/error-service-headers: { feature: route.errorService.headers, type: header-map, syntax: set-headers, needs: [error-service], doc: Further headers that the error service gets. }
+  haproxy-haptic.org/error-service-default: { feature: route.errorService.backend, type: bool, syntax: default-backend, unless: [error-service], doc: 'Makes `settings.defaultBackend` the error service.' }
+  haproxy-haptic.org/error-statuses: { feature: route.errorService.statuses, type: int, min: 400, max: 599, list: commas, default: '502, 503, 504', needs: [error-service, error-service-default], doc: The statuses that the error service replaces. }
+  haproxy-haptic.org/error-service-own-only: { feature: route.errorService.ownOnly, type: bool, needs: [error-service, error-service-default], doc: 'Replaces only errors of HAProxy, not those of the application.' }
+  haproxy-haptic.org/error-service-headers: { feature: route.errorService.headers, type: header-map, syntax: set-headers, needs: [error-service, error-service-default], doc: Further headers that the error service gets. }
   haproxy-haptic.org/error-page-400: { feature: route.errorPages.400, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 400: a body, or headers, an empty line and a body." }
   haproxy-haptic.org/error-page-401: { feature: route.errorPages.401, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 401: a body, or headers, an empty line and a body." }
   haproxy-haptic.org/error-page-403: { feature: route.errorPages.403, type: text, syntax: page, appliesTo: [ingress, service], doc: "Replaces HAProxy's own 403: a body, or headers, an empty line and a body." }

@@ -390,6 +390,7 @@ files:
       end
 
       local function needs_no_check(r, auth)
+        if r.skips_auth then return true end
         if not auth.exceptPaths or not is_excepted(auth, r.path) then return false end
         -- A rule may have rewritten the path to one that is not excepted.
         if r.new_path and not is_excepted(auth, r.new_path) then return false end
@@ -456,6 +457,11 @@ files:
       local checks = { { "allow", F.check_allowed }, { "externalAuth", F.check_external }, { "basicAuth", F.check_basic } }
 
       function F.check_access(r, program)
+        if r.early_edits and (program.externalAuth or program.basicAuth) then
+          local http = r.txn.http
+          F.apply_edits(r.early_edits, http, http.req_del_header, http.req_add_header)
+          r.headers = nil
+        end
         if program.deny and F.is_from(r, program.deny) then return F.refusal(403) end
         if program.externalAuth then F.remove_forged(r, program.externalAuth) end
         if program.basicAuth and not program.basicAuth.forward then table.insert(r.request_edits, 1, set("authorization", nil)) end

@@ -82,7 +82,8 @@ files:
       end
 
       function F.plan_rewrites(r, rewrites)
-        if r.new_path then return end
+        if r.new_path and r.new_path ~= r.routed_path then return end
+        r.keeps_route = true
         for _, rewrite in ipairs(rewrites) do
           if rewrite.kind == "prefix" then
             rewrite_to(r, rewrite.path:gsub("/$", "") .. below_prefix(r, r.new_path or r.uri:match("^[^?]*")))
@@ -113,8 +114,9 @@ files:
         if r.new_path then
           -- A group that begins inside a segment can form ".." and leave the new prefix.
           if (r.new_path:gsub("%%2[Ee]", ".") .. "/"):find("/../", 1, true) then return F.refusal(400) end
-          if r.new_query ~= r.query then http:req_set_query(r.new_query) end
-          if r.new_query == "" and r.query ~= "" then r.txn:set_var("txn.drops_query", 1) end
+          local query = r.sent_query or r.query
+          if r.new_query ~= query then http:req_set_query(r.new_query) end
+          if r.new_query == "" and query ~= "" then r.txn:set_var("txn.drops_query", 1) end
           fits = http:req_set_path(r.new_path)
         end
         F.apply_edits(edits, http, http.req_del_header, function(_, name, value)
@@ -156,6 +158,8 @@ files:
         return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
       end
 
+      local function set_variable(r, action) r.variables[action.name] = expand(r, action.value) end
+
       -- The answer of the rules if they deny the request with this path. No rule changes anything.
       -- After a rewrite, the target that the client sent stays what it was, and the query is the new one.
       function F.denial(r, rules, path, is_rewritten)
@@ -167,8 +171,11 @@ files:
         else
           reading.normalised = r.normalised and setmetatable({ path = path, sent_uri = path .. r.normalised.search }, { __index = r.normalised })
         end
+        reading.variables = setmetatable({}, { __index = r.variables })
+        if reading.normalised then reading.normalised.variables = reading.variables end
         for _, rule in ipairs(rules) do
           local action = rule.action
+          if action.kind == "set" and all_hold(reading, rule.when) then set_variable(reading, action) end
           local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
           if is_final and all_hold(reading, rule.when) then
             return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil
@@ -176,7 +183,24 @@ files:
         end
       end
 
+      -- r.sent_query stays what the request has in its buffer.
+      local function read_new_target(r)
+        r.sent_query = r.sent_query or r.query
+        r.path, r.lookup, r.query, r.normalised = r.new_path, r.new_path, r.new_query, false
+        r.search = r.query ~= "" and "?" .. r.query or ""
+      end
+
+      -- An operator's copy of a library may lack the function. The request then keeps its route.
+      local function reroute(r) return F.reroute and F.reroute(r) end
+
+      local function plan_headers(r, action)
+        F.plan_edits(r, action.request, r.request_edits)
+        F.plan_edits(r, action.response, r.response_edits)
+        if action.early then r.early_edits = F.plan_edits(r, action.request, r.early_edits or {}) end
+      end
+
       function F.run_rules(r, rules)
+        r.variables = r.variables or {}
         for path in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
           local denial = F.denial(r, rules, path)
           if denial then return denial end
@@ -190,10 +214,17 @@ files:
             return response(r, action)
           elseif kind == "rewrite" then
             F.rewrite_to(r, expand(r, action.path))
-            if action.last then return end
+            r.keeps_route = action["break"]
+            if action.next or action.reroute then read_new_target(r) end
+            if action.last then return action.reroute and reroute(r) end
+          elseif kind == "reroute" and r.new_path ~= r.routed_path then
+            return reroute(r)
+          elseif kind == "set" then
+            set_variable(r, action)
+          elseif kind == "skipAuth" then
+            r.skips_auth = true
           elseif kind == "headers" then
-            F.plan_edits(r, action.request, r.request_edits)
-            F.plan_edits(r, action.response, r.response_edits)
+            plan_headers(r, action)
           end
         end
       end
@@ -213,7 +244,8 @@ files:
         local port = https.port or HTTPS_PORT ~= 443 and HTTPS_PORT
         if port == "request" then port = (F.header(r, "host") or ""):match(":(%d+)$") end
         local uri = https.dropSlash and r.sent_uri:gsub("/$", "") or r.sent_uri
-        return F.redirect(https.status or 308, "https://" .. r.host .. (port and ":" .. port or "") .. uri)
+        local front = r.program.proxyHeaders and r.txn:get_var("txn.front")
+        return F.redirect(https.status or 308, "https://" .. (front and front:gsub(":%d+$", "") or r.host) .. (port and ":" .. port or "") .. uri)
       end
       end
       do -- response-headers/step.lua
@@ -287,6 +319,7 @@ files:
         r.uses_fallback = true
         r.txn:set_var("txn.target", program.fallback)
         F.plan_edits(r, F.error_headers(r, 503), r.request_edits)
+        F.plan_edits(r, program.fallbackHeaders, r.request_edits)
       end
       end
       do -- capture/step.lua

@@ -6,6 +6,8 @@ config:
     # Routes lead only to Services of their own namespace, and add no lines to HAProxy's configuration.
     externalNames: false
     features: { otherNamespaces: false, snippets: false }
+    # A route answers 503 instead of losing a protection of a dialect that is off.
+    annotations: { whenOff: close }
 networkPolicies:
   enabled: true
   # HAProxy's metrics name the Services and pods of all tenants.

@@ -12,6 +12,7 @@ const names = ['annotations', ...DIALECTS.map((name) => `annotations-${name}`)];
 const libraries = await Promise.all(['base', 'ingress', ...names].map((name) => library(name)));
 const settings = {
   externalNames: true,
+  defaultBackend: 'shop/app:80',
   trustedProxies: ['127.0.0.1'],
   features: { snippets: true, waf: { agent: '127.0.0.1:9000' } },
   ssl: { listeners: { 'i80-tls': { bind: '127.0.0.1:8443' } } },

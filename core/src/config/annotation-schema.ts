@@ -72,6 +72,10 @@ export const annotationContent = z
     differs: sentence('How the effect differs from that in the controller which defined the annotation.'),
     unneeded: sentence('Why there is nothing to do.'),
     unsupported: sentence('Why it has no effect. With `security`, the routes answer 503.'),
+    removed: z
+      .boolean()
+      .exactOptional()
+      .describe('True if the controller which defined the annotation ignores it, too.'),
     invalidThere: z
       .enum(['default', 'ingress-ignored', 'route-503', 'auth-off'])
       .exactOptional()

@@ -271,6 +271,7 @@ export interface AnnotationContent {
   readonly differs?: string;
   readonly unneeded?: string;
   readonly unsupported?: string;
+  readonly removed?: boolean;
   readonly invalidThere?: 'default' | 'ingress-ignored' | 'route-503' | 'auth-off';
   readonly requires: readonly string[];
   readonly origin: Origin;

@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { objectRef, parseHost, type CertificateClaim, type Route, type SecureHost } from '@haptic/routing';
+import type { RuleOptions } from './annotations/model.ts';
 import { hostName } from './annotations/routes/hosts.ts';
 import type { IngressSpec } from './ingress-object.ts';
 import { ageOf } from './translate.ts';
@@ -9,6 +10,7 @@ export function certificateClaims(
   object: KubeObject,
   { rules, tls }: IngressSpec,
   routes: readonly Route[],
+  httpsHosts?: RuleOptions['httpsHosts'],
 ): readonly CertificateClaim[] {
   const { namespace = '' } = object.metadata;
   const age = ageOf(object);
@@ -17,22 +19,24 @@ export function certificateClaims(
   const routed = new Set(
     routes.filter(({ conditions }) => conditions.length === 0).map(({ host }) => hostName(host)),
   );
-  return (tls ?? []).map(({ hosts, secretName }, index) => {
-    const names = hosts && hosts.length > 0 ? hostNames(hosts) : ofRules;
+  const secureHost = (name: string): SecureHost => {
+    const hasWiderRoute = !ofRules.includes(name) && (routed.has('*') || routed.has(parentOf(name) ?? name));
+    return {
+      name,
+      rules: ofRules.filter((host) => host === name || parentOf(host) === name),
+      ...(hasWiderRoute && { hasWiderRoute }),
+    };
+  };
+  return (tls ?? []).map(({ hosts: listed, secretName }, index) => {
+    const hosts = (listed && listed.length > 0 ? hostNames(listed) : ofRules).map(secureHost);
+    const further = httpsHosts === 'all' && index === 0 ? ofRules.filter((name) => !listed?.includes(name)) : [];
     return Object.freeze({
       object: objectRef(object),
       index,
       ...(age !== undefined && { age }),
       ...(secretName && { secret: { namespace, name: secretName } }),
-      hosts: names.map((name): SecureHost => {
-        const hasWiderRoute =
-          !ofRules.includes(name) && (routed.has('*') || routed.has(parentOf(name) ?? name));
-        return {
-          name,
-          rules: ofRules.filter((host) => host === name || parentOf(host) === name),
-          ...(hasWiderRoute && { hasWiderRoute }),
-        };
-      }),
+      hosts,
+      ...(httpsHosts && { httpsHosts: further.length === 0 ? hosts : [...hosts, ...further.map(secureHost)] }),
     });
   });
 }

@@ -35,7 +35,7 @@ export function servedIngress(annotated: Annotated): ServedIngress {
   return known.get(plain)!;
 }
 
-function combine({ plain, routes, warnings }: Annotated): ServedIngress {
+function combine({ plain, routes, warnings, httpsHosts }: Annotated): ServedIngress {
   const { object, spec } = plain;
   const { namespace = '', name, annotations = {} } = object.metadata;
   const hosts = [
@@ -50,7 +50,7 @@ function combine({ plain, routes, warnings }: Annotated): ServedIngress {
     routes === plain.routes || (routes.length > 0 && routes.every(({ path }) => path.kind !== 'regex'));
   return {
     model: { namespace, name, object, annotations, hosts, tls: tls ?? NONE, routes },
-    certificates: tls ? claimsOf(plain, routes, hosts) : NONE,
+    certificates: tls ? claimsOf(plain, routes, hosts, httpsHosts) : NONE,
     warnings: joined([
       plain.warnings.filter(({ reason }) => isLiteral || reason !== 'PathIsLiteral'),
       warnings,
@@ -63,8 +63,9 @@ function claimsOf(
   { object, spec }: PlainIngress,
   routes: readonly Route[],
   hosts: readonly string[],
+  httpsHosts: Annotated['httpsHosts'],
 ): readonly CertificateClaim[] {
   const further = new Set(routes.map(({ host }) => hostName(host))).difference(new Set(['*', ...hosts]));
   const rules = [...(spec.rules ?? []), ...Array.from(further, (host) => ({ host }))];
-  return certificateClaims(object, { ...spec, rules }, routes);
+  return certificateClaims(object, { ...spec, rules }, routes, httpsHosts);
 }

@@ -33,6 +33,7 @@ export type { FastRules } from './features/fast/contract.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
 export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
 export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
+export { isKnownHash } from './features/passwords.ts';
 export { describeFeatures, explainFeatures } from './features/describe.ts';
 export type * from './features/model.ts';
 export { featuresProblem, isFromPlugin, registeredFeatures } from './features/registry.ts';

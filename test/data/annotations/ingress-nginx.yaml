@@ -28,7 +28,7 @@
     auth-always-set-cookie: 'true'
     auth-cache-key: $remote_user
     auth-cache-duration: 200 202 10m, 401 30s
-  inert: { auth-keepalive: '5', auth-keepalive-requests: '5', auth-keepalive-timeout: '5', enable-global-auth: 'false' }
+  inert: { auth-keepalive: '5', auth-keepalive-requests: '5', auth-keepalive-timeout: '5', auth-keepalive-share-vars: 'true', enable-global-auth: 'false' }
   model:
     route:
       externalAuth:
@@ -80,12 +80,15 @@
   model: { backend: { protocol: fastcgi, fastcgi: { index: index.php, parameters: { TEAM: blue } } } }
 - given: { enable-modsecurity: 'true' }
   inert: { modsecurity-transaction-id: $request_id }
-  model: { route: { waf: deny } }
-- given: { enable-owasp-core-rules: 'true' }
-  model: { route: { waf: deny } }
-- given: { modsecurity-snippet: "SecAuditEngine On\nSecRuleEngine DetectionOnly" }
-  inert: { enable-modsecurity: 'true' }
   model: { route: { waf: detect } }
+- given: { enable-owasp-core-rules: 'true' }
+  inert: { enable-rewrite-log: 'true', http2-push-preload: 'true' }
+  model: { route: { waf: detect } }
+- given: { modsecurity-snippet: "SecAuditEngine On\nSecRuleEngine On" }
+  inert: { enable-modsecurity: 'true' }
+  model: { route: { waf: deny } }
+- { given: { modsecurity-snippet: "SecRuleEngine DetectionOnly\nSecRule ARGS x deny" }, model: { route: { waf: detect } } }
+- { given: { custom-http-errors: '404' }, model: { route: { errorService: { backend: { service: app }, statuses: [404] } } } }
 - given: { ssl-passthrough: 'true' }
   model: { tls: { passthrough: true } }
 - given: { ssl-ciphers: HIGH, auth-tls-secret: shop/pair, auth-tls-verify-client: optional_no_ca, auth-tls-match-cn: CN=a, auth-tls-error-page: 'https://help.test/', auth-tls-pass-certificate-to-upstream: 'true' }

@@ -85,6 +85,7 @@ const OF_ROUTES: Translations<Omit<Features, 'appRoot' | 'enforced' | 'httpsRedi
   plainOnly: leftOut,
   backoff: leftOut,
   fallback: leftOut,
+  fallbackHeaders: () => undefined,
   errorService: leftOut,
   errorPages: leftOut,
   locationRewrite: leftOut,

@@ -3,6 +3,7 @@ import { joined, NONE, orBefore, type List } from '@haptic/collections';
 import { objectRef, type HostTls, type Route, type RouteWarning } from '@haptic/routing';
 import { NO_EFFECT } from './effects.ts';
 import { eventsOf } from './events.ts';
+import type { RuleOptions } from './model.ts';
 import { Readings, type PlainIngress, type ReadIngress } from './readings.ts';
 import { aliasRoutes, furtherRoutes } from './routes/further-routes.ts';
 import { hostTlsOf, onPlainPort } from './routes/host-tls.ts';
@@ -18,6 +19,7 @@ export interface Annotated {
   readonly routes: readonly Route[];
   readonly hostTls: readonly HostTls[];
   readonly warnings: readonly RouteWarning[];
+  readonly httpsHosts?: RuleOptions['httpsHosts'];
 }
 
 interface Kept extends Annotated {
@@ -87,7 +89,8 @@ function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: Annot
   const hostTls = hostTlsOf(rules, plus(routes, others), tables);
   const port = model.rules?.plainPort;
   if (port !== undefined) routes = routes.map((route) => onPlainPort(route, port));
-  return { plain, routes, warnings: orBefore(warnings), hostTls, impact, answers: orBefore(answers) };
+  const httpsHosts = model.rules?.httpsHosts;
+  return { plain, routes, warnings: orBefore(warnings), hostTls, httpsHosts, impact, answers: orBefore(answers) };
 }
 
 function plus(routes: readonly Route[], more: readonly Route[]): readonly Route[] {

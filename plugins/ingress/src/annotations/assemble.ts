@@ -1,4 +1,4 @@
-import { backendFeaturesProblem, featuresProblem, mayGuard } from '@haptic/routing';
+import { backendFeaturesProblem, featuresProblem, isKnownHash, mayGuard, type BasicAuth } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { conversion } from './conversion.ts';
 import { Evaluation, isOn, type Evaluated } from './evaluate.ts';
@@ -22,19 +22,26 @@ export function assemble(
   context: Context,
 ): { readonly model: Model; readonly evaluated: readonly Evaluated<unknown>[] } {
   const own = new Evaluation(tables, reading, context);
-  for (const short in dialect?.implies)
-    own.entryOf(tables.under(OWN_PREFIX, short)!).text = dialect.implies[short];
+  const entryOf = (short: string): Evaluated<unknown> | undefined => {
+    const row = tables.under(OWN_PREFIX, short);
+    return row && own.entryOf(row);
+  };
+  for (const short in dialect?.implies) {
+    const entry = entryOf(short);
+    if (entry !== undefined) entry.text = dialect.implies[short];
+  }
   for (const { row, result } of sources) {
     const spelling = result?.spelling;
     for (const short in spelling) {
-      const entry = own.entryOf(tables.under(OWN_PREFIX, short)!);
-      const text = spelling[short]!;
+      const [entry, text] = [entryOf(short), spelling[short]!];
+      if (entry === undefined) continue;
       entry.text = entry.text !== undefined && appends(row, entry.row) ? `${entry.text}\n${text}` : text;
     }
   }
   for (const row of tables.defaults) if (row.field.length > 0) own.entryOf(row);
   const evaluated = own.run();
   if (tables.settings.useDefaults) for (const entry of evaluated) keepDefaultRules(entry, context);
+  for (const entry of evaluated) if (entry.row.content.syntax === 'users') dropLockedUsers(entry);
   let model = modelOf(evaluated);
   if (problemOf(model) !== undefined) {
     dropRefused(evaluated, model);
@@ -65,6 +72,18 @@ function keepDefaultRules(entry: Evaluated<unknown>, context: Context): void {
     ...(reading(row, row.default, () => undefined, context).result as readonly unknown[]),
     ...result,
   ];
+}
+
+/** As in nginx and Apache, a locked or unknown hash keeps out its own user alone. The message names no user, since Events are not secret. */
+function dropLockedUsers(entry: Evaluated<unknown>): void {
+  const users = (entry.result ?? []) as BasicAuth['users'];
+  const index = users.findIndex(({ hash }) => !isKnownHash(hash));
+  if (index === -1) return;
+  const locked = new Set(users.flatMap(({ name, hash }) => (isKnownHash(hash) ? [] : name)));
+  entry.result = users.filter(({ name }) => !locked.has(name));
+  const more = locked.size > 1 ? `, as for ${locked.size - 1} more` : '';
+  const message = `user ${index + 1} cannot sign in: the hash is locked or unknown${more}`;
+  entry.problem ??= { kind: 'inactive', message, isPartial: true };
 }
 
 function modelOf(evaluated: readonly Evaluated<unknown>[]): Model {

@@ -11,6 +11,8 @@ export interface Subject {
   readonly ingress: KubeObject;
   /** The Service of a rule. Its annotations win over those of the Ingress. */
   readonly service?: KubeObject | undefined;
+  /** The name that the rule gives, also if there is no such Service. */
+  readonly serviceName?: string | undefined;
   readonly find: (kind: NamedKind, namespace: string, name: string) => KubeObject | undefined;
 }
 
@@ -65,14 +67,18 @@ export class Context {
   }
 }
 
+export function serviceNameOf({ service, serviceName }: Context['subject']): string {
+  return service?.metadata.name ?? serviceName ?? '';
+}
+
 /** The port number or name in the Ingress's backends for this Service. Undefined if they use several ports. */
-export function servicePortOf({ ingress, service }: Context['subject']): string | undefined {
-  const { rules, defaultBackend } = readIngress(ingress).spec ?? {};
+export function servicePortOf(subject: Context['subject']): string | undefined {
+  const { rules, defaultBackend } = readIngress(subject.ingress).spec ?? {};
   const backends = [
     defaultBackend,
     ...(rules ?? []).flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend),
   ];
-  const name = service?.metadata.name ?? '';
+  const name = serviceNameOf(subject);
   const ports = new Set(
     backends.flatMap(
       (one) => (one?.service?.name === name && (one.service.port?.number ?? one.service.port?.name)) || [],

@@ -37,6 +37,7 @@ export class DeclaredNames {
       for (const one of spellings) kind.annotations.add(one);
       if (row.default !== undefined) kind.defaults.add(row.default.text);
     }
+    for (const name of tables.closingWhileOff()) this.#protecting.add(name);
     if (tables.settings.patternFiles !== '') this.#configMaps.defaults.add(tables.settings.patternFiles);
     return this.#size > before;
   }

@@ -50,7 +50,7 @@ export class Effects {
       return shared.effect;
 
     const lookups: Lookup[] = [];
-    const context = new Context({ ingress, service, find: recording(find, lookups) }, this.#tables.settings);
+    const context = new Context({ ...subject, find: recording(find, lookups) }, this.#tables.settings);
     const read = readEffect(this.#tables, inputOf(this.#tables, subject), context);
     const effect = read.outcomes.length + Object.keys(read.model).length === 0 ? NO_EFFECT : read;
     if (context.scope === 'none') return effect;

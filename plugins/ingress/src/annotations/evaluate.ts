@@ -8,6 +8,8 @@ import type { Value } from './value.ts';
 export interface Problem {
   readonly kind: OutcomeKind;
   readonly message: string;
+  /** True if the rest of the value is in effect. */
+  readonly isPartial?: boolean;
 }
 
 export interface Evaluated<T> {

@@ -16,9 +16,14 @@ export function eventsOf({ object, rules }: ReadIngress): RouteWarning[] {
       .map((outcome) => ({
         object: objectRef(outcome.on === 'service' ? service! : object),
         reason: reasonOf(outcome),
-        message: `${outcome.name}: ${outcome.message}; ${outcome.closes ? 'the routes answer 503' : 'it has no effect'}`,
+        message: `${outcome.name}: ${outcome.message}${effectOf(outcome)}`,
       })),
   );
+}
+
+function effectOf({ closes, isPartial }: Outcome): string {
+  if (closes) return '; the routes answer 503';
+  return isPartial ? '' : '; it has no effect';
 }
 
 function gravity(outcome: Outcome): number {

@@ -7,3 +7,5 @@ export { AnnotationTables, type Dialect } from './tables.ts';
 export { acceptedForms, escapeRegex } from './value.ts';
 export { writeVariables } from './readers/variables.ts';
 export { hostName } from './routes/hosts.ts';
+export { writeRules } from './readers/rules.ts';
+export { isLostProtection } from './routes/host-rules.ts';

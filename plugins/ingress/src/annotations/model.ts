@@ -1,4 +1,4 @@
-import type { BackendFeatures, Condition, Features, HostTls, Text } from '@haptic/routing';
+import type { BackendFeatures, Condition, Features, HostTls, Rule, Text } from '@haptic/routing';
 
 /** The combined effect of annotations. Each HAPTIC annotation declares the field that it sets as a dotted path, its `feature`. */
 export interface Model {
@@ -13,8 +13,13 @@ export interface Model {
 /** Options that change which routes a rule has, or whose effect depends on its host or path. */
 export interface RuleOptions {
   readonly pathType?: 'prefix' | 'exact' | 'begin' | 'regex' | 'host-regex';
+  readonly defaultPathType?: 'prefix' | 'string-prefix' | 'trimmed-string-prefix' | 'begin';
+  /** Whether `pathType` is left out for a rule whose path equals `rewrite`. */
+  readonly pathTypeIfRewritten?: boolean;
+  /** The hosts that count as having a certificate also without a valid Secret: those in `spec.tls`, or those of the rules, too. */
+  readonly httpsHosts?: 'listed' | 'all';
   /** Request rules that apply to all routes of the host. */
-  readonly hostRules?: Features['rules'];
+  readonly hostRules?: readonly HostRule[];
   readonly conditions?: readonly Condition[];
   /** The new path. It may refer to capture groups of the rule's path. */
   readonly rewrite?: Text;
@@ -36,6 +41,11 @@ export interface RuleOptions {
   readonly tlsForHttpsOnly?: boolean;
   readonly canary?: Canary;
   readonly podGroups?: PodGroups;
+}
+
+export interface HostRule extends Rule {
+  /** Leaves the rule out for routes whose own rules add a response header, as nginx does with `add_header` of a server. */
+  readonly inherited?: boolean;
 }
 
 export interface Canary {

@@ -32,6 +32,12 @@ export interface Outcome {
   readonly message: string;
   /** Whether this annotation makes the routes answer 503. */
   readonly closes: boolean;
+  /** True if the routes are served, but with less protection than by the controller that defined the annotation. */
+  readonly weakens?: boolean;
+  /** True if that controller ignores the annotation, too. */
+  readonly ignoredThere?: boolean;
+  /** True if the problem concerns a part of the value, and the rest is in effect. */
+  readonly isPartial?: boolean;
   /** The equivalent HAPTIC annotations. */
   readonly spelling: Spelling;
   /** For an nginx snippet: the result of each directive. */

@@ -51,15 +51,17 @@ function hasFault({ problem, result }: Evaluated<Translated>): boolean {
 export interface ReadInput {
   readonly written: readonly Written[];
   readonly dialect: Dialect | undefined;
+  readonly className: unknown;
 }
 
 export function inputOf(tables: AnnotationTables, { ingress, service }: Subject): ReadInput {
   const own = writtenOn(tables, ingress, 'ingress');
+  const className = classOf(ingress);
   const dialect = tables.dialectOf(
     own.map(({ name }) => name),
-    classOf(ingress),
+    className,
   );
-  return { written: [...own, ...writtenOn(tables, service, 'service')], dialect };
+  return { written: [...own, ...writtenOn(tables, service, 'service')], dialect, className };
 }
 
 interface Steps {
@@ -72,13 +74,13 @@ interface Steps {
   readonly evaluated: readonly Evaluated<unknown>[];
 }
 
-function stepsOf(tables: AnnotationTables, { written, dialect }: ReadInput, context: Context): Steps {
-  const { chosen, others: ignored } = choose(tables, written, dialect);
+function stepsOf(tables: AnnotationTables, { written, dialect, className }: ReadInput, context: Context): Steps {
+  const { chosen, others: ignored } = choose(tables, written, dialect, className);
   const variant = tablesFor(tables, chosen);
   if (variant !== tables)
     return stepsOf(
       variant,
-      { written, dialect: variant.dialects.find(({ name }) => name === dialect?.name) },
+      { written, className, dialect: variant.dialects.find(({ name }) => name === dialect?.name) },
       context,
     );
   const others = [...ignored, ...refuseChangesOfLogins(tables, chosen)];
@@ -101,6 +103,7 @@ function explained(steps: Steps): Reading {
     // access checks, unless these are merely inactive.
     const stays =
       !entry.problem ||
+      entry.problem.isPartial ||
       entry.problem.kind === 'missing' ||
       (entry.problem.kind !== 'inactive' && entry.row.content.security);
     if (entry.text !== undefined && stays) spelling[entry.row.name.slice(OWN_PREFIX.length)] = entry.text;
@@ -111,8 +114,14 @@ function explained(steps: Steps): Reading {
     .map((outcome) =>
       model.rules?.canary?.enabled && outcome.kind === 'missing' ? { ...outcome, closes: false } : outcome,
     )
+    .map((outcome) => (isIgnoredThere(tables, outcome) ? { ...outcome, ignoredThere: true } : outcome))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return { dialect: dialect?.name, outcomes, spelling, model, closed: outcomes.some(({ closes }) => closes) };
+}
+
+function isIgnoredThere(tables: AnnotationTables, { name, declared, kind, closes }: Outcome): boolean {
+  if (closes || name.startsWith(OWN_PREFIX) || tables.missingDialect(name) !== undefined) return false;
+  return kind === 'inactive' || kind === 'unknown' || tables.rows.get(declared!)?.content.removed === true;
 }
 
 /** For each HAPTIC annotation, the outcomes of the annotations that it was translated from. */
@@ -124,7 +133,8 @@ function originsOf(
   const origins = new Map<Row, readonly Outcome[]>();
   for (const [index, { row, result }] of sources.entries()) {
     for (const short in result?.spelling) {
-      const target = tables.under(OWN_PREFIX, short)!;
+      const target = tables.under(OWN_PREFIX, short);
+      if (target === undefined) continue;
       const before = appends(row, target) ? origins.get(target) : undefined;
       origins.set(target, [...(before ?? []), outcomes[index]!]);
     }
@@ -153,7 +163,7 @@ function blame(
   origins: readonly Outcome[] | undefined,
   revised: Map<Outcome, Outcome>,
 ): void {
-  const { kind, message } = problem!;
+  const { kind, isPartial } = problem!;
   const sources = origins ?? [outcomeOf({ row }, undefined)];
   // Whether the outcome `other` is that of an invalid annotation which `row` needs. An access check that is inactive for this reason makes
   // its routes answer 503. If the needed annotation is merely absent, a translated check is ignored, as in its own controller.
@@ -166,7 +176,7 @@ function blame(
     const isOwn = source.declared === row.name;
     const protects = row.content.security || tables.rows.get(source.declared!)!.content.security;
     if (kind === 'inactive' && (source.on === 'default' || Object.keys(source.spelling).length > 1)) continue;
-    const closes = protects && (kind !== 'inactive' || isOwn || revised.values().some(breaksNeed));
-    if (revised.get(source)?.closes !== true) revised.set(source, { ...source, kind, message, closes });
+    const closes = protects && !isPartial && (kind !== 'inactive' || isOwn || revised.values().some(breaksNeed));
+    if (revised.get(source)?.closes !== true) revised.set(source, { ...source, ...problem, closes });
   }
 }

@@ -1,5 +1,6 @@
 import { Refused, type JsonObject } from '@haptic/core/contract';
 import { z } from 'zod';
+import { OWN_PREFIX } from './row.ts';
 
 const texts = z
   .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
@@ -14,11 +15,14 @@ const schema = z
           prefixes: z.array(z.string().endsWith('/')).min(1),
           classes: z.array(z.string()).default([]),
           implies: texts,
+          protecting: z.array(z.string()).default([]),
         }),
       )
       .default({}),
     assume: z.string().default(''),
     required: z.array(z.string()).default([]),
+    whenOff: z.enum(['warn', 'close']).default('warn'),
+    refused: z.array(z.string()).default([]),
     defaults: texts,
     useDefaults: z.boolean().default(true),
     crossNamespace: z.boolean().default(false),
@@ -34,19 +38,36 @@ const schema = z
 /** `settings.annotations`, which chart/libraries/annotations.yaml describes, and the other settings that annotations need. */
 export type AnnotationSettings = z.output<typeof schema> & {
   readonly has: Readonly<Record<'snippets' | 'firewall' | 'trustedProxies' | 'externalNames', boolean>>;
+  readonly trustedProxies: readonly string[];
+  /** `settings.defaultBackend`. */
+  readonly defaultBackend: string;
+  /** Whether the operator has the firewall block the requests of routes that say nothing else. */
+  readonly blocksByDefault: boolean;
 };
 
 /** @throws Refused */
 export function annotationSettings(settings: JsonObject): AnnotationSettings {
   const parsed = schema.safeParse(settings['annotations']);
-  const { snippets, waf } = (settings['features'] ?? {}) as { snippets?: unknown; waf?: { agent?: unknown } };
+  const { snippets, waf, defaults } = (settings['features'] ?? {}) as {
+    snippets?: unknown;
+    waf?: { agent?: unknown };
+    defaults?: { waf?: unknown };
+  };
+  const { trustedProxies, defaultBackend } = settings;
   const has = {
     snippets: snippets === true,
     firewall: Boolean(waf?.agent),
     externalNames: settings['externalNames'] === true,
-    trustedProxies: Array.isArray(settings['trustedProxies']),
+    trustedProxies: Array.isArray(trustedProxies),
   };
-  if (parsed.success) return { ...parsed.data, has };
+  if (parsed.success)
+    return {
+      ...parsed.data,
+      has,
+      trustedProxies: Array.isArray(trustedProxies) ? trustedProxies.map(String) : [],
+      defaultBackend: typeof defaultBackend === 'string' ? defaultBackend : '',
+      blocksByDefault: (parsed.data.defaults[`${OWN_PREFIX}waf`] ?? defaults?.waf) === 'deny',
+    };
   throw new Refused(
     parsed.error.issues.map(({ path, message }) => ({
       where: ['settings.annotations', ...path].join('.'),

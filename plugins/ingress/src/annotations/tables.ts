@@ -14,9 +14,14 @@ export interface Dialect {
   readonly classes: readonly string[];
   /** HAPTIC annotations that reproduce that controller's defaults for every Ingress. */
   readonly implies: Spelling;
+  /** Its annotations with `security`, without a prefix. They are known also while its library is off. */
+  readonly protecting: readonly string[];
 }
 
 const FEATURE = /^(?:route|backend|tls|rules)(?:\.[A-Za-z0-9]+)+$/;
+
+/** An operator's copy of the library `annotations` from release 0.3 lacks these. Dialects then do without them. */
+const NEWER = ['error-service-default', 'fallback-headers', 'https-hosts', 'path-type-default', 'path-type-if-rewritten'];
 
 /** The declared annotations of a configuration, indexed. */
 export class AnnotationTables {
@@ -114,6 +119,14 @@ export class AnnotationTables {
     return this.dialects.some(reads) ? undefined : this.#known.find(reads)?.name;
   }
 
+  /** The annotations of dialects that are off, with each of their prefixes, that close routes. */
+  closingWhileOff(): readonly string[] {
+    if (this.settings.whenOff === 'warn') return [];
+    return this.#known
+      .filter((dialect) => !this.dialects.includes(dialect))
+      .flatMap(({ prefixes, protecting }) => prefixes.flatMap((prefix) => protecting.map((name) => prefix + name)));
+  }
+
   under(prefix: string, short: string): Row | undefined {
     return this.#byPrefix[prefix]?.[short];
   }
@@ -150,7 +163,8 @@ export class AnnotationTables {
   #check(names: readonly string[]): void {
     const own = names
       .filter((name) => name.startsWith(OWN_PREFIX) && this.rows.get(name)!.content.feature)
-      .map((name) => name.slice(OWN_PREFIX.length));
+      .map((name) => name.slice(OWN_PREFIX.length))
+      .concat(NEWER);
     for (const { name, prefix, content } of this.rows.values()) {
       const { feature, syntax, needs = [], unless = [] } = content;
       const where = `annotations.${name}`;
@@ -176,7 +190,7 @@ export class AnnotationTables {
         ]);
       }
     }
-    const { defaults, assume, required } = this.settings;
+    const { defaults, assume, required, refused } = this.settings;
     const absent = required.find((name) => !this.dialects.some((dialect) => dialect.name === name));
     if (absent !== undefined) {
       throw new Refused([
@@ -186,6 +200,7 @@ export class AnnotationTables {
         },
       ]);
     }
+    among('settings.annotations.refused', 'annotation', refused, names);
     among('settings.annotations.defaults', 'annotation', Object.keys(defaults), names);
     among(
       'settings.annotations.assume',

@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import { nearest, type KubeObject } from '@haptic/core/contract';
 import { goProtection, hasGoValue } from './go-protections.ts';
 import type { Outcome } from './outcome.ts';
@@ -32,12 +33,19 @@ export function choose(
   tables: AnnotationTables,
   written: readonly Written[],
   dialect: Dialect | undefined,
+  className: unknown,
 ): { readonly chosen: Map<Row, Written>; readonly others: readonly Outcome[] } {
   const chosen = new Map<Row, Written>();
   const others: Outcome[] = [];
   for (const one of written) {
     const row = hasGoValue(one.name, one.value) ? undefined : tables.find(one.name, dialect);
-    if (row === undefined) others.push(unknown(tables, one, others.length < MOST_SUGGESTIONS));
+    if (row === undefined) others.push(closedWhileOff(tables, unknown(tables, one, others.length < MOST_SUGGESTIONS), className));
+    else if (tables.settings.refused.includes(row.name) && one.value.trim() !== '')
+      others.push({
+        ...inactive(one, row, 'settings.annotations.refused forbids it'),
+        kind: 'unsupported',
+        closes: row.content.security,
+      });
     else if (!row.kinds.includes(one.on)) {
       const closes = row.content.security && row.content.feature !== undefined;
       others.push({
@@ -53,6 +61,17 @@ export function choose(
     }
   }
   return { chosen, others };
+}
+
+const closingOf = perObject((tables: AnnotationTables) => new Set(tables.closingWhileOff()));
+
+/** Applies `settings.annotations.whenOff`. The class of a dialect that is on shows that the Ingress never had the other one's protection. */
+function closedWhileOff(tables: AnnotationTables, outcome: Outcome, className: unknown): Outcome {
+  const isLost =
+    closingOf(tables).has(outcome.name) &&
+    !/^(?:|0|false|off)$/i.test(outcome.value.trim()) &&
+    !tables.dialects.some(({ classes }) => classes.some((name) => name === className));
+  return isLost ? { ...outcome, closes: true } : outcome;
 }
 
 function rank({ name, value, on }: Written, row: Row): number {

@@ -1,7 +1,7 @@
 import type { HeaderEdit } from '@haptic/routing';
-import { Untranslatable } from './needs.ts';
-import { argumentsOf, secondsOf, type Remark, type Scope, type Translator } from './scope.ts';
-import { hasGroup } from './variables.ts';
+import { Untranslatable, type Remark } from './needs.ts';
+import { argumentsOf, isServerLevel, noPhases, secondsOf, spellLine, type Scope, type Translator } from './scope.ts';
+import { hasGroup, InformativeVariable } from './variables.ts';
 
 type Side = 'request' | 'response';
 
@@ -24,25 +24,36 @@ function editOf(scope: Scope, kind: 'set' | 'add', name: string, written: string
   return value === '' ? { kind: 'remove', name } : { kind, name, value };
 }
 
+/** Flags of the rule: `early` lets checks see a change of the request, and `inherited` marks `add_header` of a server. */
+type Flags = { readonly early?: true; readonly inherited?: true };
+
 /**
  * Translates a header directive. If that fails, a response header is skipped, but a request header makes the routes answer 503: otherwise a
- * client could send its own value of that header.
+ * client could send its own value of that header. One that only informs is removed instead.
  */
 function edit(
   scope: Scope,
   side: Side,
   kind: 'set' | 'add',
   headers: readonly (readonly string[])[],
+  { inherited, ...flags }: Flags = {},
 ): Remark | void {
   const wanted = headers.filter(([name = '']) => !FRAMING.test(name));
   if (wanted.length === 0) return { unneeded: 'HAProxy frames messages and passes WebSockets by itself' };
   try {
     const edits = wanted.map(([name = '', value = '']) => editOf(scope, kind, name, value));
-    scope.phases.headers.push({ when: scope.when, action: { kind: 'headers', [side]: edits } });
+    const action = { kind: 'headers', [side]: edits, ...flags } as const;
+    scope.phases.headers.push({ when: scope.when, action, ...(inherited && { inherited }) });
   } catch (error) {
-    throw error instanceof Untranslatable ? new Untranslatable(error.message, side === 'request') : error;
+    if (!(error instanceof Untranslatable)) throw error;
+    const isRemoved = side === 'request' && error instanceof InformativeVariable && wanted.length === 1;
+    if (isRemoved) edit(scope, side, 'set', [[wanted[0]![0]!]], flags);
+    throw new Untranslatable(error.message, side === 'request' && !isRemoved ? 'closes' : 'harmless');
   }
 }
+
+/** The module `headers-more` changes the request before nginx checks it. */
+const flagsOf = (side: Side): Flags => (side === 'request' ? { early: true } : {});
 
 const moreSet =
   (side: Side): Translator =>
@@ -52,6 +63,7 @@ const moreSet =
       side,
       'set',
       argumentsOf(directive, 1, 100).map((header) => header.split(/ ?:(.*)/s)),
+      flagsOf(side),
     );
 
 const clear =
@@ -62,6 +74,7 @@ const clear =
       side,
       'set',
       argumentsOf(directive, 1, most).map((name) => [name.replace(/: ?$/, '')]),
+      flagsOf(side),
     );
 
 const setForPod: Translator = (directive, scope) => {
@@ -76,9 +89,9 @@ const setForPod: Translator = (directive, scope) => {
   const from = /^\$upstream_http_(\w+)$/.exec(answered?.args[1] ?? '')?.[1];
   if (from === undefined || scope.within.length > 0 || !NAME.test(name))
     return edit(scope, 'request', 'set', [[name, value]]);
-  const before = scope.spelling['auth-rename-headers'] ?? '';
-  scope.spelling['auth-rename-headers'] = `${before}\n${name}: ${from.replaceAll('_', '-')}`.trim();
-  return undefined;
+  spellLine(scope, 'auth-rename-headers', `${name}: ${from.replaceAll('_', '-')}`);
+  // Also where no auth service is asked, the pod never gets the client's header.
+  return edit(scope, 'request', 'set', [[name]]);
 };
 
 /** Whether an enclosing block adds this header. In nginx, a block's own `add_header` directives replace inherited ones. */
@@ -90,25 +103,35 @@ function isAddedOutside(name: string, { parent }: Scope): boolean {
   );
 }
 
-export const headerTranslators: Readonly<Record<string, Translator>> = {
-  more_set_headers: moreSet('response'),
+const hide: Translator = (directive, scope) => {
+  // The removal goes first: it must affect only the pod's header, not one that the snippet adds.
+  const hidden = noPhases();
+  const remark = clear('response', 1)(directive, { ...scope, phases: hidden });
+  scope.phases.headers.unshift(...hidden.headers);
+  return remark;
+};
+
+export const requestHeaderTranslators: Readonly<Record<string, Translator>> = {
   more_set_input_headers: moreSet('request'),
-  more_clear_headers: clear('response'),
   more_clear_input_headers: clear('request'),
   proxy_set_header: setForPod,
   grpc_set_header: setForPod,
-  proxy_hide_header(directive, scope) {
-    // The removal goes first: it must affect only the pod's header, not one that the snippet adds.
-    const hidden: Scope['phases'] = { headers: [], flow: [], access: [] };
-    const remark = clear('response', 1)(directive, { ...scope, phases: hidden });
-    scope.phases.headers.unshift(...hidden.headers);
-    return remark;
-  },
+};
+
+export const responseHeaderTranslators: Readonly<Record<string, Translator>> = {
+  more_set_headers: moreSet('response'),
+  more_clear_headers: clear('response'),
+  proxy_hide_header: hide,
+  grpc_hide_header: hide,
+  fastcgi_hide_header: hide,
   add_header(directive, scope) {
     const [name, value = '', always] = argumentsOf(directive, 2, directive.args[2] === 'always' ? 3 : 2);
-    if (value === '') return { unneeded: 'nginx adds no empty header' };
+    if (/^(?:\$upstream_cache_status)?$/.test(value)) return { unneeded: 'nginx adds no empty header' };
     const kind = /^content-type$/i.test(name) || isAddedOutside(name, scope) ? 'set' : 'add';
-    return edit(scope, 'response', kind, [[name, value]]) ?? (always === undefined ? ON_ERRORS : undefined);
+    const flags: Flags = isServerLevel(scope) && kind === 'add' ? { inherited: true } : {};
+    return (
+      edit(scope, 'response', kind, [[name, value]], flags) ?? (always === undefined ? ON_ERRORS : undefined)
+    );
   },
   expires(directive, scope) {
     const time = argumentsOf(directive, 1, 2).join(' ');

@@ -14,7 +14,7 @@ export function locationTest(location: Directive): Test {
   argumentsOf(location, 1, 2);
   const { modifier, path } = split(location);
   if (path.startsWith('@'))
-    throw new Untranslatable('needs the annotations custom-http-errors and default-backend', false);
+    throw new Untranslatable('needs the annotations custom-http-errors and default-backend', 'harmless');
   // Refuse paths that need percent-encoding: nginx matches the decoded path, HAPTIC the encoded one.
   if (/[^!-~]|%/.test(path)) throw new Untranslatable('needs a path without characters that clients escape');
   if (modifier.startsWith('~')) return { text: PATH, regex: (modifier === '~*' ? '(?i)' : '') + path };
@@ -40,3 +40,6 @@ export function longerPrefixes(location: Directive, all: readonly Directive[]): 
     .filter((other) => split(other).modifier === '' && split(other).path.startsWith(own.path))
     .map(locationTest);
 }
+
+/** Whether a location has the modifier `^~`. */
+export const hidesRegexes = (location: Directive): boolean => split(location).modifier === '^~';

@@ -8,6 +8,9 @@ export interface Directive {
   readonly block?: readonly Directive[];
 }
 
+export const flattened = (directives: readonly Directive[]): Directive[] =>
+  directives.flatMap((one) => [one, ...flattened(one.block ?? [])]);
+
 export class SnippetSyntaxError extends Error {
   readonly line: number;
 

@@ -1,10 +1,13 @@
+import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ReaderOptions } from '../annotations/readers/reader.ts';
 import { readRules, writeRules } from '../annotations/readers/rules.ts';
+import { effectOf } from './directives.ts';
 import { translateSnippet } from './index.ts';
+import { isKnownDirective } from './walk.ts';
 
-// test/data/cases/nginx-snippets.json sends requests through the translations.
+// nginx-snippets.json and nginx-flow.json in test/data/cases send requests through the translations.
 
 const closes = (text: string): boolean =>
   translateSnippet(text, 'location').lines.some((line) => line.closes);
@@ -12,7 +15,9 @@ const read = (text: string): unknown => readRules({ text, parsed: text.split('\n
 
 test.each([
   'access_by_lua_block { if x then ngx.say("}") end }',
-  'secure_link $arg_md5;',
+  'secure_link $arg_md5; if ($secure_link = "") { return 403; }',
+  'set $a $geoip_country_code; if ($a = XX) { return 403; }',
+  'if ($geoip_country_code = XX) { set $a 1; } if ($a) { return 403; }',
   'constructor;',
   'auth_basic "Members";',
   'if ($geoip_country_code = XX) { return 403; }',
@@ -20,9 +25,8 @@ test.each([
   'proxy_set_header X-User $ssl_client_s_dn;',
   'more_clear_input_headers X-Auth-*;',
   'set $proxy_upstream_name other;',
-  'set $a 0; if ($arg_a) { set $a 1; } if ($arg_b) { set $a 1; } if ($a) { return 403; }',
-  'rewrite ^/a /b; if ($uri = /b) { return 403; }',
-  'location /a { proxy_pass http://other.test; }',
+  'rewrite ^/a /b; set $a $uri; if ($a = /b) { return 403; }',
+  'proxy_pass http://other.test;',
   'location "/a b" { deny all; }',
   'allow 10.0.0.0/33; deny all;',
   'add_header A b\ndeny all;',
@@ -37,9 +41,38 @@ test.each([
   `#${'x'.repeat(20_000)}`,
   Array.from({ length: 40 }, (_, n) => `set $v${n + 1} $v${n}$v${n};`)
     .join('')
-    .replace('$v0$v0', '$host'),
+    .replace('$v0$v0', '$host') + 'return 200 $v40;',
 ])('a snippet that may lose a check closes the routes: %#', (text) => {
   expect(closes(text)).toBe(true);
+});
+
+const reference = readFileSync(new URL('../../../../test/data/annotations/nginx-directives.txt', import.meta.url), 'utf8')
+  .trim()
+  .split(/\s+/);
+
+test("every directive of nginx's reference has a class", () => {
+  expect(reference.filter((name) => !isKnownDirective(name))).toEqual([]);
+});
+
+test('of those without a translator, only the directives that check or withhold something close the routes', () => {
+  const closing = reference.filter((name) => effectOf(name) === 'closes');
+  const PROTECTING = /^(?:auth_|js_|perl|modsecurity|limit_(?:req|conn)$|secure_link_secret)|ssl_|_by_lua|_(?:pass|allow_upstream)$|_pass_request_|^proxy_(?:method|set_body)$|^internal_redirect$/;
+  expect(closing.filter((name) => !PROTECTING.test(name))).toEqual([]);
+  const checks = 'auth_basic auth_request auth_jwt limit_req limit_conn modsecurity ssl_verify_client ssl_crl proxy_ssl_verify js_access access_by_lua_block';
+  expect(checks.split(' ').filter((name) => !closes(`${name} on;`))).toEqual([]);
+});
+
+test.each([
+  ['location /a { client_max_body_size 1k; proxy_pass http://upstream_balancer; }', true],
+  ['location /a { client_max_body_size 1g; proxy_pass http://upstream_balancer; }', false],
+  ['proxy_cookie_flags ~ secure;', true],
+  ['set_real_ip_from 192.0.2.0/24; deny 10.0.0.1;', true],
+  ['set_real_ip_from 10.1.0.0/16; deny 10.0.0.1;', false],
+  ['if ($geoip_country_code = XX) { add_header A b; }', false],
+  ['map $a $b { default 1; }', false],
+])('%s is served, with less protection: %s', (text, weakens) => {
+  const { lines } = translateSnippet(text, 'server', {}, { bodyLimit: 1e6, trustedProxies: ['10.0.0.0/8'] });
+  expect([lines.some((line) => line.closes), lines.some((line) => line.weakens)]).toEqual([false, weakens]);
 });
 
 test('each directive is named with its line and what it needs', () => {

@@ -15,6 +15,8 @@ settings:
     enforced: {}
     # Features of the routes that do not set them. Default `rules` run before those of the route.
     defaults: {}
+    # Whether the first X-Forwarded-Host of a trusted proxy becomes the Host that servers get, on routes with `proxyHeaders`.
+    forwardedHost: true
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.

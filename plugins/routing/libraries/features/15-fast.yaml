@@ -26,6 +26,7 @@ templateSnippets:
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
+          {% include "features-forwarded-host" %}
           http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found }
       {% endif %}
 

@@ -1,5 +1,5 @@
 maps:
-  # Route id -> "*", or the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
+  # Route id -> "*" if a rule rewrites without `break`, and the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
   rewrites: { match: str, value: str, layer: leaf, internal: true }
 
 templateSnippets:
@@ -29,3 +29,4 @@ files:
     template: |
       {# lua arrived.lua #}
       {# lua rewrites/guards.lua #}
+      {# lua rules/reroute.lua #}

@@ -135,15 +135,21 @@ function F.header(r, name)
   return values and table.concat(values, name == "cookie" and "; " or ", ", 0)
 end
 
-local function named(text, name, separator)
-  local _, last = (separator .. text):find(separator .. name .. "=", 1, true)
-  return last and text:match("[^" .. separator .. "]*", last)
+-- As in nginx, names ignore case, and the name of a cookie may follow a comma.
+local function parameter(query, name)
+  local _, last = ("&" .. query:lower()):find("&" .. name:lower() .. "=", 1, true)
+  return last and query:match("[^&]*", last)
+end
+local function cookie(header, name)
+  local first = (";" .. header:lower()):match("[;,] *" .. name:lower():gsub("%p", "%%%0") .. " *= *()")
+  return first and header:match("[^;]*", first - 1)
 end
 local function variable(r, v)
   if v.from == "header" then return F.arrived_header(r, v.name:lower()) or F.header(r, v.name:lower()) end
   if v.from == "uri" then return r.sent_uri end
-  if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
-  if v.from == "parameter" then return named(r.query, v.name, "&") end
+  if v.from == "cookie" then return cookie(F.header(r, "cookie") or "", v.name) end
+  if v.from == "parameter" then return parameter(r.query, v.name) end
+  if v.from == "variable" then return r.variables and r.variables[v.name] end
   if v.from == "group" then return r.groups and group(r.groups, v.index) end
   return r[v.from]
 end
@@ -223,6 +229,8 @@ core.register_action("features", { "http-req" }, function(txn)
     local feature = step[1] == true and program or program[step[1]]
     local answer = feature and step[2](r, feature)
     if answer then return F.send(r, answer) end
+    -- A rule has chosen another route, whose steps have run.
+    if r.program ~= program then break end
   end
   if stage == "request" and F.after_request then F.after_request(r) end
   txn:unset_var("txn.stage")

@@ -79,6 +79,7 @@ export class CertificateTable {
   readonly #assignment = assignHosts(this.#allowed.candidates, this.#mayServe, this.#namespacesOn);
   readonly #secureHosts = secureHosts(
     this.#allowed.candidates,
+    this.#claims,
     this.#mayServe,
     this.#namespacesOn,
     this.#below,

@@ -21,4 +21,6 @@ export interface CertificateClaim {
   readonly secret?: { readonly namespace: string; readonly name: string };
   /** The hosts to serve the certificate for. If empty, the names in the certificate are used. */
   readonly hosts: readonly SecureHost[];
+  /** Hosts that count as having a certificate, and so may be redirected to https, also without a valid Secret. */
+  readonly httpsHosts?: readonly SecureHost[];
 }

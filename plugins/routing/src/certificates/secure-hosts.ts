@@ -1,6 +1,7 @@
 import { joined, NONE, type Input, type List } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { Candidate } from './candidate.ts';
+import type { CertificateClaim } from './claim.ts';
 import type { MayServe } from './hosts.ts';
 import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
@@ -8,12 +9,18 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 /** Map entries that say which hosts have a certificate (`yes`). A host without one under a `yes` wildcard gets `no`. */
 export function secureHosts(
   candidates: List<Candidate>,
+  claims: List<CertificateClaim>,
   mayServe: Input<MayServe | undefined>,
   namespacesOn: Input<NamespacesOn>,
   ruleHosts: HostsBelow,
 ): List<MapEntry> {
   const byHost = candidates
     .flatMap((candidate) => entriesOf(candidate, mayServe.value, namespacesOn.value))
+    .concat(
+      claims.flatMap((claim) =>
+        claim.httpsHosts ? entriesOf({ claim, hosts: claim.httpsHosts }, mayServe.value, namespacesOn.value) : NONE,
+      ),
+    )
     .groupBy(({ key }) => key);
   const secure = byHost.map((entries) => entries[0]);
   const insecure = secure
@@ -30,7 +37,7 @@ export function secureHosts(
  * if that lost, the host has the winner's.
  */
 function entriesOf(
-  { claim: { object }, hosts }: Candidate,
+  { claim: { object }, hosts }: Pick<Candidate, 'claim' | 'hosts'>,
   mayServe: MayServe | undefined,
   namespacesOn: NamespacesOn,
 ): readonly MapEntry[] {

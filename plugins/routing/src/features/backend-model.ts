@@ -99,6 +99,8 @@ export interface AffinityCookie {
   readonly mode?: 'insert' | 'prefix' | 'rewrite';
   /** The cookie's value: a hash of the server's address (default), or the name of its pod. */
   readonly value?: 'hash' | 'name';
+  /** With `value: 'name'`, the value is this word, a `-` and a hash of the name, so that a route can tell the backend by it. */
+  readonly mark?: string;
   readonly path?: string;
   readonly domains?: readonly string[];
   readonly maxAgeSeconds?: number;

@@ -61,6 +61,7 @@ const cookie = z
   .strictObject({
     mode: z.enum(['insert', 'prefix', 'rewrite']),
     value: z.enum(['hash', 'name']),
+    mark: z.string().regex(/^[a-z]{1,16}$/),
     path,
     domains: list(hostName, 16),
     maxAgeSeconds: z.int(),

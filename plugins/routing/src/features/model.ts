@@ -33,6 +33,8 @@ export interface Features {
   readonly plainBackend?: BackendRef;
   /** Gets the requests while the target has no server, with the header `X-Code: 503`. */
   readonly fallback?: BackendRef;
+  /** Applied to the requests that `fallback` gets. */
+  readonly fallbackHeaders?: readonly HeaderEdit[];
   readonly limits?: Limits;
   /** Asks the firewall agent of `settings.features.waf`. With `deny`, a blocked request gets 403; without an agent or an answer, 503. */
   readonly waf?: 'deny' | 'detect';
@@ -114,11 +116,28 @@ export interface Rule {
      * The server gets this path instead of the result of `rewrites`. `last` skips the further rules. The new path meets the guards of its
      * own route; with `break`, only as far as the result of `rewrites` does.
      */
-    | { readonly kind: 'rewrite'; readonly path: Text; readonly last?: boolean; readonly break?: boolean }
+    | {
+        readonly kind: 'rewrite';
+        readonly path: Text;
+        readonly last?: boolean;
+        readonly break?: boolean;
+        /** The further rules read the new path and query. */
+        readonly next?: boolean;
+        /** With `last`: the request starts again at the route of the new path, if that belongs to the same namespace. */
+        readonly reroute?: boolean;
+      }
+    /** Starts the request again at the route of its new path, if a rewrite has changed it. */
+    | { readonly kind: 'reroute' }
+    /** Sets a variable for the further rules and features of the route. */
+    | { readonly kind: 'set'; readonly name: string; readonly value: Text }
+    /** The route's own `externalAuth` admits the request without a question. */
+    | { readonly kind: 'skipAuth' }
     | {
         readonly kind: 'headers';
         readonly request?: readonly HeaderEdit[];
         readonly response?: readonly HeaderEdit[];
+        /** The route's own access checks see the changes of the request, too. */
+        readonly early?: boolean;
       };
 }
 

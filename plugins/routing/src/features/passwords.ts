@@ -13,10 +13,14 @@ const checkedByUserlist = /^(?:\$2[aby]\$(?:0[4-9]|[1-3]\d)\$[A-Za-z0-9./]{53}|[
 const mostShaRounds = 20_000;
 const mostBcryptRounds = 2 ** 12;
 
+export function isKnownHash(hash: string): boolean {
+  return [unsalted, checkedByLua, checkedByUserlist].some((form) => form.test(hash));
+}
+
 /** Why HAProxy cannot check the passwords, or undefined. The message contains no user names or hashes, which are secret. */
 export function usersProblem(users: BasicAuth['users']): string | undefined {
   for (const [index, { hash }] of users.entries()) {
-    if (![unsalted, checkedByLua, checkedByUserlist].some((form) => form.test(hash))) {
+    if (!isKnownHash(hash)) {
       return `user ${index + 1} has an unknown hash, expected $apr1$, $1$, $2y$, $5$, $6$, DES, {SHA}, {SSHA} or {PLAIN}`;
     }
     const bcryptRounds = hash.startsWith('$2') ? 2 ** Number(hash.slice(4, 6)) : 0;

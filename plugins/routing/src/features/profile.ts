@@ -69,6 +69,7 @@ function logFormat(text: Text): string {
 
 function partFormat(part: string | Variable): string {
   if (typeof part === 'string') return part.replaceAll('%', '%%').replaceAll('\t', ' ');
+  if (part.from === 'variable') return '';
   return 'name' in part ? `%[${fetches[part.from]}(${part.name})]` : formats[part.from];
 }
 
@@ -81,6 +82,10 @@ export function featuredServers(
   return servers.map((server) => ({
     ...server,
     ...(weight !== undefined && { weight }),
-    ...(cookie?.value === 'name' && { keywords: [...server.keywords, 'cookie', server.name] }),
+    ...(cookie?.value === 'name' && { keywords: [...server.keywords, 'cookie', cookieValue(server, cookie.mark)] }),
   }));
+}
+
+function cookieValue({ name }: Server, mark: string | undefined): string {
+  return mark === undefined ? name : `${mark}-${digest(name)}`;
 }

@@ -5,6 +5,8 @@ export type Text = string | readonly (string | Variable)[];
 export type Variable = { readonly escape?: boolean } & (
   | { readonly from: RequestPart }
   | { readonly from: 'header' | 'cookie' | 'parameter'; readonly name: string }
+  /** A variable that a rule has set. `rerouted` is 1 once a rewrite has chosen a route. */
+  | { readonly from: 'variable'; readonly name: string }
   /** A group, 0 to 9, of the last regular expression that matched in a rule or a rewrite. */
   | { readonly from: 'group'; readonly index: number }
 );

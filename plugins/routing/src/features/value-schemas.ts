@@ -47,7 +47,7 @@ const variable = z.discriminatedUnion('from', [
     escape: flag,
   }),
   z.strictObject({
-    from: z.enum(['header', 'cookie', 'parameter']),
+    from: z.enum(['header', 'cookie', 'parameter', 'variable']),
     name: z.string().regex(/^[\w.-]{1,256}$/, 'expected letters, digits and . _ -'),
     escape: flag,
   }),

@@ -34,7 +34,8 @@ export const enteringRewrites = perObject((from: Table) =>
         lacksGuardOf(prepared, other) && (services === undefined || overlap(services, servicesOf(other)));
       const hasRules = hasEnforcedRules(prepared) || (services === undefined && hasDenyingRules(prepared));
       if (!hasRules && !guardedRoutes(into).get(namespaceOf(prepared))?.some(enters)) return [];
-      const value = services === undefined ? ANY : starts.slice(0, MOST_STARTS).map(encodeText).join(',');
+      const literal = starts.filter((start) => start !== ANY).slice(0, MOST_STARTS);
+      const value = [...(services === undefined ? [ANY] : []), ...literal.map(encodeText)].join(',');
       return Object.freeze({ key: prepared.id, value, objects: prepared.objects });
     }),
   ),

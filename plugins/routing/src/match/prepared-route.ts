@@ -38,7 +38,7 @@ export interface PreparedRoute {
   readonly table: string;
   /** The names of the route's routing table and of those for all wider host patterns, most specific first. */
   readonly covering: readonly string[];
-  /** The path part of the route's key in `paths.map`: `/cart/` for a prefix, `/cart/?` for an exact path. For a regex, the pattern. */
+  /** The path part of the route's key in `paths.map`: `/cart/` for a prefix, `/cart` for a partial one, `/cart/?` for an exact path. For a regex, the pattern. */
   readonly pathKey: string;
   readonly conditions: string;
   readonly counts: { readonly method: number; readonly header: number; readonly query: number };
@@ -160,8 +160,9 @@ function destinationProblem(to: Destination, path: Route['path']): string | unde
   return to.kind === 'backend' ? backendProblem(to.backend) : redirectProblem(to.redirect, path);
 }
 
-function pathKeyOf({ path: { kind, value } }: Route): string {
+function pathKeyOf({ path: { kind, value, partial } }: Route): string {
   if (kind === 'regex') return value;
+  if (kind === 'prefix' && partial) return canonicalPath(value);
   return kind === 'exact' ? exactKey(canonicalPath(value)) : prefixKey(canonicalPath(value));
 }
 

@@ -95,9 +95,9 @@ export function exactKey(canonical: string): string {
 
 /** The longest prefix key in `known` that is shorter than `key` and matches it; undefined if there is none. */
 export function parentPrefix(key: string, known: { has(key: string): boolean }): string | undefined {
-  for (let end = key.length - 1; end > 0;) {
-    end = key.lastIndexOf('/', end - 1);
-    const candidate = key.slice(0, end + 1);
+  // The key of a partial prefix may end anywhere.
+  for (let end = key.length - 1; end > 0; end -= 1) {
+    const candidate = key.slice(0, end);
     if (known.has(candidate)) return candidate;
   }
   return undefined;

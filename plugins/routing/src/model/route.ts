@@ -38,6 +38,8 @@ export interface PathPattern {
   readonly kind: 'exact' | 'prefix' | 'regex';
   /** As the user wrote it. A regex is anchored at the start. */
   readonly value: string;
+  /** Makes a prefix match also within a segment: `/app` then serves `/app.php`. The longest prefix of either sort wins. */
+  readonly partial?: boolean;
   /** The regex's original length, if a plugin has added to it, e.g. a lookahead. It sets the precedence: longer regexes are tried first. */
   readonly writtenLength?: number;
   /** A regex is tried before the prefixes. With this, it is tried after all of them but `/`. */

@@ -5,7 +5,8 @@ metadata:
   name: wordpress
   namespace: wordpress
   annotations:
-    nginx.ingress.kubernetes.io/enable-modsecurity: 'true' # unsupported
+    nginx.ingress.kubernetes.io/enable-modsecurity: 'true' # differs
+    nginx.ingress.kubernetes.io/modsecurity-snippet: SecRuleEngine On # unsupported
     nginx.ingress.kubernetes.io/from-to-www-redirect: 'true' # differs
     nginx.ingress.kubernetes.io/limit-rps: '20' # exact
 spec:

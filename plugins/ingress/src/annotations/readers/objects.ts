@@ -29,7 +29,7 @@ const usersOfFile = oncePerSecret((secret): BasicAuth['users'] => {
   return lines
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => {
-      const [, name, plain, hash = `{PLAIN}${plain}`] = /^([^:]+):(?::(.+)|([^:]+))/.exec(line) ?? [];
+      const [, name, plain, hash = `{PLAIN}${plain}`] = /^([^:]+):(?::(.+)|([^:]*))/.exec(line) ?? [];
       if (name === undefined)
         throw unusable(secret, 'a line of "auth" is neither user:hash nor user::password');
       return { name, hash };
@@ -86,6 +86,12 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
     const data = dataOf(secret);
     const pem = `${data.get('tls.crt')?.trim()}\n${data.get('tls.key')?.trim()}\n`.replaceAll('\r\n', '\n');
     return { secret: `${secret.metadata.namespace}/${secret.metadata.name}`, pem };
+  },
+  'default-backend'({ parsed }, { context }): BackendRef | undefined {
+    const [, namespace, service, port] = /^(.+)\/(.+):(\d+)$/.exec(context.settings.defaultBackend) ?? [];
+    if (parsed !== true) return undefined;
+    if (port === undefined) throw new BadValue('it needs settings.defaultBackend', 'unsupported');
+    return { namespace: namespace!, service: service!, port: Number(port) };
   },
   service({ text }, { context }): BackendRef {
     const [name = '', wanted] = text.split(':');

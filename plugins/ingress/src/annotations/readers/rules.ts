@@ -1,21 +1,33 @@
 import { quoted, type HeaderEdit, type Rule, type Test, type Text } from '@haptic/routing';
+import type { HostRule } from '../model.ts';
 import { BadValue } from '../outcome.ts';
 import { itemsOf, parseAs } from '../value.ts';
 import type { Reader } from './reader.ts';
 import { withVariables, writeVariables } from './variables.ts';
 
 const ACTIONS =
-  'respond STATUS [BODY [TYPE]], redirect STATUS URL, rewrite PATH [last|break], or request-header or response-header with set NAME VALUE, add NAME VALUE or remove NAME';
+  'respond STATUS [BODY [TYPE]], redirect STATUS URL, rewrite PATH [last|break|next|reroute], reroute, set NAME VALUE, skip-auth, or request-header, input-header or response-header with set NAME VALUE, add NAME VALUE or remove NAME';
 const TESTS = 'TEXT = VALUE, TEXT ~ REGEX or source in NETWORKS, where "!" negates the operator';
+
+const REWRITE_FLAGS = new Map<string | undefined, object>([
+  [undefined, {}],
+  ['last', { last: true }],
+  ['break', { last: true, break: true }],
+  ['next', { next: true }],
+  ['reroute', { last: true, reroute: true }],
+]);
 
 type ReadText = (written: string) => Text;
 
 /** Reads lines of the form `ACTION [if TEST [and TEST]…]`. A word with blanks is a JSON string. */
-export const readRules: Reader = (value, { context }): Rule[] =>
+export const readRules: Reader = (value, { context }): HostRule[] =>
   itemsOf(value).map((line) => {
     const text: ReadText = (written) => withVariables(written, context);
-    const [action = [], ...tests] = clausesOf(line);
+    const [written = [], ...tests] = clausesOf(line);
+    const inherited = written[0] === 'response-header' && written[1] === 'inherit';
+    const action = inherited ? written.with(1, 'add') : written;
     return {
+      ...(inherited && { inherited }),
       when: tests.map((words) => testOf(words, text) ?? refuse(TESTS, words)),
       action: actionOf(action, text) ?? refuse(ACTIONS, action),
     };
@@ -61,28 +73,27 @@ function actionOf([kind = '', ...args]: readonly string[], text: ReadText): Rule
     return { kind, status, ...(second !== undefined && { body: text(second), headers }) };
   }
   if (kind === 'redirect' && status && args.length === 2) return { kind, status, location: text(second!) };
-  if (kind === 'rewrite' && args.length === (second === 'last' || second === 'break' ? 2 : 1))
-    return {
-      kind,
-      path: text(first),
-      ...(second && { last: true }),
-      ...(second === 'break' && { break: true }),
-    };
-  const side = /^(request|response)-header$/.exec(kind)?.[1];
+  const flags = REWRITE_FLAGS.get(second);
+  if (kind === 'rewrite' && flags && (args.length === 1 || args.length === 2)) return { kind, path: text(first), ...flags };
+  if (kind === 'set' && args.length === 2 && /^\w{1,64}$/.test(first)) return { kind, name: first, value: text(second!) };
+  if (kind === 'reroute' && args.length === 0) return { kind };
+  if (kind === 'skip-auth' && args.length === 0) return { kind: 'skipAuth' };
+  const side = /^(request|input|response)-header$/.exec(kind)?.[1];
   if (side === undefined || !/^(set|add|remove)$/.test(first) || args.length !== (first === 'remove' ? 2 : 3))
     return undefined;
   const { text: name } = parseAs('header-name', second!);
   return {
     kind: 'headers',
-    [side]: [{ kind: first, name, ...(third !== undefined && { value: text(third) }) }],
+    ...(side === 'input' && { early: true }),
+    [side === 'response' ? side : 'request']: [{ kind: first, name, ...(third !== undefined && { value: text(third) }) }],
   };
 }
 
 /** The reverse of `readRules`. */
-export function writeRules(rules: readonly Rule[]): string {
-  const lines = rules.flatMap(({ when, action }) => {
+export function writeRules(rules: readonly HostRule[]): string {
+  const lines = rules.flatMap(({ when, action, inherited }) => {
     const tests = when.map((test, index) => ` ${index === 0 ? 'if' : 'and'} ${clause(testWords(test))}`);
-    return actionWords(action).map((words) => clause(words) + tests.join(''));
+    return actionWords(action).map((words) => clause(inherited ? words.with(1, 'inherit') : words) + tests.join(''));
   });
   return lines.join('\n');
 }
@@ -117,13 +128,20 @@ function actionWords(action: Rule['action']): string[][] {
     }
     case 'redirect':
       return [['redirect', String(action.status), writeVariables(action.location)]];
-    case 'rewrite':
-      return [
-        ['rewrite', writeVariables(action.path), ...(action.last ? [action.break ? 'break' : 'last'] : [])],
-      ];
+    case 'rewrite': {
+      const flag = (['break', 'reroute', 'next', 'last'] as const).find((name) => action[name]);
+      return [['rewrite', writeVariables(action.path), ...(flag ? [flag] : [])]];
+    }
+    case 'reroute':
+      return [['reroute']];
+    case 'set':
+      return [['set', action.name, writeVariables(action.value)]];
+    case 'skipAuth':
+      return [['skip-auth']];
     case 'headers':
-      return (['request', 'response'] as const).flatMap((side) =>
-        (action[side] ?? []).map((edit) => [`${side}-header`, edit.kind, edit.name, ...valueWords(edit)]),
-      );
+      return (['request', 'response'] as const).flatMap((side) => {
+        const word = `${side === 'request' && action.early ? 'input' : side}-header`;
+        return (action[side] ?? []).map((edit) => [word, edit.kind, edit.name, ...valueWords(edit)]);
+      });
   }
 }

@@ -1,6 +1,6 @@
 import { didYouMean } from '@haptic/core/contract';
 import { quoted, type Text, type Variable } from '@haptic/routing';
-import { servicePortOf, type Context } from '../context.ts';
+import { serviceNameOf, servicePortOf, type Context } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 
 /** The variables allowed in annotation values. They have nginx's names, which most users know. */
@@ -26,7 +26,7 @@ const VARIABLES = new Map<string, Variable | ((context: Context) => string)>([
   ['req_id', { from: 'requestId' }],
   ['namespace', ({ namespace }) => namespace],
   ['ingress_name', ({ subject }) => subject.ingress.metadata.name],
-  ['service_name', ({ subject }) => subject.service?.metadata.name ?? ''],
+  ['service_name', ({ subject }) => serviceNameOf(subject)],
   ['service_port', ({ subject }) => servicePortOf(subject) ?? ''],
 ]);
 
@@ -55,8 +55,9 @@ export function requestVariable(word: string): Variable | undefined {
   const known = VARIABLES.get(word);
   if (typeof known === 'object') return known;
   if (/^\d$/.test(word)) return { from: 'group', index: Number(word) };
-  const [, kind, name = ''] = /^(http|cookie|arg)_(.+)$/.exec(word) ?? [];
+  const [, kind, name = ''] = /^(http|cookie|arg|var)_(.+)$/.exec(word) ?? [];
   if (kind === 'http') return { from: 'header', name: name.replaceAll('_', '-').toLowerCase() };
+  if (kind === 'var') return { from: 'variable', name };
   return kind === undefined ? undefined : { from: kind === 'arg' ? 'parameter' : 'cookie', name };
 }
 
@@ -73,7 +74,7 @@ export function writeVariables(text: Text): string {
 function nameOf(part: Variable): string {
   if (part.from === 'group') return String(part.index);
   if (part.from === 'header') return `http_${part.name.replaceAll('-', '_')}`;
-  if ('name' in part) return `${part.from === 'cookie' ? 'cookie' : 'arg'}_${part.name}`;
+  if ('name' in part) return `${{ cookie: 'cookie', parameter: 'arg', variable: 'var' }[part.from]}_${part.name}`;
   return VARIABLES.entries().find(
     ([, known]) => typeof known === 'object' && known.from === part.from && known.escape === part.escape,
   )![0];

@@ -5,9 +5,11 @@ import {
   type Condition,
   type Features,
   type Route,
+  type Rule,
   type Variable,
 } from '@haptic/routing';
 import type { Model } from '../model.ts';
+import { inheritedRules } from './host-rules.ts';
 import { hostName } from './hosts.ts';
 import type { Work } from './work.ts';
 
@@ -76,12 +78,15 @@ function rootRoutes(
   const hasRoot = routes.some(({ path }) => path.value === '/');
   const first = routes[0]!;
   const { appRoot, redirect } = features;
-  const spilt = {
-    ...(redirect && rules?.redirect?.unknownPaths && { redirect }),
-    ...(rules?.hostRules?.some(({ action }) => 'status' in action && action.status < 400) && {
-      rules: rules.hostRules,
-    }),
-  };
+  const ofHost = inheritedRules(rules?.hostRules ?? []);
+  const reroutes = ofHost.some(({ action }) => action.kind === 'reroute' || 'reroute' in action);
+  const answers = ofHost.some(({ action }) => 'status' in action && action.status < 400);
+  const everywhere = redirect && rules?.redirect?.unknownPaths && redirect;
+  // A new route must be of the namespace of the former one's Service, so this route has a Service that no request reaches.
+  const last: Rule = { when: [], action: everywhere ? { kind: 'redirect', ...everywhere } : { kind: 'respond', status: 404 } };
+  const spilt: Features = reroutes
+    ? { rules: [...ofHost.map(withoutBreak), last] }
+    : { ...(everywhere && { redirect: everywhere }), ...(answers && { rules: ofHost }) };
   const spills = !hasRoot && Object.keys(spilt).length > 0 && !ask((hosts) => hosts.hasCatchAll(first));
   // Routes with conditions take precedence, so an always-true one lets the `app-root` redirect beat another Ingress's route for `/`.
   const conditions = appRoot && ask((hosts) => hosts.hasExactRoot(first)) ? [EVERY_REQUEST] : [];
@@ -90,8 +95,15 @@ function rootRoutes(
     ...(appRoot && needsRoot
       ? [{ ...answering(first, { kind: 'exact', value: '/' }, { appRoot }), conditions }]
       : []),
-    ...(spills ? [answering(first, EVERY_PATH, spilt)] : []),
+    ...(spills ? [{ ...answering(first, EVERY_PATH, spilt), ...(reroutes && { targets: first.targets }) }] : []),
   ];
+}
+
+/** A rewrite that would skip the last rule and keep the route answers 404 instead. */
+function withoutBreak(rule: Rule): Rule {
+  const { when, action } = rule;
+  const staysHere = action.kind === 'rewrite' && action.last && !action.reroute;
+  return staysHere ? { when, action: { kind: 'respond', status: 404 } } : rule;
 }
 
 function redirectRoutes(route: Route, isFirst: boolean, { rules }: Model, work: Work): readonly Route[] {

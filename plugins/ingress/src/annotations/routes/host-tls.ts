@@ -22,7 +22,7 @@ export function hostTlsOf(
     // With invalid client certificate settings the whole host refuses clients. A 503 on these routes alone would leave the paths of
     // other Ingresses unprotected.
     const refusesAll = outcomes.some(
-      (outcome) => outcome.closes && tables.featureOf(outcome) === 'clientCertificates',
+      (outcome) => outcome.closes && /^(?:clientCertificates$|auth-tls-)/.test(tables.featureOf(outcome)),
     );
     const { passthrough, ...options } = model.tls ?? {};
     if (!passthrough && !refusesAll && Object.keys(options).length === 0) return [];

@@ -1,7 +1,8 @@
 import { NONE, type Groups, type List } from '@haptic/collections';
 import type { HostPattern, Route, Rule } from '@haptic/routing';
+import type { HostRule } from '../model.ts';
 import type { ReadIngress, ReadRule } from '../readings.ts';
-import { protectionsOf, type Protections } from './protections.ts';
+import { ownPathType, prefixesOf, protectionsOf, type Prefix, type Protections } from './protections.ts';
 
 export function hostName(host: HostPattern): string {
   if (host.kind === 'any') return '*';
@@ -18,7 +19,7 @@ const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGE
 const CLOSED: readonly Rule[] = [{ when: [], action: { kind: 'respond', status: 503 } }];
 
 /** The `host-rules` annotation that applies to an Ingress rule. If it is invalid, a single "respond 503" rule. */
-export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly Rule[] | undefined {
+export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly HostRule[] | undefined {
   const areInvalid =
     closed && outcomes.some(({ closes, name }) => closes && /\/(host-rules|server-snippet)$/.test(name));
   return areInvalid ? CLOSED : model.rules?.hostRules;
@@ -41,6 +42,8 @@ interface Host {
   aliasing?: Map<string, ReadRule>;
   /** The host's access checks by namespace, filled on demand. The empty key stands for all namespaces. */
   protections?: Map<string, Protections>;
+  /** The prefixes of all its rules, filled on demand. */
+  prefixes?: readonly Prefix[];
 }
 
 /** How a rule affects the other rules of its host. */
@@ -104,7 +107,7 @@ export class Hosts {
     return this.#affecting.get(hostName(host))?.ruling !== undefined;
   }
 
-  hostRules(route: Route): readonly Rule[] | undefined {
+  hostRules(route: Route): readonly HostRule[] | undefined {
     const oldest = this.#affecting.get(hostName(route.host))?.ruling?.get(this.#reach(route));
     return oldest && hostRulesOf(oldest);
   }
@@ -124,6 +127,17 @@ export class Hosts {
       host.protections.set(reach, protectionsOf(rules.filter(({ route }) => this.#reach(route) === reach)));
     }
     return host.protections.get(reach)!;
+  }
+
+  /** The prefixes of all rules with the host of a route. */
+  prefixes({ host: pattern }: Route): readonly Prefix[] {
+    const host = this.#served.get(hostName(pattern));
+    return host === undefined ? NONE : (host.prefixes ??= prefixesOf([...host.rules.values()].flat()));
+  }
+
+  /** The number of different paths that the host of a route has. */
+  pathCount({ host }: Route): number {
+    return this.#served.get(hostName(host))?.rules.size ?? 0;
   }
 
   /** The oldest canary with the host and path of a route. */
@@ -199,7 +213,7 @@ function influencesOf({ rules, isQuarantined }: ReadIngress): readonly Influence
     }
     if (rule === rules[0] && model.rules?.aliases) found.push({ role: 'aliasing', rule });
     if (hostRulesOf(rule)) found.push({ role: 'ruling', rule });
-    if (model.rules?.pathType === 'host-regex') found.push({ role: 'regexes', rule });
+    if (ownPathType(rule) === 'host-regex') found.push({ role: 'regexes', rule });
   }
   return found;
 }

@@ -1,4 +1,4 @@
-import { canonicalPath, protects } from '@haptic/routing';
+import { canonicalPath, protects, type PathPattern } from '@haptic/routing';
 import type { RuleOptions } from '../model.ts';
 import type { ReadRule } from '../readings.ts';
 
@@ -6,30 +6,56 @@ import type { ReadRule } from '../readings.ts';
 export interface Protections {
   /** True if the host requires client certificates, or if its annotations for them are invalid. */
   readonly checksClients: boolean;
-  /**
-   * Path prefixes that have an access check or fail closed with 503, without a trailing slash. `folded` is in lower
-   * case.
-   */
-  readonly prefixes: readonly { readonly ingress: string; readonly path: string; readonly folded: string }[];
+  /** Path prefixes that have an access check or fail closed with 503. */
+  readonly prefixes: readonly Prefix[];
+}
+
+export interface Prefix {
+  readonly ingress: string;
+  /** Without a trailing slash. */
+  readonly path: string;
+  /** In lower case. */
+  readonly folded: string;
+  readonly isPartial: boolean;
 }
 
 export function protectionsOf(rules: readonly ReadRule[]): Protections {
-  const prefixes = rules.filter(isProtectedPrefix).map(({ route }) => {
+  const guarded = rules.filter(({ effect: { closed, model } }) => closed || protects(model.route ?? {}));
+  return { checksClients: rules.some(checksClients), prefixes: prefixesOf(guarded) };
+}
+
+/** The paths of the rules that are prefixes without conditions. */
+export function prefixesOf(rules: readonly ReadRule[]): readonly Prefix[] {
+  return rules.flatMap((rule) => {
+    const { route, effect } = rule;
+    const type = annotatedType(rule) ?? 'prefix';
+    if (route.path.kind !== 'prefix' || !type.endsWith('prefix') || effect.model.rules?.conditions) return [];
     const path = canonicalPath(route.path.value).replace(/\/$/, '');
-    return { ingress: route.origin.object.name, path, folded: path.toLowerCase() };
+    const isPartial = prefixOf(route.path, type).partial === true;
+    return { ingress: route.origin.object.name, path, folded: path.toLowerCase(), isPartial };
   });
-  return { checksClients: rules.some(checksClients), prefixes };
 }
 
-export function annotatedType({ written, effect }: ReadRule): RuleOptions['pathType'] {
-  const isFree = (written?.pathType ?? 'ImplementationSpecific') === 'ImplementationSpecific';
-  return isFree ? effect.model.rules?.pathType : undefined;
+/** A prefix with the meaning that its type gives it. */
+export function prefixOf(path: PathPattern, type: PathType): PathPattern {
+  const value = type === 'trimmed-string-prefix' ? path.value.replace(/(?<=.)\/$/, '') : path.value;
+  return type === 'prefix' || value.endsWith('/') ? path : { kind: 'prefix', value, partial: true };
 }
 
-function isProtectedPrefix(rule: ReadRule): boolean {
-  const { closed, model } = rule.effect;
-  const isPrefix = rule.route.path.kind === 'prefix' && (annotatedType(rule) ?? 'prefix') === 'prefix';
-  return isPrefix && !model.rules?.conditions && (closed || protects(model.route ?? {}));
+type PathType = NonNullable<RuleOptions['pathType'] | RuleOptions['defaultPathType']>;
+
+/** The annotation `path-type`, as far as it holds for this rule. */
+export function ownPathType({ route, written, effect }: ReadRule): RuleOptions['pathType'] {
+  const { pathType, pathTypeIfRewritten, rewrite } = effect.model.rules ?? {};
+  const { value } = route.path;
+  // ingress-nginx compares the target with a Prefix after it has appended a slash.
+  const compared = written?.pathType === 'Prefix' ? value.replace(/\/?$/, '/') : value;
+  return pathTypeIfRewritten && rewrite === value && value === compared ? undefined : pathType;
+}
+
+export function annotatedType(rule: ReadRule): PathType | undefined {
+  const isFree = (rule.written?.pathType ?? 'ImplementationSpecific') === 'ImplementationSpecific';
+  return isFree ? (ownPathType(rule) ?? rule.effect.model.rules?.defaultPathType) : undefined;
 }
 
 function checksClients({ effect: { model, outcomes } }: ReadRule): boolean {

@@ -32,19 +32,19 @@ function withoutLogins(features: Features): Features {
 
 /** Caches `withRewrite`, so that rules with equal annotations and path share one features object, which is validated only once. */
 const lastRewritten = perObject((model: Model) =>
-  lastResult((written: string, kind: PathPattern['kind'], value: string) =>
-    withRewrite(model, written, { kind, value }),
+  lastResult((written: string, kind: PathPattern['kind'], value: string, partial: boolean) =>
+    withRewrite(model, written, { kind, value, partial }),
   ),
 );
 
 function rewriting(
   { route, effect: { model } }: ReadRule,
-  { kind, value }: PathPattern,
+  { kind, value, partial = false }: PathPattern,
 ): Features | undefined {
   const rewrites = model.rules?.rewrite ?? model.route?.rewrites;
   return rewrites === undefined
     ? withRedirectException(model)
-    : lastRewritten(model)(route.path.value, kind, value);
+    : lastRewritten(model)(route.path.value, kind, value, partial);
 }
 
 /** @param written The path of the rule in the Ingress. */
@@ -101,8 +101,8 @@ function rewritesOf(model: Model, written: string, path: PathPattern): readonly 
       ...others,
     ];
   }
-  // Convert prefix rewrites to regex ones if the route's path is a regex, or if the new prefix ends in a slash, which would be lost.
-  if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || /.\/$/.test(one.path))))
+  // Convert prefix rewrites to regex ones if the route's path may end within a segment, or if the new prefix ends in a slash, which would be lost.
+  if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || path.partial || /.\/$/.test(one.path))))
     return undefined;
   const start = escapeRegex(written.replace(/\/$/, ''));
   return others.map((one) => {

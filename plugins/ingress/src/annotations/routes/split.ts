@@ -5,16 +5,18 @@ import { withBackendFeatures } from './rule-features.ts';
 
 type Choice = readonly [Condition, Target];
 
+const MARK = 'canary';
+
 function header(name: string, value: string): Condition {
   return { kind: 'header', name, match: 'exact', value };
 }
 
-function cookie(name: string, value: string): Condition {
+function cookie(name: string, value: string, rest = '(?:[;,].*)?'): Condition {
   return {
     kind: 'header',
     name: 'cookie',
     match: 'regex',
-    value: `(?:[^;,]*+[;,] *+)*?${escapeRegex(`${name}=${value}`)}(?:[;,].*)?`,
+    value: `(?:[^;,]*+[;,] *+)*?${escapeRegex(`${name}=${value}`)}${rest}`,
   };
 }
 
@@ -35,10 +37,15 @@ function split(route: Route, choices: readonly Choice[], targets: readonly Targe
 export function withCanary(route: Route, target: Target, canary: Canary): readonly Route[] {
   const main = route.targets[0]!;
   const backend = main.to.kind === 'backend' ? main.to.backend : undefined;
-  const other: Target = backend ? { ...target, features: { fallback: backend } } : target;
   const { total = 100, weight: wanted = 0, sticky = true } = canary;
   const weight = Math.min(wanted, total);
+  const own = target.to.kind === 'backend' ? target.to.backend.features?.cookie : undefined;
+  // A client that a header or cookie has chosen stays with the canary by the value of its affinity cookie.
+  const isMarked = sticky && own !== undefined && own.value !== 'name' && (canary.header ?? canary.cookie);
+  const marked = isMarked ? withBackendFeatures(target, { cookie: { ...own, value: 'name', mark: MARK } }) : target;
+  const other: Target = backend ? { ...marked, features: { fallback: backend } } : marked;
   const choices = explicitChoices(canary, main, other);
+  if (isMarked) choices.push([cookie(own.name, `${MARK}-`, '.*'), other]);
   let targets: Target[] = [
     { ...main, weight: total - weight },
     { ...other, weight },

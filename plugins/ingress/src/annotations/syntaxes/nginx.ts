@@ -1,7 +1,9 @@
-import { dataOf } from '../context.ts';
-import { BadValue } from '../outcome.ts';
+import { quoted } from '@haptic/routing';
+import { dataOf, type Context } from '../context.ts';
+import { BadValue, type Spelling } from '../outcome.ts';
+import { OWN_PREFIX } from '../row.ts';
 import { itemsOf } from '../value.ts';
-import type { Syntax } from './syntax.ts';
+import { Translated, type Syntax } from './syntax.ts';
 
 /** HAProxy's timers end at 24 days; users of nginx write far more for "never". */
 const LONGEST_SECONDS = 24 * 86_400;
@@ -32,14 +34,40 @@ function readSecLang(text: string): { readonly mode: string | undefined; readonl
   };
 }
 
+const ORIGIN = /^(?:null|[a-z][a-z0-9+.-]*:\/\/[\w*.-]+(?::\d+)?)$/;
+
+const ERROR_HEADERS =
+  'X-Namespace: $namespace\nX-Ingress-Name: $ingress_name\nX-Service-Name: $service_name\nX-Service-Port: $service_port';
+
+/** Rules that may switch the engine on. The files of ingress-nginx itself do not. */
+const MAY_BLOCK = /ruleEngine|^Include(?! +\/etc\/nginx\/(?:modsecurity|owasp-modsecurity-crs)\/)/im;
+
+/** The entries of a ConfigMap as lines `name: value`. @throws BadValue */
+function linesOf(reference: string, context: Context): string {
+  const lines = Array.from(
+    dataOf(context.named('ConfigMap', reference)),
+    ([name, value]) => `${name}: ${value.trim()}`,
+  );
+  if (lines.some((line) => line.includes('\n')))
+    throw new BadValue(`a value of ConfigMap ${reference} has several lines`, 'missing');
+  return lines.join('\n');
+}
+
+const limitStatus = ({ settings }: Context): Spelling => ({
+  'limit-status': settings.defaults[`${OWN_PREFIX}limit-status`] || '503',
+});
+
 function rate(unit: string): Syntax {
-  return ({ text }, sibling) =>
-    `${text}/${unit} burst ${Number(text) * Number(sibling('limit-burst-multiplier') ?? 5)}`;
+  return ({ text }, sibling, context) => ({
+    'rate-limit': `${text}/${unit} burst ${Number(text) * Number(sibling('limit-burst-multiplier') ?? 5)}`,
+    ...limitStatus(context),
+  });
 }
 
 export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   'nginx-rate-per-second': rate('s'),
   'nginx-rate-per-minute': rate('m'),
+  'nginx-connections': ({ text }, _, context) => ({ 'concurrency-limit': text, ...limitStatus(context) }),
   'nginx-read-timeout': ({ text }, sibling) =>
     `${Math.min(LONGEST_SECONDS, Math.max(Number(text), Number(sibling('proxy-send-timeout') ?? 0)))}s`,
   'nginx-weight-total': ({ text }) => String(Math.max(100, Number(text))),
@@ -92,14 +120,33 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
     const secret = context.permitted('Secret', text);
     return secret && !dataOf(secret).has('tls.key') ? {} : text;
   },
-  'config-map-lines'({ text }, _, context) {
-    const lines = Array.from(
-      dataOf(context.named('ConfigMap', text)),
-      ([name, value]) => `${name}: ${value.trim()}`,
+  'config-map-lines': ({ text }, _, context) => linesOf(text, context) || {},
+  'nginx-literal-lines': ({ text }, _, context) => linesOf(text, context).replaceAll('$', '$$$$') || {},
+  /** ingress-nginx skips an item that is no origin. */
+  'nginx-origins'({ text }) {
+    const items = text.split(/[,\n]/).flatMap((item) => item.trim() || []);
+    if (items.includes('*')) return '*';
+    const { origins = [], others = [] } = Object.groupBy(items, (item) => (ORIGIN.test(item) ? 'origins' : 'others'));
+    if (others.length === 0) return origins.join(', ') || '-';
+    const message = `the item ${quoted(others[0]!)} is left out: expected scheme://host[:port]`;
+    return new Translated(
+      { 'cors-origins': origins.join(', ') || '-' },
+      { kind: 'inactive', message, closes: false, isPartial: true },
     );
-    if (lines.some((line) => line.includes('\n')))
-      throw new BadValue(`a value of ConfigMap ${text} has several lines`, 'missing');
-    return lines.length === 0 ? {} : lines.join('\n');
+  },
+  'nginx-errors'({ text }, sibling, { settings }) {
+    const service = sibling('default-backend');
+    const shared = { 'error-statuses': text, 'error-service-headers': ERROR_HEADERS };
+    if (service !== undefined) return { ...shared, 'error-service': service };
+    if (settings.defaultBackend !== '') return { ...shared, 'error-service-default': 'true' };
+    const message = 'without default-backend or settings.defaultBackend, clients get the error of the pod';
+    return new Translated({}, { kind: 'differs', message, closes: false });
+  },
+  /** The firewall of ingress-nginx only logs, unless a snippet switches its engine on. */
+  'nginx-firewall'({ parsed }, sibling, { settings }) {
+    if (parsed !== true || settings.blocksByDefault) return {};
+    const ofOperator = Object.entries(settings.defaults).find(([name]) => name.endsWith('/modsecurity-snippet'));
+    return readSecLang(`${ofOperator?.[1] ?? ''}\n${sibling('modsecurity-snippet') ?? ''}`).mode ?? 'detect';
   },
   'nginx-ssl-redirect'({ parsed }, sibling) {
     if (sibling('force-ssl-redirect') === 'true') return {};
@@ -114,6 +161,8 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
     const [name] =
       Object.entries(context.settings.wafApplications).find(([, own]) => readSecLang(own).rules === rules) ??
       [];
+    if (name === undefined && (mode ?? 'deny') !== 'deny' && !MAY_BLOCK.test(rules))
+      return new Translated({ waf: mode! }, { kind: 'differs', message: 'its rules block nothing, and are left out', closes: false });
     if (name === undefined)
       throw new BadValue(
         'its rules need an application of the agent, listed in settings.annotations.wafApplications',

@@ -18,4 +18,4 @@ export class Translated {
     this.verdict = verdict;
   }
 }
-export type Verdict = Pick<Outcome, 'kind' | 'message' | 'closes' | 'lines'>;
+export type Verdict = Pick<Outcome, 'kind' | 'message' | 'closes' | 'weakens' | 'isPartial' | 'lines'>;

@@ -17,6 +17,7 @@ import { errorPagesFeature } from './error-pages/index.ts';
 import { errorServiceFeature } from './error-service/index.ts';
 import { externalAuthFeature } from './external-auth/index.ts';
 import { fallbackFeature } from './fallback/index.ts';
+import { fallbackHeadersFeature } from './fallback-headers/index.ts';
 import { hstsFeature } from './hsts/index.ts';
 import { httpsRedirectFeature } from './https-redirect/index.ts';
 import { limitsFeature } from './limits/index.ts';
@@ -53,6 +54,7 @@ export const shippedFeatures: readonly FeatureDefinition[] = [
   httpsRedirectFeature,
   plainBackendFeature,
   fallbackFeature,
+  fallbackHeadersFeature,
   limitsFeature,
   wafFeature,
   wafApplicationFeature,

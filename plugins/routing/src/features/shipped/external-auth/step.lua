@@ -101,6 +101,7 @@ local function is_excepted(auth, path)
 end
 
 local function needs_no_check(r, auth)
+  if r.skips_auth then return true end
   if not auth.exceptPaths or not is_excepted(auth, r.path) then return false end
   -- A rule may have rewritten the path to one that is not excepted.
   if r.new_path and not is_excepted(auth, r.new_path) then return false end

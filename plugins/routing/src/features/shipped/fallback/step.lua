@@ -10,4 +10,5 @@ function F.check_servers(r, program)
   r.uses_fallback = true
   r.txn:set_var("txn.target", program.fallback)
   F.plan_edits(r, F.error_headers(r, 503), r.request_edits)
+  F.plan_edits(r, program.fallbackHeaders, r.request_edits)
 end

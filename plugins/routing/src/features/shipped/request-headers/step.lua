@@ -8,8 +8,9 @@ function F.edit_request(r, program)
   if r.new_path then
     -- A group that begins inside a segment can form ".." and leave the new prefix.
     if (r.new_path:gsub("%%2[Ee]", ".") .. "/"):find("/../", 1, true) then return F.refusal(400) end
-    if r.new_query ~= r.query then http:req_set_query(r.new_query) end
-    if r.new_query == "" and r.query ~= "" then r.txn:set_var("txn.drops_query", 1) end
+    local query = r.sent_query or r.query
+    if r.new_query ~= query then http:req_set_query(r.new_query) end
+    if r.new_query == "" and query ~= "" then r.txn:set_var("txn.drops_query", 1) end
     fits = http:req_set_path(r.new_path)
   end
   F.apply_edits(edits, http, http.req_del_header, function(_, name, value)

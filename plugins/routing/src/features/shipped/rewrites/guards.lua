@@ -86,7 +86,8 @@ core.register_action("guards-of-rewrite", { "http-req" }, function(txn)
   local r = txn:get_priv()
   if r and r.new_path then
     r.txn = txn
-    local answer = refusal(r, txn:get_var("txn.enters_guard"))
+    local starts, any = txn:get_var("txn.enters_guard"):gsub("^[*,]+", "")
+    local answer = refusal(r, any > 0 and not r.keeps_route and "*" or starts)
     if answer then return F.send(r, answer) end
   end
   txn:unset_var("txn.enters_guard")

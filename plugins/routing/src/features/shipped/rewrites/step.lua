@@ -19,7 +19,8 @@ local function below_prefix(r, path)
 end
 
 function F.plan_rewrites(r, rewrites)
-  if r.new_path then return end
+  if r.new_path and r.new_path ~= r.routed_path then return end
+  r.keeps_route = true
   for _, rewrite in ipairs(rewrites) do
     if rewrite.kind == "prefix" then
       rewrite_to(r, rewrite.path:gsub("/$", "") .. below_prefix(r, r.new_path or r.uri:match("^[^?]*")))

@@ -29,6 +29,8 @@ local function response(r, action)
   return { status = action.status, headers = F.plan_edits(r, action.headers, {}), body = body, stock = not body and action.status >= 400 }
 end
 
+local function set_variable(r, action) r.variables[action.name] = expand(r, action.value) end
+
 -- The answer of the rules if they deny the request with this path. No rule changes anything.
 -- After a rewrite, the target that the client sent stays what it was, and the query is the new one.
 function F.denial(r, rules, path, is_rewritten)
@@ -40,8 +42,11 @@ function F.denial(r, rules, path, is_rewritten)
   else
     reading.normalised = r.normalised and setmetatable({ path = path, sent_uri = path .. r.normalised.search }, { __index = r.normalised })
   end
+  reading.variables = setmetatable({}, { __index = r.variables })
+  if reading.normalised then reading.normalised.variables = reading.variables end
   for _, rule in ipairs(rules) do
     local action = rule.action
+    if action.kind == "set" and all_hold(reading, rule.when) then set_variable(reading, action) end
     local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
     if is_final and all_hold(reading, rule.when) then
       return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil
@@ -49,7 +54,24 @@ function F.denial(r, rules, path, is_rewritten)
   end
 end
 
+-- r.sent_query stays what the request has in its buffer.
+local function read_new_target(r)
+  r.sent_query = r.sent_query or r.query
+  r.path, r.lookup, r.query, r.normalised = r.new_path, r.new_path, r.new_query, false
+  r.search = r.query ~= "" and "?" .. r.query or ""
+end
+
+-- An operator's copy of a library may lack the function. The request then keeps its route.
+local function reroute(r) return F.reroute and F.reroute(r) end
+
+local function plan_headers(r, action)
+  F.plan_edits(r, action.request, r.request_edits)
+  F.plan_edits(r, action.response, r.response_edits)
+  if action.early then r.early_edits = F.plan_edits(r, action.request, r.early_edits or {}) end
+end
+
 function F.run_rules(r, rules)
+  r.variables = r.variables or {}
   for path in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
     local denial = F.denial(r, rules, path)
     if denial then return denial end
@@ -63,10 +85,17 @@ function F.run_rules(r, rules)
       return response(r, action)
     elseif kind == "rewrite" then
       F.rewrite_to(r, expand(r, action.path))
-      if action.last then return end
+      r.keeps_route = action["break"]
+      if action.next or action.reroute then read_new_target(r) end
+      if action.last then return action.reroute and reroute(r) end
+    elseif kind == "reroute" and r.new_path ~= r.routed_path then
+      return reroute(r)
+    elseif kind == "set" then
+      set_variable(r, action)
+    elseif kind == "skipAuth" then
+      r.skips_auth = true
     elseif kind == "headers" then
-      F.plan_edits(r, action.request, r.request_edits)
-      F.plan_edits(r, action.response, r.response_edits)
+      plan_headers(r, action)
     end
   end
 end

@@ -4,6 +4,11 @@ local set = F.set
 local checks = { { "allow", F.check_allowed }, { "externalAuth", F.check_external }, { "basicAuth", F.check_basic } }
 
 function F.check_access(r, program)
+  if r.early_edits and (program.externalAuth or program.basicAuth) then
+    local http = r.txn.http
+    F.apply_edits(r.early_edits, http, http.req_del_header, http.req_add_header)
+    r.headers = nil
+  end
   if program.deny and F.is_from(r, program.deny) then return F.refusal(403) end
   if program.externalAuth then F.remove_forged(r, program.externalAuth) end
   if program.basicAuth and not program.basicAuth.forward then table.insert(r.request_edits, 1, set("authorization", nil)) end
