@@ -1,9 +1,4 @@
-import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { cacheDirectory } from '../cache/cache-directory.ts';
-import { withFileLock } from '../cache/file-lock.ts';
-import { unpackCondaPackage } from '../nodes/conda.ts';
+import { condaProgram } from '../nodes/conda-program.ts';
 
 const PACKAGES = {
   actionlint: {
@@ -17,22 +12,6 @@ const PACKAGES = {
 };
 
 /** The path of a program in the cache. It is downloaded from conda-forge at its first use. */
-export async function releaseProgram(
-  name: keyof typeof PACKAGES,
-  log: (line: string) => void,
-): Promise<string> {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    throw new Error(`${name} is pinned for Linux on x64`);
-  const base = join(cacheDirectory(), 'release');
-  const folder = join(base, PACKAGES[name].file);
-  await mkdir(base, { recursive: true });
-  await withFileLock(`${folder}.lock`, undefined, async () => {
-    if (existsSync(folder)) return;
-    const partial = `${folder}.partial`;
-    await rm(partial, { recursive: true, force: true });
-    await mkdir(partial);
-    await unpackCondaPackage({ log, signal: undefined }, { ...PACKAGES[name], programs: [name] }, partial);
-    await rename(partial, folder);
-  });
-  return join(folder, 'bin', name);
+export function releaseProgram(name: keyof typeof PACKAGES, log: (line: string) => void): Promise<string> {
+  return condaProgram('release', name, PACKAGES[name], log);
 }
