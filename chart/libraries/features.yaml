@@ -19,6 +19,8 @@ settings:
     enforced: {}
     # Features of the routes that do not set them. Default `rules` run before those of the route.
     defaults: {}
+    # Whether the first X-Forwarded-Host of a trusted proxy becomes the Host that servers get, on routes with `proxyHeaders`.
+    forwardedHost: true
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.
@@ -34,7 +36,7 @@ maps:
   # The value of a route with features -> "<backend>|" and the values for their fast rules
   fast-features: { match: str, value: str, layer: leaf, internal: true }
 
-  # Route id -> "*", or the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
+  # Route id -> "*" if a rule rewrites without `break`, and the literal starts of the route's new paths. Only for routes whose rewrites may lead to the guard of another.
   rewrites: { match: str, value: str, layer: leaf, internal: true }
 
 templateSnippets:
@@ -74,6 +76,7 @@ templateSnippets:
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
+          {% include "features-forwarded-host" %}
           http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found }
       {% endif %}
 
@@ -235,8 +238,32 @@ templateSnippets:
           http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto),set-var(txn.forwarded_scheme)] if {{ when | raw }}
           http-request set-header X-Scheme %[var(txn.forwarded_scheme)] if {{ when | raw }}
           http-request set-header X-Forwarded-Host %[req.fhdr(host,1)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Host) -m found }
+          {% if settings.features.forwardedHost && length(settings.trustedProxies) > 0 && settings.trustedProxies !== "any" %}
+          http-request set-header X-Forwarded-Host %[var(txn.front),set-var(txn.new_host)] if {{ when | raw }} { var(txn.front) -m found }
+          {% endif %}
           acl over-https var(txn.forwarded_scheme) -m str https
           http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Port) -m found }
+
+  frontend-routed-030-forwarded-host:
+    internal: true
+    template: |
+      {% if settings.features.forwardedHost && length(settings.trustedProxies) > 0 && settings.trustedProxies !== "any" %}
+          http-request set-var(txn.front) req.hdr(X-Forwarded-Host,1) if { var(txn.proxy) -m found } { req.hdr(X-Forwarded-Host,1) -m reg ^[][A-Za-z0-9_.:-]{1,260}$ }
+          http-request set-var(txn.own_host) req.fhdr(host,1) if { var(txn.front) -m found }
+      {% endif %}
+
+  # After the auth services, which decide by the host that was routed. A route that sets Host itself keeps it.
+  features-forwarded-host:
+    internal: true
+    template: |
+      {% if settings.features.forwardedHost && length(settings.trustedProxies) > 0 && settings.trustedProxies !== "any" %}
+          http-request set-header Host %[var(txn.new_host)] if { var(txn.new_host) -m found } { req.fhdr(host,1),strcmp(txn.own_host) eq 0 }
+      {% endif %}
+
+  frontend-routed-950-forwarded-host:
+    internal: true
+    template: |
+      {% include "features-forwarded-host" %}
 
   features-timeouts:
     template: |
@@ -392,15 +419,21 @@ files:
         return values and table.concat(values, name == "cookie" and "; " or ", ", 0)
       end
 
-      local function named(text, name, separator)
-        local _, last = (separator .. text):find(separator .. name .. "=", 1, true)
-        return last and text:match("[^" .. separator .. "]*", last)
+      -- As in nginx, names ignore case, and the name of a cookie may follow a comma.
+      local function parameter(query, name)
+        local _, last = ("&" .. query:lower()):find("&" .. name:lower() .. "=", 1, true)
+        return last and query:match("[^&]*", last)
+      end
+      local function cookie(header, name)
+        local first = (";" .. header:lower()):match("[;,] *" .. name:lower():gsub("%p", "%%%0") .. " *= *()")
+        return first and header:match("[^;]*", first - 1)
       end
       local function variable(r, v)
         if v.from == "header" then return F.arrived_header(r, v.name:lower()) or F.header(r, v.name:lower()) end
         if v.from == "uri" then return r.sent_uri end
-        if v.from == "cookie" then return named((F.header(r, "cookie") or ""):gsub("; +", ";"), v.name, ";") end
-        if v.from == "parameter" then return named(r.query, v.name, "&") end
+        if v.from == "cookie" then return cookie(F.header(r, "cookie") or "", v.name) end
+        if v.from == "parameter" then return parameter(r.query, v.name) end
+        if v.from == "variable" then return r.variables and r.variables[v.name] end
         if v.from == "group" then return r.groups and group(r.groups, v.index) end
         return r[v.from]
       end
@@ -480,6 +513,8 @@ files:
           local feature = step[1] == true and program or program[step[1]]
           local answer = feature and step[2](r, feature)
           if answer then return F.send(r, answer) end
+          -- A rule has chosen another route, whose steps have run.
+          if r.program ~= program then break end
         end
         if stage == "request" and F.after_request then F.after_request(r) end
         txn:unset_var("txn.stage")
@@ -633,11 +668,97 @@ files:
         local r = txn:get_priv()
         if r and r.new_path then
           r.txn = txn
-          local answer = refusal(r, txn:get_var("txn.enters_guard"))
+          local starts, any = txn:get_var("txn.enters_guard"):gsub("^[*,]+", "")
+          local answer = refusal(r, any > 0 and not r.keeps_route and "*" or starts)
           if answer then return F.send(r, answer) end
         end
         txn:unset_var("txn.enters_guard")
       end)
+      end
+      do -- rules/reroute.lua
+      -- Starts a request again at the route of the path that a rule has given it, as nginx does after "rewrite … last".
+      -- luacheck: read globals readings tables
+      local F = features
+      local weights = Map.new("maps/weights.map", Map._str)
+      local entering = Map.new("maps/rewrites.map", Map._str)
+      local MOST_ROUTES = 10
+
+      -- What outlasts the change of the route. All that the former route has planned is dropped.
+      local KEPT = { "txn", "variables", "reroutes", "path", "query", "search", "sent_query", "new_path", "new_query" }
+
+      local function route_value(r, path)
+        local txn = r.txn
+        local request = { sig = "\n" .. txn.f:req_hdrs(), headers = 1, method = r.method, path = path, query = r.query }
+        for name in tables.of_host(txn:get_var("txn.p"), r.host):gmatch("|([^|]+)") do
+          local value = tables.search(name, request)
+          local key = value and value:match("^%%[^|]*")
+          if key then
+            local total, letters = weights:lookup(key):match("^(%d+)|([^|]*)")
+            local at = txn.f:rand(tonumber(total)) + 1
+            return weights:lookup(key .. "|" .. letters:sub(at, at))
+          end
+          if value then return value end
+        end
+      end
+
+      local function set_unless_empty(txn, name, value)
+        if value and value ~= "" then txn:set_var(name, value) end
+      end
+
+      -- Does what the frontend does for the first route. The flag R makes it apply the new path.
+      local function enter(r, value, target, paths)
+        local txn, kept = r.txn, {}
+        local flags, id = value:match("^[^|]*|[^|]*|([^|]*)") or "", value:match("^[^|]*|([^|]*)") or ""
+        for _, name in ipairs(KEPT) do
+          kept[name] = r[name]
+        end
+        for name in pairs(r) do
+          r[name] = kept[name]
+        end
+        r.route, r.routed_path, r.normalised, r.program, r.variables.rerouted = value, r.new_path, false, {}, "1"
+        if flags ~= "" then
+          r.program, r.id = F.program_of(value)
+        end
+        txn:set_var("txn.r", value)
+        txn:set_var("txn.rid", id)
+        txn:set_var("txn.flags", (flags ~= "" and flags or "F") .. "R")
+        txn:set_var("txn.target", target)
+        txn:set_var("txn.path", r.path)
+        txn:set_var("txn.lookup", paths[1])
+        txn:set_var("txn.readings", paths[2] and table.concat(paths, "\n") or "")
+        txn:set_var("txn.enters_guard", "*," .. (entering:lookup(id) or ""))
+        txn:set_var("txn.source", txn.f:src() or "")
+        set_unless_empty(txn, "txn.max_body", value:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)"))
+        if txn.f:ssl_fc_protocol() then set_unless_empty(txn, "txn.hsts", F.unescape(value:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)") or "")) end
+        local limit = tonumber(txn:get_var("txn.max_body") or 0)
+        if limit > 0 and (tonumber(txn.f:req_fhdr("content-length") or "") or 0) > limit then txn:set_var("txn.too_large", true) end
+      end
+
+      local function namespace_of(backend) return backend:match("^[^_]*") end
+
+      local function reroute(r)
+        r.reroutes = (r.reroutes or 0) + 1
+        if r.reroutes > MOST_ROUTES then return F.refusal(500) end
+        local paths = readings.of(r.new_path)
+        if not paths or readings.climbs(paths[1]) then return F.refusal(400) end
+        local value = route_value(r, paths[1]) or "_404"
+        local target = value:match("^[^|]*|[^|]*|[^|]*|([^|]*)")
+        -- The value of a route without features begins with its target, and that of a closed one has its cause in this place.
+        if (value:match("^[^|]*|[^|]*|([^|]*)") or "") == "" then target = value:match("^[^|]*") end
+        if target == "_503" then return F.refusal(503) end
+        -- A tenant's rules never run before the route of another.
+        if namespace_of(target) ~= namespace_of(r.txn:get_var("txn.target")) or target:find("^_") then return F.refusal(404) end
+        enter(r, value, target, paths)
+        local program = r.program
+        for _, step in ipairs(F.stages.early) do
+          local feature = step[1] == true and program or program[step[1]]
+          local answer = feature and step[2](r, feature)
+          if answer or r.program ~= program then return answer end
+        end
+      end
+
+      -- An operator's copy of the library "base" may lack the readings.
+      function F.reroute(r) return readings and reroute(r) end
       end
       {% endverbatim %}
 

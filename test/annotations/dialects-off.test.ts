@@ -4,7 +4,9 @@ import { library, merged } from '../routing/libraries.ts';
 import { ingress } from '../support/objects.ts';
 import { nginx, read, tables, tablesWith, type Annotations } from './fixtures.ts';
 
-const libraries = await Promise.all(['base', 'ingress', 'annotations', 'annotations-ingress-nginx'].map((name) => library(name)));
+const libraries = await Promise.all(
+  ['base', 'ingress', 'annotations', 'annotations-ingress-nginx'].map((name) => library(name)),
+);
 
 function tablesFor(whenOff: string): AnnotationTables {
   const config = merged(libraries, { settings: { annotations: { whenOff } } });
@@ -13,14 +15,20 @@ function tablesFor(whenOff: string): AnnotationTables {
 const [closing, warning] = [tablesFor('close'), tablesFor('warn')];
 
 function isClosed(from: AnnotationTables, annotations: Annotations, ingressClassName = 'haptic'): boolean {
-  const subject = { ingress: ingress('web', { annotations, spec: { ingressClassName } }), find: () => undefined };
+  const subject = {
+    ingress: ingress('web', { annotations, spec: { ingressClassName } }),
+    find: () => undefined,
+  };
   return readAnnotations(from, subject).closed;
 }
 
-test.each(tables.dialects)('the settings list the protecting annotations of $name', ({ prefixes: [prefix], protecting }) => {
-  const declared = [...tables.rows].filter(([, row]) => row.prefix === prefix && row.content.security);
-  expect(protecting).toEqual(declared.map(([name]) => name.slice(prefix!.length)).toSorted());
-});
+test.each(tables.dialects)(
+  'the settings list the protecting annotations of $name',
+  ({ prefixes: [prefix], protecting }) => {
+    const declared = [...tables.rows].filter(([, row]) => row.prefix === prefix && row.content.security);
+    expect(protecting).toEqual(declared.map(([name]) => name.slice(prefix!.length)).toSorted());
+  },
+);
 
 test.each([
   ['haproxy.org/allow-list', '10.0.0.1', 'haptic', true],
@@ -31,7 +39,10 @@ test.each([
   ['haproxy.org/timeout-server', '1s', 'haptic', false],
   ['haproxy.org/allow-list', '10.0.0.1', 'nginx', false],
 ])('%s: %j on the class %s closes the routes with whenOff: close: %s', (name, value, className, closed) => {
-  expect([closing, warning].map((from) => isClosed(from, { [name]: value }, className))).toEqual([closed, false]);
+  expect([closing, warning].map((from) => isClosed(from, { [name]: value }, className))).toEqual([
+    closed,
+    false,
+  ]);
 });
 
 test('an annotation that the operator refuses takes no effect, and closes the routes if it protects', () => {

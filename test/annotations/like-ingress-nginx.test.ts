@@ -31,7 +31,11 @@ forEachVersion(({ binary }) => {
       requests: [{ r: 'GET /', expect: { status: 200 } }],
     }));
     const { signal } = new AbortController();
-    await using site = await openSite(parseCases('drawn', { cases }), { haproxy: binary, log: memoryLog(), signal });
+    await using site = await openSite(parseCases('drawn', { cases }), {
+      haproxy: binary,
+      log: memoryLog(),
+      signal,
+    });
     const passwordFile = join(await tempDir(), 'users');
     await writeFile(passwordFile, 'jane:{PLAIN}secret\n');
     const ports: Record<string, number> = {};
@@ -45,15 +49,21 @@ forEachVersion(({ binary }) => {
       if (ingresses.some(({ annotations }) => isBlocked(annotations))) continue;
       for (const one of fc.sample(requests, { seed: seed + index, numRuns: REQUESTS })) {
         const request = { ...one, host: `h${index}.test`, expect: {} };
-        const [[theirs], [ours]] = await Promise.all([send(original, request, signal), send(site, request, signal)]);
+        const [[theirs], [ours]] = await Promise.all([
+          send(original, request, signal),
+          send(site, request, signal),
+        ]);
         const [there, here] = [theirs!.arrival, ours!.arrival];
         const note = (answer: string): unknown =>
-          wrong.push(`${JSON.stringify(one)}: ${answer} there, ${here?.path} at ${here?.to} here: ${JSON.stringify(ingresses)}`);
+          wrong.push(
+            `${JSON.stringify(one)}: ${answer} there, ${here?.path} at ${here?.to} here: ${JSON.stringify(ingresses)}`,
+          );
         if (there !== undefined) {
           counts.served += 1;
           counts.alike += Number(here !== undefined);
           // docs/concepts/requests.md lists the differences for such paths.
-          const isPlain = !/%|\.\.|\/\//.test(one.r) && !JSON.stringify(ingresses).includes('upstream_balancer');
+          const isPlain =
+            !/%|\.\.|\/\//.test(one.r) && !JSON.stringify(ingresses).includes('upstream_balancer');
           if (here !== undefined && isPlain && (here.to !== there.to || here.path !== there.path))
             note(`${there.path} at ${there.to}`);
         } else if (theirs!.status >= 400) {

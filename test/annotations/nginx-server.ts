@@ -26,16 +26,22 @@ function needsRegexes(ingress: Ingress): boolean {
 
 function locationsOf(ingress: Ingress): Location[] {
   const [type, path] = ingress.paths[0]!;
-  if (type !== 'Prefix' || path === '/' || needsRegexes(ingress)) return [{ path, isExact: type === 'Exact', ingress }];
+  if (type !== 'Prefix' || path === '/' || needsRegexes(ingress))
+    return [{ path, isExact: type === 'Exact', ingress }];
   return [
     { path: path.replace(/\/?$/, '/'), isExact: false, ingress },
     { path, isExact: true, ingress },
   ];
 }
 
-function linesOf({ path, ingress }: Location, authPath: string, { ports, passwordFile }: Environment): string {
+function linesOf(
+  { path, ingress }: Location,
+  authPath: string,
+  { ports, passwordFile }: Environment,
+): string {
   const given = ingress.annotations;
-  const when = (name: string, lines: (value: string) => string): string => (given[name] ? lines(given[name]) : '');
+  const when = (name: string, lines: (value: string) => string): string =>
+    given[name] ? lines(given[name]) : '';
   return [
     when('denylist-source-range', (address) => `deny ${address};`),
     when('whitelist-source-range', (address) => `allow ${address}; deny all;`),
@@ -44,7 +50,9 @@ function linesOf({ path, ingress }: Location, authPath: string, { ports, passwor
     `client_max_body_size ${given['proxy-body-size'] ?? '1m'};`,
     when('configuration-snippet', String),
     when('satisfy', (mode) => `satisfy ${mode};`),
-    when('rewrite-target', (target) => (target === pathOf(ingress) ? '' : `rewrite "(?i)${path}" ${target} break;`)),
+    when('rewrite-target', (target) =>
+      target === pathOf(ingress) ? '' : `rewrite "(?i)${path}" ${target} break;`,
+    ),
     `proxy_pass http://127.0.0.1:${ports[ingress.paths[0]![2]]};`,
   ].join('\n');
 }

@@ -7,7 +7,9 @@ const pick = fc.constantFrom;
 const joined = (line: fc.Arbitrary<string>, most: number): fc.Arbitrary<string> =>
   fc.array(line, { minLength: 1, maxLength: most }).map((lines) => lines.join('\n'));
 const written = (...parts: (string | fc.Arbitrary<string>)[]): fc.Arbitrary<string> =>
-  fc.tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part))).map((all) => all.join(' '));
+  fc
+    .tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part)))
+    .map((all) => all.join(' '));
 
 const ofRequest = pick(
   '$request_uri ~ ^/b',
@@ -19,11 +21,28 @@ const ofRequest = pick(
 );
 const condition = fc.oneof(
   ofRequest,
-  pick('$uri ~ ^/a/x', '$uri = /b', '$uri !~* ^/a', '$arg_q', '$args ~ n=1', '$v', '$v = 11', '$v != 1', '$is_args'),
+  pick(
+    '$uri ~ ^/a/x',
+    '$uri = /b',
+    '$uri !~* ^/a',
+    '$arg_q',
+    '$args ~ n=1',
+    '$v',
+    '$v = 11',
+    '$v != 1',
+    '$is_args',
+  ),
 );
 const rewrite = written(
   'rewrite',
-  pick('^/en/(.*)$ /$1', '^/a/y(.*) /b$1', '^/b/x /a/b/x', '^/y$ /x?q=1', '^/a/(b.*) /d/$1', '^/c/(.*) /$1.php?'),
+  pick(
+    '^/en/(.*)$ /$1',
+    '^/a/y(.*) /b$1',
+    '^/b/x /a/b/x',
+    '^/y$ /x?q=1',
+    '^/a/(b.*) /d/$1',
+    '^/c/(.*) /$1.php?',
+  ),
   pick('last;', 'break;', ';'),
 );
 const flowLine = fc.oneof(
@@ -34,7 +53,14 @@ const conditional = written('if (', condition, ') {', joined(flowLine, 2), '}');
 const access = pick('allow 127.0.0.2; deny all;', 'deny 127.0.0.2;', 'allow all;');
 const PASS = 'proxy_pass http://upstream_balancer;';
 const inLocation = fc.oneof(
-  pick('deny all;', 'internal;', 'return 410;', 'try_files $uri /b;', `client_max_body_size 10; ${PASS}`, PASS),
+  pick(
+    'deny all;',
+    'internal;',
+    'return 410;',
+    'try_files $uri /b;',
+    `client_max_body_size 10; ${PASS}`,
+    PASS,
+  ),
   written(fc.oneof(access, conditional, rewrite), PASS),
   written(access, rewrite, rewrite),
 );
@@ -63,7 +89,10 @@ const sometimes = (annotations: Record<string, string | fc.Arbitrary<string>>, o
       weight: 1,
       arbitrary: fc.record(
         Object.fromEntries(
-          Object.entries(annotations).map(([name, value]) => [name, typeof value === 'string' ? fc.constant(value) : value]),
+          Object.entries(annotations).map(([name, value]) => [
+            name,
+            typeof value === 'string' ? fc.constant(value) : value,
+          ]),
         ),
       ),
     },
@@ -105,7 +134,8 @@ export const hosts: fc.Arbitrary<Omit<CaseIngress, 'host'>[]> = fc
   )
   .map((all) => all.map(([type, path, to, annotations]) => ({ paths: [[type, path, to]], annotations })));
 
-const PATHS = '/ /a /a/ /ax /A /a/x /a/y /A/y /a/b /a/bx /a/b/x /b /b/x /bx /c/ /c/a /d /x /y /a.php /%61/x //b /a/../b /a%2Fx /a%2Fb';
+const PATHS =
+  '/ /a /a/ /ax /A /a/x /a/y /A/y /a/b /a/bx /a/b/x /b /b/x /bx /c/ /c/a /d /x /y /a.php /%61/x //b /a/../b /a%2Fx /a%2Fb';
 
 export const requests: fc.Arbitrary<Omit<CaseRequest, 'expect'>> = fc
   .record({

@@ -44,7 +44,7 @@ async function run(name: keyof typeof PACKAGES, args: readonly string[]) {
 
 async function listen(listener: RequestListener): Promise<number> {
   const server = createServer(LARGE, listener).listen(0, '127.0.0.1');
-  onCleanup(() => void server.close().closeAllConnections());
+  onCleanup(() => server.close().closeAllConnections());
   await once(server, 'listening');
   return (server.address() as AddressInfo).port;
 }
@@ -90,7 +90,10 @@ async function startOauth2Proxy(): Promise<number> {
     upstream: 'static://202',
     'http-address': `127.0.0.1:${port}`,
   };
-  const child = await run('oauth2-proxy', Object.entries(options).map(([name, value]) => `--${name}=${value}`));
+  const child = await run(
+    'oauth2-proxy',
+    Object.entries(options).map(([name, value]) => `--${name}=${value}`),
+  );
   child.stdout.resume();
   await until(async () => (await fetch(`http://127.0.0.1:${port}/ping`)).ok, { what: 'oauth2-proxy' });
   return port;
@@ -123,7 +126,10 @@ beforeAll(async () => {
     shop: await listen(({ headers }, response) => response.end(headers['x-auth-request-email'])),
     echo: await reflectingServer(),
   };
-  objects = [...INGRESSES, ...Object.entries(ports).flatMap(([name, port]) => [service(name), slice(name, ['127.0.0.1'], port)])];
+  objects = [
+    ...INGRESSES,
+    ...Object.entries(ports).flatMap(([name, port]) => [service(name), slice(name, ['127.0.0.1'], port)]),
+  ];
 });
 
 forEachVersion(({ binary }) => {
@@ -148,12 +154,14 @@ forEachVersion(({ binary }) => {
 
   test('a user signs in at oauth2-proxy with a session above 16 KB', async () => {
     const jar = new Map<string, string>();
-    const cookie = (): string => [...jar].flatMap(([name, value]) => (value ? `${name}=${value}` : [])).join('; ');
+    const cookie = (): string =>
+      [...jar].flatMap(([name, value]) => (value ? `${name}=${value}` : [])).join('; ');
     const visit = async (path: string) => {
       const headers = { host: 'shop.test', cookie: cookie() };
       const request = get({ ...LARGE, host: '127.0.0.1', port: ports.http, path, headers });
       const [response] = (await once(request, 'response')) as [IncomingMessage];
-      for (const line of response.headers['set-cookie'] ?? []) jar.set(line.split('=')[0]!, /=([^;]*)/.exec(line)![1]!);
+      for (const line of response.headers['set-cookie'] ?? [])
+        jar.set(line.split('=')[0]!, /=([^;]*)/.exec(line)![1]!);
       const location = new URL(response.headers.location ?? '', 'http://shop.test');
       return { status: response.statusCode, location, body: await text(response) };
     };

@@ -14,7 +14,11 @@ function field(number: number, ...value: readonly (string | number | Buffer)[]):
 const FILE = Buffer.concat([
   field(1, 'echo.proto'),
   field(4, field(1, 'Line'), field(2, field(1, 'text'), field(3, 1), field(4, 1), field(5, 9))),
-  field(6, field(1, 'Echo'), field(2, field(1, 'Chat'), field(2, '.Line'), field(3, '.Line'), field(5, 1), field(6, 1))),
+  field(
+    6,
+    field(1, 'Echo'),
+    field(2, field(1, 'Chat'), field(2, '.Line'), field(3, '.Line'), field(5, 1), field(6, 1)),
+  ),
   field(12, 'proto3'),
 ]);
 

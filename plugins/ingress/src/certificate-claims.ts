@@ -29,14 +29,17 @@ export function certificateClaims(
   };
   return (tls ?? []).map(({ hosts: listed, secretName }, index) => {
     const hosts = (listed && listed.length > 0 ? hostNames(listed) : ofRules).map(secureHost);
-    const further = httpsHosts === 'all' && index === 0 ? ofRules.filter((name) => !listed?.includes(name)) : [];
+    const further =
+      httpsHosts === 'all' && index === 0 ? ofRules.filter((name) => !listed?.includes(name)) : [];
     return Object.freeze({
       object: objectRef(object),
       index,
       ...(age !== undefined && { age }),
       ...(secretName && { secret: { namespace, name: secretName } }),
       hosts,
-      ...(httpsHosts && { httpsHosts: further.length === 0 ? hosts : [...hosts, ...further.map(secureHost)] }),
+      ...(httpsHosts && {
+        httpsHosts: further.length === 0 ? hosts : [...hosts, ...further.map(secureHost)],
+      }),
     });
   });
 }

@@ -90,7 +90,15 @@ function build(ingress: ReadIngress, hosts: Hosts, impact: Impact, tables: Annot
   const port = model.rules?.plainPort;
   if (port !== undefined) routes = routes.map((route) => onPlainPort(route, port));
   const httpsHosts = model.rules?.httpsHosts;
-  return { plain, routes, warnings: orBefore(warnings), hostTls, httpsHosts, impact, answers: orBefore(answers) };
+  return {
+    plain,
+    routes,
+    warnings: orBefore(warnings),
+    hostTls,
+    httpsHosts,
+    impact,
+    answers: orBefore(answers),
+  };
 }
 
 function plus(routes: readonly Route[], more: readonly Route[]): readonly Route[] {

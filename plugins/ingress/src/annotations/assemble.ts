@@ -1,4 +1,10 @@
-import { backendFeaturesProblem, featuresProblem, isKnownHash, mayGuard, type BasicAuth } from '@haptic/routing';
+import {
+  backendFeaturesProblem,
+  featuresProblem,
+  isKnownHash,
+  mayGuard,
+  type BasicAuth,
+} from '@haptic/routing';
 import type { Context } from './context.ts';
 import { conversion } from './conversion.ts';
 import { Evaluation, isOn, type Evaluated } from './evaluate.ts';

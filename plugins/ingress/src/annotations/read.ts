@@ -74,7 +74,11 @@ interface Steps {
   readonly evaluated: readonly Evaluated<unknown>[];
 }
 
-function stepsOf(tables: AnnotationTables, { written, dialect, className }: ReadInput, context: Context): Steps {
+function stepsOf(
+  tables: AnnotationTables,
+  { written, dialect, className }: ReadInput,
+  context: Context,
+): Steps {
   const { chosen, others: ignored } = choose(tables, written, dialect, className);
   const variant = tablesFor(tables, chosen);
   if (variant !== tables)
@@ -176,7 +180,8 @@ function blame(
     const isOwn = source.declared === row.name;
     const protects = row.content.security || tables.rows.get(source.declared!)!.content.security;
     if (kind === 'inactive' && (source.on === 'default' || Object.keys(source.spelling).length > 1)) continue;
-    const closes = protects && !isPartial && (kind !== 'inactive' || isOwn || revised.values().some(breaksNeed));
+    const closes =
+      protects && !isPartial && (kind !== 'inactive' || isOwn || revised.values().some(breaksNeed));
     if (revised.get(source)?.closes !== true) revised.set(source, { ...source, ...problem, closes });
   }
 }

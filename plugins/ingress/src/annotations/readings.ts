@@ -59,7 +59,10 @@ export class Readings {
       if (!byService.has(name)) {
         const service =
           name === undefined ? undefined : find('Service', object.metadata.namespace ?? '', name);
-        byService.set(name, { service, effect: this.#effects.of({ ingress: object, service, serviceName: name, find }) });
+        byService.set(name, {
+          service,
+          effect: this.#effects.of({ ingress: object, service, serviceName: name, find }),
+        });
       }
       const { service, effect } = byService.get(name)!;
       return { route, written, service, effect };

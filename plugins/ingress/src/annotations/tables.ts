@@ -21,7 +21,13 @@ export interface Dialect {
 const FEATURE = /^(?:route|backend|tls|rules)(?:\.[A-Za-z0-9]+)+$/;
 
 /** An operator's copy of the library `annotations` from release 0.3 lacks these. Dialects then do without them. */
-const NEWER = ['error-service-default', 'fallback-headers', 'https-hosts', 'path-type-default', 'path-type-if-rewritten'];
+const NEWER = [
+  'error-service-default',
+  'fallback-headers',
+  'https-hosts',
+  'path-type-default',
+  'path-type-if-rewritten',
+];
 
 /** The declared annotations of a configuration, indexed. */
 export class AnnotationTables {
@@ -124,7 +130,9 @@ export class AnnotationTables {
     if (this.settings.whenOff === 'warn') return [];
     return this.#known
       .filter((dialect) => !this.dialects.includes(dialect))
-      .flatMap(({ prefixes, protecting }) => prefixes.flatMap((prefix) => protecting.map((name) => prefix + name)));
+      .flatMap(({ prefixes, protecting }) =>
+        prefixes.flatMap((prefix) => protecting.map((name) => prefix + name)),
+      );
   }
 
   under(prefix: string, short: string): Row | undefined {

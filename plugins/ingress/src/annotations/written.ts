@@ -39,7 +39,8 @@ export function choose(
   const others: Outcome[] = [];
   for (const one of written) {
     const row = hasGoValue(one.name, one.value) ? undefined : tables.find(one.name, dialect);
-    if (row === undefined) others.push(closedWhileOff(tables, unknown(tables, one, others.length < MOST_SUGGESTIONS), className));
+    if (row === undefined)
+      others.push(closedWhileOff(tables, unknown(tables, one, others.length < MOST_SUGGESTIONS), className));
     else if (tables.settings.refused.includes(row.name) && one.value.trim() !== '')
       others.push({
         ...inactive(one, row, 'settings.annotations.refused forbids it'),

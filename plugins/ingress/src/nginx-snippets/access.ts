@@ -49,7 +49,8 @@ const deny: Translator = (directive, scope) => {
   if (network !== 'all') tests.push({ source: [network] });
   if (allowed.length > 0) tests.push({ source: allowed, not: true });
   phases.access.push(respond(tests, 403));
-  if (isServerLevel(scope)) return { differs: 'it holds also where an Ingress has a list of its own, or satisfy: any' };
+  if (isServerLevel(scope))
+    return { differs: 'it holds also where an Ingress has a list of its own, or satisfy: any' };
   return isAnyEnough(scope) ? { differs: 'a login does not lift it' } : undefined;
 };
 

@@ -22,7 +22,11 @@ const ROWS: readonly Row[] = [
     `${PASSING}_(cache_\\w+|no_cache|ignore_headers|store\\w*|force_ranges)|slice`,
     'HAPTIC caches no responses',
   ],
-  ['unneeded', `server_tokens|${PASSING}_pass_(header|trailers)`, 'HAProxy adds no Server header and hides none'],
+  [
+    'unneeded',
+    `server_tokens|${PASSING}_pass_(header|trailers)`,
+    'HAProxy adds no Server header and hides none',
+  ],
   ['unneeded', `${PASSING}_intercept_errors|recursive_error_pages`, 'it only concerns error_page'],
   [
     'unneeded',
@@ -51,7 +55,11 @@ const ROWS: readonly Row[] = [
   ],
 
   ['differs', `${PASSING}_cache`, 'HAPTIC caches no responses, so every request reaches the pod'],
-  ['differs', 'gzip|brotli|gunzip', 'only haproxy-haptic.org/compress compresses responses, for a whole Ingress'],
+  [
+    'differs',
+    'gzip|brotli|gunzip',
+    'only haproxy-haptic.org/compress compresses responses, for a whole Ingress',
+  ],
   [
     'differs',
     'large_client_header_buffers|client_header_buffer_size|http2_max_\\w+|max_headers',
@@ -68,7 +76,11 @@ const ROWS: readonly Row[] = [
     'settings.accessLog decides on the log, whose JSON form has the trace id',
   ],
   ['differs', `${PASSING}_next_upstream\\w*`, 'the annotations of the same name decide on retries'],
-  ['differs', `limit_rate(_after)?|${PASSING}_limit_rate`, 'only the annotation limit-rate limits the bandwidth'],
+  [
+    'differs',
+    `limit_rate(_after)?|${PASSING}_limit_rate`,
+    'only the annotation limit-rate limits the bandwidth',
+  ],
   [
     'differs',
     'absolute_redirect|(port|server_name)_in_redirect',
@@ -76,7 +88,11 @@ const ROWS: readonly Row[] = [
   ],
   ['differs', 'merge_slashes', 'rules see merged slashes, and the pod gets the path as it came'],
   ['differs', 'charset|early_hints|add_(header|trailer)_inherit', 'the headers of the pod stay as they are'],
-  ['differs', 'satisfy|limit_(req|conn)_(dry_run|status)', 'the annotations of the Ingress decide on its checks'],
+  [
+    'differs',
+    'satisfy|limit_(req|conn)_(dry_run|status)',
+    'the annotations of the Ingress decide on its checks',
+  ],
   [
     'differs',
     'ssl|ssl_(stapling\\w*|prefer_server_ciphers|early_data|ecdh_curve|ech_file|certificate(_key)?|password_file|trusted_certificate)|acme_certificate',
@@ -89,7 +105,11 @@ const ROWS: readonly Row[] = [
     'subs?_filter|add_(before|after)_body|ssi|image_filter',
     'a filter of response bodies; change the application, or give it its base path',
   ],
-  ['harmless', 'error_page', 'the annotations custom-http-errors and default-backend, or settings.errorPages'],
+  [
+    'harmless',
+    'error_page',
+    'the annotations custom-http-errors and default-backend, or settings.errorPages',
+  ],
   ['harmless', 'underscores_in_headers|ignore_invalid_headers', 'haproxy-haptic.org/proxy-headers: "false"'],
   ['harmless', 'mirror', 'the annotation mirror-target'],
   ['harmless', 'server_name', 'the annotation server-alias'],

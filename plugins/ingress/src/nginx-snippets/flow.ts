@@ -104,7 +104,8 @@ const rewrite: Translator = (directive, scope) => {
     return add(scope, to(target.replace(/\?$/, '')), matches);
   }
   const stays = flag === 'break' && !isServerLevel(scope);
-  const flags = flag === '' ? { next: true } : { last: true, ...(stays ? { break: true } : { reroute: true }) };
+  const flags =
+    flag === '' ? { next: true } : { last: true, ...(stays ? { break: true } : { reroute: true }) };
   return add(scope, { kind: 'rewrite', path: scope.variables.text(target), ...flags }, matches);
 };
 
@@ -131,7 +132,8 @@ const tryFiles: Translator = (directive, scope) => {
   const last = argumentsOf(directive, 2, 20).at(-1)!;
   const { when, phases, within, variables } = scope;
   if (isServerLevel(scope)) return { unneeded: 'it has no effect on the locations of Ingresses' };
-  if (last.startsWith('@')) throw new Untranslatable('needs a path in place of the named location', 'weakens');
+  if (last.startsWith('@'))
+    throw new Untranslatable('needs a path in place of the named location', 'weakens');
   const status = /^=([2-5]\d\d)$/.exec(last)?.[1];
   // nginx checks access first. Outside a location of the snippet these are the checks of the Ingress, so the request keeps its route.
   const flags = { last: true, ...(within.length > 0 && { reroute: true }) };
@@ -180,7 +182,9 @@ export const flowTranslators: Readonly<Record<string, Translator>> = {
   break(directive, scope) {
     argumentsOf(directive, 0);
     stop(scope);
-    return isServerLevel(scope) ? undefined : { differs: 'rewrites and redirects of annotations still apply' };
+    return isServerLevel(scope)
+      ? undefined
+      : { differs: 'rewrites and redirects of annotations still apply' };
   },
   default_type: (directive) => void argumentsOf(directive, 1),
   internal: (_, { when, phases }) => void phases.flow.unshift(respond([...when, FIRST_ROUTE], 404)),

@@ -1,6 +1,14 @@
 import type { HeaderEdit } from '@haptic/routing';
 import { Untranslatable, type Remark } from './needs.ts';
-import { argumentsOf, isServerLevel, noPhases, secondsOf, spellLine, type Scope, type Translator } from './scope.ts';
+import {
+  argumentsOf,
+  isServerLevel,
+  noPhases,
+  secondsOf,
+  spellLine,
+  type Scope,
+  type Translator,
+} from './scope.ts';
 import { hasGroup, InformativeVariable } from './variables.ts';
 
 type Side = 'request' | 'response';

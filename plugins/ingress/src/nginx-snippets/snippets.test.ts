@@ -46,7 +46,10 @@ test.each([
   expect(closes(text)).toBe(true);
 });
 
-const reference = readFileSync(new URL('../../../../test/data/annotations/nginx-directives.txt', import.meta.url), 'utf8')
+const reference = readFileSync(
+  new URL('../../../../test/data/annotations/nginx-directives.txt', import.meta.url),
+  'utf8',
+)
   .trim()
   .split(/\s+/);
 
@@ -56,9 +59,11 @@ test("every directive of nginx's reference has a class", () => {
 
 test('of those without a translator, only the directives that check or withhold something close the routes', () => {
   const closing = reference.filter((name) => effectOf(name) === 'closes');
-  const PROTECTING = /^(?:auth_|js_|perl|modsecurity|limit_(?:req|conn)$|secure_link_secret)|ssl_|_by_lua|_(?:pass|allow_upstream)$|_pass_request_|^proxy_(?:method|set_body)$|^internal_redirect$/;
+  const PROTECTING =
+    /^(?:auth_|js_|perl|modsecurity|limit_(?:req|conn)$|secure_link_secret)|ssl_|_by_lua|_(?:pass|allow_upstream)$|_pass_request_|^proxy_(?:method|set_body)$|^internal_redirect$/;
   expect(closing.filter((name) => !PROTECTING.test(name))).toEqual([]);
-  const checks = 'auth_basic auth_request auth_jwt limit_req limit_conn modsecurity ssl_verify_client ssl_crl proxy_ssl_verify js_access access_by_lua_block';
+  const checks =
+    'auth_basic auth_request auth_jwt limit_req limit_conn modsecurity ssl_verify_client ssl_crl proxy_ssl_verify js_access access_by_lua_block';
   expect(checks.split(' ').filter((name) => !closes(`${name} on;`))).toEqual([]);
 });
 

@@ -107,7 +107,8 @@ export class Variables {
         setRule([...always, ...when], own, value),
       ],
     });
-    const isFlag = isStable && when.length === 1 && typeof value === 'string' && typeof otherwise === 'string';
+    const isFlag =
+      isStable && when.length === 1 && typeof value === 'string' && typeof otherwise === 'string';
     this.#known.set(name, {
       text: [{ from: 'variable', name: own }],
       ...(isFlag && { flag: { test: when[0]!, holds: value, otherwise } }),

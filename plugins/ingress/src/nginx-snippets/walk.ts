@@ -49,7 +49,12 @@ export class Walk {
     const skips = flow.some(({ action }) => action.kind === 'rewrite' && action.break);
     const inherited = first === -1 && content.length === 0 ? [] : inheritedAccess(scope);
     const checks = [...access, ...inherited, ...(skips ? content.filter(isRefusal) : [])];
-    return [...headers, ...nested, ...flow.toSpliced(first === -1 ? flow.length : first, 0, ...checks), ...content];
+    return [
+      ...headers,
+      ...nested,
+      ...flow.toSpliced(first === -1 ? flow.length : first, 0, ...checks),
+      ...content,
+    ];
   }
 
   #translateAll(directives: readonly Directive[], scope: Scope): void {
@@ -209,7 +214,10 @@ function inAuthRequest({ name, args }: Directive, { spelling, within }: Scope): 
 /** Gives upstream-hash-by the variables that the snippet has set. */
 function spellHash(scope: Scope): void {
   const { hashBy } = scope.surroundings;
-  if (hashBy === undefined || !hashBy.matchAll(/\$\{?(\w+)/g).some(([, name]) => scope.variables.isSet(name!)))
+  if (
+    hashBy === undefined ||
+    !hashBy.matchAll(/\$\{?(\w+)/g).some(([, name]) => scope.variables.isSet(name!))
+  )
     return;
   try {
     scope.spelling['balance-hash'] = forBackend(hashBy, 'X-Balance-Key', scope);

@@ -18,7 +18,9 @@ export function secureHosts(
     .flatMap((candidate) => entriesOf(candidate, mayServe.value, namespacesOn.value))
     .concat(
       claims.flatMap((claim) =>
-        claim.httpsHosts ? entriesOf({ claim, hosts: claim.httpsHosts }, mayServe.value, namespacesOn.value) : NONE,
+        claim.httpsHosts
+          ? entriesOf({ claim, hosts: claim.httpsHosts }, mayServe.value, namespacesOn.value)
+          : NONE,
       ),
     )
     .groupBy(({ key }) => key);

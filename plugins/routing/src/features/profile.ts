@@ -82,7 +82,9 @@ export function featuredServers(
   return servers.map((server) => ({
     ...server,
     ...(weight !== undefined && { weight }),
-    ...(cookie?.value === 'name' && { keywords: [...server.keywords, 'cookie', cookieValue(server, cookie.mark)] }),
+    ...(cookie?.value === 'name' && {
+      keywords: [...server.keywords, 'cookie', cookieValue(server, cookie.mark)],
+    }),
   }));
 }
 

@@ -74,8 +74,10 @@ function actionOf([kind = '', ...args]: readonly string[], text: ReadText): Rule
   }
   if (kind === 'redirect' && status && args.length === 2) return { kind, status, location: text(second!) };
   const flags = REWRITE_FLAGS.get(second);
-  if (kind === 'rewrite' && flags && (args.length === 1 || args.length === 2)) return { kind, path: text(first), ...flags };
-  if (kind === 'set' && args.length === 2 && /^\w{1,64}$/.test(first)) return { kind, name: first, value: text(second!) };
+  if (kind === 'rewrite' && flags && (args.length === 1 || args.length === 2))
+    return { kind, path: text(first), ...flags };
+  if (kind === 'set' && args.length === 2 && /^\w{1,64}$/.test(first))
+    return { kind, name: first, value: text(second!) };
   if (kind === 'reroute' && args.length === 0) return { kind };
   if (kind === 'skip-auth' && args.length === 0) return { kind: 'skipAuth' };
   const side = /^(request|input|response)-header$/.exec(kind)?.[1];
@@ -85,7 +87,9 @@ function actionOf([kind = '', ...args]: readonly string[], text: ReadText): Rule
   return {
     kind: 'headers',
     ...(side === 'input' && { early: true }),
-    [side === 'response' ? side : 'request']: [{ kind: first, name, ...(third !== undefined && { value: text(third) }) }],
+    [side === 'response' ? side : 'request']: [
+      { kind: first, name, ...(third !== undefined && { value: text(third) }) },
+    ],
   };
 }
 
@@ -93,7 +97,9 @@ function actionOf([kind = '', ...args]: readonly string[], text: ReadText): Rule
 export function writeRules(rules: readonly HostRule[]): string {
   const lines = rules.flatMap(({ when, action, inherited }) => {
     const tests = when.map((test, index) => ` ${index === 0 ? 'if' : 'and'} ${clause(testWords(test))}`);
-    return actionWords(action).map((words) => clause(inherited ? words.with(1, 'inherit') : words) + tests.join(''));
+    return actionWords(action).map(
+      (words) => clause(inherited ? words.with(1, 'inherit') : words) + tests.join(''),
+    );
   });
   return lines.join('\n');
 }

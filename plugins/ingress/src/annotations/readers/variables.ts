@@ -74,7 +74,8 @@ export function writeVariables(text: Text): string {
 function nameOf(part: Variable): string {
   if (part.from === 'group') return String(part.index);
   if (part.from === 'header') return `http_${part.name.replaceAll('-', '_')}`;
-  if ('name' in part) return `${{ cookie: 'cookie', parameter: 'arg', variable: 'var' }[part.from]}_${part.name}`;
+  if ('name' in part)
+    return `${{ cookie: 'cookie', parameter: 'arg', variable: 'var' }[part.from]}_${part.name}`;
   return VARIABLES.entries().find(
     ([, known]) => typeof known === 'object' && known.from === part.from && known.escape === part.escape,
   )![0];

@@ -83,7 +83,10 @@ function rootRoutes(
   const answers = ofHost.some(({ action }) => 'status' in action && action.status < 400);
   const everywhere = redirect && rules?.redirect?.unknownPaths && redirect;
   // A new route must be of the namespace of the former one's Service, so this route has a Service that no request reaches.
-  const last: Rule = { when: [], action: everywhere ? { kind: 'redirect', ...everywhere } : { kind: 'respond', status: 404 } };
+  const last: Rule = {
+    when: [],
+    action: everywhere ? { kind: 'redirect', ...everywhere } : { kind: 'respond', status: 404 },
+  };
   const spilt: Features = reroutes
     ? { rules: [...ofHost.map(withoutBreak), last] }
     : { ...(everywhere && { redirect: everywhere }), ...(answers && { rules: ofHost }) };
@@ -95,7 +98,9 @@ function rootRoutes(
     ...(appRoot && needsRoot
       ? [{ ...answering(first, { kind: 'exact', value: '/' }, { appRoot }), conditions }]
       : []),
-    ...(spills ? [{ ...answering(first, EVERY_PATH, spilt), ...(reroutes && { targets: first.targets }) }] : []),
+    ...(spills
+      ? [{ ...answering(first, EVERY_PATH, spilt), ...(reroutes && { targets: first.targets }) }]
+      : []),
   ];
 }
 

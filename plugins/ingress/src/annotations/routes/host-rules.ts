@@ -30,8 +30,7 @@ export function withHostRules(
   const { route } = rule;
   const oldest = ask((hosts) => hosts.hostRules(route));
   if (oldest === undefined) {
-    if (ask((hosts) => hosts.hasHostRules(route)))
-      warn('AnnotationIgnored', UNPROTECTED);
+    if (ask((hosts) => hosts.hasHostRules(route))) warn('AnnotationIgnored', UNPROTECTED);
     return features;
   }
   const own = hostRulesOf(rule) ?? oldest;
@@ -49,5 +48,8 @@ export function withHostRules(
       'AnnotationIgnored',
       'the routes answer 503 because of the rules or the server-snippet that an Ingress has for this host',
     );
-  return { ...features, rules: [...inheritedRules([...oldest, ...further], features?.rules), ...(features?.rules ?? [])] };
+  return {
+    ...features,
+    rules: [...inheritedRules([...oldest, ...further], features?.rules), ...(features?.rules ?? [])],
+  };
 }

@@ -19,7 +19,9 @@ const age = ({ route }: ReadRule): number => route.age ?? Number.MAX_SAFE_INTEGE
 const CLOSED: readonly Rule[] = [{ when: [], action: { kind: 'respond', status: 503 } }];
 
 /** The `host-rules` annotation that applies to an Ingress rule. If it is invalid, a single "respond 503" rule. */
-export function hostRulesOf({ effect: { model, closed, outcomes } }: ReadRule): readonly HostRule[] | undefined {
+export function hostRulesOf({
+  effect: { model, closed, outcomes },
+}: ReadRule): readonly HostRule[] | undefined {
   const areInvalid =
     closed && outcomes.some(({ closes, name }) => closes && /\/(host-rules|server-snippet)$/.test(name));
   return areInvalid ? CLOSED : model.rules?.hostRules;

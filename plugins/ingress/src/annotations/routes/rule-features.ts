@@ -102,7 +102,11 @@ function rewritesOf(model: Model, written: string, path: PathPattern): readonly 
     ];
   }
   // Convert prefix rewrites to regex ones if the route's path may end within a segment, or if the new prefix ends in a slash, which would be lost.
-  if (!others.some((one) => one.kind === 'prefix' && (path.kind === 'regex' || path.partial || /.\/$/.test(one.path))))
+  if (
+    !others.some(
+      (one) => one.kind === 'prefix' && (path.kind === 'regex' || path.partial || /.\/$/.test(one.path)),
+    )
+  )
     return undefined;
   const start = escapeRegex(written.replace(/\/$/, ''));
   return others.map((one) => {

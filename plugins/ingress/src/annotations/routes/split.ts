@@ -42,7 +42,9 @@ export function withCanary(route: Route, target: Target, canary: Canary): readon
   const own = target.to.kind === 'backend' ? target.to.backend.features?.cookie : undefined;
   // A client that a header or cookie has chosen stays with the canary by the value of its affinity cookie.
   const isMarked = sticky && own !== undefined && own.value !== 'name' && (canary.header ?? canary.cookie);
-  const marked = isMarked ? withBackendFeatures(target, { cookie: { ...own, value: 'name', mark: MARK } }) : target;
+  const marked = isMarked
+    ? withBackendFeatures(target, { cookie: { ...own, value: 'name', mark: MARK } })
+    : target;
   const other: Target = backend ? { ...marked, features: { fallback: backend } } : marked;
   const choices = explicitChoices(canary, main, other);
   if (isMarked) choices.push([cookie(own.name, `${MARK}-`, '.*'), other]);

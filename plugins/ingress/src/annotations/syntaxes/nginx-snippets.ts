@@ -1,13 +1,24 @@
 import { parseSize } from '@haptic/core/contract';
 import { quoted, type Rule } from '@haptic/routing';
-import { translateSnippet, type SnippetLine, type SnippetPlace, type Surroundings } from '../../nginx-snippets/index.ts';
+import {
+  translateSnippet,
+  type SnippetLine,
+  type SnippetPlace,
+  type Surroundings,
+} from '../../nginx-snippets/index.ts';
 import { serviceNameOf, servicePortOf, type Context } from '../context.ts';
 import { writeRules } from '../readers/rules.ts';
 import { requestVariable, writeVariables } from '../readers/variables.ts';
 import type { Sibling } from '../value.ts';
 import { Translated, type Syntax, type Verdict } from './syntax.ts';
 
-const BY_SOURCE = ['allowlist-source-range', 'denylist-source-range', 'limit-rps', 'limit-rpm', 'limit-connections'];
+const BY_SOURCE = [
+  'allowlist-source-range',
+  'denylist-source-range',
+  'limit-rps',
+  'limit-rpm',
+  'limit-connections',
+];
 const GRAVEST_FIRST = ['unsupported', 'differs', 'exact'] as const;
 /** How many lines of a snippet an Event names. `haptic migrate` shows all. */
 const NAMED_LINES = 3;

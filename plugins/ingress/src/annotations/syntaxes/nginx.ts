@@ -126,7 +126,9 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   'nginx-origins'({ text }) {
     const items = text.split(/[,\n]/).flatMap((item) => item.trim() || []);
     if (items.includes('*')) return '*';
-    const { origins = [], others = [] } = Object.groupBy(items, (item) => (ORIGIN.test(item) ? 'origins' : 'others'));
+    const { origins = [], others = [] } = Object.groupBy(items, (item) =>
+      ORIGIN.test(item) ? 'origins' : 'others',
+    );
     if (others.length === 0) return origins.join(', ') || '-';
     const message = `the item ${quoted(others[0]!)} is left out: expected scheme://host[:port]`;
     return new Translated(
@@ -145,7 +147,9 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
   /** The firewall of ingress-nginx only logs, unless a snippet switches its engine on. */
   'nginx-firewall'({ parsed }, sibling, { settings }) {
     if (parsed !== true || settings.blocksByDefault) return {};
-    const ofOperator = Object.entries(settings.defaults).find(([name]) => name.endsWith('/modsecurity-snippet'));
+    const ofOperator = Object.entries(settings.defaults).find(([name]) =>
+      name.endsWith('/modsecurity-snippet'),
+    );
     return readSecLang(`${ofOperator?.[1] ?? ''}\n${sibling('modsecurity-snippet') ?? ''}`).mode ?? 'detect';
   },
   'nginx-ssl-redirect'({ parsed }, sibling) {
@@ -162,7 +166,10 @@ export const nginxSyntaxes: Readonly<Record<string, Syntax>> = {
       Object.entries(context.settings.wafApplications).find(([, own]) => readSecLang(own).rules === rules) ??
       [];
     if (name === undefined && (mode ?? 'deny') !== 'deny' && !MAY_BLOCK.test(rules))
-      return new Translated({ waf: mode! }, { kind: 'differs', message: 'its rules block nothing, and are left out', closes: false });
+      return new Translated(
+        { waf: mode! },
+        { kind: 'differs', message: 'its rules block nothing, and are left out', closes: false },
+      );
     if (name === undefined)
       throw new BadValue(
         'its rules need an application of the agent, listed in settings.annotations.wafApplications',

@@ -23,7 +23,14 @@ const rule = z.strictObject({
       headers: headerEdits.optional(),
     }),
     z.strictObject({ kind: z.literal('redirect'), ...redirect }),
-    z.strictObject({ kind: z.literal('rewrite'), path: text, last: flag, break: flag, next: flag, reroute: flag }),
+    z.strictObject({
+      kind: z.literal('rewrite'),
+      path: text,
+      last: flag,
+      break: flag,
+      next: flag,
+      reroute: flag,
+    }),
     z.strictObject({ kind: z.enum(['reroute', 'skipAuth']) }),
     z.strictObject({ kind: z.literal('set'), name: z.string().regex(/^\w{1,64}$/), value: text }),
     z.strictObject({
