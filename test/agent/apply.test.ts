@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { request } from '../haproxy/raw-request.ts';
 import { forNewestAnd } from '../haproxy/versions.ts';
 import { traffic } from '../haproxy/traffic.ts';
+import { isSoak } from '../support/soak.ts';
 import { applyOf, planIdOf } from './plan.ts';
 import { Pod } from './pod.ts';
 
@@ -65,7 +66,7 @@ forNewestAnd('3.0', ({ binary, minor }) => {
     await pod.startAgent();
     let before: string | null = null;
     let load: ReturnType<typeof traffic> | undefined;
-    const reloads = process.env['HAPTIC_SOAK'] === '1' ? 200 : 20;
+    const reloads = isSoak ? 200 : 20;
     for (let seq = 1; seq <= reloads; seq += 1) {
       const files = pod.site(`v${seq}`);
       const { body } = await pod.apply(applyOf(files, { token: { epoch: 1, seq }, expect: before }));

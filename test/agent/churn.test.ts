@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { startLoad, type ClientGroup, type LoadReport } from '../haproxy/load/index.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion, forNewestAnd, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { authorityPem } from './certificates.ts';
 import { CHANGES, ChurnWorld } from './churn-world.ts';
 import { Deployer, sparesFor } from './deployer.ts';
 import { textsForFaults } from './fault-points.ts';
 import { Pod } from './pod.ts';
 
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 const applies = isSoak ? 500 : 3 * CHANGES.length;
 /** How long an origin takes for a response, milliseconds. */
 const delayMs = isSoak ? 20 : 40;

@@ -3,11 +3,12 @@ import { expect, test } from 'vitest';
 import { request } from '../haproxy/raw-request.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { applyOf } from './plan.ts';
 import { Pod } from './pod.ts';
 import { startProgram } from './program.ts';
 
-const rounds = process.env['HAPTIC_SOAK'] === '1' ? 20 : 1;
+const rounds = isSoak ? 20 : 1;
 
 forEachVersion(({ binary }) => {
   test('an apply during the start of HAProxy is loaded', { repeats: rounds - 1 }, async () => {

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { STEPS } from '../../agent/src/steps.ts';
 import { traffic } from '../haproxy/traffic.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { pointsOf, stepOf, textsForFaults, type Point } from './fault-points.ts';
 import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
 import { Pod } from './pod.ts';
 
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 
 /** Chooses one point for each step; `turn` varies the scenario. The soak test uses all points. */
 function chosen(points: readonly Point[], turn: number): readonly Point[] {

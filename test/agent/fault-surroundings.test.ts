@@ -3,14 +3,14 @@ import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { onCleanup } from '../haproxy/cleanup.ts';
-import { forEachVersion, forNewestAnd, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { pointsOf, textsForFaults } from './fault-points.ts';
 import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
 import { Pod } from './pod.ts';
 import { FILLER, type Fault } from './programs/fault.ts';
 
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 const timeout = isSoak ? 3_600_000 : 300_000;
 
 type Row = readonly [scenario: string, at: string];
@@ -56,7 +56,7 @@ const whenKilled: Readonly<Record<'kill-worker' | 'kill-master', readonly Row[]>
   ],
 };
 
-forNewestAnd('3.0', ({ binary }) => {
+forEachVersion(({ binary }) => {
   for (const [does, rows] of Object.entries(whenKilled)) {
     test(`an apply survives the death of the ${does.slice(5)}`, { timeout }, async () => {
       const faulty = await FaultyPod.start(
@@ -67,9 +67,7 @@ forNewestAnd('3.0', ({ binary }) => {
       await disturb(faulty, { does: does as Fault['does'], rows });
     });
   }
-});
 
-forEachVersion(({ binary }) => {
   test('an apply on a full disk changes nothing', { timeout }, async (context) => {
     if (process.getuid?.() !== 0) context.skip('only root can mount a small file system');
     const pod = await Pod.create(binary);

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { BenchPod } from '../../tools/bench/agent/bench-pod.ts';
 import { benchWorld, pemOf } from '../../tools/bench/agent/bench-world.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
+import { isSoak } from '../support/soak.ts';
 import { pemFor } from './certificates.ts';
 import { Deployer } from './deployer.ts';
 import { applyOf, siteFiles } from './plan.ts';
@@ -15,7 +16,7 @@ const MOST_MIB = 80;
 const PADDING = '.'.repeat(3_000);
 
 /** Measures the built program: running from sources needs much more memory. */
-test.runIf(process.env['HAPTIC_SOAK'] === '1')(
+test.runIf(isSoak)(
   `an agent with ${COUNT} routes and certificates rests below ${MOST_MIB} MiB`,
   async () => {
     const pod = await BenchPod.start('3.4');
@@ -42,7 +43,7 @@ test.runIf(process.env['HAPTIC_SOAK'] === '1')(
   },
 );
 
-test.runIf(process.env['HAPTIC_SOAK'] === '1')(
+test.runIf(isSoak)(
   "the largest message and its files in memory fit the chart's limit",
   async () => {
     const pod = await BenchPod.start('3.4');

@@ -13,6 +13,7 @@ import { fleetPod, startFleet } from './fleet.ts';
 import { TOKEN } from './pod.ts';
 import { renderedOf } from './rendered.ts';
 import { writeFile } from 'node:fs/promises';
+import { isSoak } from '../support/soak.ts';
 import type { World } from './world.ts';
 
 /** Two of these files exceed the limit of a message, one does not. */
@@ -35,7 +36,7 @@ function watched(rendered: Rendered): { readonly rendered: Rendered; readonly re
 
 forEachVersion(
   ({ binary }) => {
-    test(
+    test.runIf(isSoak)(
       'a message that is too large is reported with its files, and built only once',
       { timeout: 600_000 },
       async () => {

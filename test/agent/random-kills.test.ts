@@ -3,12 +3,12 @@ import { test } from 'vitest';
 import { traffic } from '../haproxy/traffic.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { seed, seeded } from '../random.ts';
+import { isSoak } from '../support/soak.ts';
 import { textsForFaults } from './fault-points.ts';
 import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
 import { Pod } from './pod.ts';
 
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 /** Number of kills on each version. */
 const kills = Number(process.env['HAPTIC_KILLS'] ?? (isSoak ? 2_000 : 6));
 /** Number of concurrent pods. */

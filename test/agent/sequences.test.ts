@@ -4,6 +4,7 @@ import { origin, type Origin } from '../haproxy/origin.ts';
 import { until } from '../haproxy/until.ts';
 import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
+import { isSoak } from '../support/soak.ts';
 import { authorityOf, pemFor } from './certificates.ts';
 import { Deployer, sparesFor } from './deployer.ts';
 import { worldSequence } from './plan-sequence.ts';
@@ -11,7 +12,6 @@ import { Pod } from './pod.ts';
 import { coldDump, workerDump } from './worker-dump.ts';
 import type { World, WorldServer } from './world.ts';
 
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 /** Number of sequences on each version. */
 const sequences = isSoak ? 1_000 : 8;
 /** Number of plans in a sequence. */

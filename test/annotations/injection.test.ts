@@ -5,12 +5,12 @@ import { haproxyWords } from '../../plugins/renderer/src/testing/haproxy-words.t
 import { forEachVersion } from '../haproxy/versions.ts';
 import { hostileClasses, linesOf } from '../routing/injection.ts';
 import { writeFiles } from '../support/proxy.ts';
+import { isSoak } from '../support/soak.ts';
 import { annotationsOf, bothSpellings, examples, objectsOf, type Example } from './examples.ts';
 import { renderer, tables } from './fixtures.ts';
 
 /** HAProxy reads no log format in these lines, except in header values of a check, which are host names. */
 const WITHOUT_FORMATS = /^\s*(?:server|cookie|http-check send) /;
-const isLong = process.env['HAPTIC_SOAK'] !== undefined;
 
 /** One example for each declared annotation, with its value changed. */
 function changed(change: (value: string) => string): readonly Example[] {
@@ -36,7 +36,7 @@ async function alerts(binary: string, dir: string, rendered: Rendered): Promise<
 const changes = [
   ...Object.entries(hostileClasses).flatMap(([name, text]) => [
     { name: `${name} at the end`, change: (value: string) => value + text },
-    ...(isLong
+    ...(isSoak
       ? [
           { name: `${name} inside`, change: (value: string) => value.slice(0, 1) + text + value.slice(1) },
           { name: `${name} alone`, change: () => text },
@@ -48,7 +48,7 @@ const changes = [
     '-1',
     '0',
     '99999999999',
-    ...(isLong ? ['unlimited', '1e9', '1 m', '__proto__', 'constructor'] : []),
+    ...(isSoak ? ['unlimited', '1e9', '1 m', '__proto__', 'constructor'] : []),
   ].map((text) => ({ name: `"${text}"`, change: () => text })),
 ];
 
@@ -78,7 +78,7 @@ forEachVersion(({ binary, minor }) => {
     expect(await alerts(binary, dir, rendered)).toBe('');
   });
 
-  test.runIf(isLong || minor === '3.4')(
+  test.runIf(isSoak || minor === '3.4')(
     'no value of any annotation leaves its place or breaks the configuration',
     { timeout: 600_000 },
     async () => {

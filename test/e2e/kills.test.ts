@@ -6,6 +6,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { noTrace, pidsOf, place, processesOf, up, type Place, type Up } from './haptic-process.ts';
 import { ingress } from '../support/yaml-objects.ts';
+import { isSoak } from '../support/soak.ts';
 import { answer, HOST, site } from './site.ts';
 
 /** The goal is 2 s on an idle machine. The limit leaves room for a busy one. */
@@ -109,7 +110,7 @@ forEachVersion(({ binary }) => {
     await noTrace(at, 30_000);
   });
 
-  test('after all programs were killed at once, haptic up can be started again', LONG, async () => {
+  test.runIf(isSoak)('after all programs were killed at once, haptic up can be started again', LONG, async () => {
     const { dir } = await site();
     const at = await place();
     const first = await up({ haproxy: binary, resources: [dir], at });

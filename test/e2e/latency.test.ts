@@ -5,9 +5,10 @@ import { traffic } from '../haproxy/traffic.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { up } from './haptic-process.ts';
 import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
+import { isSoak } from '../support/soak.ts';
 import { answer, HOST, renameIntoPlace, site } from './site.ts';
 
-const EDITS = process.env['HAPTIC_SOAK'] === '1' ? 500 : 20;
+const EDITS = isSoak ? 500 : 20;
 
 /** The goal is 300 ms on an idle machine. The limit leaves room for a busy one. */
 const MOST_P50_MS = 5_000;

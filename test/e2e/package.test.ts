@@ -17,6 +17,7 @@ import { answer, site } from './site.ts';
 const PLUGIN = `import { definePlugin, refOf, z } from 'haptic/contract';
 import { Refused } from '@haptic/core/contract';
 import * as contract from 'haptic/contract';
+import { isSoak } from '../support/soak.ts';
 
 if (contract.Refused !== Refused) throw new Error('the plugin has a contract of its own');
 
@@ -38,7 +39,7 @@ export default definePlugin({
 const ways: Readonly<Record<string, () => Promise<string>>> = {
   'npm pack': pack,
   // npm installs all development dependencies of the clone.
-  ...(process.env['HAPTIC_SOAK'] === '1' && { 'a git URL': async () => `git+file://${root}` }),
+  ...(isSoak && { 'a git URL': async () => `git+file://${root}` }),
 };
 
 async function pack(): Promise<string> {

@@ -6,6 +6,7 @@ import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { startUp, up, type Up, type UpOptions } from './haptic-process.ts';
 import { ingress } from '../support/yaml-objects.ts';
+import { isSoak } from '../support/soak.ts';
 import { answer, site } from './site.ts';
 
 const soon = { deadlineMs: 30_000 };
@@ -155,7 +156,7 @@ forEachVersion(
       await end(next);
     });
 
-    test('a template that refuses objects of several namespaces is refused itself at the first start', async () => {
+    test.runIf(isSoak)('a template that refuses objects of several namespaces is refused itself at the first start', async () => {
       const { write, options } = await stage(binary);
       for (const name of ['a', 'b']) {
         await write(

@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { registerFeature } from '../../plugins/routing/src/features/registry.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
+import { isSoak } from '../support/soak.ts';
 import { backend, echoPort, featureSite, route, siteOptions, type FeatureSite, type Seen } from './site.ts';
 
 // No request reaches `/admin` of the server past a guard. Each way around is tried with each registered guard.
@@ -197,7 +198,7 @@ const spelling = fc
   )
   .map((parts) => `/${parts.join('')}`)
   .filter(mayMeanAdmin);
-const numRuns = process.env['HAPTIC_SOAK'] === '1' ? 300 : 12;
+const numRuns = isSoak ? 300 : 12;
 const KNOWN = ['/admin', '/admin;x', '/admin%2Fx'];
 
 forEachVersion((haproxy) => {

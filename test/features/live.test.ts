@@ -10,6 +10,7 @@ import { traffic } from '../haproxy/traffic.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { ingressclasses } from '../routing/objects.ts';
 import { serviceObject, sliceObject } from '../routing/rules.ts';
+import { isSoak } from '../support/soak.ts';
 import { ask, echoPort, listening, namespace } from './site.ts';
 
 const authority = await CertificateAuthority.create('pods');
@@ -73,7 +74,7 @@ forEachVersion(({ binary }) => {
     const served = traffic({ ...clients, host: 'open.test' });
     const refused = traffic({ ...clients, host: 'locked.test', accept: [401, 404] });
 
-    for (let round = 1; round <= (process.env['HAPTIC_SOAK'] === '1' ? 50 : 3); round++) {
+    for (let round = 1; round <= (isSoak ? 50 : 3); round++) {
       await write('open', app('open', inMaps(round)).slice(0, 1));
       await write('locked', [
         ...app('locked', { ...inMaps(round), ...basic }),

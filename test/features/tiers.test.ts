@@ -8,11 +8,12 @@ import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { render } from '../support/proxy.ts';
+import { isSoak } from '../support/soak.ts';
 import { fastFeatures, featuresFrom, question, routePath } from './random-features.ts';
 import { from, set } from './row.ts';
 import { echoPort, featureSite, route, siteOptions, to, type Answer, type FeatureSite } from './site.ts';
 
-const ROUTES = process.env['HAPTIC_SOAK'] === '1' ? 2000 : 120;
+const ROUTES = isSoak ? 2000 : 120;
 const ASKS = 5;
 
 /** A plugin's guard with both forms. */

@@ -10,9 +10,10 @@ import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { outcomeOf, writeFiles } from '../support/proxy.ts';
 import { expected, type Request, type Rule, type World } from './matcher.ts';
 import { backend, gateway, GROUP, object } from '../support/gateway-objects.ts';
+import { isSoak } from '../support/soak.ts';
 import { gatewayHarness } from './harness.ts';
 
-const WORLDS = process.env['HAPTIC_SOAK'] === '1' ? 300 : 24;
+const WORLDS = isSoak ? 300 : 24;
 const SERVICES = ['s0', 's1', 's2', 's3', 's4'];
 const HOSTS = ['*.test', '*.a.test', 'a.test', 'x.a.test', 'b.test'];
 const PATHS = ['/', '/', '/p', '/p/q'];

@@ -7,6 +7,7 @@ import { documents, endpoints, ingress, service } from '../support/yaml-objects.
 import { answer } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { REFUSED, shop } from './shop.ts';
 
 const VIEWS = [
@@ -24,7 +25,7 @@ const LOOKS = [
   { width: 400, colorScheme: 'dark' },
 ] as const;
 const screenshots = process.env['HAPTIC_SCREENSHOTS'];
-const HOSTS = process.env['HAPTIC_SOAK'] === '1' ? 3_000 : 50;
+const HOSTS = isSoak ? 3_000 : 50;
 
 function hostObjects(name: string, port: number): string {
   return documents(

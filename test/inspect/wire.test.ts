@@ -25,9 +25,10 @@ import { routes as guardedRoutes } from '../requests/reading-cases.ts';
 import type { Request } from '../routing/oracle.ts';
 import { requestFor, ruleSet } from '../routing/random-rules.ts';
 import { upstream, writeFiles } from '../support/proxy.ts';
+import { isSoak } from '../support/soak.ts';
 import { randomSite, type Pick } from './random-site.ts';
 
-const SETS = process.env['HAPTIC_SOAK'] === '1' ? 50 : 3;
+const SETS = isSoak ? 50 : 3;
 const REQUESTS = 100;
 const context = { signal: new AbortController().signal, caller: 'validate' } as const;
 const ports = {

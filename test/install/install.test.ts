@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../haproxy/until.ts';
+import { isSoak } from '../support/soak.ts';
 import { get } from './answer.ts';
 import { extensions } from './extensions.ts';
 import { inspectInstallation } from './inspection.ts';
@@ -11,9 +12,8 @@ import { ingress, webApplication } from './web.ts';
 
 const host = 'hello.test';
 const PER_SECOND = 300;
-const isLong = process.env['HAPTIC_SOAK'] === '1';
 /** The long run repeats the planned changes. */
-const rounds = Array.from({ length: isLong ? 10 : 1 }, (_, round) => round + 1);
+const rounds = Array.from({ length: isSoak ? 10 : 1 }, (_, round) => round + 1);
 
 /** One installation: each test finds it as the test before has left it. */
 onNodes('an installation by Helm', (cluster) => {
@@ -96,7 +96,7 @@ onNodes('an installation by Helm', (cluster) => {
     await expectNoFailure();
   });
 
-  test.for(rounds)('moves pods away from a drained node under traffic (%i)', async () => {
+  test.runIf(isSoak).for(rounds)('moves pods away from a drained node under traffic (%i)', async () => {
     const pods = [...(await release.pods('haproxy')), ...(await release.pods('controller'))];
     await Promise.all(pods.map((pod) => release.evict(pod)));
     await release.stoppedPodsGone();

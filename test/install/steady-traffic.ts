@@ -1,6 +1,7 @@
 import { Agent, request } from 'node:http';
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isSoak } from '../support/soak.ts';
 
 export interface Target {
   readonly address: string;
@@ -19,7 +20,7 @@ const LONGEST_MS = 3_600_000;
  * then no pod gets requests. The long run is for a quiet machine.
  */
 export const isStrict = (): boolean =>
-  process.env['HAPTIC_SOAK'] === '1' || loadavg()[0]! <= 4 * availableParallelism();
+  isSoak || loadavg()[0]! <= 4 * availableParallelism();
 
 /**
  * Sends a fixed number of requests a second, however long the answers take, and records the failed ones. Every second request opens a new

@@ -4,10 +4,11 @@ import { OPERATION_NAMES, type DeployPlan, type Rendered, type RenderPlan } from
 import { sha256 } from '@haptic/core/controller';
 import { diff, PlanMemo } from '@haptic/renderer/plan';
 import { canonicalJson } from '@haptic/core/tools';
+import { isSoak } from '../support/soak.ts';
 import { ModelWorker } from './model-worker.ts';
 import { arbSequence, NOWHERE, render, type Site } from './plan-sequences.ts';
 
-const runs = process.env['HAPTIC_SOAK'] === '1' ? 5_000 : 100;
+const runs = isSoak ? 5_000 : 100;
 
 function isOrdered(map: string): boolean {
   return map === 'maps/regexes.map';

@@ -19,6 +19,7 @@ const cache = join(root, 'node_modules/.cache/programs');
  */
 const START = `#!/usr/bin/env node
 import { flushCompileCache } from 'node:module';
+import { isSoak } from '../support/soak.ts';
 import { main } from './main.js';
 // A killed process does not write its compile cache.
 setTimeout(flushCompileCache, 3000).unref();
@@ -87,7 +88,7 @@ export const hapticCommand: readonly [string, ...string[]] = [process.execPath, 
  * For tests of other things. The long run keeps the validation tests.
  */
 export const leanCommand: typeof hapticCommand =
-  process.env['HAPTIC_SOAK'] === '1' ? hapticCommand : [process.execPath, join(folder, 'lean', COMMAND)];
+  isSoak ? hapticCommand : [process.execPath, join(folder, 'lean', COMMAND)];
 
 /** The command as it is installed, with the restart of Node.js for memory settings. For measurements. */
 export const installedCommand: typeof hapticCommand = [

@@ -1,11 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { largeCopies, singleCopies, type Copy } from './copies.ts';
 import type { Part } from './shop.ts';
 import { ALL_PARTS, rightAnswers, Trial } from './trial.ts';
 
 // `npm test` sends requests to every copy, and runs the validation tests for some. The long run does both for all, on each HAProxy.
-const isLong = process.env['HAPTIC_SOAK'] === '1';
 
 const predatesFeatures = ({ release }: Copy): boolean => ['first', '0.1.0'].includes(release);
 
@@ -41,12 +41,12 @@ forEachVersion((haproxy) => {
   });
 
   test.for(singleCopies)('$release: a copy of $what loads and serves', (copy) =>
-    expectServes(trial, copy, isLong),
+    expectServes(trial, copy, isSoak),
   );
 
   const usual = ({ release, what }: Copy): boolean =>
     release !== '0.1.0' && /^(?:all snippets and|all libraries|base)/.test(what);
-  test.for(largeCopies.filter((copy) => isLong || usual(copy)))(
+  test.for(largeCopies.filter((copy) => isSoak || usual(copy)))(
     '$release: a copy of $what loads and serves',
     (copy) => expectServes(trial, copy, true),
   );

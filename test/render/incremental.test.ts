@@ -20,6 +20,7 @@ import { compileTemplates, templateConfig } from '../../plugins/renderer/src/tes
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { sliceObject } from '../routing/rules.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
+import { isSoak } from '../support/soak.ts';
 import { attempt, outcomeOf } from './outcome.ts';
 import { ingressClass, site, sites, withModels } from './sites.ts';
 
@@ -140,7 +141,7 @@ function renderer(main: string, haproxyVersion: string) {
 
 const stored = (plan: RenderPlan) => JSON.parse(JSON.stringify(plan)) as RenderPlan;
 const copied = (one: Rendered): Rendered => ({ ...one, plan: stored(one.plan), files: { ...one.files } });
-const RUNS = process.env['HAPTIC_SOAK'] ? 10 : 1;
+const RUNS = isSoak ? 10 : 1;
 
 it.each([
   ['3.4.0', 5, 15],

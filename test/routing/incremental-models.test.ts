@@ -26,6 +26,7 @@ import { WatchTable } from '../../core/src/store/watch-table.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
 import { gateway as gatewayObject, gatewayClass, route } from '../support/gateway-objects.ts';
 import { ingressClass, site } from '../render/sites.ts';
+import { isSoak } from '../support/soak.ts';
 import { library, merged, sha256 } from './libraries.ts';
 import { gatewayObjects, ingressObjects } from './random-objects.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
@@ -170,7 +171,7 @@ test.each([
         }
       },
     );
-    await fc.assert(property, { numRuns: process.env['HAPTIC_SOAK'] === '1' ? 100 : 10, endOnFailure: true });
+    await fc.assert(property, { numRuns: isSoak ? 100 : 10, endOnFailure: true });
   },
 );
 

@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { overlay, recordingView, Store } from '../../core/src/store/index.ts';
 import { ingress, ingressClass, service, slice } from '../support/objects.ts';
+import { isSoak } from '../support/soak.ts';
 import { library, merged } from './libraries.ts';
 import { productionPlugins, templateNames } from './plugin-globals.ts';
 
@@ -89,6 +90,6 @@ test('after any edits and proposals, with renders only for objects that were loo
     }
     expect(plan).toEqual(await (await renderer())(store.view()));
   });
-  await fc.assert(property, { numRuns: process.env['HAPTIC_SOAK'] === '1' ? 2_000 : 40 });
+  await fc.assert(property, { numRuns: isSoak ? 2_000 : 40 });
   expect(skipped).toBeGreaterThan(0);
 });

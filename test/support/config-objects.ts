@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseOnce } from '../parse-once.ts';
+import { isSoak } from './soak.ts';
 
 /** The libraries that tests install, in merge order. */
 export const LIBRARIES = ['base', 'ingress'] as const;
@@ -18,7 +19,7 @@ const apiVersion = 'haproxy-haptic.org/v1alpha1';
  * The validation tests of the libraries take a controller two seconds of processor time for each configuration. The short run has them in
  * `test/chart/cluster`, which installs the chart, and leaves them out here.
  */
-const hasTests = process.env['HAPTIC_SOAK'] === '1';
+const hasTests = isSoak;
 
 interface Shipped {
   readonly validationTests?: object;

@@ -20,4 +20,3 @@ export function hostileValues(count: number, seed: number): readonly string[] {
 }
 
 /** From the environment, so that a failed run can be repeated. */
-export const isSoak = process.env['HAPTIC_SOAK'] === '1';

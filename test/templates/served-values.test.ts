@@ -8,7 +8,8 @@ import { startHaproxy } from '../haproxy/start-haproxy.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
-import { hostileValues, isSoak } from './hostile-values.ts';
+import { isSoak } from '../support/soak.ts';
+import { hostileValues } from './hostile-values.ts';
 
 const VALUES = isSoak ? 3_000 : 60;
 

@@ -7,7 +7,8 @@ import { haproxyWords, renderTemplates } from '@haptic/core/testing';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
-import { hostileValues, isSoak } from './hostile-values.ts';
+import { isSoak } from '../support/soak.ts';
+import { hostileValues } from './hostile-values.ts';
 
 const run = promisify(execFile);
 const VALUES = isSoak ? 20_000 : 300;

@@ -8,9 +8,10 @@ import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { secureGet } from '../routing/tls-client.ts';
 import { tlsOrigin } from '../routing/tls-origin.ts';
 import { authority, issue } from '../routing/tls-site.ts';
+import { isSoak } from '../support/soak.ts';
 import { secret, secureIngress, secureUp, soon } from './secure-up.ts';
 
-const REQUESTS = process.env['HAPTIC_SOAK'] === '1' ? 10_000 : 400;
+const REQUESTS = isSoak ? 10_000 : 400;
 const alice = await issue('alice', ['alice.test']);
 
 /** Asks hosts in turn, each time with a full handshake. `wanted` has the certificates that a host may show. */

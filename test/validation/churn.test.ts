@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { noProcesses } from '../haproxy/processes.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { endless, validConfig } from './config.ts';
 import { renderedFiles } from './file-set.ts';
 import { startValidator } from './start-validator.ts';
@@ -34,7 +35,7 @@ const asked = fc.record({
   abortAfterMs: fc.option(fc.integer({ min: 0, max: 150 }), { nil: undefined }),
 });
 
-const numRuns = process.env['HAPTIC_SOAK'] === '1' ? 100 : 3;
+const numRuns = isSoak ? 100 : 3;
 
 /** There is one right verdict; on a busy machine, or with an abort, there may be none, but never another one. */
 const right = { valid: 'passed', invalid: 'refused', endless: 'interrupted' } as const;

@@ -8,10 +8,10 @@ import { onCleanup } from '../haproxy/cleanup.ts';
 import { origin, type Origin } from '../haproxy/origin.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { answerOf, ingress, startLeading } from './real-pods.ts';
 
-const LONG = process.env['HAPTIC_SOAK'] === '1';
-const PODS = LONG ? 50 : 12;
+const PODS = isSoak ? 50 : 12;
 /** How many of them fall silent. */
 const SILENT = 3;
 /** How long one of them may have a turn in which it says nothing, and they have theirs together. */
@@ -20,7 +20,7 @@ const SOAK_MS = 300;
 const AT_ONCE = 3;
 
 /** Of one test, which many processes share the machine with. */
-const DEADLINE = { deadlineMs: LONG ? 300_000 : 60_000 };
+const DEADLINE = { deadlineMs: isSoak ? 300_000 : 60_000 };
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -52,7 +52,7 @@ forEachVersion(
   ({ binary }) => {
     test(
       `${PODS} pods get one plan, in waves where it has to be loaded`,
-      { timeout: LONG ? 900_000 : 600_000 },
+      { timeout: isSoak ? 900_000 : 600_000 },
       async () => {
         const [one, two, three] = [await origin('one'), await origin('two'), await origin('three')];
         const found = await FoundPods.open();

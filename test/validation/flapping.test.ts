@@ -3,12 +3,12 @@ import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { percentile } from './percentile.ts';
 import { ingress, startController, type StartedController } from './start-controller.ts';
 
 const GOOD = 100;
 const NAMESPACES = 5;
-const isSoak = process.env['HAPTIC_SOAK'] === '1';
 const PHASE_MS = isSoak ? 3_000 : 1_000;
 const ROUNDS = isSoak ? 2 : 1;
 /** Enough to see how the waits grow. */

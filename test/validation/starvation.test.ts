@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { MOST_CREDIT } from '../../core/src/controller/pacing.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
+import { isSoak } from '../support/soak.ts';
 import { timedHaproxy, type CheckTime } from './check-times.ts';
 import { percentile } from './percentile.ts';
 import { ingress, startController, type StartedController } from './start-controller.ts';
@@ -27,13 +28,13 @@ const PHASE_MS = 1_500;
 const PACED_CHECKS = 3;
 /** Of each caller in a phase, however slow everything is. */
 const LEAST_PROPOSALS = 3;
-const ROUNDS = process.env['HAPTIC_SOAK'] === '1' ? 3 : 1;
+const ROUNDS = isSoak ? 3 : 1;
 const PROPOSED = 'proposed';
 
 /** Whatever else this machine does may take one measurement; not all of them. */
 const ATTEMPTS = 3;
 /** On a busy machine, a short measurement says little. */
-const MOST_SLOWDOWN = process.env['HAPTIC_SOAK'] === '1' ? 2.5 : 20;
+const MOST_SLOWDOWN = isSoak ? 2.5 : 20;
 /** Timers end a bit early. */
 const REST_MS = 2;
 

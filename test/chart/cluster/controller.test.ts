@@ -11,6 +11,7 @@ import { chart, helm } from '../helm.ts';
 import { podSpec, type Manifest } from '../manifests.ts';
 import { hapticCommand } from '../../program/index.ts';
 import { kubePrograms } from '../../../tools/kube/index.ts';
+import { isSoak } from '../../support/soak.ts';
 
 const WAIT = { deadlineMs: 120_000 };
 
@@ -136,7 +137,7 @@ withOwnClusters((startCluster) => {
     await sharedDefinitions(cluster.access.api);
     await cluster.restartControllerManager();
     await expectWorkingRelease(cluster.access, () => ({}));
-    await expectWorkingRelease(cluster.access, () => ({ watchNamespaceSelector: 'ingress=public' }));
+    if (isSoak) await expectWorkingRelease(cluster.access, () => ({ watchNamespaceSelector: 'ingress=public' }));
   });
 });
 

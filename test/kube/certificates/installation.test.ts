@@ -13,6 +13,7 @@ import { ingress, ingressClass } from '../../support/objects.ts';
 import { Installation } from '../../support/installation.ts';
 import { controllerRules } from '../rbac/controller-rules.ts';
 import { withoutResources } from '../rbac/missing-rights.ts';
+import { isSoak } from '../../support/soak.ts';
 
 const judge = { use: join(root, 'examples/plugins/no-wildcard-hosts.mjs'), options: { allow: [] } };
 const WAIT = { deadlineMs: 60_000 };
@@ -195,7 +196,7 @@ forEachCluster(
         await until(async () => !(await isAsked()), WAIT);
       });
 
-      test('names a missing right, and starts when it is granted', async () => {
+      test.runIf(isSoak)('names a missing right, and starts when it is granted', async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
         const installation = await Installation.open(cluster(), programs.kubectl, namespace.name);

@@ -7,6 +7,7 @@ import { until } from '../../haproxy/until.ts';
 import { ingress, ingressClass, service } from '../../support/objects.ts';
 import { whyNoOrigins as whyNoNetworks } from '../e2e/origins.ts';
 import type { Controller } from '../../support/installation.ts';
+import { isSoak } from '../../support/soak.ts';
 import { PodHarness, type Machine } from './harness.ts';
 
 const SLOW = 400_000;
@@ -87,7 +88,7 @@ forEachCluster(
         },
       );
 
-      test('the leader raises its epoch above the one of the pods', { timeout: SLOW }, async () => {
+      test.runIf(isSoak)('the leader raises its epoch above the one of the pods', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const [pods, machines, haproxy] = await open(namespace.name, 1);
         const [pod] = machines as [Machine];

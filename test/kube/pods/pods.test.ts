@@ -4,6 +4,7 @@ import { forEachCluster } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
 import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { whyNoOrigins as whyNoNetworks } from '../e2e/origins.ts';
+import { isSoak } from '../../support/soak.ts';
 import { LABELS, PodHarness, type Machine } from './harness.ts';
 
 const noNetworks = await whyNoNetworks();
@@ -92,7 +93,7 @@ forEachCluster(
         expect(controller.log().filter(({ level }) => level === 'error')).toEqual([]);
       });
 
-      test('may change in number', { timeout: SLOW }, async () => {
+      test.runIf(isSoak)('may change in number', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
         const pods = await PodHarness.open(cluster(), programs, namespace.name);
@@ -119,7 +120,7 @@ forEachCluster(
         expect(controller.log().filter(({ level }) => level === 'error')).toEqual([]);
       });
 
-      test('that do not answer keep their last known version', { timeout: SLOW }, async () => {
+      test.runIf(isSoak)('that do not answer keep their last known version', { timeout: SLOW }, async () => {
         await using namespace = await cluster().namespace();
         const haproxy = await haproxyBinary('3.4');
         const pods = await PodHarness.open(cluster(), programs, namespace.name);

@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { seeded } from '../../random.ts';
 import { until } from '../../haproxy/until.ts';
+import { isSoak } from '../../support/soak.ts';
 import { Disturbed } from './disturbed.ts';
 import { faults } from './faults.ts';
 
-const rounds = process.env['HAPTIC_SOAK'] === '1' ? 5 : 1;
+const rounds = isSoak ? 5 : 1;
 const LONG = 600_000 * rounds;
 /** Upper bound for the requests of a round. A loop without pauses would send thousands. */
 const MOST_OF_A_ROUND = 250;

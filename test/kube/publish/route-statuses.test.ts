@@ -13,8 +13,9 @@ import { gatewayHarness } from '../../gateway/harness.ts';
 import { until } from '../../haproxy/until.ts';
 import { SentRequests } from './sent-requests.ts';
 import { parse } from 'yaml';
+import { isSoak } from '../../support/soak.ts';
 
-const ROUTES = process.env['HAPTIC_SOAK'] === '1' ? 5000 : 40;
+const ROUTES = isSoak ? 5000 : 40;
 const resource = { apiVersion: `${GROUP}/v1`, resource: 'httproutes', kind: 'HTTPRoute', namespaced: true };
 
 withOwnClusters((start) => {

@@ -1,10 +1,11 @@
 import type { Clock } from '@haptic/core/contract';
 import { systemClock } from '@haptic/core/host';
+import { isSoak } from '../../support/soak.ts';
 
 const TICK_MS = 50;
 const SKIP_MS = 450;
 /** The longest back-off of a writer. More would reach the resync, which hides a forgotten retry. The long run skips nothing. */
-const MOST_SKIPPED_MS = process.env['HAPTIC_SOAK'] === '1' ? 0 : 60_000;
+const MOST_SKIPPED_MS = isSoak ? 0 : 60_000;
 
 /** The real time, which a test can advance. Timers that are due then fire. */
 export class SkippingClock implements Clock {

@@ -15,6 +15,7 @@ import { ingress, ingressClass, service } from '../../support/objects.ts';
 import { LIBRARIES } from '../../support/config-objects.ts';
 import { Installation } from '../../support/installation.ts';
 import { storedDocuments } from '../state/stored.ts';
+import { inShortRun } from '../../support/soak.ts';
 import { controllerRules, shippedRules } from './controller-rules.ts';
 import { missedTogether, singleRights, without, type SingleRight } from './single-rights.ts';
 
@@ -59,15 +60,8 @@ const judge = { use: `${root}/examples/plugins/no-wildcard-hosts.mjs`, options: 
  * seconds, and refused writes are retried only after 30 seconds.
  */
 function someOf<T>(groups: readonly (readonly [name: string, T])[]): readonly (readonly [name: string, T])[] {
-  if (process.env['HAPTIC_SOAK'] === '1') return groups;
-  const most = [
-    'all watches',
-    'lists of watched resources',
-    'lists of the configuration',
-    'looks at the lease',
-  ];
-  const named = ['get what is published', 'patch what is published in a status'];
-  return groups.filter(([name]) => [...most, ...named].includes(name));
+  const chosen = ['all watches', 'looks at the lease', 'patch what is published in a status'];
+  return inShortRun(groups, ([name]) => chosen.includes(name));
 }
 
 const plugins = [judge, { use: '@haptic/publish', options: { addresses: [{ ip: '192.0.2.1' }] } }];

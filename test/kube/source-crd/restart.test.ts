@@ -2,12 +2,13 @@ import { createObject } from '@haptic/kube';
 import { expect, test } from 'vitest';
 import { withOwnClusters } from '../../cluster/index.ts';
 import { until } from '../../haproxy/until.ts';
+import { isSoak } from '../../support/soak.ts';
 import { definition, definitions, names, sourceHarness, put, thingRules, thingsOf } from './harness.ts';
 
 const GROUP = 'optional.example.org';
 /** Each definition delays the moment at which a starting server lists the last kind. */
 const OTHER_DEFINITIONS = 20;
-const restarts = process.env['HAPTIC_SOAK'] === '1' ? 10 : 2;
+const restarts = isSoak ? 10 : 2;
 
 withOwnClusters((start) => {
   test(
