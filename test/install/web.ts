@@ -2,6 +2,7 @@ import { imageName } from '../../tools/image/index.ts';
 
 const SERVER = `
 import { createServer } from 'node:http';
+import { ingress as ingressObject } from '../support/objects.ts';
 const server = createServer((request, response) => response.end('hello\\n')).listen(8080);
 process.on('SIGTERM', () => server.close());
 `;
@@ -38,14 +39,5 @@ export async function webApplication(): Promise<readonly object[]> {
 
 /** An Ingress that leads a host to the application. */
 export function ingress(host: string): object {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { name: host.replace('*', 'any') },
-    spec: {
-      ingressClassName: 'haptic',
-      rules: [{ host, http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }],
-    },
-  };
+return ingressObject(host.replace('*', 'any'), { host, service: 'web' });
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { memoryLog } from '@haptic/core/testing';
 import { planMigration, type Migration, type MigrationOptions } from '../../lib/migrate/src/migration.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
+import { ingress as ingressObject } from '../support/objects.ts';
 
 export const applications = join(import.meta.dirname, '../data/migrate');
 export const NGINX = 'nginx.ingress.kubernetes.io/';
@@ -37,19 +38,7 @@ export function ingress(
   annotations: object = {},
   { host = `${name}.test`, services = ['app'], tls = false } = {},
 ): object {
-  const paths = services.map((service) => ({
-    path: `/${service}`,
-    pathType: 'Prefix',
-    backend: { service: { name: service, port: { number: 80 } } },
-  }));
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { name, annotations },
-    spec: {
-      ingressClassName: 'nginx',
-      rules: [{ host, http: { paths } }],
-      ...(tls && { tls: [{ hosts: [host], secretName: name }] }),
-    },
-  };
+const paths = Object.fromEntries(services.map((service) => [`/${service}`, service]));
+const spec = { ingressClassName: 'nginx', ...(tls && { tls: [{ hosts: [host], secretName: name }] }) };
+return ingressObject(name, { annotations, host, paths, spec });
 }

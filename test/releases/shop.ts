@@ -7,6 +7,7 @@ import { serviceObject, sliceObject } from '../routing/rules.ts';
 import { secureGet } from '../routing/tls-client.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
 import { authority, issue } from '../routing/tls-site.ts';
+import { secret as secretObject } from '../support/objects.ts';
 
 // A site with one route for each part of the libraries, and what it answers.
 
@@ -37,7 +38,7 @@ const ANNOTATED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 function secret(name: string, key: string, text: string): KubeObject {
-  return { apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, data: { [key]: base64(text) } };
+return secretObject(name, { [key]: text }, { namespace });
 }
 
 function ingress(name: string, annotations: object = {}, path = '/'): KubeObject {

@@ -21,8 +21,9 @@ import { CertificateAuthority } from '../cluster/certificates.ts';
 import { sliceObject } from '../routing/rules.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
 import { isSoak } from '../support/soak.ts';
+import { ingressClass } from '../support/objects.ts';
 import { attempt, outcomeOf } from './outcome.ts';
-import { ingressClass, site, sites, withModels } from './sites.ts';
+import { site, sites, withModels } from './sites.ts';
 
 const pairs = await Promise.all(
   ['a', 'b'].map(async (name) => (await CertificateAuthority.create(name)).pair),

@@ -27,12 +27,6 @@ const settings = {
 };
 const namespace = 'default';
 
-export const ingressClass: KubeObject = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'IngressClass',
-  metadata: { name: 'haptic' },
-  spec: { controller: 'haproxy-haptic.org/ingress-controller' },
-};
 
 /** Ingress, Service and EndpointSlice of one name. With `tls` the Ingress names a Secret of that name. */
 export function site(name: string, { tls = false, host = name, annotations = {} } = {}): KubeObject[] {

@@ -25,8 +25,9 @@ import { fixtureView, overlay, recordingView, Store } from '../../core/src/store
 import { WatchTable } from '../../core/src/store/watch-table.ts';
 import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
 import { gateway as gatewayObject, gatewayClass, route } from '../support/gateway-objects.ts';
-import { ingressClass, site } from '../render/sites.ts';
+import { site } from '../render/sites.ts';
 import { isSoak } from '../support/soak.ts';
+import { ingressClass } from '../support/objects.ts';
 import { library, merged, sha256 } from './libraries.ts';
 import { gatewayObjects, ingressObjects } from './random-objects.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';

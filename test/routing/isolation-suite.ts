@@ -8,9 +8,10 @@ import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/ver
 import { seed } from '../random.ts';
 import { serviceObject, sliceObject } from './rules.ts';
 import { startSite } from '../support/proxy.ts';
+import { ingress, ingressBackend, ingressClass, secret } from '../support/objects.ts';
 import { secureGet } from './tls-client.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
-import { ingressClass, issue } from './tls-site.ts';
+import { issue } from './tls-site.ts';
 
 // The namespace `shop` has hosts below v.test and w.test. The namespace `evil` has objects with the same names, but no rule for these hosts.
 
@@ -29,32 +30,19 @@ interface Sketch {
   readonly day?: number;
 }
 
-function ingress(namespace: string, name: string, sketch: Sketch): KubeObject {
-  const { hosts, paths = ['/'], service = 'web', annotations = {}, tls, day = 5 } = sketch;
-  const backend = { service: { name: service, port: { number: 80 } } };
-  const http = { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) };
-  return JSON.parse(
-    JSON.stringify({
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'Ingress',
-      metadata: {
-        namespace,
-        name,
-        creationTimestamp: `2030-01-0${day}T00:00:00Z`,
-        annotations: Object.fromEntries(Object.entries(annotations).map(([key, text]) => [own(key), text])),
-      },
-      spec: {
-        ingressClassName: 'haptic',
-        rules: hosts.map((host) => ({ host, http })),
-        tls: tls && [tls],
-        defaultBackend: sketch.hasDefaultBackend ? backend : undefined,
-      },
-    }),
-  ) as KubeObject;
+function sketched(namespace: string, name: string, sketch: Sketch): KubeObject {
+const { hosts, paths = ['/'], service = 'web', annotations = {}, tls, day = 5 } = sketch;
+const backend = ingressBackend(service);
+// A list, because paths may repeat.
+const http = { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) };
+const object = ingress(name, { namespace, metadata: { creationTimestamp: `2030-01-0${day}T00:00:00Z` },
+annotations: Object.fromEntries(Object.entries(annotations).map(([key, text]) => [own(key), text])),
+spec: { rules: hosts.map((host) => ({ host, http })), tls: tls && [tls], defaultBackend: sketch.hasDefaultBackend ? backend : undefined } });
+return JSON.parse(JSON.stringify(object)) as KubeObject;
 }
 
-function secret(namespace: string, name: string, auth: string): KubeObject {
-  return { apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, data: { auth: btoa(auth) } };
+function users(namespace: string, name: string, auth: string): KubeObject {
+return secret(name, { auth }, { namespace });
 }
 
 const everyName = ['*.v.test', '*.w.test', 'tls.v.test', 'e.test'];
@@ -98,9 +86,9 @@ const WITH_CERTIFICATE = new Set(['tls.v.test', 'a.w.test', 'through.v.test']);
 const bcrypt = (index: number): string =>
   `u${index}:$2y$05$${String(index).padStart(21, 'a')}u${'b'.repeat(31)}`;
 const evilSecrets = [
-  secret('evil', 'users', 'jane::other'),
-  secret('evil', 'many', Array.from({ length: 200 }, (_, index) => bcrypt(index)).join('\n')),
-  secret('evil', 'broken', 'no hash'),
+  users('evil', 'users', 'jane::other'),
+  users('evil', 'many', Array.from({ length: 200 }, (_, index) => bcrypt(index)).join('\n')),
+  users('evil', 'broken', 'no hash'),
   ...(['exact', 'wide'] as const).map((name, index) => {
     const pair = index === 0 ? pairs.ec : pairs.rsa;
     const one = tlsSecret('evil', name, pair);
@@ -165,7 +153,7 @@ function objectsWith(evil: readonly Sketch[]): Fixtures {
   const names = Object.keys(shopSketches);
   const named = (namespace: string) => Object.keys(ports).map((name) => ({ namespace, name }));
   const secrets = [
-    secret('shop', 'users', 'jane:$2b$04$Zq9/Abcdefghijklmnop.e/.h1Wc6TlGMuHXpitTR2GNxsu7/5BAK'),
+    users('shop', 'users', 'jane:$2b$04$Zq9/Abcdefghijklmnop.e/.h1Wc6TlGMuHXpitTR2GNxsu7/5BAK'),
     tlsSecret('shop', 'exact', pairs.exact),
     tlsSecret('shop', 'wide', pairs.wide),
     ...(evil.length > 0 ? evilSecrets : []),
@@ -174,8 +162,8 @@ function objectsWith(evil: readonly Sketch[]): Fixtures {
   return {
     ingressclasses: [ingressClass],
     ingresses: [
-      ...names.map((name) => ingress('shop', name, shopSketches[name]!)),
-      ...evil.map((sketch, index) => ingress('evil', names[index]!, sketch)),
+      ...names.map((name) => sketched('shop', name, shopSketches[name]!)),
+      ...evil.map((sketch, index) => sketched('evil', names[index]!, sketch)),
     ],
     services: [...named('shop'), ...ofEvil].map(serviceObject),
     endpointslices: [

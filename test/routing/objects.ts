@@ -1,4 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
+import { ingress } from '../support/objects.ts';
 import { ingressObjects, serviceObject, sliceObject } from './rules.ts';
 
 export const namespace = 'shop';
@@ -6,12 +7,7 @@ export const ingressclasses = ingressObjects([])['ingressclasses']!;
 
 /** An Ingress with one rule for each text such as `Prefix shop.test/cart web`. The host may be empty; `web:NAME` names a port. */
 export function ingressOf(name: string, rules: readonly string[], metadata: object = {}): KubeObject {
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, ...metadata },
-    spec: { ingressClassName: 'haptic', rules: rules.map(ruleOf) },
-  };
+return ingress(name, { namespace, metadata, spec: { rules: rules.map(ruleOf) } });
 }
 
 function ruleOf(text: string): object {

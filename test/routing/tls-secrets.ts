@@ -3,6 +3,7 @@ import { webcrypto } from 'node:crypto';
 import type { KubeObject } from '@haptic/core/contract';
 import * as x509 from '@peculiar/x509';
 import type { KeyPair } from '../cluster/certificates.ts';
+import { secret } from '../support/objects.ts';
 
 const RSA = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', publicExponent: new Uint8Array([1, 0, 1]) };
 
@@ -26,11 +27,5 @@ export async function rsaPair(
 }
 
 export function tlsSecret(namespace: string, name: string, { cert, key }: KeyPair): KubeObject {
-  return {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { namespace, name },
-    type: 'kubernetes.io/tls',
-    data: { 'tls.crt': btoa(cert), 'tls.key': btoa(key) },
-  };
+return secret(name, { 'tls.crt': cert, 'tls.key': key }, { namespace, type: 'kubernetes.io/tls' });
 }

@@ -5,6 +5,7 @@ import { freePort } from '../haproxy/free-port.ts';
 import type { Haproxy } from '../haproxy/versions.ts';
 import { serviceObject, sliceObject } from './rules.ts';
 import { startSite, upstream, type Site } from '../support/proxy.ts';
+import { ingress as ingressObject, ingressClass } from '../support/objects.ts';
 import { handshake } from './tls-client.ts';
 import { tlsSecret } from './tls-secrets.ts';
 
@@ -24,22 +25,10 @@ export function ingress(
   day = 1,
   namespace = 'shop',
 ): KubeObject {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  const http = { paths: [{ path: '/', pathType: 'Prefix', backend }] };
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, creationTimestamp: `2030-01-0${day}T00:00:00Z` },
-    spec: { ingressClassName: 'haptic', rules: hosts.map((host) => ({ host, http })), tls },
-  };
+const metadata = { creationTimestamp: `2030-01-0${day}T00:00:00Z` };
+return ingressObject(name, { namespace, metadata, host: hosts, service: 'web', spec: { tls } });
 }
 
-export const ingressClass: KubeObject = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'IngressClass',
-  metadata: { name: 'haptic' },
-  spec: { controller: 'haproxy-haptic.org/ingress-controller' },
-};
 
 interface Secure {
   readonly site: Site;

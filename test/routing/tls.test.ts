@@ -3,9 +3,10 @@ import { expect, test } from 'vitest';
 import { forNewestAnd } from '../haproxy/versions.ts';
 import { requestBytes } from './case-table.ts';
 import { render, type Site } from '../support/proxy.ts';
+import { ingressClass } from '../support/objects.ts';
 import { handshake } from './tls-client.ts';
 import { rsaPair, tlsSecret } from './tls-secrets.ts';
-import { certificates, ingress, ingressClass, issue, SELF_SIGNED, start } from './tls-site.ts';
+import { certificates, ingress, issue, SELF_SIGNED, start } from './tls-site.ts';
 
 test('tenancy, budgets and settings decide which certificates are served', async () => {
   const pair = await issue('any', ['a.test', 'b.test', 'c.test']);

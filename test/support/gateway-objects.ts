@@ -48,5 +48,4 @@ export function core(kind: string, name: string, data: object): KubeObject {
   return { apiVersion: 'v1', kind, metadata: { namespace: 'default', name }, data };
 }
 
-export const asYaml = (objects: readonly KubeObject[]): string =>
-  objects.map((one) => `${JSON.stringify(one)}\n`).join('---\n');
+export { asYaml } from './objects.ts';

@@ -18,5 +18,3 @@ export function hostileValues(count: number, seed: number): readonly string[] {
     .sample(hostile, { numRuns: count, seed })
     .map((value, i) => (i % 97 === 96 ? value.repeat(100).slice(0, 6_000).toWellFormed() : value));
 }
-
-/** From the environment, so that a failed run can be repeated. */

@@ -4,6 +4,7 @@ import { CertificateAuthority } from '../cluster/certificates.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { site } from '../render/sites.ts';
 import { tlsSecret } from '../routing/tls-secrets.ts';
+import { ingress } from '../support/objects.ts';
 import { shippedController } from './shipped-controller.ts';
 
 const LONG = { timeout: 120_000 };
@@ -29,25 +30,13 @@ interface Written {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-function ingress(
+function siteIngress(
   name: string,
   { host = name, path = '/', service = name, secretName, annotations = {} }: Written = {},
 ): KubeObject {
-  const hosts = [`${host}.example.test`];
-  const paths = [{ path, pathType: 'Prefix', backend: { service: { name: service, port: { number: 80 } } } }];
-  const prefixed = Object.entries(annotations).map(
-    ([key, value]) => [`haproxy-haptic.org/${key}`, value] as const,
-  );
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace: 'default', name, annotations: Object.fromEntries(prefixed) },
-    spec: {
-      ingressClassName: 'haptic',
-      rules: [{ host: hosts[0], http: { paths } }],
-      ...(secretName && { tls: [{ hosts, secretName }] }),
-    },
-  };
+const own = `${host}.example.test`;
+const prefixed = Object.entries(annotations).map(([key, value]) => [`haproxy-haptic.org/${key}`, value] as const);
+return ingress(name, { namespace: 'default', annotations: Object.fromEntries(prefixed), host: own, paths: { [path]: service }, spec: secretName ? { tls: [{ hosts: [own], secretName }] } : {} });
 }
 
 const snippet = (text: string): Written => ({ annotations: { 'backend-snippet': text } });
@@ -69,7 +58,7 @@ forEachVersion(
       async () => {
         const { propose } = await shippedController(binary, objects);
         const { answers, checks, shown } = await propose(
-          NEW.map((name) => ingress(name, { secretName: name })),
+          NEW.map((name) => siteIngress(name, { secretName: name })),
         );
         expect(denials(answers)).toEqual({});
         expect(checks).toEqual([ALL_LINES + NEW.length]);
@@ -103,7 +92,7 @@ forEachVersion(
       const counts: Record<string, number> = {};
       for (const [kind, written] of Object.entries(kinds)) {
         const { answers, checks } = await propose(
-          NEW.slice(0, 6).map((name) => ingress(name, written(name))),
+          NEW.slice(0, 6).map((name) => siteIngress(name, written(name))),
         );
         expect(denials(answers), kind).toEqual({});
         counts[kind] = checks.length;
@@ -117,7 +106,7 @@ forEachVersion(
       async () => {
         const { propose } = await shippedController(binary, objects);
         const among = (invalid: Record<number, Written>) =>
-          propose(NEW.map((name, index) => ingress(name, invalid[index])));
+          propose(NEW.map((name, index) => siteIngress(name, invalid[index])));
         const { answers, checks } = await among({
           7: snippet('no-such-keyword'),
           40: snippet('balance wrongly'),
@@ -147,7 +136,7 @@ forEachVersion(
         const { propose } = await shippedController(binary, objects, {
           templateSnippets: { 'section-odd': { template } },
         });
-        const { answers, checks } = await propose(NEW.slice(0, 16).map((name) => ingress(name)));
+        const { answers, checks } = await propose(NEW.slice(0, 16).map((name) => siteIngress(name)));
         expect(denials(answers)).toEqual({ 13: containing('nowhere') });
         expect(checks).toEqual([ALL_LINES, ...Array<number>(8).fill(1), ALL_LINES]);
       },
@@ -158,13 +147,13 @@ forEachVersion(
       const invalid = snippet('no-such-keyword');
       const cases: Record<string, readonly [valid: KubeObject, invalid: KubeObject]> = {
         'it wins the host and path': [
-          ingress('new-0', { host: 'shop' }),
-          ingress('new-1', { host: 'shop', ...invalid }),
+          siteIngress('new-0', { host: 'shop' }),
+          siteIngress('new-1', { host: 'shop', ...invalid }),
         ],
-        'it is a later revision': [ingress('new-0'), ingress('new-0', invalid)],
+        'it is a later revision': [siteIngress('new-0'), siteIngress('new-0', invalid)],
         'it creates a backend that the other names': [
-          ingress('new-0'),
-          ingress('new-1', snippet('http-request deny if { nbsrv(default_new-0_80) eq 0 }')),
+          siteIngress('new-0'),
+          siteIngress('new-1', snippet('http-request deny if { nbsrv(default_new-0_80) eq 0 }')),
         ],
       };
       for (const [how, two] of Object.entries(cases)) {
@@ -189,14 +178,14 @@ forEachVersion(
             expect(new TextDecoder().decode(rendered.files.read('crt-lists/https.txt'))).toContain('live-9');
           return checks;
         };
-        expect(await linesFor(ingress('new-0'))).toEqual([1]);
-        expect(await linesFor(ingress('new-0', { secretName: 'new-0' }))).toEqual([2]);
-        expect(await linesFor(ingress('new-0', { secretName: 'live-3' }))).toEqual([2]);
-        expect(await linesFor(...NEW.slice(0, 3).map((name) => ingress(name, { secretName: name })))).toEqual(
+        expect(await linesFor(siteIngress('new-0'))).toEqual([1]);
+        expect(await linesFor(siteIngress('new-0', { secretName: 'new-0' }))).toEqual([2]);
+        expect(await linesFor(siteIngress('new-0', { secretName: 'live-3' }))).toEqual([2]);
+        expect(await linesFor(...NEW.slice(0, 3).map((name) => siteIngress(name, { secretName: name })))).toEqual(
           [4],
         );
-        expect((await propose([ingress('new-0')])).checks).toEqual([ALL_LINES]);
-        const refused = ingress('new-13');
+        expect((await propose([siteIngress('new-0')])).checks).toEqual([ALL_LINES]);
+        const refused = siteIngress('new-13');
         const [skipping, complete] = [
           await propose([refused], { skipUnchangedCertificates: true }),
           await propose([refused]),
@@ -215,7 +204,7 @@ forEachVersion(
         const { propose } = await shippedController(binary, objects, {
           templateSnippets: { 'section-own': { template } },
         });
-        expect(await propose([ingress('new-0')], { skipUnchangedCertificates: true })).toMatchObject({
+        expect(await propose([siteIngress('new-0')], { skipUnchangedCertificates: true })).toMatchObject({
           answers: [{ allowed: true }],
           checks: [1],
         });

@@ -18,8 +18,9 @@ import { pluralOf } from '../../plugins/source-file/src/objects/kinds.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
-import { DEFAULT_LIBRARIES, ingressClass } from '../render/sites.ts';
+import { DEFAULT_LIBRARIES } from '../render/sites.ts';
 import { library } from '../routing/libraries.ts';
+import { ingressClass } from '../support/objects.ts';
 import { takingFleet } from './start-controller.ts';
 import { script } from './start-validator.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeployPlan, Rendered } from '@haptic/core/contract';
 import { exchange } from '../../agent/src/haproxy/exchange.ts';
-import { ingressClass } from '../../test/render/sites.ts';
+import { ingressClass } from '../../test/support/objects.ts';
 import { benchController } from './agent/bench-controller.ts';
 import { BenchPod } from './agent/bench-pod.ts';
 import { groups, type Group } from './agent/cases.ts';

@@ -4,9 +4,10 @@ import { sha256 } from '@haptic/core/tools';
 import { PlanMemo, withEndpoints } from '@haptic/renderer/plan';
 import { CertificateAuthority } from '../../test/cluster/certificates.ts';
 import { backend, gateway, gatewayClass, route, to } from '../../test/support/gateway-objects.ts';
-import { ingressClass, site, sites, withModels } from '../../test/render/sites.ts';
+import { site, sites, withModels } from '../../test/render/sites.ts';
 import { sliceObject } from '../../test/routing/rules.ts';
 import { tlsSecret } from '../../test/routing/tls-secrets.ts';
+import { ingressClass } from '../../test/support/objects.ts';
 import { compared, type BenchResult } from './bench.ts';
 
 /** `npm run bench -- change [SITES] [CASE…]`: processor time of one change, from the store to the operations for a pod. */

@@ -5,10 +5,11 @@ import { cleanUp } from '../../test/haproxy/cleanup.ts';
 import { freePort } from '../../test/haproxy/free-port.ts';
 import { startHaproxy } from '../../test/haproxy/start-haproxy.ts';
 import { tempDir } from '../../test/haproxy/temp-dir.ts';
-import { ingressClass, site, sites, withModels } from '../../test/render/sites.ts';
+import { site, sites, withModels } from '../../test/render/sites.ts';
 import { sliceObject } from '../../test/routing/rules.ts';
 import { writeFiles } from '../../test/support/proxy.ts';
 import { haproxyBinary } from '../haproxy/index.ts';
+import { ingressClass } from '../../test/support/objects.ts';
 import { middleOf, type BenchResult } from './bench.ts';
 import { wrk } from './requests/wrk.ts';
 

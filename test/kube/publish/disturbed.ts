@@ -20,6 +20,7 @@ import { SentRequests } from './sent-requests.ts';
 import { Witness } from './witness.ts';
 import { configMaps, haproxyCfgs, ingresses, services } from '../kinds.ts';
 import { secrets, storedDocuments } from '../state/stored.ts';
+import { configMap } from '../../support/objects.ts';
 
 /** For steps that take a second on an idle machine, and up to a minute after many failures. */
 const PATIENCE_MS = 180_000;
@@ -156,7 +157,7 @@ export class Disturbed {
     const { plan } = publishing.release(
       {
         pieces: [base, profiles, section(`round-${round}`, `frontend round-${round} from base\n`)],
-        k8sResources: declared(configMap('kept', round), configMap(`only-${round}`, round)),
+        k8sResources: declared(ofRound('kept', round), ofRound(`only-${round}`, round)),
         statuses: [status],
         events: [{ object: refOf(this.#own.at(-1)!), reason: 'Round', message: `round ${round}` }],
       },
@@ -317,8 +318,8 @@ function createIngress(
   return createObject(api, ingresses, { metadata: { namespace, name }, spec });
 }
 
-function configMap(name: string, round: number): object {
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { round: `${round}` } };
+function ofRound(name: string, round: number): object {
+return configMap(name, { round: `${round}` });
 }
 
 function refOf({ apiVersion, kind, metadata: { namespace = '', name, uid = '' } }: KubeObject) {
