@@ -9,6 +9,7 @@ import { origin } from '../haproxy/origin.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { exampleFlags, guarded, secret } from '../plugins/bearer-token.ts';
+import { isSoak } from '../support/soak.ts';
 import { place, root, start, untilServing } from './haptic-process.ts';
 import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer, site } from './site.ts';
@@ -17,7 +18,6 @@ import { answer, site } from './site.ts';
 const PLUGIN = `import { definePlugin, refOf, z } from 'haptic/contract';
 import { Refused } from '@haptic/core/contract';
 import * as contract from 'haptic/contract';
-import { isSoak } from '../support/soak.ts';
 
 if (contract.Refused !== Refused) throw new Error('the plugin has a contract of its own');
 

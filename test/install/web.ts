@@ -1,8 +1,8 @@
 import { imageName } from '../../tools/image/index.ts';
+import { ingress as ingressObject } from '../support/objects.ts';
 
 const SERVER = `
 import { createServer } from 'node:http';
-import { ingress as ingressObject } from '../support/objects.ts';
 const server = createServer((request, response) => response.end('hello\\n')).listen(8080);
 process.on('SIGTERM', () => server.close());
 `;

@@ -3,6 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { withFileLock } from '../../tools/cache/file-lock.ts';
+import { isSoak } from '../support/soak.ts';
 import { writeLeanCopy } from './lean-copy.ts';
 
 /**
@@ -19,7 +20,6 @@ const cache = join(root, 'node_modules/.cache/programs');
  */
 const START = `#!/usr/bin/env node
 import { flushCompileCache } from 'node:module';
-import { isSoak } from '../support/soak.ts';
 import { main } from './main.js';
 // A killed process does not write its compile cache.
 setTimeout(flushCompileCache, 3000).unref();

@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { isSoak } from '../templates/hostile-values.ts';
 import { fuzzStrings } from './injection.ts';
 import { apps, ingressOf, namespace } from './objects.ts';
 import { siteRenderer, writeFiles } from '../support/proxy.ts';
+import { isSoak } from '../support/soak.ts';
 import { tlsSecret } from './tls-secrets.ts';
 
 const authority = await CertificateAuthority.create('authority');

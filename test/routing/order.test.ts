@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { supportedVersions } from '../../tools/haproxy/index.ts';
 import { CertificateAuthority } from '../cluster/certificates.ts';
 import { seeded } from '../random.ts';
-import { isSoak } from '../templates/hostile-values.ts';
 import { ingressclasses, ingressOf } from './objects.ts';
 import { serviceObject, sliceObject } from './rules.ts';
 import { render, siteRenderer } from '../support/proxy.ts';
+import { isSoak } from '../support/soak.ts';
 import { tlsSecret } from './tls-secrets.ts';
 
 const random = seeded();

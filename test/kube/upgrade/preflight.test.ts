@@ -8,6 +8,7 @@ import { chart, render } from '../../chart/helm.ts';
 import { podSpec } from '../../chart/manifests.ts';
 import { currentMinor, forEachCluster } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
+import { isSoak } from '../../support/soak.ts';
 import { fileWith, measuredPreflight, preflight } from './command.ts';
 import { faultyApi, relayKubeconfig } from './faulty-api.ts';
 
@@ -25,7 +26,6 @@ const widgets = { apiVersions: ['example.com/v1'], resources: 'widgets' };
 const validators = [{ name: 'policy', socketPath: '/nonexistent/policy.sock', files: ['*'] }];
 const judge = `
 import { z } from '@haptic/core/contract';
-import { isSoak } from '../../support/soak.ts';
 const refuse = (candidate, findings) => findings.add({ severity: 'error', message: 'not on Fridays' });
 const setup = ({ hooks }) => hooks.validate.tap('own', refuse);
 export default { name: 'own', apiVersion: 1, judge: 'custom', options: z.object({}), setup };
