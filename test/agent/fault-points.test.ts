@@ -8,7 +8,6 @@ import { scenarios, worldOf } from './fault-scenarios.ts';
 import { FaultyPod } from './faulty-pod.ts';
 import { Pod } from './pod.ts';
 
-
 /** Chooses one point for each step; `turn` varies the scenario. The soak test uses all points. */
 function chosen(points: readonly Point[], turn: number): readonly Point[] {
   if (isSoak) return points;

@@ -41,6 +41,7 @@ const shownBy: Readonly<Record<string, string>> = {
   'npm run golden': 'test/golden/golden.test.ts',
   'npm run docs': 'tools/docs/pages.test.ts',
   'npm test': 'this is part of it',
+  'npm run test:unit': 'npm test begins with these tests',
   'npm test -- test/routing': 'this is part of it',
   'npx vitest run core/src/store': 'this is part of it',
   '.ci/run': 'this is part of it',

@@ -110,19 +110,23 @@ forEachVersion(({ binary }) => {
     await noTrace(at, 30_000);
   });
 
-  test.runIf(isSoak)('after all programs were killed at once, haptic up can be started again', LONG, async () => {
-    const { dir } = await site();
-    const at = await place();
-    const first = await up({ haproxy: binary, resources: [dir], at });
-    const pids = [first.pid, ...(await programsOf(at)), ...(await pidsOf(at, 'haptic-guard'))];
-    expect(pids.length).toBe(4);
-    for (const pid of pids) process.kill(pid, 'SIGKILL');
-    await first.ended;
-    // No process is left that could end HAProxy, so it serves until the next start.
-    expect(await answer(first.port)).toBe('app');
-    const orphans = await haproxyPids(at);
-    const second = await up({ haproxy: binary, resources: [dir], at });
-    expect(await answer(second.port)).toBe('app');
-    expect((await pidsOf(at, 'master.sock')).filter((pid) => orphans.includes(pid))).toEqual([]);
-  });
+  test.runIf(isSoak)(
+    'after all programs were killed at once, haptic up can be started again',
+    LONG,
+    async () => {
+      const { dir } = await site();
+      const at = await place();
+      const first = await up({ haproxy: binary, resources: [dir], at });
+      const pids = [first.pid, ...(await programsOf(at)), ...(await pidsOf(at, 'haptic-guard'))];
+      expect(pids.length).toBe(4);
+      for (const pid of pids) process.kill(pid, 'SIGKILL');
+      await first.ended;
+      // No process is left that could end HAProxy, so it serves until the next start.
+      expect(await answer(first.port)).toBe('app');
+      const orphans = await haproxyPids(at);
+      const second = await up({ haproxy: binary, resources: [dir], at });
+      expect(await answer(second.port)).toBe('app');
+      expect((await pidsOf(at, 'master.sock')).filter((pid) => orphans.includes(pid))).toEqual([]);
+    },
+  );
 }, versionsOfOwnLogic);

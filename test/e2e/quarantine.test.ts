@@ -156,25 +156,29 @@ forEachVersion(
       await end(next);
     });
 
-    test.runIf(isSoak)('a template that refuses objects of several namespaces is refused itself at the first start', async () => {
-      const { write, options } = await stage(binary);
-      for (const name of ['a', 'b']) {
-        await write(
-          `${name}.yaml`,
-          withQueue(name, 'never').replace('namespace: default', `namespace: ${name}`),
-        );
-      }
-      const run = await startUp(options);
-      const words = 'one line of a template fails for objects of several namespaces (a, b): a queue must end';
-      await until(() => run.stderr().includes(words), soon);
-      expect(reported(run, 'held')).toEqual([]);
-      // For a single object, the object is at fault.
-      await write('b.yaml', withQueue('b', '5'));
-      await becomes(run, 'app', 'b.example');
-      expect(await answer(run.port, 'a.example')).toBe(503);
-      expect(reported(run, 'held')).toEqual(['a']);
-      await end(run);
-    });
+    test.runIf(isSoak)(
+      'a template that refuses objects of several namespaces is refused itself at the first start',
+      async () => {
+        const { write, options } = await stage(binary);
+        for (const name of ['a', 'b']) {
+          await write(
+            `${name}.yaml`,
+            withQueue(name, 'never').replace('namespace: default', `namespace: ${name}`),
+          );
+        }
+        const run = await startUp(options);
+        const words =
+          'one line of a template fails for objects of several namespaces (a, b): a queue must end';
+        await until(() => run.stderr().includes(words), soon);
+        expect(reported(run, 'held')).toEqual([]);
+        // For a single object, the object is at fault.
+        await write('b.yaml', withQueue('b', '5'));
+        await becomes(run, 'app', 'b.example');
+        expect(await answer(run.port, 'a.example')).toBe(503);
+        expect(reported(run, 'held')).toEqual(['a']);
+        await end(run);
+      },
+    );
   },
   ['3.4'],
 );

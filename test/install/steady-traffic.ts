@@ -19,8 +19,7 @@ const LONGEST_MS = 3_600_000;
  * Whether lost requests are a fault of the installation. On a machine with far more work than processors all pods become unready, and
  * then no pod gets requests. The long run is for a quiet machine.
  */
-export const isStrict = (): boolean =>
-  isSoak || loadavg()[0]! <= 4 * availableParallelism();
+export const isStrict = (): boolean => isSoak || loadavg()[0]! <= 4 * availableParallelism();
 
 /**
  * Sends a fixed number of requests a second, however long the answers take, and records the failed ones. Every second request opens a new

@@ -39,5 +39,5 @@ export async function webApplication(): Promise<readonly object[]> {
 
 /** An Ingress that leads a host to the application. */
 export function ingress(host: string): object {
-return ingressObject(host.replace('*', 'any'), { host, service: 'web' });
+  return ingressObject(host.replace('*', 'any'), { host, service: 'web' });
 }

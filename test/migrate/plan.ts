@@ -38,7 +38,7 @@ export function ingress(
   annotations: object = {},
   { host = `${name}.test`, services = ['app'], tls = false } = {},
 ): object {
-const paths = Object.fromEntries(services.map((service) => [`/${service}`, service]));
-const spec = { ingressClassName: 'nginx', ...(tls && { tls: [{ hosts: [host], secretName: name }] }) };
-return ingressObject(name, { annotations, host, paths, spec });
+  const paths = Object.fromEntries(services.map((service) => [`/${service}`, service]));
+  const spec = { ingressClassName: 'nginx', ...(tls && { tls: [{ hosts: [host], secretName: name }] }) };
+  return ingressObject(name, { annotations, host, paths, spec });
 }

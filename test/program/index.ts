@@ -87,8 +87,9 @@ export const hapticCommand: readonly [string, ...string[]] = [process.execPath, 
  * The same command with libraries that have no validation tests, which take three seconds of processor time for each configuration.
  * For tests of other things. The long run keeps the validation tests.
  */
-export const leanCommand: typeof hapticCommand =
-  isSoak ? hapticCommand : [process.execPath, join(folder, 'lean', COMMAND)];
+export const leanCommand: typeof hapticCommand = isSoak
+  ? hapticCommand
+  : [process.execPath, join(folder, 'lean', COMMAND)];
 
 /** The command as it is installed, with the restart of Node.js for memory settings. For measurements. */
 export const installedCommand: typeof hapticCommand = [

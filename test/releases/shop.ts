@@ -38,7 +38,7 @@ const ANNOTATED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 function secret(name: string, key: string, text: string): KubeObject {
-return secretObject(name, { [key]: text }, { namespace });
+  return secretObject(name, { [key]: text }, { namespace });
 }
 
 function ingress(name: string, annotations: object = {}, path = '/'): KubeObject {

@@ -27,7 +27,6 @@ const settings = {
 };
 const namespace = 'default';
 
-
 /** Ingress, Service and EndpointSlice of one name. With `tls` the Ingress names a Secret of that name. */
 export function site(name: string, { tls = false, host = name, annotations = {} } = {}): KubeObject[] {
   const hosts = [`${host}.example.test`];

@@ -31,18 +31,25 @@ interface Sketch {
 }
 
 function sketched(namespace: string, name: string, sketch: Sketch): KubeObject {
-const { hosts, paths = ['/'], service = 'web', annotations = {}, tls, day = 5 } = sketch;
-const backend = ingressBackend(service);
-// A list, because paths may repeat.
-const http = { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) };
-const object = ingress(name, { namespace, metadata: { creationTimestamp: `2030-01-0${day}T00:00:00Z` },
-annotations: Object.fromEntries(Object.entries(annotations).map(([key, text]) => [own(key), text])),
-spec: { rules: hosts.map((host) => ({ host, http })), tls: tls && [tls], defaultBackend: sketch.hasDefaultBackend ? backend : undefined } });
-return JSON.parse(JSON.stringify(object)) as KubeObject;
+  const { hosts, paths = ['/'], service = 'web', annotations = {}, tls, day = 5 } = sketch;
+  const backend = ingressBackend(service);
+  // A list, because paths may repeat.
+  const http = { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) };
+  const object = ingress(name, {
+    namespace,
+    metadata: { creationTimestamp: `2030-01-0${day}T00:00:00Z` },
+    annotations: Object.fromEntries(Object.entries(annotations).map(([key, text]) => [own(key), text])),
+    spec: {
+      rules: hosts.map((host) => ({ host, http })),
+      tls: tls && [tls],
+      defaultBackend: sketch.hasDefaultBackend ? backend : undefined,
+    },
+  });
+  return JSON.parse(JSON.stringify(object)) as KubeObject;
 }
 
 function users(namespace: string, name: string, auth: string): KubeObject {
-return secret(name, { auth }, { namespace });
+  return secret(name, { auth }, { namespace });
 }
 
 const everyName = ['*.v.test', '*.w.test', 'tls.v.test', 'e.test'];

@@ -7,7 +7,7 @@ export const ingressclasses = ingressObjects([])['ingressclasses']!;
 
 /** An Ingress with one rule for each text such as `Prefix shop.test/cart web`. The host may be empty; `web:NAME` names a port. */
 export function ingressOf(name: string, rules: readonly string[], metadata: object = {}): KubeObject {
-return ingress(name, { namespace, metadata, spec: { rules: rules.map(ruleOf) } });
+  return ingress(name, { namespace, metadata, spec: { rules: rules.map(ruleOf) } });
 }
 
 function ruleOf(text: string): object {

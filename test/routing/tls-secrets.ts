@@ -27,5 +27,5 @@ export async function rsaPair(
 }
 
 export function tlsSecret(namespace: string, name: string, { cert, key }: KeyPair): KubeObject {
-return secret(name, { 'tls.crt': cert, 'tls.key': key }, { namespace, type: 'kubernetes.io/tls' });
+  return secret(name, { 'tls.crt': cert, 'tls.key': key }, { namespace, type: 'kubernetes.io/tls' });
 }

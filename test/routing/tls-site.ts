@@ -25,10 +25,9 @@ export function ingress(
   day = 1,
   namespace = 'shop',
 ): KubeObject {
-const metadata = { creationTimestamp: `2030-01-0${day}T00:00:00Z` };
-return ingressObject(name, { namespace, metadata, host: hosts, service: 'web', spec: { tls } });
+  const metadata = { creationTimestamp: `2030-01-0${day}T00:00:00Z` };
+  return ingressObject(name, { namespace, metadata, host: hosts, service: 'web', spec: { tls } });
 }
-
 
 interface Secure {
   readonly site: Site;

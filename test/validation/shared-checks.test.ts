@@ -34,9 +34,17 @@ function siteIngress(
   name: string,
   { host = name, path = '/', service = name, secretName, annotations = {} }: Written = {},
 ): KubeObject {
-const own = `${host}.example.test`;
-const prefixed = Object.entries(annotations).map(([key, value]) => [`haproxy-haptic.org/${key}`, value] as const);
-return ingress(name, { namespace: 'default', annotations: Object.fromEntries(prefixed), host: own, paths: { [path]: service }, spec: secretName ? { tls: [{ hosts: [own], secretName }] } : {} });
+  const own = `${host}.example.test`;
+  const prefixed = Object.entries(annotations).map(
+    ([key, value]) => [`haproxy-haptic.org/${key}`, value] as const,
+  );
+  return ingress(name, {
+    namespace: 'default',
+    annotations: Object.fromEntries(prefixed),
+    host: own,
+    paths: { [path]: service },
+    spec: secretName ? { tls: [{ hosts: [own], secretName }] } : {},
+  });
 }
 
 const snippet = (text: string): Written => ({ annotations: { 'backend-snippet': text } });
@@ -181,9 +189,9 @@ forEachVersion(
         expect(await linesFor(siteIngress('new-0'))).toEqual([1]);
         expect(await linesFor(siteIngress('new-0', { secretName: 'new-0' }))).toEqual([2]);
         expect(await linesFor(siteIngress('new-0', { secretName: 'live-3' }))).toEqual([2]);
-        expect(await linesFor(...NEW.slice(0, 3).map((name) => siteIngress(name, { secretName: name })))).toEqual(
-          [4],
-        );
+        expect(
+          await linesFor(...NEW.slice(0, 3).map((name) => siteIngress(name, { secretName: name }))),
+        ).toEqual([4]);
         expect((await propose([siteIngress('new-0')])).checks).toEqual([ALL_LINES]);
         const refused = siteIngress('new-13');
         const [skipping, complete] = [

@@ -137,7 +137,8 @@ withOwnClusters((startCluster) => {
     await sharedDefinitions(cluster.access.api);
     await cluster.restartControllerManager();
     await expectWorkingRelease(cluster.access, () => ({}));
-    if (isSoak) await expectWorkingRelease(cluster.access, () => ({ watchNamespaceSelector: 'ingress=public' }));
+    if (isSoak)
+      await expectWorkingRelease(cluster.access, () => ({ watchNamespaceSelector: 'ingress=public' }));
   });
 });
 

@@ -88,38 +88,44 @@ forEachCluster(
         },
       );
 
-      test.runIf(isSoak)('the leader raises its epoch above the one of the pods', { timeout: SLOW }, async () => {
-        await using namespace = await cluster().namespace();
-        const [pods, machines, haproxy] = await open(namespace.name, 1);
-        const [pod] = machines as [Machine];
-        // Each takes the Lease from the one before it.
-        let last: string | undefined;
-        for (const host of ['two.test', 'three.test', 'four.test']) {
+      test.runIf(isSoak)(
+        'the leader raises its epoch above the one of the pods',
+        { timeout: SLOW },
+        async () => {
+          await using namespace = await cluster().namespace();
+          const [pods, machines, haproxy] = await open(namespace.name, 1);
+          const [pod] = machines as [Machine];
+          // Each takes the Lease from the one before it.
+          let last: string | undefined;
+          for (const host of ['two.test', 'three.test', 'four.test']) {
+            const controller = await pods.startController(haproxy);
+            await until(() => leads(controller), { deadlineMs: 90_000, what: 'it leads' });
+            await pods.installation.apply(ingress('app', { host }));
+            last = await pods.agreed(machines, last === undefined ? [] : [last], controller);
+            process.kill(controller.pid, 'SIGTERM');
+            await controller.ended;
+          }
+          const high = await epochOf(pod);
+          expect(high).toBeGreaterThanOrEqual(3);
+
+          // Nobody can ask the pod while the new leader takes office, so it begins anew.
+          await pods.installation.kubectlRun(['delete', 'lease', 'haptic-leader']);
+          const goOn = stopped(pod);
           const controller = await pods.startController(haproxy);
           await until(() => leads(controller), { deadlineMs: 90_000, what: 'it leads' });
-          await pods.installation.apply(ingress('app', { host }));
-          last = await pods.agreed(machines, last === undefined ? [] : [last], controller);
-          process.kill(controller.pid, 'SIGTERM');
-          await controller.ended;
-        }
-        const high = await epochOf(pod);
-        expect(high).toBeGreaterThanOrEqual(3);
-
-        // Nobody can ask the pod while the new leader takes office, so it begins anew.
-        await pods.installation.kubectlRun(['delete', 'lease', 'haptic-leader']);
-        const goOn = stopped(pod);
-        const controller = await pods.startController(haproxy);
-        await until(() => leads(controller), { deadlineMs: 90_000, what: 'it leads' });
-        expect(controller.log().find(({ msg }) => msg === 'this process leads')).toMatchObject({ epoch: 1 });
-        await pods.installation.apply(ingress('app', { host: 'five.test' }));
-        goOn();
-        // The plan alone does not tell: the one before may have sent another as it ended.
-        const risen = { deadlineMs: 90_000, what: `the pod has seen an epoch above ${high}` };
-        await until(async () => (await epochOf(pod)) > high, risen);
-        await pods.agreed(machines, [last!], controller);
-        // Nobody was taken for a controller that had been succeeded.
-        expect(controller.log().filter(({ stage }) => stage === 'fence')).toEqual([]);
-      });
+          expect(controller.log().find(({ msg }) => msg === 'this process leads')).toMatchObject({
+            epoch: 1,
+          });
+          await pods.installation.apply(ingress('app', { host: 'five.test' }));
+          goOn();
+          // The plan alone does not tell: the one before may have sent another as it ended.
+          const risen = { deadlineMs: 90_000, what: `the pod has seen an epoch above ${high}` };
+          await until(async () => (await epochOf(pod)) > high, risen);
+          await pods.agreed(machines, [last!], controller);
+          // Nobody was taken for a controller that had been succeeded.
+          expect(controller.log().filter(({ stage }) => stage === 'fence')).toEqual([]);
+        },
+      );
     });
   },
   ['1.37'],

@@ -319,7 +319,7 @@ function createIngress(
 }
 
 function ofRound(name: string, round: number): object {
-return configMap(name, { round: `${round}` });
+  return configMap(name, { round: `${round}` });
 }
 
 function refOf({ apiVersion, kind, metadata: { namespace = '', name, uid = '' } }: KubeObject) {
