@@ -351,3 +351,15 @@ test('a route beyond the budget is refused by that Gateway alone, and is not cou
     '"False","reason":"UnsupportedValue"',
   ]);
 });
+
+test('a route with an unknown type of match is not accepted', () => {
+  const matches = [{ headers: [{ type: 'Prefix', name: 'a', value: 'b' }] }];
+  expect(faultsOf(route('app', [{ matches }], {}, 'GRPCRoute'), main)).toEqual([
+    'Accepted False UnsupportedValue',
+  ]);
+});
+
+test('a Service of the type ExternalName is no backend by default', () => {
+  const service = { ...web[0]!, spec: { type: 'ExternalName', externalName: 'a.test' } };
+  expect(faultsOf(route('app', [to('web')]), main, service)).toEqual(['ResolvedRefs False InvalidKind']);
+});

@@ -56,6 +56,17 @@ export async function conformanceSuite({
   return pathsIn(folder);
 }
 
+/** The folder with the sources of Gateway API, or of a module below it such as `/conformance`. Go fetches them if it has to. */
+export async function moduleSource(below = ''): Promise<string> {
+  const module = await go({ log: () => undefined, signal: undefined }, [
+    'mod',
+    'download',
+    '-json',
+    API + below,
+  ]);
+  return (JSON.parse(module) as { readonly Dir: string }).Dir;
+}
+
 function pathsIn(folder: string): ConformanceSuite {
   return {
     program: join(folder, 'suite'),

@@ -106,7 +106,7 @@ export class Testbed {
   async addService(
     namespace: string,
     name: string,
-    addresses = this.pods.addresses.slice(0, 1),
+    addresses: readonly string[] = this.pods.addresses.slice(0, 1),
   ): Promise<void> {
     // The API server would take minutes to find thousands of free addresses.
     await this.create(service(name, { namespace, spec: { clusterIP: 'None' } }));
