@@ -5,6 +5,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { library, merged } from '../routing/libraries.ts';
 import { siteRenderer } from '../support/proxy.ts';
 import { rsaPair } from '../routing/tls-secrets.ts';
+import { ingress as ingressObject, secret as secretObject } from '../support/objects.ts';
 
 export type Annotations = Readonly<Record<string, string>>;
 
@@ -39,9 +40,7 @@ export function object(kind: string, name: string, rest: object, metadata: objec
 }
 
 export function secret(name: string, texts: Annotations): KubeObject {
-  return object('Secret', name, {
-    data: Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, btoa(text)])),
-  });
+  return secretObject(name, texts, { namespace: 'shop' });
 }
 
 export function service(name: string, annotations: Annotations = {}, namespace = 'shop'): KubeObject {
@@ -58,15 +57,13 @@ export function ingress(
   annotations: Annotations,
   { host = `${name}.test`, path = '/app', to = 'app', namespace = 'shop' } = {},
 ): KubeObject {
-  const paths = [
-    { path, pathType: 'ImplementationSpecific', backend: { service: { name: to, port: { number: 80 } } } },
-  ];
-  return object(
-    'Ingress',
-    name,
-    { spec: { ingressClassName: 'haptic', rules: [{ host, http: { paths } }] } },
-    { annotations, namespace },
-  );
+  return ingressObject(name, {
+    namespace,
+    annotations,
+    host,
+    paths: { [path]: to },
+    pathType: 'ImplementationSpecific',
+  });
 }
 
 const { cert, key } = await rsaPair('pod', ['pod.test']);

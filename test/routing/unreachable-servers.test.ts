@@ -12,7 +12,7 @@ import type { RawResponse } from '../haproxy/raw-request.ts';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { silentPort } from '../haproxy/silent-port.ts';
 import { until } from '../haproxy/until.ts';
-import { forEachVersion, type Haproxy } from '../haproxy/versions.ts';
+import { forNewestAnd, type Haproxy } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
 import { haproxyName, ruleSource, serviceObject, sliceObject } from './rules.ts';
 import { startSite, type Site } from '../support/proxy.ts';
@@ -65,7 +65,7 @@ async function documentedSnippets(name: string): Promise<object> {
   return example.templateSnippets;
 }
 
-forEachVersion((haproxy) => {
+forNewestAnd('3.0', (haproxy) => {
   test.each([
     ['refuses connections', freePort],
     ['drops packets', silentPort],

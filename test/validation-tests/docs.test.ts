@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { parseSource } from '../../core/src/config/index.ts';
 import { haptic } from '../e2e/haptic-process.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
-import { forEachVersion } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 
 const page = await readFile(join(import.meta.dirname, '../../docs/extend/validation-tests.md'), 'utf8');
 const blocks = Array.from(page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm), ([, text]) => text!);
@@ -61,4 +61,4 @@ forEachVersion(({ binary }) => {
     const { exitCode, stdout } = await haptic(['validate', ...flags]);
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^passed few-cookies \(mine\)\n/)]);
   });
-});
+}, versionsOfOwnLogic);

@@ -11,7 +11,7 @@ import { ChaosHarness } from './harness.ts';
 const rounds = isSoak ? 5 : 1;
 const LONG = isSoak ? 3_600_000 : 600_000;
 
-/** The short run has one fault of the API server, of connections, of the leader, of the Lease and of the configuration. */
+/** The short run has some faults of the API server, of connections, of the leader, of the Lease and of the configuration. */
 const SHORT_RUN = [
   'the API server is killed',
   'history is forgotten while nobody watches',
