@@ -164,11 +164,13 @@ templateSnippets:
           acl backs-off var(txn.r),field(3,|) -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request set-var(txn.called) req.fhdr(x-haptic-called) if !{ var(txn.r) -m found }
+          http-request set-var(txn.time_left) req.hdr_val(x-haptic-timeout) if !{ var(txn.r) -m found }
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),field(2,|)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           {% include "base-normalise" %}
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
+          http-request set-var(txn.server_timeout) var(txn.time_left) if { var(txn.time_left) -m int lt {{ routing.features.callTimeout | word }} }
           {% include "features-timeouts" %}
           http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
           http-request lua.before-attempt if backs-off
@@ -379,6 +381,7 @@ files:
     template: |
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
+      local REQUEST_ROOM = {{ (routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes)) - 2048 }}
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
       local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)
@@ -387,8 +390,6 @@ files:
       -- Requests to auth services, error services and mirrors. Not with core.httpclient: it keeps a body of any size in memory.
       local F = features
 
-      -- An answer has to fit into one buffer of HAProxy, with its headers.
-      local LARGEST_BODY = 12288
       local DEEPEST_CALL, MARK_BYTES = 3, 12
       local programs = Map.new("maps/features.map", Map._str)
       local OF_CONNECTION = {
@@ -444,7 +445,10 @@ files:
         local body, length = fetch:req_body() or "", F.header(r, "content-length")
         if length then return #body == tonumber(length) and body or nil end
         if F.starts(F.header(r, "content-type") or "", "application/grpc") then return nil end
-        return (body == "" or #body + #r.uri + #fetch:req_hdrs() <= LARGEST_BODY) and body or nil
+        -- HAProxy stops waiting at the end of the body or of the buffer. Removed headers have left their room unused, and a line takes 8 bytes more.
+        local headers = rawget(r, "header_lines") or fetch:req_hdrs()
+        local used = #body + #r.uri + #headers + 8 * select(2, headers:gsub("\n", ""))
+        return (body == "" or used <= REQUEST_ROOM) and body or nil
       end
 
       -- A URL may lead back to its own route. Each call adds a mark to the header Haptic-Calls, which only this process can make. Marks
@@ -508,6 +512,7 @@ files:
         local calls = calls_header(r, namespace, given)
         local steering = destination(r, to, namespace)
         if not calls or not steering then return nil end
+        if rawget(r, "time_left") then steering = steering .. "\r\nx-haptic-timeout: " .. r.time_left end
         -- By the name of a header, its lines.
         local headers, replaced, host, te = {}, {}, nil, nil
         for index = 1, #edits do
@@ -611,6 +616,7 @@ files:
         local answer = {
           status = status,
           headers = F.edits_of(headers),
+          connection = headers.connection and table.concat(headers.connection, ",", 0):lower(),
           grpc_status = trailers and trailers["grpc-status"],
           body = body,
           bytes = bytes + #(body or ""),

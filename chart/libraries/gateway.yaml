@@ -23,26 +23,31 @@ watchedResources:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
     resources: httproutes
     optional: true
+    admission: true
     ignoreFields: [status]
   grpcroutes:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
     resources: grpcroutes
     optional: true
+    admission: true
     ignoreFields: [status]
   tlsroutes:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha3, gateway.networking.k8s.io/v1alpha2]
     resources: tlsroutes
     optional: true
+    admission: true
     ignoreFields: [status]
   tcproutes:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
     resources: tcproutes
     optional: true
+    admission: true
     ignoreFields: [status]
   udproutes:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1alpha2]
     resources: udproutes
     optional: true
+    admission: true
     ignoreFields: [status]
   referencegrants:
     apiVersions: [gateway.networking.k8s.io/v1, gateway.networking.k8s.io/v1beta1]
@@ -60,6 +65,8 @@ watchedResources:
     apiVersion: haproxy-haptic.org/v1alpha1
     resources: haproxyroutepolicies
     optional: true
+    admission: true
+    ignoreFields: [status]
   # For the selectors of listeners.
   gatewayNamespaces:
     apiVersion: v1
@@ -110,6 +117,8 @@ maps:
   gateway-streams: { match: str, value: str, layer: host, requires: [gateways] }
   # The key of a port with GRPCRoutes -> the milliseconds for which a call may be silent
   gateway-grpc: { match: str, value: str, layer: host, requires: [grpcroutes], internal: true }
+  # "<list>" -> the number of its ranges, "<list>/<n>" -> the first and the last address of one
+  gateway-sources: { match: str, value: str, layer: leaf, requires: [gateways], internal: true }
 
 templateSnippets:
   frontend-bind-gateway:
@@ -147,9 +156,52 @@ templateSnippets:
     template: |
       {% for line in crts %}
       {% memo line, list %}
-      {% crt list, line.name, "", line.filters %}
+      {% crt list, line.name, line.options, line.filters %}
       {% endmemo %}
       {% endfor %}
+
+  frontend-bind-gateway-http3:
+    internal: true
+    requires: [gateways]
+    template: |
+      {% if length($gateway.quicPorts) > 0 %}
+      .if feature(QUIC)
+          {% for port in $gateway.quicPorts %}
+          {% for address in port.binds %}
+          bind {{ (address.startsWith("[") ? "quic6@" : "quic4@") + address }} name {{ port.key | word }}-{{ loop.index | word }}-quic {% include "gateway-tls-options" with {list: port.key} %} alpn h3
+          {% endfor %}
+          http-after-response set-header Alt-Svc "h3=\":{{ port.number }}\"; ma=3600" if { so_name,field(1,-) -m str {{ port.key | word }} }
+          {% endfor %}
+          {# QUIC has no PROXY protocol. #}
+          {% for address in settings.proxyProtocol %}
+          tcp-request connection accept if { so_name -m end -- -quic } { src {{ address | word }} }
+          {% endfor %}
+      .endif
+      {% endif %}
+
+  # Tells the application about the client certificate. A route may also be on the Gateway's other ports, so no client can set these headers there.
+  frontend-before-gateway-identity:
+    internal: true
+    requires: [gateways]
+    template: |
+      {% set checking = $gateway.ports.filter(one => one.clients) %}
+      {% if length(checking) > 0 %}
+          {% for key in $gateway.identityPorts %}
+          acl gateway-identity var(txn.p) -m str {{ key | word }}
+          {% endfor %}
+          {% for port in checking %}
+          acl gateway-checked var(txn.p) -m str {{ port.key | word }}
+          {% endfor %}
+          http-request del-header ^(x[-_.])?ssl[-_.]client[-_.] -m reg if gateway-identity
+          http-request set-header ssl-client-verify %[ssl_c_used,iif(FAILED,NONE)] if gateway-checked { ssl_fc }
+          http-request set-header ssl-client-verify SUCCESS if gateway-checked { ssl_c_used } { ssl_c_verify 0 } { ssl_c_err 0 } { ssl_c_ca_err 0 } !{ ssl_fc_is_resumed }
+          http-request set-header ssl-client-subject-dn %[ssl_c_s_dn(,0,rfc2253)] if gateway-checked { ssl_c_used }
+          http-request set-header ssl-client-issuer-dn %[ssl_c_i_dn(,0,rfc2253)] if gateway-checked { ssl_c_used }
+          {# With AllowInsecureFallback the application decides, so it gets the certificate. #}
+          {% for port in checking.filter(one => one.clients.isOptional) %}
+          http-request set-header ssl-client-cert '-----BEGIN%%20CERTIFICATE-----%%0A%[ssl_c_der,base64,regsub(".{1,64}",\0:,g),url_enc,regsub(%3A,%0A,g)]-----END%%20CERTIFICATE-----%%0A' if { var(txn.p) -m str {{ port.key | word }} } { ssl_c_used }
+          {% endfor %}
+      {% endif %}
 
   # Calls of gRPC have deadlines of their own, and a stream may be silent in both directions. The time-outs of a route replace this one.
   frontend-before-gateway-grpc:
@@ -186,6 +238,15 @@ templateSnippets:
       {% if $gateway.ports.some(one => one.clients) %}
           # All binds share the cache, so a session of another port would pass without a client certificate.
           tune.ssl.cachesize 0
+      {% endif %}
+
+  global-gateway-sources:
+    internal: true
+    requires: [gateways]
+    template: |
+      {% entries "gateway-sources", $gateway.sources %}
+      {% if length($gateway.streams) > 0 %}
+          lua-load-per-thread {{ path("file", "gateway-sources.lua") }}
       {% endif %}
 
   section-defaults-gateway:
@@ -263,6 +324,7 @@ templateSnippets:
           option tcplog
       {% endif %}
           tcp-request content set-var(txn.t) rand,concat(/{{ name | word }}/,txn.sni),lua.stream
+          tcp-request content set-var(txn.t) src,hex,concat(,txn.t),lua.stream-source if { var(txn.t) -m beg @ }
       {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
       {% endif %}
@@ -317,6 +379,32 @@ files:
         return "-"
       end)
 
+  gateway-sources.lua:
+    internal: true
+    requires: [gateways]
+    template: |
+      local lists = Map.new("maps/gateway-sources.map", Map._str)
+
+      -- "<address in hexadecimal digits>@<list>@<backend>" -> the backend if the list has the address, else "-"
+      core.register_converters("stream-source", function(text)
+        local address, list, backend = text:match("^(%x+)@(%x+)@(.+)$")
+        if #address == 8 then address = "00000000000000000000FFFF" .. address end
+        local low, high = 1, tonumber(lists:lookup(list) or "0")
+        while low <= high do
+          local middle = (low + high) // 2
+          local range = lists:lookup(list .. "/" .. middle)
+          if not range then break end
+          if address < range:sub(1, 32) then
+            high = middle - 1
+          elseif address > range:sub(33) then
+            low = middle + 1
+          else
+            return backend
+          end
+        end
+        return "-"
+      end)
+
 validationTests:
   gateway-routes:
     description: The listeners of a Gateway get ports, and a reference into another namespace needs a grant.
@@ -360,3 +448,60 @@ validationTests:
       - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/ shop_web_80' }
       - { type: contains, target: 'map:paths', pattern: '^g\w+/shop\.test/bank/ _500' }
       - { type: contains, target: events, pattern: '^HTTPRoute guest/app RefNotPermitted: ' }
+
+  gateway-guards:
+    description: The guards of policies for a listener and for a rule refuse requests.
+    requires: [gateways, httproutes, haproxyroutepolicies]
+    needs: { frontend: frontend-bind- }
+    settings:
+      gateway: { controllerName: example.test/controller, addresses: [''], services: { enabled: false } }
+    fixtures:
+      gatewayclasses:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: GatewayClass
+          metadata: { name: test }
+          spec: { controllerName: example.test/controller }
+      gateways:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: Gateway
+          metadata: { name: main, namespace: shop }
+          spec:
+            gatewayClassName: test
+            listeners:
+              - { name: public, port: 64080, protocol: HTTP }
+              - { name: office, port: 64080, protocol: HTTP, hostname: office.test }
+      httproutes:
+        - apiVersion: gateway.networking.k8s.io/v1
+          kind: HTTPRoute
+          metadata: { name: app, namespace: shop }
+          spec:
+            parentRefs: [{ name: main }]
+            rules:
+              - backendRefs: [{ name: web, port: 80 }]
+              - { name: admin, matches: [{ path: { value: /admin } }], backendRefs: [{ name: web, port: 80 }] }
+      haproxyroutepolicies:
+        - apiVersion: haproxy-haptic.org/v1alpha1
+          kind: HAProxyRoutePolicy
+          metadata: { name: office, namespace: shop }
+          spec: { targetRefs: [{ kind: Gateway, name: main, sectionName: office }], enforce: true, allow: [192.0.2.0/24] }
+        - apiVersion: haproxy-haptic.org/v1alpha1
+          kind: HAProxyRoutePolicy
+          metadata: { name: admin, namespace: shop }
+          spec: { targetRefs: [{ kind: HTTPRoute, name: app, sectionName: admin }], basicAuth: { secretName: users } }
+      gatewaySecrets:
+        # ann:{PLAIN}open
+        - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { auth: YW5uOntQTEFJTn1vcGVu } }
+      services:
+        - { apiVersion: v1, kind: Service, metadata: { name: web, namespace: shop }, spec: { ports: [{ port: 80 }] } }
+      endpointslices:
+        - apiVersion: discovery.k8s.io/v1
+          kind: EndpointSlice
+          metadata: { name: web-1, namespace: shop, labels: { kubernetes.io/service-name: web } }
+          addressType: IPv4
+          ports: [{ port: 8080 }]
+          endpoints: [{ addresses: [10.0.0.1] }]
+    assertions:
+      - { type: routes, request: { bind: ':64080', host: office.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { bind: ':64080', host: shop.test, path: /admin }, expect: { served: false } }
+      - { type: routes, request: { bind: ':64080', host: office.test, path: /admin, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: false } }
+      - { type: routes, request: { bind: ':64080', host: shop.test, path: /admin, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: true }, needs: { frontend: frontend-routed- } }

@@ -101,6 +101,8 @@ plugins:
             backendtlspolicies/status,
           ]
         verbs: [patch]
+      - { apiGroups: [haproxy-haptic.org], resources: [haproxyroutepolicies], verbs: [get] }
+      - { apiGroups: [haproxy-haptic.org], resources: [haproxyroutepolicies/status], verbs: [patch] }
       # Each Gateway has a Service in its own namespace.
       - { apiGroups: [''], resources: [services], verbs: [get, create, patch, delete] }
       - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, create, patch, delete] }

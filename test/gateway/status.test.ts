@@ -49,7 +49,7 @@ test.each([
   [{ filters: [auth({ http: { allowedResponseHeaders: ['Proxy-Authorization'] } })] }, DROPPED],
   [{ filters: [auth({}), auth({})] }, DROPPED],
   [{ filters: [redirect({ path: { type: 'ReplaceFullPath', replaceFullPath: 'login' } })] }, DROPPED],
-  [{ filters: [policy('typo')] }, DROPPED],
+  [{ filters: [policy('typo')] }, 'ResolvedRefs False InvalidPolicy'],
   [
     {
       filters: [

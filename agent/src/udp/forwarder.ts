@@ -62,7 +62,7 @@ export class UdpForwarder {
       try {
         const listener = this.#listeners.get(keyOf(port)) ?? (await UdpListener.open(port, this.#pool));
         this.#listeners.set(keyOf(port), listener);
-        listener.setTargets(port.targets);
+        listener.setTargets(port.guarded?.targets ?? port.targets, port.guarded?.clients);
       } catch (error) {
         problems.push((error as Error).message);
       }

@@ -1,11 +1,13 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
+import { isWithin, proxyHeader } from './addresses.ts';
 import type { FlowPool, FlowUser } from './flow-pool.ts';
 import { chooseServer, keyOf, type Endpoint, type UdpTarget } from './ports.ts';
 
 /** A client's session with one server. Each flow has its own upstream socket, which maps replies back to the client. */
 interface Flow {
+  readonly client: Endpoint;
   readonly server: Endpoint;
   readonly socket: Socket;
   readonly idle: NodeJS.Timeout;
@@ -23,6 +25,9 @@ export class UdpListener implements FlowUser {
   /** The session of each client, least recently used first. */
   readonly #flows = new Map<string, Flow>();
   #targets: readonly UdpTarget[] = [];
+  #clients: string | undefined;
+  /** The servers that get the PROXY protocol. */
+  #proxied = new Set<string>();
   #turn = 0;
 
   private constructor(socket: Socket, pool: FlowPool) {
@@ -44,10 +49,17 @@ export class UdpListener implements FlowUser {
     return new UdpListener(socket, pool);
   }
 
-  setTargets(targets: readonly UdpTarget[]): void {
+  /** @param clients The ranges of addresses that are served; undefined for all. */
+  setTargets(targets: readonly UdpTarget[], clients?: string): void {
     this.#targets = targets;
+    this.#clients = clients;
+    this.#proxied = new Set(targets.flatMap(({ proxyProtocol, servers }) => (proxyProtocol ? servers.map(keyOf) : [])));
     const wanted = new Set(targets.flatMap(({ weight, servers }) => (weight > 0 ? servers.map(keyOf) : [])));
-    for (const [key, { server }] of this.#flows) if (!wanted.has(keyOf(server))) this.#end(key);
+    for (const [key, { server, client }] of this.#flows) if (!wanted.has(keyOf(server)) || !this.#admits(client)) this.#end(key);
+  }
+
+  #admits({ address }: Endpoint): boolean {
+    return this.#clients === undefined || isWithin(this.#clients, address);
   }
 
   endIdlest(): void {
@@ -59,18 +71,21 @@ export class UdpListener implements FlowUser {
     await this.#socket[Symbol.asyncDispose]();
   }
 
-  #forward(data: Buffer, client: Endpoint): void {
+  #forward(payload: Buffer, client: Endpoint): void {
     const key = keyOf(client);
     const flow = this.#flows.get(key) ?? this.#begin(key, client);
     if (flow === undefined) return;
     this.#flows.delete(key);
     this.#flows.set(key, flow);
     flow.idle.refresh();
+    const isProxied = this.#proxied.size > 0 && this.#proxied.has(keyOf(flow.server));
+    const data = isProxied ? Buffer.concat([proxyHeader(client, this.#socket.address()), payload]) : payload;
     if (flow.waiting !== undefined) flow.waiting.push(data);
     else if (flow.socket.getSendQueueCount() < MOST_QUEUED) flow.socket.send(data);
   }
 
   #begin(key: string, client: Endpoint): Flow | undefined {
+    if (!this.#admits(client)) return undefined;
     const server = chooseServer(this.#targets, this.#turn++);
     if (server === undefined) return undefined;
     this.#pool.take(this);
@@ -78,7 +93,7 @@ export class UdpListener implements FlowUser {
     const end = (): void => {
       if (this.#flows.get(key) === flow) this.#end(key);
     };
-    const flow: Flow = { server, socket, idle: setTimeout(end, this.#pool.idleMs), waiting: [] };
+    const flow: Flow = { client, server, socket, idle: setTimeout(end, this.#pool.idleMs), waiting: [] };
     // After "port unreachable" the next datagram of the client goes to another server.
     socket.on('error', end);
     socket.on('connect', () => {

@@ -60,8 +60,8 @@ export interface ProposalOptions {
 }
 
 export type ProposalAnswer =
-  /** Findings are warnings for the author of the change. */
-  | { readonly allowed: true; readonly findings: readonly Finding[] }
+  /** Findings are warnings for the author of the change. `events` are the other Events that the object would get, if any. */
+  | { readonly allowed: true; readonly findings: readonly Finding[]; readonly events?: readonly { readonly reason: string; readonly message: string }[] }
   /** `error` is `Refused` if the change is invalid, and `Retry` if a validator gave no answer. */
   | { readonly allowed: false; readonly error: Error };
 

@@ -36,7 +36,8 @@ export async function answerOf(
 ): Promise<ProposalAnswer> {
   const { rendered, verdict } = await pipeline.validate(rendering, context, haproxy);
   const warnings = annotationEvents(rendered, proposal).map(warningOf);
-  const allowed = { allowed: true, findings: [...verdict.findings, ...warnings] } as const;
+  const events = eventsOf(rendered, proposal).filter((event) => !isAboutAnnotation(event));
+  const allowed = { allowed: true, findings: [...verdict.findings, ...warnings], ...(events.length > 0 && { events }) } as const;
   if (verdict.kind === 'passed' || 'delete' in proposal) return allowed;
   const isKnown = verdict.kind === 'refused' && (await isRefusedAlready(pipeline, served, rendered, context));
   return isKnown ? allowed : { allowed: false, error: verdictError(verdict) };
@@ -56,11 +57,17 @@ export function annotationError(rendered: Rendered, proposal: Proposal): Refused
 }
 
 /** A render's events about annotations of the proposed object. Bad annotations do not fail a render, so admission reads these events. */
-function annotationEvents({ plan }: Rendered, proposal: Proposal): readonly PlannedEvent[] {
+function annotationEvents(rendered: Rendered, proposal: Proposal): readonly PlannedEvent[] {
+  return eventsOf(rendered, proposal).filter(isAboutAnnotation);
+}
+
+const isAboutAnnotation = ({ reason }: PlannedEvent): boolean => reason.startsWith('Annotation');
+
+function eventsOf({ plan }: Rendered, proposal: Proposal): readonly PlannedEvent[] {
   if ('delete' in proposal) return [];
   const name = describeRef(refOf(proposal.object));
   return plan.events.filter(
-    ({ object, reason }) => reason.startsWith('Annotation') && describeRef(object) === name,
+    ({ object }) => describeRef(object) === name,
   );
 }
 

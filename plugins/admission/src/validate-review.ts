@@ -11,6 +11,7 @@ import {
   type ProposalOptions,
   type StoreView,
 } from '@haptic/core/contract';
+import { withOwnFaults } from './gateway-api.ts';
 import { apiVersionOf, proposedObject, type ReviewAnswer, type ReviewRequest } from './review.ts';
 import { isSelected, namesItsSecret } from './selection.ts';
 
@@ -44,7 +45,7 @@ export async function validateReview(
   });
   let warnings: readonly string[] = [];
   for (const one of proposals) {
-    const answer = await validate(() => controller.validateProposal(one, signal, options), signal);
+    const answer = await validate(request, () => controller.validateProposal(one, signal, options), signal);
     if (!answer.allowed) return answer;
     warnings = [...warnings, ...(answer.warnings ?? [])];
   }
@@ -81,10 +82,10 @@ function proposal(
   return isHere ? [{ watch, delete: { namespace, name } }] : [];
 }
 
-async function validate(ask: () => Promise<ProposalAnswer>, signal: AbortSignal): Promise<ReviewAnswer> {
+async function validate(request: ReviewRequest, ask: () => Promise<ProposalAnswer>, signal: AbortSignal): Promise<ReviewAnswer> {
   try {
     const answer = await ask();
-    if (answer.allowed) return { allowed: true, warnings: answer.findings.map(describe) };
+    if (answer.allowed) return withOwnFaults(request, answer, answer.findings.map(describe));
     return answer.error instanceof Refused
       ? { allowed: false, code: 403, message: answer.error.message }
       : unanswered(answer.error.message);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { WatchContent } from '@haptic/core/contract';
 import type { Manifest } from '@haptic/kube';
+import { GATEWAY_GROUP } from './gateway-api.ts';
 import { celText, fieldCondition, namespaceSelector, objectSelector } from './selection.ts';
 
 export interface WebhookTarget {
@@ -71,7 +72,8 @@ export function webhookConfiguration(
       clientConfig,
       admissionReviewVersions: ['v1'],
       sideEffects: 'None',
-      failurePolicy: 'Fail',
+      // A route names no class, so routes of other controllers are sent too, and must not depend on this one.
+      failurePolicy: watch.apiVersions.some((one) => one.startsWith(`${GATEWAY_GROUP}/`)) ? 'Ignore' : 'Fail',
       matchPolicy: 'Equivalent',
       timeoutSeconds: Math.max(10, Math.ceil(deadlineMs / 1_000) + 1),
       rules: [rule(watch)],

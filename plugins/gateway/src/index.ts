@@ -7,7 +7,7 @@ import {
   TEMPLATE_NAMES,
 } from '@haptic/core/contract';
 import { PUBLICATIONS } from '@haptic/publish';
-import { COMPILATIONS, ROUTES } from '@haptic/routing';
+import { COMPILATIONS, LAST_GOOD_CERTIFICATES, ROUTES } from '@haptic/routing';
 import { z } from 'zod';
 import { objectChecks } from './api/checks.ts';
 import { routeInterests } from './api/route-interests.ts';
@@ -17,10 +17,10 @@ import { gatewayGlobal } from './haproxy/global.ts';
 import { sourcePorts } from './haproxy/source-ports.ts';
 import { ModelReader } from './model.ts';
 import { authorityInterests } from './policies/authority-interests.ts';
-import { policyInterest } from './policies/route-policy.ts';
+import { policyInterest } from './policies/policy-spec.ts';
 import { Statuses } from './status/statuses.ts';
 
-export { POLICY_KIND, routePolicySpec } from './policies/route-policy.ts';
+export { POLICY_KIND, routePolicySpec } from './policies/policy-spec.ts';
 
 /**
  * Translates the objects of Gateway API into routes, listeners, Services and statuses. It is idle without the template
@@ -39,6 +39,7 @@ export default definePlugin({
     const reader = new ModelReader({
       impliedClass: serveWithoutClasses ? 'haptic' : undefined,
       isUnchecked: checks !== undefined,
+      lastGood: context.tryUse(LAST_GOOD_CERTIFICATES),
     });
     context.use(ROUTES).add({
       name: 'gateway',
@@ -47,8 +48,8 @@ export default definePlugin({
         return model ? sourcePorts(model) : [];
       },
       routes(input) {
-        const { routes = [], listeners = [], warnings = [] } = reader.read(input) ?? {};
-        return { routes, listeners, warnings };
+        const { routes = [], listeners = [], warnings = [], hasScopes = false, clients } = reader.read(input) ?? {};
+        return { routes, listeners, warnings, hasScopes, proxies: clients?.proxies ?? [] };
       },
     });
     context.use(TEMPLATE_NAMES).global(gatewayGlobal(reader));

@@ -1,6 +1,6 @@
 import type { RenderInput, StoreView } from '@haptic/core/contract';
-import { joined, lastResult, perObject, perStore } from '@haptic/collections';
-import type { Listener, RouteSet, RouteWarning } from '@haptic/routing';
+import { joined, lastResult, perObject, perStore, sameItems } from '@haptic/collections';
+import type { LastGood, Listener, RouteSet, RouteWarning } from '@haptic/routing';
 import { ToleratedViolations } from './api/checks.ts';
 import { Fault } from './api/common.ts';
 import { reachabilityOf, type Reachability } from './gateways/addresses.ts';
@@ -8,6 +8,9 @@ import type { Gateway, Parent } from './gateways/gateway.ts';
 import type { RouteParents } from './gateways/route-parents.ts';
 import type { Sockets } from './gateways/sockets.ts';
 import { TopologyReader, type Topology } from './gateways/topology.ts';
+import { clientOptions, NO_CLIENT_OPTIONS, type ClientOptions } from './policies/clients.ts';
+import { policyOutcomes, type PolicyOutcome } from './policies/outcomes.ts';
+import type { Policy } from './policies/resolve-policy.ts';
 import type { Cluster } from './reading/cluster.ts';
 import { routeListener } from './routes/http-rule.ts';
 import { RouteLists, type TranslatedRoutes } from './routes/route-lists.ts';
@@ -17,6 +20,8 @@ import { readSettings } from './settings.ts';
 /** The translation of all Gateway API objects in one snapshot of the store. */
 export interface Model extends RouteSet, TranslatedRoutes {
   readonly topology: Topology;
+  readonly policies: readonly PolicyOutcome[];
+  readonly clients: ClientOptions;
   readonly reachability: ReadonlyMap<Gateway, Reachability>;
 }
 
@@ -27,28 +32,31 @@ export interface ReaderOptions {
   readonly impliedClass?: string | undefined;
   /** True if no API server has checked the objects. */
   readonly isUnchecked?: boolean;
+  readonly lastGood?: { readonly lookup: LastGood } | undefined;
 }
 
 export class ModelReader {
   readonly #stateOf: (view: StoreView) => StoreModel;
+  readonly #lastGood: ReaderOptions['lastGood'];
   readonly #liveOf: (view: StoreView) => TopologyReader;
   readonly #models = new WeakMap<StoreView, { readonly config: object; readonly model: Model | undefined }>();
 
   constructor(options: ReaderOptions = {}) {
+    this.#lastGood = options.lastGood;
     this.#stateOf = perStore(() => new StoreModel(options));
     this.#liveOf = perStore(() => new TopologyReader(options.impliedClass));
   }
 
   /** The topology for the Services of Gateways; undefined if they get none. Its views are not those of renders, so it has its own state. */
   withServices(input: Input): Topology | undefined {
-    const cluster = clusterOf(input);
+    const cluster = clusterOf(input, this.#lastGood?.lookup);
     return cluster?.settings.gateway.services.enabled ? this.#liveOf(input.view).read(cluster) : undefined;
   }
 
   read(input: Input): Model | undefined {
     const { view, config } = input;
     if (this.#models.get(view)?.config !== config) {
-      const cluster = clusterOf(input);
+      const cluster = clusterOf(input, this.#lastGood?.lookup);
       const budget = Number(config.controller.budgets['routes'] ?? Infinity);
       this.#models.set(view, { config, model: cluster && this.#stateOf(view).read(cluster, budget) });
     }
@@ -57,9 +65,9 @@ export class ModelReader {
 }
 
 /** Undefined without the template library "gateway". Its watch `gatewayNamespaces` tells, since operators may have one named `gateways`. */
-function clusterOf({ view, config }: Input): Cluster | undefined {
+function clusterOf({ view, config }: Input, lastGood: LastGood | undefined): Cluster | undefined {
   return view.watches.includes('gatewayNamespaces')
-    ? { view, settings: readSettings(config.settings) }
+    ? { view, settings: readSettings(config.settings), lastGood }
     : undefined;
 }
 
@@ -72,28 +80,40 @@ class StoreModel {
   readonly #warnings = lastResult((gateways: readonly Gateway[], sockets: Sockets) =>
     gateways.flatMap((gateway) => gatewayWarnings(gateway, sockets)),
   );
+  #clients: { readonly inputs: readonly unknown[]; readonly options: ClientOptions } | undefined;
 
   constructor({ impliedClass, isUnchecked }: ReaderOptions) {
     this.#topology = new TopologyReader(impliedClass);
     this.#violations = isUnchecked ? new ToleratedViolations() : undefined;
   }
 
+  #clientOptions(topology: Topology, policies: readonly Policy[]): ClientOptions {
+    const inputs = [topology.sockets, topology.settings, ...policies];
+    if (!this.#clients || !sameItems(inputs, this.#clients.inputs)) this.#clients = { inputs, options: clientOptions(topology) };
+    return this.#clients.options;
+  }
+
   read(cluster: Cluster, budget: number): Model {
     const topology = this.#topology.read(cluster);
     const { gateways, sockets, ignored, parents } = topology;
     const lists = this.#routes.read(topology, budget);
+    const policies = policyOutcomes(topology);
     const warnings = joined([
       [...ignored].flatMap(([object, fault]) => warningsOf(object, [fault])),
       this.#warnings(gateways, sockets),
       this.#violations?.read(topology) ?? [],
       lists.warnings,
+      policies.flatMap((one) => one.warnings),
     ]);
     // Only statuses need the addresses of Gateways. Reading them during the render makes it depend on each Gateway's Service, so that a
     // change of that Service triggers a new render.
     const reachability = new Map(
       gateways.map((gateway) => [gateway, reachabilityOf(gateway, sockets, topology)]),
     );
-    return { ...lists, topology, warnings, reachability, listeners: this.#listeners(parents) };
+    const hasScopes = policies.some(({ isEnforced }) => isEnforced);
+    const forClients = policies.flatMap((one) => one.forClients);
+    const clients = forClients.length === 0 ? NO_CLIENT_OPTIONS : this.#clientOptions(topology, forClients);
+    return { ...lists, clients, policies, hasScopes, topology, warnings, reachability, listeners: this.#listeners(parents) };
   }
 }
 

@@ -1,4 +1,4 @@
-import { parseDuration, Refused, type JsonObject } from '@haptic/core/contract';
+import { parseDuration, Refused, size, type JsonObject } from '@haptic/core/contract';
 import { longestDuration } from '@haptic/routing';
 import { z } from 'zod';
 import { port } from './api/common.ts';
@@ -27,7 +27,19 @@ const schema = z.object({
       ),
   }),
   listeners,
-  ssl: z.object({ listeners }).prefault({}),
+  ssl: z
+    .object({
+      listeners,
+      minVersion: z.string().catch('TLSv1.2'),
+      ocsp: z.enum(['trusted', 'all', 'none']).catch('none'),
+      http3: z.object({ enabled: z.boolean() }).catch({ enabled: false }),
+    })
+    .prefault({ minVersion: 'TLSv1.2', ocsp: 'none', http3: { enabled: false } }),
+  trustedProxies: z.array(z.string()).catch([]),
+  features: z.object({ enforced: z.record(z.string(), z.unknown()) }).catch({ enforced: {} }),
+  limits: z.object({ headerBytes: size }).catch({ headerBytes: 15_360 }),
+  /** Set in validation tests: where HAProxy listens in place of an address. */
+  movedBinds: z.record(z.string(), z.string()).catch({}),
   timeouts: z.record(z.string(), z.unknown()).default({}),
   externalNames: z.boolean().default(false),
   serverKeywords: z.string().default(''),

@@ -1,6 +1,7 @@
 import { definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
 import { z } from 'zod';
 import { keptStandIns } from './certificates/kept-stand-ins.ts';
+import { LAST_GOOD_CERTIFICATES } from './certificates/last-good.ts';
 import { Compilations, COMPILATIONS } from './compilations.ts';
 import { registerFeature } from './features/registry.ts';
 import { FEATURES } from './features/service.ts';
@@ -24,6 +25,8 @@ export { keyTypeRank, MOST_EXCEPTIONS } from './certificates/exceptions.ts';
 export { compareText } from './match/precedence.ts';
 export { longestDuration } from './features/value-schemas.ts';
 export { ServiceSlices } from './backends/service-slices.ts';
+export { LAST_GOOD_CERTIFICATES, type LastGood } from './certificates/last-good.ts';
+export { isStapled } from './certificates/ocsp.ts';
 export { readKeyPair } from './certificates/key-pair.ts';
 export { readAuthorities, readRevocations } from './certificates/authorities.ts';
 export type { UsedBackend } from './backends/used-backend.ts';
@@ -39,7 +42,10 @@ export type * from './features/model.ts';
 export { featuresProblem, isFromPlugin, registeredFeatures } from './features/registry.ts';
 export { FEATURES, type FeatureRegistry } from './features/service.ts';
 export { STAGES, type Stage } from './features/stages.ts';
-export { tlsKeywords } from './features/server-keywords.ts';
+export { asWritten, NamedService, writtenForm } from './features/written-form.ts';
+export { admittedRanges } from './features/networks.ts';
+export { handshakeProblem, handshakeWords } from './certificates/handshake-options.ts';
+export { proxyKeyword, tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
 export type { Routing } from './templates/routing.ts';
 export { objectRef, readEndpointSlice, readService } from './model/kube-objects.ts';
@@ -56,7 +62,7 @@ export type {
   RouteOrigin,
   Target,
 } from './model/route.ts';
-export { ROUTES, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
+export { ROUTES, type PortProxies, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
 export { COMPILATIONS, type Compilation } from './compilations.ts';
 export type { SourcePort, StreamRoute } from './model/source-port.ts';
 export { canonicalPath, forwardedPath, sentPath } from './model/path.ts';
@@ -111,6 +117,8 @@ export default definePlugin({
     });
     const checks = context.tryUse(OBJECT_CHECKS);
     for (const check of objectChecks) checks?.add(check);
-    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations, keptStandIns(context)));
+    const standIns = keptStandIns(context);
+    context.provide(LAST_GOOD_CERTIFICATES, standIns.lastGood);
+    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations, standIns));
   },
 });

@@ -12,12 +12,21 @@ export interface RouteWarning {
   readonly message: string;
 }
 
+/** The trusted proxies of one port, in place of `settings.trustedProxies`. */
+export interface PortProxies {
+  readonly portKey: string;
+  readonly networks: readonly string[];
+}
+
 /** The routes of a source for one render. Unchanged routes must be the same objects as in the render before. */
 export interface RouteSet {
   readonly routes: readonly Route[];
   /** All listeners of the source. One without routes answers 404 for its hosts. */
   readonly listeners: readonly Listener[];
   readonly warnings: readonly RouteWarning[];
+  /** True if a route's `listener` may have a scope that its equal in `listeners` lacks. */
+  readonly hasScopes?: boolean;
+  readonly proxies?: readonly PortProxies[];
   readonly certificates?: readonly CertificateClaim[];
   readonly hostTls?: readonly HostTls[];
 }

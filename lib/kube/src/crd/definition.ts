@@ -18,6 +18,7 @@ export interface KindDefinition {
   readonly plural: string;
   readonly shortNames: readonly string[];
   readonly description: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly spec: z.ZodType;
   readonly status?: z.ZodType;
   /** CEL rules by the path of the object that they validate: `spec`, `spec.watchedResources.*`. */
@@ -34,11 +35,11 @@ export interface KindGroup {
 
 /** The manifest of a CustomResourceDefinition. */
 export function customResourceDefinition({ group, version }: KindGroup, definition: KindDefinition): object {
-  const { kind, plural, shortNames } = definition;
+  const { kind, plural, shortNames, labels } = definition;
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${group}` },
+    metadata: { name: `${plural}.${group}`, ...(labels && { labels }) },
     spec: {
       group,
       scope: 'Namespaced',

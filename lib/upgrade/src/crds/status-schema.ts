@@ -25,3 +25,17 @@ export const configStatus = z.strictObject({
     .exactOptional()
     .describe('All errors of this generation, up to 50, with secrets redacted.'),
 });
+
+const ancestor = z.strictObject({
+  ancestorRef: z
+    .strictObject({ group: z.string(), kind: z.string(), namespace: z.string(), name: z.string(), sectionName: z.string() })
+    .partial()
+    .describe('A Gateway, or a target that was not found.'),
+  controllerName: z.string().describe('The controller that wrote this entry.'),
+  conditions: z.array(condition).max(8).describe('`Accepted`, `ResolvedRefs` and `Programmed`.'),
+});
+
+/** `PolicyStatus` of Gateway API. */
+export const policyStatus = z.strictObject({
+  ancestors: z.array(ancestor).max(16).exactOptional().describe('The effect on each Gateway that the policy reaches.'),
+});

@@ -3,7 +3,7 @@ import { ListInput } from '@haptic/collections';
 import { objectCheck, objectRef, type RouteWarning } from '@haptic/routing';
 import { z } from 'zod';
 import { backendTlsSpec } from '../policies/backend-tls.ts';
-import { POLICY_KIND, checkedPolicySpec } from '../policies/route-policy.ts';
+import { POLICY_KIND, policyInFolder } from '../policies/policy-spec.ts';
 import { watchOf, type Cluster } from '../reading/cluster.ts';
 import { GROUP, withoutNulls } from './common.ts';
 import { violationsOf } from './definitions/index.ts';
@@ -27,7 +27,7 @@ export const objectChecks = [
     const schema = z.object({ spec: z.preprocess(withoutNulls, spec) });
     return API_VERSIONS.map((apiVersion) => asApiServer(objectCheck(apiVersion, kind, schema)));
   }),
-  objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, z.object({ spec: checkedPolicySpec })),
+  objectCheck(POLICY_KIND.apiVersion, POLICY_KIND.kind, policyInFolder),
 ];
 
 /** @param readable Whether the translation can read the object, which the definitions' patterns ensure in a cluster. */

@@ -1,5 +1,5 @@
 import type { KubeObject, SecurityFields } from '@haptic/core/contract';
-import { POLICY_KIND } from '../policies/route-policy.ts';
+import { POLICY_KIND } from '../policies/policy-spec.ts';
 import { checksAccess } from '../routes/invalid-regexes.ts';
 import { API_VERSIONS } from './checks.ts';
 import { isFault } from './common.ts';

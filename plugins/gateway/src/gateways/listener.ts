@@ -66,7 +66,7 @@ export function resolveListener(
     clients,
     certificates: withoutFaults(certificates),
     refusal: unsupported(spec) ?? noAuthority,
-    unresolved: fault ?? certificates.find(isFault) ?? clients?.fault,
+    unresolved: fault ?? certificates.map((one) => (isFault(one) ? one : one.fault)).find(isFault) ?? clients?.fault,
   };
 }
 
@@ -103,7 +103,7 @@ function certificatesOf(
   const { certificateRefs } = spec.tls;
   if (certificateRefs.length === 0)
     return [new Fault('InvalidCertificateRef', 'tls.certificateRefs is empty')];
-  return certificateRefs.map((ref) => certificateOf(owner, ref, 'InvalidCertificateRef', lookups));
+  return certificateRefs.map((ref) => certificateOf(owner, ref, 'InvalidCertificateRef', lookups, true));
 }
 
 function clientsOf(listener: ListenerSpec, { object, spec }: Parent, lookups: Lookups) {

@@ -6,6 +6,7 @@ import { GROUP, isFault, namespaceOf } from '../api/common.ts';
 import { watchOf, type Cluster } from '../reading/cluster.ts';
 import type { Settings } from '../settings.ts';
 import { wantedAddresses, type Gateway } from './gateway.ts';
+import { http3Ports } from './http3.ts';
 import type { Sockets } from './sockets.ts';
 
 const LONGEST_LABEL = 63;
@@ -29,6 +30,7 @@ export function liveService({ object }: Gateway, cluster: Cluster): KubeObject |
  * selector cannot find the HAProxy pods, which are in another namespace.
  */
 export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster): readonly PluginResource[] {
+  const quic = http3Ports(gateway, sockets, cluster.settings);
   const ports = gateway.ports.flatMap((port) => {
     const socket = sockets.get(port);
     if (socket === undefined || isFault(socket)) return [];
@@ -39,6 +41,7 @@ export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster
         port: port.number,
         targetPort: socket.port,
       },
+      ...(quic.includes(port) ? [{ name: `quic-${port.number}`, protocol: 'UDP', port: port.number, targetPort: socket.port }] : []),
     ];
   });
   const live = liveService(gateway, cluster);

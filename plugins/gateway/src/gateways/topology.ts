@@ -35,6 +35,7 @@ const WATCHES = [
   'referencegrants',
   'gatewayNamespaces',
   'gatewaySecrets',
+  'certificates',
   'gatewayConfigMaps',
   'gatewaySlices',
 ];
@@ -58,7 +59,7 @@ export class TopologyReader {
   }
 
   read(cluster: Cluster): Topology {
-    const inputs = [cluster.settings, ...WATCHES.map((name) => watchOf(cluster, name))];
+    const inputs = [cluster.settings, cluster.lastGood, ...WATCHES.map((name) => watchOf(cluster, name))];
     if (!sameItems(inputs, this.#inputs)) this.#last = this.#resolve(cluster);
     this.#inputs = inputs;
     return { ...cluster, ...this.#last! };

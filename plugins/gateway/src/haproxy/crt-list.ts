@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
-import { joined, orEqual, perObject } from '@haptic/collections';
+import { joined, lastResult, orEqual, perObject } from '@haptic/collections';
 import { hostKey, keyTypeRank, MOST_EXCEPTIONS, parseHost } from '@haptic/routing';
 import { namespaceOf } from '../api/common.ts';
 import type { Port } from '../gateways/gateway.ts';
@@ -21,7 +21,11 @@ export interface CrtLine extends CrtFile {
   readonly file: CrtFile;
   readonly keyType: string;
   readonly filters: readonly string[];
+  /** Such as `ssl-min-ver TLSv1.3`. */
+  readonly options: string;
 }
+
+export type CrtOptions = (listener: GatewayListener, secret: KubeObject) => string;
 
 const fileOf = perObject((secret: KubeObject): CrtFile =>
   Object.freeze({
@@ -33,7 +37,7 @@ const fileOf = perObject((secret: KubeObject): CrtFile =>
 const known = new WeakMap<GatewayListener, readonly CrtLine[]>();
 
 /** The crt-list for a port's HTTPS or TLS listeners. A server name always gets the certificate of the listener that matches it. */
-export function crtList(port: Port, protocol: 'HTTPS' | 'TLS'): readonly CrtLine[] {
+export function crtList(port: Port, protocol: 'HTTPS' | 'TLS', optionsOf: CrtOptions = () => ''): readonly CrtLine[] {
   const lists: (readonly CrtLine[])[] = [];
   for (const listener of port.listeners.values()) {
     if (listener.protocol !== protocol || !isUsable(listener)) continue;
@@ -41,12 +45,16 @@ export function crtList(port: Port, protocol: 'HTTPS' | 'TLS'): readonly CrtLine
     // The lines of an exact hostname do not depend on the other listeners.
     if (kind !== 'exact' || !known.has(listener))
       known.set(listener, orEqual(linesOf(listener, port), known.get(listener)));
+    const lines = known.get(listener)!.map((line) => withOptions(line, optionsOf(listener, line.secret)));
     // The listener without a hostname comes first, because HAProxy uses the first line for unknown server names.
-    if (kind === 'any') lists.unshift(known.get(listener)!);
-    else lists.push(known.get(listener)!);
+    if (kind === 'any') lists.unshift(lines);
+    else lists.push(lines);
   }
   return withExceptions(joined(lists));
 }
+
+const variantOf = perObject((line: CrtLine) => lastResult((options: string) => Object.freeze({ ...line, options })));
+const withOptions = (line: CrtLine, options: string): CrtLine => (options === '' ? line : variantOf(line)(options));
 
 function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
   const taken = new Set<string>();
@@ -64,7 +72,7 @@ function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
     for (const name of names) taken.add(`${keyType} ${name}`);
     const file = fileOf(secret);
     const lines = Map.groupBy(names, (_, index) => Math.floor(index / NAMES_PER_LINE)).values();
-    return Array.from(lines, (filters) => Object.freeze({ ...file, file, keyType, filters }));
+    return Array.from(lines, (filters) => Object.freeze({ ...file, file, keyType, filters, options: '' }));
   });
 }
 

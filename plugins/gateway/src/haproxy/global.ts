@@ -1,10 +1,13 @@
 import type { TemplateGlobal } from '@haptic/core/contract';
 import { lastResult, NONE, perStore } from '@haptic/collections';
 import type { MapEntry } from '@haptic/routing';
+import type { Gateway, Port } from '../gateways/gateway.ts';
+import { http3Ports } from '../gateways/http3.ts';
 import type { Sockets } from '../gateways/sockets.ts';
 import type { Model, ModelReader } from '../model.ts';
-import { longestSilence } from '../settings.ts';
-import { connectionPorts, plainPorts } from './ports.ts';
+import { longestSilence, type Settings } from '../settings.ts';
+import type { CrtOptions } from './crt-list.ts';
+import { boundAt, connectionPorts, crtOptions, ownSockets, plainPorts } from './ports.ts';
 import { StreamLists } from './streams.ts';
 
 const members = [
@@ -14,9 +17,12 @@ const members = [
     doc: 'Ports for HTTPS, TLS and TCP: `{key, binds, isStream, isTls, https, terminated, clients, objects}` each.',
   },
   { name: 'mayResume', doc: 'By key, whether a port may have session tickets: it checks no clients.' },
+  { name: 'quicPorts', doc: 'Ports with HTTP/3: `{key, binds, number}` each, with the number that clients use.' },
+  { name: 'identityPorts', doc: 'The keys of all ports of Gateways that check client certificates.' },
   { name: 'certificates', doc: 'The certificates of all ports: `{name, secret}` each.' },
   { name: 'grpcPorts', doc: 'Entries of gateway-grpc.map.' },
   { name: 'streams', doc: 'Entries of gateway-streams.map.' },
+  { name: 'sources', doc: 'Entries of gateway-sources.map.' },
   {
     name: 'backends',
     doc: 'Backends of TLSRoutes and TCPRoutes: `{name, servers, authorities, certificates, objects}` each.',
@@ -41,27 +47,39 @@ export function gatewayGlobal(reader: ModelReader): TemplateGlobal {
 
 class GlobalBuilder {
   readonly #streams = new StreamLists();
+  readonly #crtOptions = lastResult(crtOptions);
   readonly #ports = lastResult(portMembers);
   readonly #grpcEntries = lastResult((ports: readonly string[], silence: number): readonly MapEntry[] =>
     ports.map((key) => ({ key, value: String(silence), objects: NONE })),
   );
 
-  build({ topology, streams, grpcPorts }: Model): object {
+  build({ topology, streams, grpcPorts, clients }: Model): object {
     return {
       plainPorts: plainPorts(topology),
       grpcPorts: this.#grpcEntries(grpcPorts, longestSilence(topology.settings)),
-      ...this.#ports(topology.sockets),
+      ...this.#ports(topology.gateways, topology.sockets, topology.settings, this.#crtOptions(topology.settings, clients.handshakes)),
       ...this.#streams.read(streams, topology),
     };
   }
 }
 
-function portMembers(sockets: Sockets): object {
-  const ports = connectionPorts(sockets);
+function portMembers(gateways: readonly Gateway[], sockets: Sockets, settings: Settings, optionsOf: CrtOptions): object {
+  const ports = connectionPorts(sockets, settings, optionsOf);
+  const own = new Map(ownSockets(sockets));
+  const checks = ({ listeners }: Port): boolean => listeners.values().some(({ clients }) => clients);
   const lines = ports.flatMap(({ https, terminated }) => https.concat(terminated));
   return {
     ports,
     certificates: [...new Map(lines.map(({ name, file }) => [name, file])).values()],
-    mayResume: Object.fromEntries(ports.map(({ key, clients }) => [key, !clients])),
+    mayResume: Object.fromEntries(ports.flatMap(({ key, clients }) => [[key, !clients], [`${key}-tls`, true]])),
+    quicPorts: gateways
+      .flatMap((gateway) => http3Ports(gateway, sockets, settings))
+      .map((port) => {
+        const socket = own.get(port)!;
+        return { key: socket.key, binds: boundAt(socket, settings), number: settings.gateway.services.enabled ? port.number : socket.port };
+      }),
+    identityPorts: gateways
+      .filter((gateway) => gateway.ports.some(checks))
+      .flatMap((gateway) => gateway.ports.flatMap((port) => own.get(port)?.key ?? [])),
   };
 }

@@ -1,12 +1,14 @@
+import { perObject } from '@haptic/collections';
 import type { ObjectRef } from '@haptic/core/contract';
-import { objectRef } from '@haptic/routing';
+import { isStapled, objectRef, readKeyPair } from '@haptic/routing';
 import { isFault } from '../api/common.ts';
 import type { Port } from '../gateways/gateway.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
 import { httpPool } from '../gateways/pod-ports.ts';
 import { bindsOf, type Socket, type Sockets } from '../gateways/sockets.ts';
 import type { Topology } from '../gateways/topology.ts';
-import { crtList, type CrtLine } from './crt-list.ts';
+import type { Settings } from '../settings.ts';
+import { crtList, type CrtLine, type CrtOptions } from './crt-list.ts';
 
 export interface BoundPort {
   readonly key: string;
@@ -38,31 +40,43 @@ export function plainPorts(topology: Topology): readonly BoundPort[] {
   const used = ownSockets(topology.sockets).flatMap(([{ transport }, socket]) =>
     transport === 'http' ? [socket] : [],
   );
-  const byKey = new Map([...pool, ...used].map((socket) => [socket.key, bindsOf(socket)]));
+  const byKey = new Map([...pool, ...used].map((socket) => [socket.key, boundAt(socket, topology.settings)]));
   return Array.from(byKey, ([key, binds]) => ({ key, binds }));
 }
 
-const known = new WeakMap<Port, Omit<ConnectionPort, keyof BoundPort>>();
+const described = perObject((optionsOf: CrtOptions) => perObject((port: Port) => describe(port, optionsOf)));
 
-export function connectionPorts(sockets: Sockets): readonly ConnectionPort[] {
+export function connectionPorts(sockets: Sockets, settings: Settings, optionsOf: CrtOptions): readonly ConnectionPort[] {
   return ownSockets(sockets).flatMap(([port, socket]) => {
     if (port.transport !== 'tls' && port.transport !== 'tcp') return [];
-    if (!known.has(port)) known.set(port, describe(port));
-    return [{ ...known.get(port)!, key: socket.key, binds: bindsOf(socket) }];
+    return [{ ...described(optionsOf)(port), key: socket.key, binds: boundAt(socket, settings) }];
   });
+}
+
+export function boundAt(socket: Socket, { movedBinds }: Settings): readonly string[] {
+  return bindsOf(socket).map((address) => movedBinds[address] ?? address);
+}
+
+/** The options of crt-list lines: OCSP stapling, and what policies say. */
+export function crtOptions({ ssl }: Settings, handshakes: ReadonlyMap<GatewayListener, string>): CrtOptions {
+  return (listener, secret) => {
+    const pair = readKeyPair(secret);
+    const ocsp = 'responder' in pair && isStapled(pair.responder, ssl.ocsp) && 'ocsp-update on';
+    return [ocsp, handshakes.get(listener)].filter(Boolean).join(' ');
+  };
 }
 
 export function isStream({ listeners }: Port): boolean {
   return listeners.values().some(({ protocol }) => protocol === 'TLS' || protocol === 'TCP');
 }
 
-function describe(port: Port): Omit<ConnectionPort, keyof BoundPort> {
+function describe(port: Port, optionsOf: CrtOptions): Omit<ConnectionPort, keyof BoundPort> {
   const listeners = [...port.listeners.values()];
   return {
     isStream: isStream(port),
     isTls: port.transport === 'tls',
-    https: crtList(port, 'HTTPS'),
-    terminated: crtList(port, 'TLS'),
+    https: crtList(port, 'HTTPS', optionsOf),
+    terminated: crtList(port, 'TLS', optionsOf),
     clients: listeners.find(({ clients }) => clients)?.clients,
     objects: isStream(port) ? [...new Set(listeners.map(({ owner }) => objectRef(owner)))] : [],
   };

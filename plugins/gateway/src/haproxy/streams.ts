@@ -3,6 +3,7 @@ import { sha256 } from '@haptic/core/tools';
 import { Input, lastResult, ListInput, perObject, WatchInput } from '@haptic/collections';
 import {
   objectRef,
+  proxyKeyword,
   readEndpointSlice,
   readService,
   serversOf,
@@ -34,6 +35,7 @@ export interface StreamConfig {
    * a less specific listener.
    */
   readonly streams: readonly MapEntry[];
+  readonly sources: readonly MapEntry[];
   readonly backends: readonly StreamBackend[];
   /** The content of udp.json, which configures the agent's UDP forwarder. */
   readonly udp: readonly object[];
@@ -56,6 +58,10 @@ export class StreamLists {
     .map(streamEntry)
     .concat(this.#ofListeners)
     .unique(({ key }) => key);
+  readonly #sources = this.#tcp
+    .filter(({ clients }) => clients !== undefined)
+    .unique(({ clients }) => clients)
+    .flatMap(sourceEntries);
   readonly #backends = this.#tcp
     .flatMap(({ targets, origin }) =>
       targets.flatMap(({ backend }) => (backend ? [{ backend, object: origin.object }] : [])),
@@ -80,7 +86,7 @@ export class StreamLists {
     this.#keywords.set(topology.settings.serverKeywords);
     this.#services.set(watchOf(topology, 'services'));
     this.#slices.set(watchOf(topology, 'endpointslices'));
-    return { streams: this.#entries.toArray(), backends: this.#backends.toArray(), udp: this.#udp.toArray() };
+    return { streams: this.#entries.toArray(), sources: this.#sources.toArray(), backends: this.#backends.toArray(), udp: this.#udp.toArray() };
   }
 
   #udpForwards(stream: Stream): readonly object[] {
@@ -88,13 +94,16 @@ export class StreamLists {
       const servers = backend ? this.#serversFor(backend, 'UDP') : [];
       return {
         weight,
+        ...(backend?.features?.proxyProtocol && { proxyProtocol: true }),
         servers: servers
           .filter(({ state }) => state === 'ready')
           .map(({ address, port }) => ({ address, port })),
       };
     });
     const { addresses, port } = this.#udpSockets.value.get(stream.portKey)!;
-    return addresses.map((address) => ({ address: address || '0.0.0.0', port, targets }));
+    // An agent that knows no source lists finds no target.
+    const to = stream.clients === undefined ? { targets } : { targets: [], guarded: { clients: stream.clients, targets } };
+    return addresses.map((address) => ({ address: address || '0.0.0.0', port, ...to }));
   }
 
   #serversFor(ref: BackendRef, protocol: string): readonly Server[] {
@@ -109,7 +118,7 @@ export class StreamLists {
       service,
       port,
       this.#slices.of(ref.namespace, ref.service).flatMap((slice) => readEndpointSlice(slice) ?? []),
-      [...(this.#keywords.value.match(/\S+/g) ?? []), ...(tls ? tlsKeywords(tls) : [])],
+      [...(this.#keywords.value.match(/\S+/g) ?? []), ...(tls ? tlsKeywords(tls) : []), ...proxyKeyword(ref.features?.proxyProtocol)],
     );
   }
 }
@@ -124,14 +133,27 @@ const udpSockets = perObject(
 );
 
 function streamEntry(stream: Stream): MapEntry {
+  // No backend has such a name, so rules that do not check the client close the connection.
+  const check = stream.clients === undefined ? '' : `@${listId(stream.clients)}@`;
   const shares = stream.targets.map(
-    ({ backend, weight }) => `${backend ? nameOf(backend) : NOWHERE}=${weight}`,
+    ({ backend, weight }) => `${backend ? check + nameOf(backend) : NOWHERE}=${weight}`,
   );
   return Object.freeze({
     key: streamKey(stream),
     value: shares.join() || NOWHERE,
     objects: [stream.origin.object],
   });
+}
+
+const listId = (ranges: string): string => sha256(ranges).slice(0, 24);
+
+/** Map entries for a binary search: `<list>` → the number of its ranges, and `<list>/<n>` → the first and the last address of one. */
+function sourceEntries({ clients = '', origin }: Stream): readonly MapEntry[] {
+  const [id, ranges, objects] = [listId(clients), clients.match(/.{64}/g) ?? [], [origin.object]];
+  return [
+    ...ranges.map((value, index) => Object.freeze({ key: `${id}/${index + 1}`, value, objects })),
+    Object.freeze({ key: id, value: String(ranges.length), objects }),
+  ];
 }
 
 const knownEntries = new WeakMap<

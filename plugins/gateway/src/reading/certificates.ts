@@ -1,6 +1,8 @@
+import { objectKey } from '@haptic/collections';
 import type { KubeObject } from '@haptic/core/contract';
 import { readAuthorities, readKeyPair } from '@haptic/routing';
 import { Fault, isFault, namespaceOf, withoutFaults, type Reference } from '../api/common.ts';
+import { watchOf } from './cluster.ts';
 import { find, type Lookups } from './lookups.ts';
 import { missingGrant } from './permissions.ts';
 
@@ -8,6 +10,8 @@ export interface Certificate {
   readonly secret: KubeObject;
   readonly names: readonly string[];
   readonly keyType: string;
+  /** Set if the Secret is invalid, and this is its last valid revision. */
+  readonly fault?: Fault;
 }
 
 /** Resolves a certificate reference. @param reason The condition reason to report if it is invalid. */
@@ -16,6 +20,7 @@ export function certificateOf(
   ref: Reference,
   reason: string,
   lookups: Lookups,
+  mayBeFormer = false,
 ): Certificate | Fault {
   const { group, kind, name, namespace = namespaceOf(owner) } = ref;
   const invalid = (problem: string): Fault => new Fault(reason, `${kind} ${namespace}/${name}: ${problem}`);
@@ -25,7 +30,15 @@ export function certificateOf(
   const secret = find(lookups, 'gatewaySecrets', namespace, name);
   if (secret === undefined) return invalid('there is no such Secret of type kubernetes.io/tls');
   const pair = readKeyPair(secret);
-  return 'problem' in pair ? invalid(pair.problem) : { secret, ...pair };
+  if (!('problem' in pair)) return { secret, ...pair };
+  if (!mayBeFormer) return invalid(pair.problem);
+  const former = lookups.ask(
+    (cluster) => cluster.lastGood?.(watchOf(cluster, 'certificates').get(namespace, name) ?? secret),
+    objectKey(namespace, name),
+  );
+  const valid = former && readKeyPair(former);
+  if (valid === undefined || 'problem' in valid) return invalid(pair.problem);
+  return { secret: former!, ...valid, fault: invalid(`${pair.problem}; its last valid certificate is served`) };
 }
 
 /** Resolves CA references to their certificates and the first error. @param kindReason The condition reason for an unknown kind. */

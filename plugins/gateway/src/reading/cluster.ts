@@ -1,12 +1,14 @@
 import type { KubeObject, StoreView, WatchView } from '@haptic/core/contract';
 import { changedKeys, joined, sameItems } from '@haptic/collections';
 import { namespaceOf } from '../api/common.ts';
+import type { LastGood } from '@haptic/routing';
 import type { Settings } from '../settings.ts';
 
 /** The watched objects and the settings of one render. */
 export interface Cluster {
   readonly view: StoreView;
   readonly settings: Settings;
+  readonly lastGood?: LastGood | undefined;
 }
 
 const NONE: readonly KubeObject[] = [];
@@ -40,7 +42,7 @@ export function changedObjects(
 ): readonly string[] | undefined {
   const held = (cluster: Cluster) =>
     joined([...byName, ...byNamespace].map((name) => watchOf(cluster, name).unavailable()));
-  if (now.settings !== before.settings || !sameItems(held(now), held(before))) return undefined;
+  if (now.settings !== before.settings || now.lastGood !== before.lastGood || !sameItems(held(now), held(before))) return undefined;
   const keys = [
     ...byName.map((name) => changedKeys(watchOf(now, name), watchOf(before, name))),
     ...byNamespace.map((name) => changedKeys(watchOf(now, name), watchOf(before, name), namespaceOf)),

@@ -59,3 +59,25 @@ export class Translations<C extends Cluster, T> {
     return { value, answers };
   }
 }
+
+type Read<C> = readonly [question: (cluster: C) => unknown, key: string | undefined, answer: unknown];
+
+/** A result that many translations share. Each of them comes to depend on all that the result was made from. */
+export class SharedResult<C extends Cluster, T> {
+  #known: { readonly value: T; readonly reads: readonly Read<C>[] } | undefined;
+
+  get(lookups: Lookups<C>, compute: (lookups: Lookups<C>) => T): T {
+    if (this.#known?.reads.every(([question, key, answer]) => isSameAnswer(lookups.ask(question, key), answer)))
+      return this.#known.value;
+    const reads: Read<C>[] = [];
+    const value = compute({
+      ask(question, key) {
+        const answer = lookups.ask(question, key);
+        reads.push([question, key, answer]);
+        return answer;
+      },
+    });
+    this.#known = { value, reads };
+    return value;
+  }
+}

@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { Fault, GROUP, namespaceOf, withoutFaults, type Reference } from '../api/common.ts';
+import { Fault, namespaceOf, withoutFaults, type Reference } from '../api/common.ts';
 import { readGrant, type AllowedNamespaces } from '../api/gateway.ts';
 import { find, inNamespace, type Lookups } from './lookups.ts';
 
@@ -10,7 +10,7 @@ export function missingGrant(owner: KubeObject, ref: Reference, lookups: Lookups
   if (namespace === home) return undefined;
   const isGranted = withoutFaults(inNamespace(lookups, 'referencegrants', namespace).map(readGrant)).some(
     ({ from, to }) =>
-      from.some((one) => one.group === GROUP && one.kind === owner.kind && one.namespace === home) &&
+      from.some((one) => one.group === owner.apiVersion.split('/')[0] && one.kind === owner.kind && one.namespace === home) &&
       to.some(
         ({ group, kind, name = ref.name }) => group === ref.group && kind === ref.kind && name === ref.name,
       ),

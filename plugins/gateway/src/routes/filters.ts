@@ -1,5 +1,6 @@
 import { quoted, type BackendFeatures, type Features, type HeaderEdit } from '@haptic/routing';
 import type { Filter, FilterFields } from '../api/route.ts';
+import type { Policy } from '../policies/resolve-policy.ts';
 import type { References } from './references.ts';
 
 /** The result of translating a filter or another field of a route rule. */
@@ -7,6 +8,9 @@ export interface Effect {
   readonly features?: Features;
   readonly backend?: BackendFeatures;
   readonly redirect?: FilterFields['requestRedirect'];
+  /** True if `features.externalAuth` is that of an ExternalAuth filter, for which a policy may name further statuses. */
+  readonly asksByFilter?: boolean;
+  readonly authStatuses?: readonly number[];
   /** A value that HAPTIC does not support. */
   readonly problem?: string;
   /** True if a reference is invalid and the rule must fail closed. */
@@ -17,7 +21,7 @@ export interface Effect {
 const CONTROL_HEADER =
   /\*|^(?:content-length|transfer-encoding|te|(?:proxy-)?connection|keep-alive|upgrade|trailer|http2-settings|expect|host|:?authority|proxy-authenticate|proxy-authorization)$/i;
 
-const LISTS = new Set(['requestHeaders', 'responseHeaders', 'rewrites', 'mirrors', 'deny']);
+const LISTS = new Set(['requestHeaders', 'responseHeaders', 'rewrites', 'mirrors', 'deny', 'rules']);
 
 /** Merges the effects of filters. Lists are concatenated; any other feature may be set only once. */
 export function combine(effects: readonly Effect[]): Effect {
@@ -28,6 +32,7 @@ export function combine(effects: readonly Effect[]): Effect {
     for (const [name, value] of Object.entries(more)) {
       if (!(name in features)) features[name] = value;
       else if (LISTS.has(name)) features[name] = [features[name], value].flat();
+      else if (name === 'timeouts') features[name] = { ...(features[name] as object), ...value };
       else all = { ...all, problem: `two filters set ${name}` };
     }
   }
@@ -61,10 +66,25 @@ function knownEffect(filter: Filter, references: References): Effect | undefined
       if (filter.externalAuth?.protocol === 'GRPC') return grpcAuth(filter.externalAuth, references);
       return filter.externalAuth && externalAuth(filter.externalAuth, references);
     case 'ExtensionRef':
-      return filter.extensionRef && (references.policy(filter.extensionRef) ?? { isClosed: true });
+      return filter.extensionRef && policyEffect(references.policies.named(filter.extensionRef));
     default:
       return undefined;
   }
+}
+
+function policyEffect(policy: Policy | undefined): Effect {
+  if (policy === undefined) return { isClosed: true };
+  const { features, backend, authStatuses } = policy;
+  return { features, backend, ...(authStatuses && { authStatuses }) };
+}
+
+/** Lets the service of an ExternalAuth filter agree by further statuses. @param inherited Those of wider policies. */
+export function withAuthStatuses(effect: Effect, inherited: readonly number[] | undefined): Effect {
+  const { features, asksByFilter, authStatuses = inherited } = effect;
+  if (authStatuses === undefined) return effect;
+  if (!asksByFilter) return { ...effect, authStatuses };
+  const externalAuth = { ...features!.externalAuth!, statuses: [200, ...authStatuses.filter((one) => one !== 200)] };
+  return { ...effect, authStatuses, features: { ...features, externalAuth } };
 }
 
 function headerEdits({ set, add, remove }: FilterFields['requestHeaderModifier']): readonly HeaderEdit[] {
@@ -139,14 +159,16 @@ function externalAuth(
   const backend = references.backend(backendRef);
   if (backend === undefined) return { isClosed: true };
   return {
+    asksByFilter: true,
     features: {
       externalAuth: {
+        statuses: [200],
         to: { backend, uri: [http.path.replace(/\/$/, ''), { from: 'uri' }] },
         method: '*',
         sendHeaders: ['authorization', ...http.allowedHeaders],
         copyHeaders: http.allowedResponseHeaders,
         refusalHeaders: ['*'],
-        ...(forwardBody.maxSize > 0 && { maxBody: forwardBody.maxSize }),
+        ...references.forwardedBody(forwardBody.maxSize),
       },
     },
   };
@@ -164,7 +186,7 @@ function grpcAuth(
         protocol: 'grpc',
         to: { backend, uri: '/envoy.service.auth.v3.Authorization/Check' },
         ...(grpc.allowedHeaders.length > 0 && { sendHeaders: grpc.allowedHeaders }),
-        ...(forwardBody.maxSize > 0 && { maxBody: forwardBody.maxSize }),
+        ...references.forwardedBody(forwardBody.maxSize),
       },
     },
   };

@@ -5,6 +5,7 @@ import {
   featuresProblem,
   mayGuard,
   prepareRoute,
+  protects,
   type Condition,
   type Destination,
   type Features,
@@ -15,8 +16,9 @@ import {
 import { ageOf } from '../api/common.ts';
 import type { FilterFields, RuleSpec } from '../api/route.ts';
 import type { ParentListener } from '../gateways/route-parents.ts';
+import { layered, withScopes, type Effective } from '../policies/precedence.ts';
 import type { Place } from './attachment.ts';
-import { combine, effectOf, type Effect } from './filters.ts';
+import { combine, effectOf, withAuthStatuses, type Effect } from './filters.ts';
 import { checkedMatches, checksAccess, widenedRegex } from './invalid-regexes.ts';
 import { matchOf } from './matches.ts';
 import { originOf } from './origin.ts';
@@ -27,7 +29,7 @@ const USUAL_PORTS = { http: 80, https: 443 };
 const INVALID: Destination = { kind: 'status', status: 500 };
 /** Clients of gRPC read 503 as UNAVAILABLE, and 500 as UNKNOWN. */
 const UNAVAILABLE: Destination = { kind: 'status', status: 503 };
-const PLAIN_ONLY: Features = { plainOnly: true, httpsRedirect: { when: 'never' } };
+const NO_REDIRECT: Features = { httpsRedirect: { when: 'never' } };
 
 export interface HttpRule {
   readonly routes: readonly Route[];
@@ -41,22 +43,43 @@ export function httpRule(
   places: readonly Place[],
   references: References,
 ): HttpRule {
+  const groups = Map.groupBy(places, ({ listener }) => references.policies.of(listener, rule.name));
+  if (groups.size === 0) groups.set(references.policies.of(undefined, rule.name), []);
+  const parts = Array.from(groups, ([policies, some]) => ruleUnder(policies, rule, position, some, references));
+  if (parts.length === 1) return parts[0]!;
+  return { routes: parts.flatMap(({ routes }) => routes), problem: parts.find(({ problem }) => problem)?.problem };
+}
+
+/** Translates a rule for the listeners on which it has the same policies. */
+function ruleUnder(
+  policies: Effective,
+  rule: RuleSpec,
+  position: number,
+  places: readonly Place[],
+  references: References,
+): HttpRule {
   const { route: object } = references;
-  const effect = combine([
-    ...rule.filters.map((filter) => effectOf(filter, references)),
-    ...optionsOf(rule, position, object),
-  ]);
-  const shares = rule.backendRefs.map((ref) => shareOf(ref, effect, references));
-  const checked = checkedMatches(rule);
+  const own = withAuthStatuses(
+    combine([
+      { backend: policies.backend },
+      ...rule.filters.map((filter) => effectOf(filter, references)),
+      ...optionsOf(rule, position, object),
+    ]),
+    policies.authStatuses,
+  );
+  const effect = onTopOf(policies, own);
+  const shares = rule.backendRefs.map((ref) => shareOf(ref, own, policies, references));
+  const isGuarded = checksAccess(rule) || protects(policies.features);
+  const checked = checkedMatches(rule, isGuarded);
   const problem = checked.problem ?? problemOf(effect) ?? shares.find((share) => share.problem)?.problem;
   const { redirect } = effect;
-  const security = checksAccess(rule) && { security: true };
+  const security = isGuarded && { security: true };
   const action = (place: Place): Pick<Route, 'targets' | 'features' | 'security'> => {
     if (problem !== undefined || effect.isClosed) return { targets: failing(object.kind), ...security };
     const targets = redirect
       ? [{ to: redirectTo(redirect, place), weight: 1 }]
       : shares.map(({ target, redirect: own }) => (own ? { ...target, to: redirectTo(own, place) } : target));
-    const features = place.hasTlsTwin ? { ...effect.features, ...PLAIN_ONLY } : effect.features;
+    const features = place.hasTlsTwin ? { ...NO_REDIRECT, ...effect.features, plainOnly: true } : effect.features;
     // Add a placeholder target, because features such as CORS apply only to routes that have one.
     if (targets.every(({ weight }) => weight === 0)) targets.push({ to: invalid(object.kind), weight: 1 });
     return { targets, ...(features && { features }) };
@@ -66,7 +89,7 @@ export function httpRule(
       Object.freeze({
         origin: originOf(object, position, index),
         age: ageOf(object),
-        listener: routeListener(place.listener),
+        listener: withScopes(routeListener(place.listener), policies),
         host: place.host,
         ...(place.declared !== place.host && !place.isShared && { declaredHost: place.declared }),
         ...matchOf(match),
@@ -116,12 +139,17 @@ export const routeListener = perObject(({ binding, hostname }: ParentListener): 
 function shareOf(
   ref: RuleSpec['backendRefs'][number],
   rule: Effect,
+  policies: Effective,
   references: References,
 ): { readonly target: Target; readonly redirect: Effect['redirect']; readonly problem: string | undefined } {
-  const own = combine([
-    { backend: rule.backend ?? {} },
-    ...ref.filters.map((filter) => effectOf(filter, references)),
-  ]);
+  const own = withAuthStatuses(
+    combine([
+      { backend: rule.backend ?? {} },
+      ...ref.filters.map((filter) => effectOf(filter, references)),
+      { backend: policies.enforcedBackend },
+    ]),
+    rule.authStatuses,
+  );
   const backend = references.backend(ref, own.backend);
   const { features } = own;
   const to: Destination =
@@ -129,6 +157,11 @@ function shareOf(
   const problem = problemOf(own) ?? replacedCheck(rule.features, features);
   const redirect = to.kind === 'status' ? undefined : own.redirect;
   return { target: { to, weight: ref.weight, ...(features && { features }) }, redirect, problem };
+}
+
+function onTopOf({ features }: Effective, own: Effect): Effect {
+  if (Object.keys(features).length === 0) return own;
+  return { ...own, features: own.features ? layered(features, own.features) : features };
 }
 
 function problemOf({ problem, features, backend }: Effect): string | undefined {

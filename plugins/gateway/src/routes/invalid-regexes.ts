@@ -5,7 +5,7 @@ import type { Match, RuleSpec } from '../api/route.ts';
  * Handles matches with an invalid regex. They are dropped, unless the rule checks access: the regex is then widened to
  * its literal prefix, so that its requests cannot fall through to an unprotected rule.
  */
-export function checkedMatches(rule: RuleSpec): {
+export function checkedMatches(rule: RuleSpec, isGuarded = checksAccess(rule)): {
   readonly matches: readonly Match[];
   readonly problem?: string;
 } {
@@ -34,7 +34,7 @@ export function checkedMatches(rule: RuleSpec): {
             }
           : method,
     };
-    return invalid.length === before || checksAccess(rule) ? [match] : [];
+    return invalid.length === before || isGuarded ? [match] : [];
   });
   return invalid.length === 0
     ? { matches }

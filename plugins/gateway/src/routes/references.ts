@@ -1,12 +1,13 @@
 import type { KubeObject } from '@haptic/core/contract';
+import { perObject } from '@haptic/collections';
 import { readService, type BackendFeatures, type BackendRef } from '@haptic/routing';
-import { Fault, isFault, namespaceOf, type Reference } from '../api/common.ts';
+import { Fault, isFault, namespaceOf } from '../api/common.ts';
 import type { ServiceRef } from '../api/route.ts';
 import { keyOfParent } from '../gateways/route-parents.ts';
 import { sliceName } from '../gateways/service.ts';
 import type { Topology } from '../gateways/topology.ts';
 import { tlsPoliciesOf, type TlsPolicy } from '../policies/backend-tls.ts';
-import { routePolicyOf } from '../policies/route-policy.ts';
+import { RoutePolicies, type ServicesOf } from '../policies/route-policies.ts';
 import { dataOf } from '../reading/certificates.ts';
 import { find, type Lookups } from '../reading/lookups.ts';
 import { missingGrant } from '../reading/permissions.ts';
@@ -19,8 +20,11 @@ const WEB_SOCKETS = new Set(['kubernetes.io/ws', 'kubernetes.io/wss']);
 export class References {
   readonly faults: Fault[] = [];
   readonly notices: Fault[] = [];
+  /** Values of which HAProxy can keep only a part. Their rules are served. */
+  readonly shortfalls = new Set<string>();
   readonly tlsPolicies: TlsPolicy[] = [];
   readonly route: KubeObject;
+  readonly policies: RoutePolicies;
   readonly #gateway: KubeObject;
   readonly #lookups: Lookups<Topology>;
 
@@ -28,6 +32,7 @@ export class References {
     this.route = route;
     this.#gateway = gateway;
     this.#lookups = lookups;
+    this.policies = new RoutePolicies(route, gateway, servicesOn(gateway), lookups, this.faults);
   }
 
   /** Undefined if the backend must get no traffic. @param mayEncrypt False where a BackendTLSPolicy does not apply. */
@@ -47,13 +52,18 @@ export class References {
     };
   }
 
+  /** The size of bodies that an auth service gets. Reports one that does not fit into HAProxy's buffer. */
+  forwardedBody(bytes: number): { readonly maxBody?: number } {
+    if (bytes === 0) return {};
+    const most = this.#lookups.ask(largestBody);
+    if (bytes > most)
+      this.shortfalls.add(`forwardBody.maxSize is ${bytes}, but bodies above ${most} bytes get 413; see settings.limits.headerBytes`);
+    return { maxBody: bytes };
+  }
+
   /** Reports a part of the route that has no effect. */
   ignore(message: string): void {
     this.notices.push(new Fault('Ignored', message));
-  }
-
-  policy(ref: Reference) {
-    return this.#noted(routePolicyOf(this.route, ref, this.#lookups));
   }
 
   #noted<T>(value: T | Fault): T | undefined {
@@ -121,6 +131,7 @@ export class References {
   }
 }
 
+const largestBody = ({ settings }: Topology): number => settings.limits.headerBytes - 1024;
 const allowsExternalNames = ({ settings }: Topology): boolean => settings.externalNames;
 
 function clientCertificateOf(key: string) {
@@ -141,5 +152,15 @@ function spokenTo(
     );
   return ENCRYPTED.has(appProtocol) ? { tls: { sni: { from: 'host' } }, ...wanted } : wanted;
 }
+
+/** Resolves the Services that policies name, as for a route on this Gateway. */
+export const servicesOn = perObject(
+  (gateway: KubeObject): ServicesOf =>
+    (policy, lookups) =>
+    ({ namespace, name, port }, wanted) => {
+      const references = new References(policy, gateway, lookups);
+      return references.backend({ group: '', kind: 'Service', namespace, name, port }, wanted) ?? references.faults[0]!;
+    },
+);
 
 export const isHttp = ({ kind }: KubeObject): boolean => kind === 'HTTPRoute' || kind === 'GRPCRoute';

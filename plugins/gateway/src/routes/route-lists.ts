@@ -4,6 +4,7 @@ import type { Route, RouteWarning, Shadowed } from '@haptic/routing';
 import { ROUTE_WATCHES } from '../api/route.ts';
 import { changedParents } from '../gateways/route-parents.ts';
 import type { Topology } from '../gateways/topology.ts';
+import { hasTargetingPolicies } from '../policies/targets.ts';
 import { changedObjects, watchOf } from '../reading/cluster.ts';
 import type { Stream } from './stream-rule.ts';
 import { streamWinners } from './stream-winners.ts';
@@ -18,7 +19,7 @@ const BY_NAME = [
   'gatewayConfigMaps',
   'gatewaySlices',
 ];
-const BY_NAMESPACE = ['referencegrants', 'backendtlspolicies'];
+const BY_NAMESPACE = ['referencegrants', 'backendtlspolicies', 'haproxyroutepolicies'];
 
 export interface TranslatedRoutes {
   readonly translated: readonly TranslatedRoute[];
@@ -88,6 +89,7 @@ export class RouteLists {
 
 /** Undefined if all routes must be rechecked. */
 function changes(now: Topology, before: Topology | undefined): readonly string[] | undefined {
+  if (before && hasTargetingPolicies(now) !== hasTargetingPolicies(before)) return undefined;
   const objects = before && changedObjects(now, before, { byName: BY_NAME, byNamespace: BY_NAMESPACE });
   return objects && joined([objects, changedParents(now.parents, before.parents)]);
 }

@@ -15,7 +15,7 @@ export interface Part extends Fields {
 }
 
 /** Condition types that are removed from a status when they do not apply. */
-const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode', 'OverlappingTLSConfig']);
+const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode', 'OverlappingTLSConfig', 'Programmed']);
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
 

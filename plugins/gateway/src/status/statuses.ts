@@ -12,6 +12,7 @@ import { condition, raised } from './conditions.ts';
 import { droppedRules, withDropped } from './dropped-rules.ts';
 import { GatewayStatus } from './gateway-status.ts';
 import { ownStatus, sharedStatus } from './merge.ts';
+import { routePolicyStatuses } from './route-policy-status.ts';
 import { SUPPORTED_FEATURES } from './supported-features.ts';
 
 /**
@@ -47,6 +48,7 @@ export class Statuses {
       ),
       gateways.flatMap((gateway) => new GatewayStatus(gateway, model, attached).all()),
       this.#ofRoutes.toArray(),
+      routePolicyStatuses(model),
       policyStatuses(model, this.#withPolicies.toArray()),
     ]);
   }

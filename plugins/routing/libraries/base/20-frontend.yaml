@@ -23,7 +23,7 @@ templateSnippets:
           {% include "base-normalise" %}
           http-request set-var(txn.p) so_name,field(1,-)
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
-          http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
+          http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]{% if settings.trustedProxies !== "any" || length(routing.portProxies) > 0 %} if !{ var(txn.proxy) -m found } or !{ req.hdr(X-Forwarded-Proto) -m found }{% endif %}
           {% include "frontend-before-*" %}
           {% include "base-readings" %}
           # --- fast path: a lookup of the host, and one of the path

@@ -15,9 +15,13 @@ templateSnippets:
       {# One search of the names spares most requests the rules below. #}
           http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
           acl forwarded var(txn.arrived) -m found
-      {% if settings.trustedProxies !== "any" %}
-          {% if length(settings.trustedProxies) > 0 %}
-          {% for network in settings.trustedProxies %}
+      {% set ports = routing.portProxies %}
+      {% if settings.trustedProxies !== "any" || length(ports) > 0 %}
+          {% set common = settings.trustedProxies === "any" ? [] : settings.trustedProxies %}
+          {% set removes = settings.trustedProxies === "any" ? "forwarded own-proxies" : "forwarded" %}
+          {% include "base-port-proxies" with {ports, common} %}
+          {% if length(common) > 0 || ports.some(port => length(port.networks) > 0) %}
+          {% for network in length(ports) > 0 ? [] : common %}
           acl trusted-proxy src {{ network }}
           {% endfor %}
           http-request set-var(txn.proxy) bool(true) if trusted-proxy
@@ -26,9 +30,30 @@ templateSnippets:
           http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
           {% endfor %}
           {% endif %}
-          {% include "base-original-headers" with {when: "forwarded"} %}
+          {% include "base-original-headers" with {when: removes} %}
           {# CGI and its heirs read "_" in a name as "-". #}
-          http-request del-header ^(x[-_.]forwarded[-_.].*|x[-_.]real[-_.]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found } forwarded
+          http-request del-header ^(x[-_.]forwarded[-_.].*|x[-_.]real[-_.]ip|forwarded)$ -m reg if !{ var(txn.proxy) -m found } {{ removes | raw }}
+      {% endif %}
+
+  # Defines trusted-proxy where some ports have a list of their own.
+  base-port-proxies:
+    internal: true
+    template: |
+      {% for port in ports %}
+          acl own-proxies so_name,field(1,-) -m str {{ port.portKey | word }}
+          {% if length(port.networks) > 0 %}
+          acl port-{{ port.portKey | word }} so_name,field(1,-) -m str {{ port.portKey | word }}
+          {% for network in port.networks %}
+          acl proxy-{{ port.portKey | word }} src {{ network }}
+          {% endfor %}
+          acl trusted-proxy acl(port-{{ port.portKey | word }},proxy-{{ port.portKey | word }})
+          {% endif %}
+      {% endfor %}
+      {% if length(ports) > 0 && length(common) > 0 %}
+          {% for network in common %}
+          acl common-proxy src {{ network }}
+          {% endfor %}
+          acl trusted-proxy acl(!own-proxies,common-proxy)
       {% endif %}
 
   base-original-headers:

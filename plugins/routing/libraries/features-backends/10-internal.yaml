@@ -20,11 +20,13 @@ templateSnippets:
           acl backs-off var(txn.r),{# field flags #} -m sub K
           http-request set-var(txn.request) req.fhdr(x-haptic-request) if backs-off
           http-request set-var(txn.called) req.fhdr(x-haptic-called) if !{ var(txn.r) -m found }
+          http-request set-var(txn.time_left) req.hdr_val(x-haptic-timeout) if !{ var(txn.r) -m found }
           http-request del-header x-haptic- -m beg
           http-request set-var(txn.rid) var(txn.r),{# field routeId #}
           http-request set-var(txn.host) req.hdr(host),host_only,lower,rtrim(.)
           {% include "base-normalise" %}
           http-request set-var(txn.server_timeout) int({{ routing.features.callTimeout | word }}) if !{ var(txn.r) -m found }
+          http-request set-var(txn.server_timeout) var(txn.time_left) if { var(txn.time_left) -m int lt {{ routing.features.callTimeout | word }} }
           {% include "features-timeouts" %}
           http-request track-sc3 var(txn.request),sha1 table _backoff if backs-off
           http-request lua.before-attempt if backs-off
@@ -119,6 +121,7 @@ files:
     template: |
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
+      local REQUEST_ROOM = {{ (routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes)) - 2048 }}
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
       local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)

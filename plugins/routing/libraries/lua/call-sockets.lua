@@ -71,6 +71,7 @@ local function read_answer(socket, is_head)
   local answer = {
     status = status,
     headers = F.edits_of(headers),
+    connection = headers.connection and table.concat(headers.connection, ",", 0):lower(),
     grpc_status = trailers and trailers["grpc-status"],
     body = body,
     bytes = bytes + #(body or ""),

@@ -1,8 +1,6 @@
 -- Requests to auth services, error services and mirrors. Not with core.httpclient: it keeps a body of any size in memory.
 local F = features
 
--- An answer has to fit into one buffer of HAProxy, with its headers.
-local LARGEST_BODY = 12288
 local DEEPEST_CALL, MARK_BYTES = 3, 12
 local programs = Map.new("maps/features.map", Map._str)
 local OF_CONNECTION = {
@@ -58,7 +56,10 @@ function F.whole_body(r)
   local body, length = fetch:req_body() or "", F.header(r, "content-length")
   if length then return #body == tonumber(length) and body or nil end
   if F.starts(F.header(r, "content-type") or "", "application/grpc") then return nil end
-  return (body == "" or #body + #r.uri + #fetch:req_hdrs() <= LARGEST_BODY) and body or nil
+  -- HAProxy stops waiting at the end of the body or of the buffer. Removed headers have left their room unused, and a line takes 8 bytes more.
+  local headers = rawget(r, "header_lines") or fetch:req_hdrs()
+  local used = #body + #r.uri + #headers + 8 * select(2, headers:gsub("\n", ""))
+  return (body == "" or used <= REQUEST_ROOM) and body or nil
 end
 
 -- A URL may lead back to its own route. Each call adds a mark to the header Haptic-Calls, which only this process can make. Marks
@@ -122,6 +123,7 @@ function F.message(r, to, method, edits, body, given)
   local calls = calls_header(r, namespace, given)
   local steering = destination(r, to, namespace)
   if not calls or not steering then return nil end
+  if rawget(r, "time_left") then steering = steering .. "\r\nx-haptic-timeout: " .. r.time_left end
   -- By the name of a header, its lines.
   local headers, replaced, host, te = {}, {}, nil, nil
   for index = 1, #edits do

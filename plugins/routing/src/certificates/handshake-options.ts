@@ -71,6 +71,28 @@ const OPTIONS = [
   },
 ] as const;
 
+type Handshake = { readonly [Field in (typeof OPTIONS)[number]['field']]?: string | undefined };
+
+/** Why HAProxy would refuse one of these options, or undefined. */
+export function handshakeProblem(wanted: Handshake): string | undefined {
+  const wrong = OPTIONS.find(({ field, isValid }) => wanted[field] !== undefined && !(wanted[field].length <= LONGEST_OPTION && isValid(wanted[field])));
+  return wrong && `${wrong.field}: expected a value such as "${wrong.example}"`;
+}
+
+/** Valid options as words of a crt-list. @param minVersion That of the `bind`. */
+export function handshakeWords(wanted: Handshake, minVersion: string): string {
+  const keywords = OPTIONS.flatMap(({ field, keyword }) => (wanted[field] === undefined ? [] : [[keyword, wanted[field]] as const]));
+  return wordsOf(new Map(keywords), minVersion);
+}
+
+/** Formats crt-list options. If the TLS version range is empty, which HAProxy would refuse, the minimum version wins. */
+export function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: string): string {
+  const least = keywords.get('ssl-min-ver') ?? minVersion;
+  return [...keywords]
+    .map(([keyword, value]) => `${keyword} ${keyword === 'ssl-max-ver' && value < least ? least : value}`)
+    .join(' ');
+}
+
 type Warn = (reason: string, message: string) => void;
 
 const checked = new WeakMap<HostTls, CheckedHostTls>();

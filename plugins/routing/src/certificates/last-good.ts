@@ -1,7 +1,9 @@
 import {
   parseDocument,
+  serviceKey,
   type KubeObject,
   type Log,
+  type ServiceKey,
   type StateStore,
   type WatchView,
 } from '@haptic/core/contract';
@@ -10,6 +12,9 @@ import { readKeyPair } from './key-pair.ts';
 
 /** Finds the last valid revision of an invalid Secret. */
 export type LastGood = (invalid: KubeObject) => KubeObject | undefined;
+
+/** For sources of routes that serve certificates on ports of their own. `lookup` takes Secrets of the watch `certificates`. */
+export const LAST_GOOD_CERTIFICATES: ServiceKey<{ readonly lookup: LastGood }> = serviceKey('last-good-certificates');
 
 const DOCUMENT = 'last-good-certificates';
 const revision = z.strictObject({

@@ -1,6 +1,6 @@
 import type { MapEntry } from '../model/map-entry.ts';
 import { mergedUses, type UsedBackend } from '../backends/used-backend.ts';
-import type { HandshakeOptions } from './handshake-options.ts';
+import { wordsOf, type HandshakeOptions } from './handshake-options.ts';
 import type { HostPolicies, HostPolicy } from './host-policies.ts';
 
 /** The per-host TLS policies in the form that templates render. */
@@ -42,14 +42,6 @@ export function servedPolicies(
     passthrough: passed.length === 0 ? undefined : backends,
     checksClients: served.some(([, { clients }]) => clients !== undefined),
   };
-}
-
-/** Formats crt-list options. If the TLS version range is empty, which HAProxy would refuse, the minimum version wins. */
-function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: string): string {
-  const least = keywords.get('ssl-min-ver') ?? minVersion;
-  return [...keywords]
-    .map(([keyword, value]) => `${keyword} ${keyword === 'ssl-max-ver' && value < least ? least : value}`)
-    .join(' ');
 }
 
 function valueOf({ passthrough, clients }: HostPolicy): string {

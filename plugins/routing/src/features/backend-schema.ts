@@ -8,6 +8,7 @@ import {
   headerName,
   line,
   list,
+  milliseconds,
   networks,
   page,
   port,
@@ -70,8 +71,8 @@ const cookie = z
     httpOnly: flag,
     secure: z.literal([true, false, 'tls']),
     options: list(z.enum(['indirect', 'nocache', 'postonly', 'preserve']), 4),
-    maxIdle: z.int().min(1000),
-    maxLife: z.int().min(1000),
+    maxIdle: milliseconds.min(1000),
+    maxLife: milliseconds.min(1000),
     changeOnFailure: flag,
   })
   .partial()

@@ -40,7 +40,7 @@ export function callOf(callee: Callee): Call | undefined {
   );
   const uri = partsAfter(parts, start.length);
   const { byOperator } = callee;
-  const mayBeServed = server.external && [undefined, '80', '443'].includes(port);
+  const mayBeServed = server.external && !callee.direct && [undefined, '80', '443'].includes(port);
   return {
     ...server,
     ...(mayBeServed && {

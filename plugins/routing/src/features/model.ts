@@ -210,6 +210,8 @@ export type Callee = (
 ) & {
   /** The operator wrote it, so it may name a Service of any namespace. A route source must never take this from a tenant's object. */
   readonly byOperator?: true;
+  /** The URL never leads to a route. For features that hold for routes of other namespaces, which could then answer the call. */
+  readonly direct?: true;
 };
 
 /** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */
@@ -227,6 +229,8 @@ export interface ExternalAuth {
   readonly setHeaders?: readonly HeaderEdit[];
   /** Also sends the request body, up to this size, to the auth service. Larger bodies get 413. */
   readonly maxBody?: number;
+  /** The statuses of the service that let a request pass; all 2xx by default. For any other 2xx, the client gets 403. */
+  readonly statuses?: readonly number[];
   /** Headers to copy from a 2xx auth response to the request. The client's own values are removed, unless the name is just `*`. */
   readonly copyHeaders?: readonly string[];
   /** Like `copyHeaders`, but each header is passed on under another name. */
@@ -287,7 +291,7 @@ export interface Backoff {
 export interface Timeouts {
   /** The server inactivity timeout of one attempt. */
   readonly server?: number;
-  /** The server timeout for all attempts of a request together, retries included. */
+  /** The time until the response begins: for auth services, the queue and all attempts together. */
   readonly request?: number;
   /** The inactivity timeout of a WebSocket. */
   readonly tunnel?: number;

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { Networks } from './model.ts';
+import type { Features, Networks } from './model.ts';
 
 /** The first and the last address. IPv4 addresses are mapped into IPv6. */
 type Range = [first: bigint, last: bigint];
@@ -13,6 +13,19 @@ export function isNetwork(text: string): boolean {
 
 /** Sorted, disjoint ranges for a binary search: the first and the last address of each, in 32 hexadecimal digits. */
 export function rangesText(networks: Networks): string {
+  return textOf(disjointRanges(networks));
+}
+
+/** The clients that pass all these lists, in the form of `rangesText`. */
+export function admittedRanges(lists: readonly Pick<Features, 'allow' | 'deny'>[]): string {
+  const refused = lists.flatMap(({ allow, deny = [] }) => [
+    ...(allow ? gaps(disjointRanges(allow)) : []),
+    ...disjointRanges(deny),
+  ]);
+  return textOf(gaps(refused));
+}
+
+function disjointRanges(networks: Networks): Range[] {
   const included: Range[] = [];
   const excluded: Range[] = [];
   for (const network of networks) {
@@ -21,7 +34,10 @@ export function rangesText(networks: Networks): string {
   }
   // Exclusions alone mean "all but these".
   if (included.length === 0 && excluded.length > 0) included.push(everything);
-  const ranges = included.length + excluded.length > 1 ? gaps([...gaps(included), ...excluded]) : included;
+  return included.length + excluded.length > 1 ? gaps([...gaps(included), ...excluded]) : included;
+}
+
+function textOf(ranges: readonly Range[]): string {
   return ranges
     .map(([first, last]) => hex(first) + hex(last))
     .join('')

@@ -103,7 +103,7 @@ export function featuredValue(
 }
 
 /**
- * Whether HAProxy must proxy the requests to itself first. That is the only way to limit the total time of all retries, to replace
+ * Whether HAProxy must proxy the requests to itself first. That is the only way to limit the total time of the queue and all retries, to replace
  * HAProxy's own 502 to 504 errors, or to run the bandwidth filter for a backend that was added at run time.
  */
 function needsRelay(
@@ -115,6 +115,6 @@ function needsRelay(
     return backend !== undefined;
   return (
     backend !== undefined &&
-    (bandwidth !== undefined || (Boolean(timeouts?.request) && backend.features?.retry !== undefined))
+    (bandwidth !== undefined || (Boolean(timeouts?.request) && Boolean(backend.features?.retry ?? backend.features?.maxConnections)))
   );
 }

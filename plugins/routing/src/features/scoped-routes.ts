@@ -2,7 +2,7 @@ import type { GlobalInput, MergedConfig } from '@haptic/core/contract';
 import { Input, lastResult, ListInput, orEqual, perObject } from '@haptic/collections';
 import type { Listener, Route } from '../model/route.ts';
 import type { Features, Scope } from './model.ts';
-import { featuresProblem } from './registry.ts';
+import { featuresProblem, registeredFeatures } from './registry.ts';
 import { featuresOf } from './route-features.ts';
 import { enforcementObstacle, operatorsScope } from './scope-settings.ts';
 import { withinScopes } from './scopes.ts';
@@ -16,20 +16,20 @@ export class ScopedRoutes {
   readonly #scoped = this.#routes.map((route) => scoped(route, this.#scoping.value(route.listener)));
   readonly #read = lastResult(operatorsScope);
   readonly #scopingOf = lastResult((config: MergedConfig, scope: Scope | undefined) => {
-    const ofScope = perObject((own: Scope) => scoping(config, scope, own));
-    const withoutOwn = scope && scoping(config, scope, {});
+    const ofScope = perObject((own: Scope | readonly Scope[]) => scoping(config, scope, [own].flat()));
+    const withoutOwn = scope && scoping(config, scope, []);
     return (listener: Listener) => (listener.scope ? ofScope(listener.scope) : withoutOwn);
   });
   #operators: Scope | undefined;
 
-  /** @param listeners All listeners of the routes. @throws Refused for mistakes in the settings */
+  /** @param hasScopes Whether a listener of the routes may have a scope. @throws Refused for mistakes in the settings */
   apply(
     routes: readonly Route[],
-    listeners: readonly Listener[],
+    hasScopes: boolean,
     { config, settings }: GlobalInput,
   ): readonly Route[] {
     this.#operators = orEqual(this.#read(config, settings), this.#operators);
-    if (this.#operators === undefined && !listeners.some(({ scope }) => scope)) return routes;
+    if (this.#operators === undefined && !hasScopes) return routes;
     this.#scoping.set(this.#scopingOf(config, this.#operators));
     this.#routes.set(routes);
     return this.#scoped.toArray();
@@ -39,14 +39,18 @@ export class ScopedRoutes {
 type Scoping = (own: Features) => Features;
 
 /** Routes that share their features share the result, too, which is then compiled once. */
-function scoping(config: MergedConfig, operators: Scope = {}, { enforced, defaults }: Scope): Scoping {
-  const problem =
+function scoping(config: MergedConfig, operators: Scope = {}, scopes: readonly Scope[]): Scoping {
+  const problemOf = ({ enforced, defaults }: Scope): string | undefined =>
     (enforced && (featuresProblem(enforced) ?? enforcementObstacle(config, enforced))) ??
     (defaults && featuresProblem(defaults));
+  const problem =
+    scopes.filter(({ enforced }) => enforced?.limits).length > 1
+      ? 'only one scope can enforce limits'
+      : scopes.map(problemOf).find((one) => one !== undefined);
   if (problem !== undefined) return () => ({ closed: `the features of its listener: ${problem}` });
   // Invalid features stay as they are, and close the route.
   return perObject((own) =>
-    featuresProblem(own) === undefined ? withinScopes(own, [operators, { enforced, defaults }]) : own,
+    featuresProblem(own) === undefined ? withinScopes(own, [operators, ...scopes]) : own,
   );
 }
 
@@ -63,8 +67,15 @@ function scoped(route: Route, within: Scoping | undefined): Route {
 }
 
 /** False for a route that only answers with an error, and for a TCP port. */
-function servesRequests({ targets }: Route): boolean {
-  return targets.some(
-    ({ to }) => to.kind === 'redirect' || (to.kind === 'backend' && !to.backend.features?.tcp),
+function servesRequests({ targets, features }: Route): boolean {
+  return targets.some(({ to, features: own }) =>
+    to.kind === 'status'
+      ? callsServers(features) || callsServers(own)
+      : to.kind === 'redirect' || !to.backend.features?.tcp,
   );
+}
+
+/** Features such as `fallback` reach a server although the target is none. */
+function callsServers(features = NO_FEATURES): boolean {
+  return Object.keys(features).some((name) => registeredFeatures().get(name)?.calls);
 }

@@ -21,9 +21,7 @@ export function featureKeywords(features: BackendFeatures, common: Words, ofServ
   return [
     ...checkKeywords(features, common),
     ...protocolKeywords(features, ofService),
-    ...(proxyProtocol === undefined
-      ? []
-      : [proxyProtocol === 'v1' ? 'send-proxy' : `send-proxy-${proxyProtocol}`]),
+    ...proxyKeyword(proxyProtocol),
     ...(agent === undefined ? [] : ['agent-check']),
     ...pairs({
       'agent-port': agent?.port,
@@ -36,6 +34,10 @@ export function featureKeywords(features: BackendFeatures, common: Words, ofServ
       source: features.sourceAddress?.includes(':') ? `[${features.sourceAddress}]` : features.sourceAddress,
     }),
   ];
+}
+
+export function proxyKeyword(version: BackendFeatures['proxyProtocol']): Words {
+  return version === undefined ? [] : [version === 'v1' ? 'send-proxy' : `send-proxy-${version}`];
 }
 
 /** Whether a certificate may lack the SNI name, so that HAProxy's own checks would fail. The probes for the names replace them. */

@@ -8,7 +8,8 @@ export const longestDuration = 2 ** 31 - 1;
 export const whole = (least: number, most: number) => z.int().min(least).max(most);
 export const flag = z.boolean().optional();
 export const port = whole(1, 65_535);
-export const duration = whole(0, longestDuration);
+export const milliseconds = z.int().min(0);
+export const duration = milliseconds.max(longestDuration);
 export const status = whole(200, 599);
 export const token = z
   .string()

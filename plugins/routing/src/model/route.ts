@@ -14,8 +14,8 @@ export interface RouteOrigin {
 
 /** A port of HAProxy and the hosts that it serves. Listeners with equal `portKey` and `host` share their routes. */
 export interface Listener {
-  /** Features for all routes of the listener. It must be the same object while it is unchanged. */
-  readonly scope?: Scope;
+  /** Features for all routes of the listener; of several scopes, the widest comes first. It must be the same object while it is unchanged. */
+  readonly scope?: Scope | readonly Scope[];
   /** The `name` of the bind up to the first `-`, such as `i80`. Lower-case letters and digits. */
   readonly portKey: string;
   /** The hosts of the listener, except those of more specific listeners of the same port. */

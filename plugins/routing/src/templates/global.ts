@@ -48,6 +48,7 @@ export function routingGlobal(
         name: 'features',
         doc: 'What features of routes add to maps and files; the library features reads it.',
       },
+      { name: 'portProxies', doc: 'Ports with trusted proxies of their own: `{portKey, networks}` each.' },
       { name: 'fastTier', doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.' },
       {
         name: 'featureCode',

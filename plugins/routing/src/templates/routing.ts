@@ -13,7 +13,7 @@ import { registeredFeatures } from '../features/registry.ts';
 import { FastFeatures, type FastFeatureMembers } from '../features/fast/index.ts';
 import { FeatureResolver, type RoutingFeatures } from '../features/resolver.ts';
 import { ScopedRoutes } from '../features/scoped-routes.ts';
-import type { RouteSet, RouteWarning } from '../service.ts';
+import type { PortProxies, RouteSet, RouteWarning } from '../service.ts';
 import type { Shadowed } from '../match/shadow.ts';
 import { tenancySchema } from '../match/tenancy.ts';
 
@@ -31,6 +31,7 @@ export interface Routing
   readonly defaultBackend: string | undefined;
   readonly features: RoutingFeatures;
   readonly fastTier: FastTier;
+  readonly portProxies: readonly PortProxies[];
   readonly featureCode: FeatureCode;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
@@ -72,7 +73,7 @@ export class RoutingBuilder {
       all((set) => set.hostTls),
       this.#scopes.apply(
         all((set) => set.routes),
-        listeners,
+        sets.some(({ hasScopes }) => hasScopes) || listeners.some(({ scope }) => scope),
         input,
       ),
       input,
@@ -111,6 +112,7 @@ export class RoutingBuilder {
       backends: featured.backends,
       features: featured.features,
       fastTier: tier,
+      portProxies: all((set) => set.proxies),
       ...this.#fastFeatures.resolve(tier.features ? routes : NONE, input.fleet.haproxyVersion),
       featureCode: featureCode(registeredFeatures().all),
       defaultBackend: fallback.backend?.name,

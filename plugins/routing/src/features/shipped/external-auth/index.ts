@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { defineFeature } from '../../definition.ts';
-import { encodedCallee } from '../../encodings.ts';
+import { encodedCallee, setOf } from '../../encodings.ts';
 import { byStatus, callee, headerEdits, headerPatterns } from '../../shared-schemas.ts';
-import { headerName, line, list, status, text, token } from '../../value-schemas.ts';
+import { headerName, line, list, milliseconds, status, text, token } from '../../value-schemas.ts';
 import { shown, shownCallee } from '../../wording.ts';
 
 const schema = z
@@ -12,6 +12,7 @@ const schema = z
     sendHeaders: headerPatterns,
     setHeaders: headerEdits,
     maxBody: z.int().min(0),
+    statuses: list(status.max(299), 100),
     copyHeaders: headerPatterns,
     renameHeaders: list(z.strictObject({ from: token, to: headerName })),
     refusalHeaders: headerPatterns,
@@ -19,7 +20,7 @@ const schema = z
     signIn: text,
     cookies: z.enum(['success', 'always']),
     exceptPaths: list(line.startsWith('/')),
-    cache: z.strictObject({ key: text, durations: byStatus(z.int().min(0)) }),
+    cache: z.strictObject({ key: text, durations: byStatus(milliseconds) }),
   })
   .partial()
   .extend({ to: callee });
@@ -35,7 +36,7 @@ export const externalAuthFeature = defineFeature({
     ...(maxBody ? (['body'] as const) : []),
     ...((cookies ?? protocol) ? (['editsResponse'] as const) : []),
   ],
-  encode: (auth) => ({ ...auth, to: encodedCallee(auth.to) }),
+  encode: (auth) => ({ ...auth, to: encodedCallee(auth.to), statuses: auth.statuses && setOf(auth.statuses) }),
   calls: ({ to }) => [{ role: 'auth service', to }],
   explain: ({ to, signIn }) =>
     `asks ${shownCallee(to)}${signIn ? `; clients sign in at ${shown(signIn)}` : ''}`,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkedPolicySpec } from './route-policy.ts';
+import { checkedPolicySpec } from './policy-spec.ts';
 
 const messagesOf = (spec: object) =>
   checkedPolicySpec.safeParse(spec).error?.issues.map(({ message }) => message);

@@ -1,0 +1,27 @@
+import { isFault } from '../api/common.ts';
+import type { Settings } from '../settings.ts';
+import type { Gateway, Port } from './gateway.ts';
+import { isUsable } from './listener.ts';
+import type { Sockets } from './sockets.ts';
+
+/** The ports of a Gateway that also speak HTTP/3: those for HTTPS that check no clients, unless a UDP listener has their number. */
+export function http3Ports({ ports }: Gateway, sockets: Sockets, { ssl }: Settings): readonly Port[] {
+  if (!ssl.http3.enabled) return [];
+  return ports.filter((port) => {
+    const socket = sockets.get(port);
+    if (port.transport !== 'tls' || socket === undefined || isFault(socket)) return false;
+    const listeners = [...port.listeners.values()];
+    const isTaken = sockets
+      .entries()
+      .some(
+        ([other, at]) =>
+          other.transport === 'udp' &&
+          ((other.number === port.number && ports.includes(other)) || (!isFault(at) && at.port === socket.port)),
+      );
+    return (
+      !isTaken &&
+      listeners.some((one) => one.protocol === 'HTTPS' && isUsable(one)) &&
+      !listeners.some(({ clients }) => clients)
+    );
+  });
+}
