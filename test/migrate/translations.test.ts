@@ -89,7 +89,7 @@ forEachVersion(({ binary: haproxy }) => {
 
 test('a protection without an equal in Gateway API keeps its match and loses its backend', async () => {
   const { objects, report } = await plan(
-    [ingress('a', { [`${NGINX}configuration-snippet`]: 'deny 10.0.0.1;' })],
+    [ingress('a', { [`${NGINX}auth-tls-secret`]: 'default/ca' })],
     { to: 'gateway' },
   );
   expect(report.ingresses[0]?.verdict).toBe('blocked');

@@ -86,9 +86,12 @@ function featureLines({ features }: Report, style: Style): string[] {
   ];
 }
 
-function requestLines({ requests }: Report, style: Style): string[] {
+function requestLines({ requests, to }: Report, style: Style): string[] {
   if (requests.length === 0) return [];
   const other = requests.filter(({ outcome }) => outcome !== 'same');
+  // Examples of the differences stand with their Ingresses.
+  if (to === 'gateway')
+    return [style('strong', `Requests: ${requests.length - other.length} of ${requests.length} get the same answer from the Ingresses and from the Gateway`)];
   return [
     style(
       'strong',

@@ -9,10 +9,11 @@ import { ownedKeys } from '@haptic/presets/owned-keys';
 import { DIALECTS } from '@haptic/presets/shipped-libraries';
 import { runCases } from './cases/run-cases.ts';
 import { ambiguousPathRemarks } from './ambiguous-paths.ts';
-import { assess, read, type Read } from './assess.ts';
+import { assess, read } from './assess.ts';
 import { candidatesOf, type Selection } from './candidates.ts';
 import { readConfigMaps } from './config-maps.ts';
 import { toGateway } from './gateway/index.ts';
+import { compareAnswers } from './gateway/proof/index.ts';
 import { readCluster, readFolders } from './inventory.ts';
 import { assumePasswords, assumeServices, rehearse } from './rehearse.ts';
 import { byFeature, countsOf, gravestFirst, nameOf, type Named, type Report } from './report.ts';
@@ -79,22 +80,28 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   );
   const all = await inventory.settle(() => candidates.map((candidate) => read(candidate, tables, inventory)));
   if (!inventory.isComplete) assumePasswords(all, inventory);
-  const { events, routes } = await rehearse(controller, config, candidates, inventory, signal);
+  const { events, routes, getsTraffic } = await rehearse(controller, config, candidates, inventory, signal);
   const served = routes();
   const remarks = ambiguousPathRemarks([...served.values()].flat());
   const assessed = all.map((one) =>
     assess(one, events.get(nameOf(one)) ?? [], tables, inventory, remarks.get(nameOf(one))),
   );
-  const { ingresses, objects, values } =
+  // Objects that are applied together have one age, so a route that loses today could win.
+  const winners = new Map(Array.from(served, ([name, own]) => [name, own.filter(getsTraffic)]));
+  const { ingresses: reports, objects, values } =
     to === 'gateway'
-      ? toGateway(all, assessed, served, { ...options, settings })
+      ? toGateway(all, assessed, winners, { ...options, settings })
       : {
           ingresses: assessed,
           objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
           values: sideBySideValues(candidates, settings),
         };
 
-  const sent = await sendRequests(all, tables, options);
+  const { ingresses = reports, ...sent } = await sendRequests(options, async () =>
+    to === 'gateway'
+      ? compareAnswers({ candidates, routes: served, inventory, settings: config.settings, objects, reports }, options)
+      : { requests: await runCases(await casesFor(all, tables), options) },
+  );
   const unread = controllers
     .filter((name) => !configMaps.some((one) => one.controller === name))
     .map(
@@ -148,17 +155,18 @@ function nothingToMove([first]: Report['skipped']): Refused {
   return new Refused(`found no Ingress (networking.k8s.io/v1) of ${DIALECTS.join(', ')}${why}`);
 }
 
+type Sent = Pick<Report, 'requests'> & Partial<Pick<Report, 'ingresses'>>;
+
 async function sendRequests(
-  ingresses: readonly Read[],
-  tables: AnnotationTables,
   options: MigrationOptions,
-): Promise<Pick<Report, 'requests' | 'notes'>> {
-  if (!options.requests || options.to === 'gateway') return { requests: [], notes: [] };
+  send: () => Promise<Sent>,
+): Promise<Sent & Pick<Report, 'notes'>> {
+  if (!options.requests) return { requests: [], notes: [] };
   if (options.haproxy === undefined && (await haproxyBuild('haproxy')) === undefined)
     return {
       requests: [],
       notes: ['No requests were sent: there is no haproxy in the PATH; name one with --haproxy.'],
     };
   options.progress('sending requests through a HAProxy on this machine');
-  return { requests: await runCases(await casesFor(ingresses, tables), options), notes: [] };
+  return { ...(await send()), notes: [] };
 }

@@ -1,11 +1,14 @@
 import {
   parseFieldSelector,
+  parseLabelSelector,
   type KubeObject,
   type MergedConfig,
   type PlannedEvent,
+  type RenderInput,
 } from '@haptic/core/contract';
 import { fixtureView, type Controller } from '@haptic/core/runtime';
 import { IngressReader, type IngressModel } from '@haptic/ingress';
+import { COMPILATIONS, describeRoute, type Route } from '@haptic/routing';
 import type { Read } from './assess.ts';
 import { asRead, backendsOf, type Candidate } from './candidates.ts';
 import { RESOURCES, type Inventory } from './inventory.ts';
@@ -15,6 +18,8 @@ import { nameOf } from './report.ts';
 export interface Rehearsal {
   readonly events: ReadonlyMap<string, readonly PlannedEvent[]>;
   readonly routes: () => ReadonlyMap<string, IngressModel['routes']>;
+  /** False for a route that loses its host and path to another. */
+  readonly getsTraffic: (route: Route) => boolean;
 }
 
 const controllerName = 'haproxy-haptic.org/ingress-controller';
@@ -25,34 +30,22 @@ const fleet = {
 
 /** Renders the Ingresses as if HAPTIC served them. That finds what no single annotation shows, such as conflicts. */
 export async function rehearse(
-  { pipeline }: Controller,
+  { pipeline, host }: Controller,
   merged: MergedConfig,
   candidates: readonly Candidate[],
   inventory: Inventory,
   signal: AbortSignal,
 ): Promise<Rehearsal> {
-  const classes = [...new Set(candidates.map(({ controller }) => controller))];
-  const { apiVersion, kind } = RESOURCES.IngressClass;
-  const objects: Readonly<Record<string, readonly KubeObject[]>> = {
-    ingresses: candidates.map(asRead),
-    ingressclasses: classes.map((name) => ({
-      apiVersion,
-      kind,
-      metadata: { name },
-      spec: { controller: controllerName },
-    })),
-    services: inventory.list('Service'),
-    secrets: inventory.list('Secret'),
-    configmaps: inventory.list('ConfigMap'),
-  };
-  const { config } = pipeline.prepare(merged, () => true);
-  const fixtures = Object.entries(config.watchedResources).map(
-    ([watch, { resources, fieldSelector = '' }]) =>
-      [watch, (objects[resources] ?? []).filter(parseFieldSelector(fieldSelector))] as const,
-  );
-  const input = { config, fleet, view: fixtureView(config.watchedResources, Object.fromEntries(fixtures)) };
+  const others = (['Service', 'Secret', 'ConfigMap'] as const).flatMap((kind) => inventory.list(kind));
+  const input = { ...inputOf(pipeline, merged, [...ingressObjects(candidates), ...others]), fleet };
   const { plan } = await pipeline.render(input, { signal, caller: 'validate' });
+  const losers = Map.groupBy(
+    (host.use(COMPILATIONS).shadowedOf(input) ?? []).filter(({ reason }) => reason === 'RouteShadowed' || reason === 'HostOwned'),
+    ({ origin }) => nameOf(origin.object),
+  );
   return {
+    getsTraffic: (route) =>
+      !losers.get(nameOf(route.origin.object))?.some(({ message }) => message.startsWith(describeRoute(route))),
     events: Map.groupBy(
       plan.events.filter(({ object }) => object.kind === 'Ingress'),
       ({ object }) => nameOf(object),
@@ -67,6 +60,29 @@ export async function rehearse(
       return new Map(ingresses.map((ingress) => [nameOf(ingress), ingress.routes]));
     },
   };
+}
+
+/** The Ingresses, each in the class of its controller, and these classes. */
+export function ingressObjects(candidates: readonly Candidate[]): readonly KubeObject[] {
+  const { apiVersion, kind } = RESOURCES.IngressClass;
+  const classes = Array.from(new Set(candidates.map(({ controller }) => controller)), (name) => ({
+    apiVersion,
+    kind,
+    metadata: { name },
+    spec: { controller: controllerName },
+  }));
+  return [...classes, ...candidates.map(asRead)];
+}
+
+/** The configuration and the view for a render of these objects. */
+export function inputOf(pipeline: Controller['pipeline'], merged: MergedConfig, objects: readonly KubeObject[]): Pick<RenderInput, 'config' | 'view'> {
+  const byResource = Map.groupBy(objects, ({ kind }) => kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie') + 's');
+  const { config } = pipeline.prepare(merged, () => true);
+  const fixtures = Object.entries(config.watchedResources).map(([watch, { resources, fieldSelector = '', labelSelector = '' }]) => {
+    const [byFields, byLabels] = [parseFieldSelector(fieldSelector), parseLabelSelector(labelSelector)];
+    return [watch, (byResource.get(resources) ?? []).filter((one) => byFields(one) && byLabels(one.metadata.labels))] as const;
+  });
+  return { config, view: fixtureView(config.watchedResources, Object.fromEntries(fixtures)) };
 }
 
 /** Adds a stub for each Service that Ingresses refer to but the inventory lacks, if all references give the port by number. */

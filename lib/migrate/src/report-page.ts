@@ -168,8 +168,10 @@ function spellingPart({ spellings }: IngressReport): HtmlValue {
   );
 }
 
-function requestPart({ requests }: Report): Html {
-  const groups = Object.entries(OUTCOMES).map(([outcome, [verdict, word]]) => {
+function requestPart({ requests, to }: Report): Html {
+  const isGateway = to === 'gateway';
+  const groups = Object.entries(OUTCOMES).map(([outcome, [verdict, usual]]) => {
+    const word = isGateway && outcome === 'ours' ? 'different' : usual;
     const rows = requests
       .filter((row) => row.outcome === outcome)
       .map(({ id, request, expected, answer, notes }) => [
@@ -182,10 +184,11 @@ function requestPart({ requests }: Report): Html {
       rows.length > 0 &&
       html`<details class="object ${verdict}" ${outcome !== 'same' && 'open'}>
         <summary><b>${rows.length}</b> ${mark(verdict, word)}</summary>
-        ${table('results', ['Case', 'Request', 'Before', 'With HAPTIC'], rows)}
+        ${table('results', [isGateway ? 'Ingress' : 'Case', 'Request', 'Before', isGateway ? 'With the Gateway' : 'With HAPTIC'], rows)}
       </details>`
     );
   });
+  if (isGateway) return html`<p>The same requests, sent through the Ingresses and through the new objects.</p>${groups}`;
   return html`<p>
       Sample Ingresses with your annotations: the recorded answer of the old controller, and that of a real
       HAProxy.

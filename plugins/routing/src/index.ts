@@ -74,7 +74,7 @@ export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from 
 export { serversOf } from './backends/servers.ts';
 export { isExternalName, servicePort, type PortName } from './model/service-port.ts';
 export { unitlessTimes } from './templates/unitless-times.ts';
-export type { Shadowed, ShadowReason } from './match/shadow.ts';
+export { describeRoute, type Shadowed, type ShadowReason } from './match/shadow.ts';
 
 /** Provides the services `routes` and `features`, where plugins add sources of routes and features, and the template global `routing` with compiled routes. */
 export default definePlugin({

@@ -88,7 +88,7 @@ function settingsOf(settings: JsonObject, { binds }: ProbeSite): JsonObject {
   return mergeJson({ externalNames: true, ...settings }, listeners);
 }
 
-function configOf(settings: JsonObject, namePort: number): object {
+export function configOf(settings: JsonObject, namePort: number, snippets: object = {}): object {
   // HAProxy's HTTP client resolves names with the `resolvers` section named "default".
   const template = ['system', 'default']
     .map(
@@ -106,6 +106,7 @@ function configOf(settings: JsonObject, namePort: number): object {
         'section-resolvers': { template },
         // Send calls to hosts outside the cluster to loopback: the test HAProxy disables servers at any other address.
         'features-external-address': { template: '127.0.0.1' },
+        ...snippets,
       },
     },
   };
@@ -134,8 +135,8 @@ async function render(
 }
 
 /** A controller with only the shipped plugins. A host configuration in the working directory is ignored. */
-async function controllerOf(
-  { haproxy, log }: SiteOptions,
+export async function controllerOf(
+  { haproxy, log }: Pick<SiteOptions, 'haproxy' | 'log'>,
   choice: Omit<FolderChoice, 'watch'>,
   ...more: EnabledPlugin<Hooks>[]
 ): Promise<Controller> {

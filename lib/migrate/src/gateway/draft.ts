@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import type { Spelling } from '@haptic/ingress';
+import type { BackendRef } from '@haptic/routing';
 import { remark, type Item, type Named } from '../report.ts';
 
 export const GROUP = 'gateway.networking.k8s.io';
@@ -25,6 +26,15 @@ export class Draft {
     this.ingress = ingress;
   }
 
+  /** Lets objects of a kind in the Ingress's namespace use a Service of another one. */
+  grant({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }, { namespace, service }: BackendRef): void {
+    const home = this.ingress.namespace;
+    if (namespace === home) return;
+    const from = [{ group: apiVersion.split('/')[0], kind, namespace: home }];
+    const name = `${service}-for-${home}-${kind.toLowerCase()}`;
+    this.objects.push(gatewayObject('ReferenceGrant', { namespace, name }, { from, to: [{ group: '', kind: 'Service', name: service }] }));
+  }
+
   differs(feature: string, how: string): void {
     this.items.push(remark(feature, 'differs', `in Gateway API: ${how}`));
   }
@@ -42,7 +52,9 @@ export class RuleDraft {
   readonly filters: Record<string, object> = {};
   readonly fields: Record<string, object> = {};
   /** The spec of the HAProxyRoutePolicy for this rule. */
-  readonly policy: { backend?: object; [feature: string]: unknown } = {};
+  readonly policy: { extensions?: object; [feature: string]: unknown } = {};
+  /** Whether the rule matches by PathPrefix. */
+  hasPrefix = false;
   isClosed = false;
 
   constructor(of: Draft, spelling: Spelling) {
@@ -51,10 +63,11 @@ export class RuleDraft {
   }
 
   /** Fails closed: the rule keeps its match but gets no backend, so that no broader rule serves its requests unprotected. */
-  close(feature: string, why: string): void {
+  close(feature: string, why: string): true {
     this.isClosed = true;
     this.of.items.push(
       remark(feature, 'blocked', `no equal in Gateway API: ${why}; the rule has no backend and answers 500`),
     );
+    return true;
   }
 }

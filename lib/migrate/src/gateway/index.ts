@@ -1,4 +1,4 @@
-import type { JsonObject, KubeObject } from '@haptic/core/contract';
+import { isJsonObject, type JsonObject, type KubeObject } from '@haptic/core/contract';
 import { hostName, type Model } from '@haptic/ingress';
 import type { Route } from '@haptic/routing';
 import type { Read } from '../assess.ts';
@@ -22,7 +22,7 @@ export function toGateway(
   routes: Routes,
   options: { readonly gateway: Named; readonly toClass: string; readonly settings: JsonObject },
 ): Pick<Report, 'ingresses' | 'values'> & { readonly objects: readonly KubeObject[] } {
-  const hosts = hostsOf(all, routes, options.gateway);
+  const hosts = { ...hostsOf(all, routes, options.gateway), hsts: hstsOf(options.settings) };
   // Drop `settings.annotations` from the Helm values: the Gateway API objects already include the effect of default annotations.
   const { annotations: _, ...settings } = options.settings;
   const objects = new Map<string, KubeObject>();
@@ -45,7 +45,11 @@ export function toGateway(
   };
 }
 
-function hostsOf(all: readonly Read[], routes: Routes, gateway: Named): Hosts {
+function hstsOf({ ssl }: JsonObject): string {
+  return isJsonObject(ssl) && typeof ssl['hsts'] === 'string' ? ssl['hsts'] : '';
+}
+
+function hostsOf(all: readonly Read[], routes: Routes, gateway: Named): Omit<Hosts, 'hsts'> {
   const listeners = new Listeners(gateway);
   const namesOf = (ingress: Read): string[] => [...byHost(routes.get(nameOf(ingress))).keys()];
   const created = ({ object }: Read): string => object.metadata.creationTimestamp ?? '';
@@ -62,14 +66,13 @@ function hostsOf(all: readonly Read[], routes: Routes, gateway: Named): Hosts {
   );
   return {
     listeners,
-    routes: byHost([...routes.values()].flat()),
     withClientCertificates: new Set(checking.flatMap(namesOf)),
   };
 }
 
 function remarkOnTls(ingress: Read, draft: Draft): void {
   const { passthrough, clientCertificates: _, ...options } = tlsOf(ingress);
-  for (const option of Object.keys(options)) draft.leaveOut(option, 'settings.ssl holds for all listeners');
+  for (const option of Object.keys(options)) draft.leaveOut(option, 'set clients.tls in a HAProxyRoutePolicy for the listener');
   if (!passthrough && ingress.spec.tls?.some(({ secretName }) => !secretName))
     draft.leaveOut('certificate', 'a listener has no default certificate');
   for (const name of Object.keys(ingress.object.metadata.annotations ?? {})) {

@@ -4,15 +4,15 @@ import type { Read } from '../assess.ts';
 import { derivedName } from '../respell.ts';
 import { chunks, gatewayObject, RuleDraft, type Draft } from './draft.ts';
 import type { Listeners } from './listeners.ts';
-import { withPrefixRewrite } from './matches.ts';
 import { backendRefsOf, httpsRuleOf, ruleOf } from './rules.ts';
 
 const MOST_RULES = 16;
 
-/** The listeners, routes and client-certificate use of each host, collected from all Ingresses because several may share a host. */
+/** The listeners and client-certificate use of each host, collected from all Ingresses because several may share a host. */
 export interface Hosts {
   readonly listeners: Listeners;
-  readonly routes: ReadonlyMap<string, readonly Route[]>;
+  /** `settings.ssl.hsts` */
+  readonly hsts: string;
   readonly withClientCertificates: ReadonlySet<string>;
 }
 
@@ -34,8 +34,6 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     const rule = new RuleDraft(draft, reading.spelling);
     if ([host, host.replace(/^[^.]+/, '*')].some((name) => hosts.withClientCertificates.has(name)))
       rule.close('clientCertificates', 'a Gateway checks clients by port, so this host needs one of its own');
-    if (!secure && !passthrough && route.features?.httpsRedirect?.when === 'always')
-      rule.close('httpsRedirect', 'a listener for HTTPS needs a certificate of the host');
     return rule;
   };
   if (host.startsWith('*.')) draft.differs('host', `${host} also matches names with more labels`);
@@ -49,33 +47,30 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
       'HTTPRoute',
       host,
       [plain],
-      own.map((route) => httpsRuleOf(route, draft)),
+      own.map(httpsRuleOf),
     );
   }
-  const routes = withAppRoot(own).map((route) => withPrefixRewrite(route, hosts.routes.get(host)!, draft));
-  const rules = routes.map((route) => ruleOf(route, start(route)));
-  if (!secure || !routes.some(wantsHttps))
-    return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
+  const isRedirected = (route: Route): boolean => secure !== undefined && hasPlainRedirect(route);
+  const rules = own.map((route) => ruleOf(withTlsFeatures(route, secure !== undefined, hosts.hsts), start(route)));
+  if (!secure || !own.some(isRedirected)) return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
   write(draft, 'HTTPRoute', host, [secure], rules);
-  write(
-    draft,
-    'HTTPRoute',
-    host,
-    [plain],
-    routes.map((route, index) => (wantsHttps(route) ? httpsRuleOf(route, draft) : rules[index]!)),
-  );
+  write(draft, 'HTTPRoute', host, [plain], own.map((route, index) => (isRedirected(route) ? httpsRuleOf(route) : rules[index]!)));
 }
 
-function wantsHttps({ features }: Route): boolean {
-  return features?.httpsRedirect?.when !== 'never' && features?.redirect === undefined;
+/** Whether a filter RequestRedirect does what the route does to plain requests for a host with a certificate. */
+function hasPlainRedirect({ features: { httpsRedirect: own, redirect, rules, appRoot, cors } = {} }: Route): boolean {
+  const answersFirst = redirect ?? rules ?? appRoot ?? cors;
+  return own?.when !== 'never' && !own?.dropSlash && own?.port !== 'request' && answersFirst === undefined;
 }
 
-function withAppRoot(routes: readonly Route[]): readonly Route[] {
-  const root = routes.find(({ path, features }) => path.value === '/' && features?.appRoot);
-  if (root === undefined) return routes;
-  const features = { redirect: { status: 302, location: root.features!.appRoot! } };
-  const others = routes.filter(({ path }) => path.kind !== 'exact' || path.value !== '/');
-  return [{ ...root, path: { kind: 'exact', value: '/' }, conditions: [], targets: [], features }, ...others];
+/** The route with what `settings.ssl` gives to Ingresses only: the redirect to HTTPS, unless a filter makes it, and HSTS. */
+function withTlsFeatures(route: Route, isSecure: boolean, hsts: string): Route {
+  const { httpsRedirect: own = { when: 'certificate' }, ...features } = route.features ?? {};
+  const redirects = isSecure ? own.when !== 'never' && !hasPlainRedirect(route) : own.when === 'always';
+  return {
+    ...route,
+    features: { ...(isSecure && hsts && { hsts }), ...features, ...(redirects && { httpsRedirect: { ...own, when: 'always' } }) },
+  };
 }
 
 function writePassthrough(route: Route, rule: RuleDraft, parent: object): void {
@@ -84,7 +79,7 @@ function writePassthrough(route: Route, rule: RuleDraft, parent: object): void {
     weight,
     to: to.kind === 'backend' ? { ...to, backend: { ...to.backend, features: {} } } : to,
   }));
-  const backendRefs = backendRefsOf({ ...route, targets }, rule);
+  const backendRefs = backendRefsOf({ ...route, targets }, rule, 'TLSRoute');
   if (!rule.isClosed && backendRefs.length > 0)
     write(rule.of, 'TLSRoute', hostName(route.host), [parent], [{ backendRefs }]);
 }

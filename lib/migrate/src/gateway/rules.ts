@@ -1,11 +1,11 @@
 import { POLICY_KIND } from '@haptic/gateway';
 import type { Route } from '@haptic/routing';
 import { derivedName } from '../respell.ts';
-import type { Draft, RuleDraft } from './draft.ts';
+import { GROUP, RuleDraft } from './draft.ts';
 import { translateBackend, translateFeatures } from './features.ts';
-import { matchOf } from './matches.ts';
+import { isPathPrefix, matchOf } from './matches.ts';
 
-const ACRONYMS: Readonly<Record<string, string>> = { cors: 'CORS', urlRewrite: 'URLRewrite' };
+const ACRONYMS: Readonly<Record<string, string>> = { urlRewrite: 'URLRewrite' };
 
 function filtersOf(filters: RuleDraft['filters']): object {
   const list = Object.entries(filters).map(([field, value]) => ({
@@ -18,32 +18,40 @@ function filtersOf(filters: RuleDraft['filters']): object {
 /** Translates one of HAPTIC's internal routes into an HTTPRoute rule. */
 export function ruleOf(route: Route, rule: RuleDraft): object {
   const matches = [matchOf(route)];
+  rule.hasPrefix = isPathPrefix(route.path);
   translateFeatures(rule, route.features ?? {});
   const backendRefs = backendRefsOf(route, rule);
   if (rule.isClosed) return { matches };
-  const { requestRedirect } = rule.filters;
-  if (requestRedirect) return { matches, ...filtersOf({ requestRedirect }) };
-  return { matches, ...filtersOf({ ...policyFilter(rule), ...rule.filters }), backendRefs, ...rule.fields };
+  return { matches, ...filtersOf({ ...policyFilter(rule), ...rule.filters }), ...(backendRefs.length > 0 && { backendRefs }), ...rule.fields };
 }
 
 /** The HTTPRoute rule that redirects a route's plain HTTP requests to HTTPS. */
-export function httpsRuleOf(route: Route, draft: Draft): object {
-  const { status = 308, port, dropSlash } = route.features?.httpsRedirect ?? {};
-  if (port === 'request') draft.differs('httpsRedirect', 'the port of the request is dropped');
-  if (dropSlash) draft.differs('httpsRedirect', 'a slash at the end is kept');
+export function httpsRuleOf(route: Route): object {
+  const { status = 308, port } = route.features?.httpsRedirect ?? {};
   const requestRedirect = { scheme: 'https', ...(typeof port === 'number' && { port }), statusCode: status };
   return { matches: [matchOf(route)], ...filtersOf({ requestRedirect }) };
 }
 
-export function backendRefsOf({ targets }: Route, rule: RuleDraft): object[] {
-  return targets.flatMap(({ to, weight, features }) => {
-    if (to.kind !== 'backend' && !rule.filters['requestRedirect'])
-      rule.close('backend', 'the path is blocked, or its Service and port are not known');
-    if (to.kind !== 'backend') return [];
-    if (features)
-      rule.of.differs('canary', 'each request is placed anew, and a canary without pods answers 503');
-    translateBackend(rule, to.backend);
-    return { name: to.backend.service, port: to.backend.port, ...(targets.length > 1 && { weight }) };
+/** Of several targets, each gets a policy of its own. */
+export function backendRefsOf({ targets, features }: Route, rule: RuleDraft, kind = 'HTTPRoute'): object[] {
+  return targets.flatMap(({ to, weight, features: ofTarget }) => {
+    if (to.kind !== 'backend') {
+      if (!features?.redirect) rule.close('backend', 'the path is blocked, or its Service and port are not known');
+      return [];
+    }
+    const { namespace, service: name, port } = to.backend;
+    const own = targets.length > 1 || ofTarget ? new RuleDraft(rule.of, rule.spelling) : rule;
+    translateFeatures(own, ofTarget ?? {});
+    translateBackend(own, to.backend);
+    rule.isClosed ||= own.isClosed;
+    rule.of.grant({ apiVersion: `${GROUP}/v1`, kind }, to.backend);
+    return {
+      ...(namespace !== rule.of.ingress.namespace && { namespace }),
+      name,
+      port,
+      ...(targets.length > 1 && { weight }),
+      ...(own !== rule && filtersOf({ ...policyFilter(own), ...own.filters })),
+    };
   });
 }
 

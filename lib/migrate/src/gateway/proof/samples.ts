@@ -1,0 +1,83 @@
+import type { HostPattern, Networks, PathPattern, Route } from '@haptic/routing';
+
+/** A request that is sent through the Ingresses and through the objects of Gateway API. */
+export interface Sample {
+  /** The Ingress whose route it was made for, as `namespace/name`. */
+  readonly ingress: string;
+  readonly route: Route;
+  readonly tls: boolean;
+  readonly method: string;
+  readonly host: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The client's address. Each sample has its own unless a source list needs another, so that few meet a rate limit. */
+  readonly from: string;
+  /** What sets it apart, for the report. */
+  readonly remark?: string;
+}
+
+export const USER = { name: 'sample', password: 'sample' };
+export const SESSION = 'session=sample';
+const CREDENTIALS = { authorization: `Basic ${btoa(`${USER.name}:${USER.password}`)}`, cookie: SESSION };
+
+type Variant = Partial<Pick<Sample, 'method' | 'path' | 'headers' | 'from' | 'remark'>>;
+
+/** Requests for each route, over http and https: its path, the paths beside it, and clients that its features treat differently. */
+export function samplesOf(routes: ReadonlyMap<string, readonly Route[]>): readonly Sample[] {
+  const samples = new Map<string, Omit<Sample, 'from'> & Variant>();
+  for (const [ingress, own] of routes) {
+    for (const route of own.filter(({ listener }) => !listener.portKey.startsWith('tcp'))) {
+      const paths = pathsOf(route.path);
+      const first = { ingress, route, method: 'GET', host: hostOf(route.host), path: paths[0]!, headers: {} };
+      for (const variant of variantsOf(route, paths)) {
+        for (const tls of [false, true]) {
+          const sample = { ...first, ...variant, tls };
+          const key = JSON.stringify({ ...sample, route: undefined });
+          if (!samples.has(key)) samples.set(key, sample);
+        }
+      }
+    }
+  }
+  // 198.18.0.0/15 is reserved for tests.
+  const address = (at: number): string => `198.${18 + ((at >> 16) & 1)}.${(at >> 8) & 255}.${at & 255}`;
+  return Array.from(samples.values(), (sample, at) => ({ ...sample, from: sample.from ?? address(at) }));
+}
+
+function variantsOf({ features = {}, conditions }: Route, paths: readonly string[]): readonly Variant[] {
+  const { allow, deny, basicAuth, externalAuth, cors, maxBody } = features;
+  const matching = conditions.flatMap((one) => (one.kind === 'header' && one.match === 'exact' ? [[one.name, one.value]] : []));
+  const signsIn = (basicAuth ?? externalAuth) !== undefined;
+  const [inside, denied] = [addressIn(allow), addressIn(deny)];
+  const headers: Record<string, string> = { ...Object.fromEntries(matching), ...(signsIn && CREDENTIALS) };
+  const remark = [inside && `from ${inside}`, signsIn && 'signed in', ...matching.map((one) => one.join(': '))];
+  const welcome = { headers, ...(inside && { from: inside }), remark: remark.filter(Boolean).join(', ') };
+  const origin = cors?.origins[0]?.replace(/^\*$/, 'https://a.test').replace(/\*+/, 'a') ?? 'https://a.test';
+  return [
+    ...paths.map((path) => ({ ...welcome, path })),
+    ...(signsIn ? [{ ...welcome, headers: {}, remark: 'not signed in' }] : []),
+    ...(allow ? [{ headers, remark: 'from outside' }] : []),
+    ...(denied ? [{ headers, from: denied, remark: `from ${denied}` }] : []),
+    ...(cors ? [{ method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'PUT' } }] : []),
+    ...(cors ? [{ ...welcome, headers: { ...headers, origin }, remark: `for ${origin}` }] : []),
+    ...(maxBody?.bytes
+      ? [{ ...welcome, method: 'POST', headers: { ...headers, 'content-length': `${maxBody.bytes + 1}` }, remark: 'too large' }]
+      : []),
+  ];
+}
+
+function addressIn(networks: Networks | undefined): string | undefined {
+  return networks?.find((network) => !network.startsWith('!'))?.split('/')[0];
+}
+
+function hostOf(host: HostPattern): string {
+  if (host.kind === 'any') return 'any.invalid';
+  return host.kind === 'exact' ? host.name : `sample.${host.parent}`;
+}
+
+function pathsOf({ kind, value }: PathPattern): readonly string[] {
+  // Of a regular expression, the literal start after a lookahead, flags and groups.
+  const start = kind === 'regex' ? (/^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(value)?.[1] ?? '/') : value;
+  const path = encodeURI(start.toWellFormed()).replace(/%25(?=[\da-f]{2})/gi, '%') || '/';
+  const stem = path.replace(/\/$/, '');
+  return [...new Set([path, `${stem}/x/?q=1`, `${path}x`, ...(kind === 'regex' ? [`${stem.toUpperCase()}/x`] : [])])];
+}
