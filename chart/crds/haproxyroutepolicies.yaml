@@ -146,10 +146,8 @@ spec:
                             - TLSv1.3
                         ciphers:
                           type: string
-                          pattern: ^[\w!+@][\w!+@=:.,-]{0,2048}$
                         cipherSuites:
                           type: string
-                          pattern: ^[\w!+@][\w!+@=:.,-]{0,2048}$
                     fastcgi:
                       type: object
                       properties:
@@ -186,9 +184,11 @@ spec:
                           enum:
                             - hash
                             - name
+                        mark:
+                          type: string
+                          pattern: ^[a-z]{1,16}$
                         path:
                           type: string
-                          pattern: ^\/[!-:<-~]{0,1024}$
                         domains:
                           type: array
                           maxItems: 16
@@ -394,10 +394,8 @@ spec:
                             - TLSv1.3
                         ciphers:
                           type: string
-                          pattern: ^[\w!+@][\w!+@=:.,-]{0,2048}$
                         cipherSuites:
                           type: string
-                          pattern: ^[\w!+@][\w!+@=:.,-]{0,2048}$
                 ambiguousPaths:
                   type: string
                   description: Which paths with `%2F`, `;` or a backslash get 400. Replaces `settings.ambiguousPaths`.
@@ -543,6 +541,9 @@ spec:
                               - respond
                               - redirect
                               - rewrite
+                              - reroute
+                              - skipAuth
+                              - set
                               - headers
                           status:
                             x-kubernetes-preserve-unknown-fields: true
@@ -573,6 +574,15 @@ spec:
                             type: boolean
                           break:
                             type: boolean
+                          next:
+                            type: boolean
+                          reroute:
+                            type: boolean
+                          name:
+                            type: string
+                            pattern: ^\w{1,64}$
+                          value:
+                            x-kubernetes-preserve-unknown-fields: true
                           request:
                             type: array
                             maxItems: 128
@@ -607,6 +617,8 @@ spec:
                                   pattern: ^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$
                                 value:
                                   x-kubernetes-preserve-unknown-fields: true
+                          early:
+                            type: boolean
                     required:
                       - when
                       - action
@@ -677,6 +689,24 @@ spec:
                   required:
                     - name
                     - port
+                fallbackHeaders:
+                  type: array
+                  description: Changes headers of the requests that `fallback` gets.
+                  maxItems: 128
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        type: string
+                        enum:
+                          - set
+                          - add
+                          - remove
+                      name:
+                        type: string
+                        pattern: ^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$
+                      value:
+                        x-kubernetes-preserve-unknown-fields: true
                 limits:
                   type: object
                   description: Clients above a rate or a number of concurrent requests get 429.
@@ -826,7 +856,6 @@ spec:
                       items:
                         type: string
                         maxLength: 8192
-                        format: starts_with
                     cache:
                       type: object
                       properties:

@@ -329,9 +329,23 @@ files:
         return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body, lines)
       end
 
+      -- The headers that Connection names are meant for HAProxy alone.
+      local function without_hop_headers(answer)
+        if not answer or not answer.connection then return answer end
+        local named, kept = {}, {}
+        for name in answer.connection:gmatch("[^,%s]+") do
+          named[name] = true
+        end
+        for _, edit in ipairs(answer.headers) do
+          kept[#kept + 1] = not named[edit.name] and edit or nil
+        end
+        answer.headers = kept
+        return answer
+      end
+
       local function ask(r, auth, body)
-        if not auth.cache then return F.call(question(r, auth, body), true) end
-        return F.cached_verdict(r, auth, function() return F.call(question(r, auth, body), true) end)
+        if not auth.cache then return without_hop_headers(F.call(question(r, auth, body), true)) end
+        return F.cached_verdict(r, auth, function() return without_hop_headers(F.call(question(r, auth, body), true)) end)
       end
 
       -- CGI and its heirs read "_", "." and other signs in a name as "-".
@@ -414,6 +428,7 @@ files:
           end
         end
         local status = answer.status
+        if status < 300 and auth.statuses and not auth.statuses[tostring(status)] then return F.refusal(403) end
         if status < 300 then return copy_headers(r, auth, answer) end
         if auth.signIn and (status == 401 or auth.refusalHeaders) then return F.redirect(302, F.expand(r, auth.signIn)) end
         if auth.refusalHeaders and #auth.refusalHeaders == 0 then return F.refusal(403) end
@@ -422,9 +437,31 @@ files:
         return F.refusal(status, F.only(answer.headers, { "www-authenticate" }))
       end
 
+      local SERVER_FIELD, REQUEST_FIELD = tonumber("8"), tonumber("10")
+
+      -- The service may take the time that is left of the route's `timeouts.request`, and the server gets the rest.
+      local function check_in_time(r, auth)
+        local route = r.txn:get_var("txn.r")
+        local allowed = tonumber(route:match("^[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|[^|]*|([^|]*)") or "")
+        if not allowed then return check(r, auth) end
+        local start = F.microseconds()
+        r.time_left = allowed
+        local refusal = check(r, auth)
+        r.time_left = nil
+        local left, place = allowed - (F.microseconds() - start) // 1000, 0
+        -- HAProxy's timer may end a little earlier.
+        if left <= 0 or refusal and refusal.stock and refusal.status >= 500 and left < 10 then return F.refusal(504) end
+        local shortened = route:gsub("[^|]*", function(field)
+          place = place + 1
+          if place == SERVER_FIELD or place == REQUEST_FIELD then return math.min(tonumber(field) or left, left) end
+        end)
+        r.txn:set_var("txn.r", shortened)
+        return refusal
+      end
+
       function F.check_external(r, auth)
         local first_edit = #r.request_edits + 1
-        local refusal = check(r, auth)
+        local refusal = check_in_time(r, auth)
         if not refusal then remove_lookalikes(r, first_edit) end
         return refusal
       end

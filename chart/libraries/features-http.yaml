@@ -476,10 +476,11 @@ files:
       -- The operator's scope comes first.
       local function scopes_of(r)
         if not rawget(r, "scopes") then
-          local scopes = {}
+          local scopes, limited = {}, 0
           for index, id in ipairs(r.program.enforced) do
-            local scope =
-              { route = r.route, id = id, program = F.program_of(("|"):rep(PROGRAM_FIELD - 1) .. id), first_bucket = index * BUCKETS_OF_SCOPE }
+            local scope = { route = r.route, id = id, program = F.program_of(("|"):rep(PROGRAM_FIELD - 1) .. id) }
+            limited = limited + (scope.program.limits and 1 or 0)
+            scope.first_bucket = limited * BUCKETS_OF_SCOPE
             scope.source = r.txn.f:src() or ""
             scopes[index] = setmetatable(scope, getmetatable(r))
           end

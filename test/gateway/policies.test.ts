@@ -20,19 +20,36 @@ const issue = (commonName: string) => authority.issue({ commonName, names: ['*.a
 const pods = {
   web: await echoPort('web'),
   // Returns the first bytes of a connection.
-  raw: await listening(tcpServer((socket) => void socket.on('error', () => {}).once('data', (data) => socket.end(data))) as never),
+  raw: await listening(
+    tcpServer(
+      (socket) => void socket.on('error', () => {}).once('data', (data) => socket.end(data)),
+    ) as never,
+  ),
   slow: await listening(createServer((_, response) => void setTimeout(() => response.end(), 600))),
 };
-const udpPod = createSocket('udp4').on('message', (data, { port, address }) => udpPod.send(data, port, address));
+const udpPod = createSocket('udp4').on('message', (data, { port, address }) =>
+  udpPod.send(data, port, address),
+);
 await once(udpPod.bind(0, '127.0.0.1'), 'listening');
 onCleanup(() => void udpPod.close());
 
 const policy = (id: string, [kind, name, sectionName]: readonly string[], spec: object, second = 0) =>
-  object('HAProxyRoutePolicy', id, { targetRefs: [{ kind, name, ...(sectionName && { sectionName }) }], ...spec }, second);
-const site = (name: string, rules: readonly object[] = [to('web')], more = {}) => route(name, rules, { hostnames: [`${name}.test`], ...more });
+  object(
+    'HAProxyRoutePolicy',
+    id,
+    { targetRefs: [{ kind, name, ...(sectionName && { sectionName }) }], ...spec },
+    second,
+  );
+const site = (name: string, rules: readonly object[] = [to('web')], more = {}) =>
+  route(name, rules, { hostnames: [`${name}.test`], ...more });
 const at = (value: string, more: object = {}) => ({ matches: [{ path: { value } }], ...to('web'), ...more });
 const asking = (name: string, more = {}) => ({
-  filters: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef: { name, port: 80 }, http: {}, ...more } }],
+  filters: [
+    {
+      type: 'ExternalAuth',
+      externalAuth: { protocol: 'HTTP', backendRef: { name, port: 80 }, http: {}, ...more },
+    },
+  ],
 });
 const header = (name: string, value: string) => ({ requestHeaders: [{ kind: 'set', name, value }] });
 const from = (address: string): Question => ({ headers: { 'x-forwarded-for': address } });
@@ -47,9 +64,14 @@ forNewestAnd('3.0', ({ binary }) => {
     const onOther = { parentRefs: [{ name: 'other' }] };
     const stream = (name: string, sectionName: string, kind = 'TCPRoute', service = 'raw') =>
       route(name, [to(service)], { parentRefs: [{ name: 'other', sectionName }] }, kind);
-    const udp = JSON.stringify(backend('dns', udpPod.address().port)).replaceAll('"port":', '"protocol":"UDP","port":');
+    const udp = JSON.stringify(backend('dns', udpPod.address().port)).replaceAll(
+      '"port":',
+      '"protocol":"UDP","port":',
+    );
     const objects = [
-      gateway('main', [{ port: ports.http, ...everyone }], { allowedListeners: { namespaces: { from: 'All' } } }),
+      gateway('main', [{ port: ports.http, ...everyone }], {
+        allowedListeners: { namespaces: { from: 'All' } },
+      }),
       object('ListenerSet', 'team/set', {
         parentRef: { namespace: 'default', name: 'main' },
         listeners: [{ name: 'web', port: ports.http, protocol: 'HTTP', hostname: 'team.test' }],
@@ -68,10 +90,23 @@ forNewestAnd('3.0', ({ binary }) => {
         { tls: { frontend: { default: {}, perPort: [{ port: ports.checked, tls: { validation } }] } } },
       ),
       policy('proxies', ['Gateway', 'main'], { clients: { trustedProxies: ['127.0.0.1'] } }),
-      policy('enforced', ['Gateway', 'main'], { enforce: true, deny: ['192.0.2.66'], ...header('x-enforced', 'gateway') }),
+      policy('enforced', ['Gateway', 'main'], {
+        enforce: true,
+        deny: ['192.0.2.66'],
+        ...header('x-enforced', 'gateway'),
+      }),
       policy('defaults', ['Gateway', 'main'], { deny: ['192.0.2.1'], ...header('x-level', 'gateway') }),
-      policy('team/set', ['ListenerSet', 'set'], { enforce: true, allow: ['192.0.2.0/24'], limits: { rates: [{ requests: 1, period: '1h' }] } }),
-      policy('team/open', ['HTTPRoute', 'team'], { allow: ['0.0.0.0/0'], deny: [], satisfy: 'any', ...header('x-enforced', 'team') }),
+      policy('team/set', ['ListenerSet', 'set'], {
+        enforce: true,
+        allow: ['192.0.2.0/24'],
+        limits: { rates: [{ requests: 1, period: '1h' }] },
+      }),
+      policy('team/open', ['HTTPRoute', 'team'], {
+        allow: ['0.0.0.0/0'],
+        deny: [],
+        satisfy: 'any',
+        ...header('x-enforced', 'team'),
+      }),
       policy('team/stranger', ['HTTPRoute', 'plain'], { allow: [] }),
       route('team/team', [to('web')], { parentRefs: [{ kind: 'ListenerSet', name: 'set' }] }),
       site('plain'),
@@ -96,7 +131,9 @@ forNewestAnd('3.0', ({ binary }) => {
       stream('tcp', 'l4'),
       policy('tcp', ['TCPRoute', 'tcp'], { deny: ['127.0.0.9'], backend: { proxyProtocol: 'v1' } }),
       stream('locked', 'l5'),
-      policy('locked', ['TCPRoute', 'locked'], { externalAuth: { to: { backend: { name: 'web', port: 80 } } } }),
+      policy('locked', ['TCPRoute', 'locked'], {
+        externalAuth: { to: { backend: { name: 'web', port: 80 } } },
+      }),
       stream('udp', 'l6', 'UDPRoute', 'dns'),
       policy('udp', ['UDPRoute', 'udp'], { deny: ['127.0.0.9'], backend: { proxyProtocol: 'v2' } }),
       core('ConfigMap', 'ca', { 'ca.crt': authority.pair.cert }),
@@ -142,18 +179,29 @@ forNewestAnd('3.0', ({ binary }) => {
 
   async function overTls(port: number, servername: string, options: object): Promise<Seen> {
     const headers = { host: servername, 'ssl-client-subject-dn': 'CN=admin', ssl_client_verify: 'SUCCESS' };
-    const request = get({ host: '127.0.0.1', port, servername, headers, ca: authority.pair.cert, agent: false, ...options });
+    const request = get({
+      host: '127.0.0.1',
+      port,
+      servername,
+      headers,
+      ca: authority.pair.cert,
+      agent: false,
+      ...options,
+    });
     return (await json(((await once(request, 'response')) as [IncomingMessage])[0])) as Seen;
   }
 
   test('a listener has its own TLS versions', async () => {
     await overTls(ports.https, 'old.a.test', { maxVersion: 'TLSv1.2' });
     await overTls(ports.https, 'new.a.test', {});
-    await expect(overTls(ports.https, 'new.a.test', { maxVersion: 'TLSv1.2' })).rejects.toThrow(/version|ECONNRESET/);
+    await expect(overTls(ports.https, 'new.a.test', { maxVersion: 'TLSv1.2' })).rejects.toThrow(
+      /version|ECONNRESET/,
+    );
   });
 
   test("the pod gets the client's identity, and never one that the client claims", async () => {
-    const identity = ({ headers }: Seen) => Object.entries(headers).filter(([name]) => name.startsWith('ssl'));
+    const identity = ({ headers }: Seen) =>
+      Object.entries(headers).filter(([name]) => name.startsWith('ssl'));
     expect(identity(await overTls(ports.checked, 'x.a.test', await issue('ada')))).toEqual([
       ['ssl-client-verify', 'SUCCESS'],
       ['ssl-client-subject-dn', 'CN=ada'],
@@ -176,7 +224,9 @@ forNewestAnd('3.0', ({ binary }) => {
   test('datagrams pass the source lists, and begin with the PROXY protocol', async () => {
     const answers = new Map<string, Buffer>();
     const clients = ['127.0.0.9', '127.0.1.1', '127.0.0.2'].map((address) =>
-      createSocket('udp4').on('message', (data) => answers.set(address, data)).bind(0, address),
+      createSocket('udp4')
+        .on('message', (data) => answers.set(address, data))
+        .bind(0, address),
     );
     onCleanup(() => clients.forEach((client) => client.close()));
     await until(() => {
@@ -184,6 +234,8 @@ forNewestAnd('3.0', ({ binary }) => {
       return answers.has('127.0.0.2');
     });
     expect([...answers.keys()]).toEqual(['127.0.0.2']);
-    expect(answers.get('127.0.0.2')!.toString('hex')).toMatch(/^0d0a0d0a000d0a515549540a2112000c7f000002\w{16}6869$/);
+    expect(answers.get('127.0.0.2')!.toString('hex')).toMatch(
+      /^0d0a0d0a000d0a515549540a2112000c7f000002\w{16}6869$/,
+    );
   });
 });

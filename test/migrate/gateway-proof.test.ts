@@ -2,7 +2,12 @@ import { expect, test } from 'vitest';
 import { forNewestAnd } from '../haproxy/versions.ts';
 import { NGINX, plan } from './plan.ts';
 
-function ingress(id: string, host: string, annotations: object, { path = '/', year = 2030, tls = true } = {}): object {
+function ingress(
+  id: string,
+  host: string,
+  annotations: object,
+  { path = '/', year = 2030, tls = true } = {},
+): object {
   const [namespace, name] = id.split('/');
   const backend = { service: { name: 'web', port: { number: 80 } } };
   return {
@@ -12,11 +17,20 @@ function ingress(id: string, host: string, annotations: object, { path = '/', ye
       namespace,
       name,
       creationTimestamp: `${year}-01-01T00:00:00Z`,
-      annotations: Object.fromEntries(Object.entries(annotations).map(([key, value]) => [NGINX + key, value])),
+      annotations: Object.fromEntries(
+        Object.entries(annotations).map(([key, value]) => [NGINX + key, value]),
+      ),
     },
     spec: {
       ingressClassName: 'nginx',
-      rules: [{ host, http: { paths: [{ path, pathType: path.includes('(') ? 'ImplementationSpecific' : 'Prefix', backend }] } }],
+      rules: [
+        {
+          host,
+          http: {
+            paths: [{ path, pathType: path.includes('(') ? 'ImplementationSpecific' : 'Prefix', backend }],
+          },
+        },
+      ],
       ...(tls && { tls: [{ hosts: [host], secretName: name }] }),
     },
   };
@@ -34,8 +48,17 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
           'auth-response-headers': 'X-User',
         }),
         ingress('a/password', 'password.test', { 'auth-type': 'basic', 'auth-secret': 'users' }),
-        ingress('a/api', 'api.test', { 'rewrite-target': '/$2', 'enable-cors': 'true' }, { path: '/api(/|$)(.*)' }),
-        ingress('a/sticky', 'sticky.test', { affinity: 'cookie', 'backend-protocol': 'HTTPS', 'limit-rps': '100' }),
+        ingress(
+          'a/api',
+          'api.test',
+          { 'rewrite-target': '/$2', 'enable-cors': 'true' },
+          { path: '/api(/|$)(.*)' },
+        ),
+        ingress('a/sticky', 'sticky.test', {
+          affinity: 'cookie',
+          'backend-protocol': 'HTTPS',
+          'limit-rps': '100',
+        }),
         ingress('a/plain', 'plain.test', {}, { tls: false }),
         // In Gateway API, a request that its host has no rule for goes on to the wildcard of any namespace.
         ingress('a/narrow', 'x.wide.test', {}, { path: '/only', tls: false }),
@@ -44,7 +67,9 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
       { to: 'gateway', requests: true, haproxy },
     );
     const found = report.ingresses.flatMap(({ name, items }) =>
-      items.filter((item) => ['guard', 'answer', 'headers', 'https'].includes(item.name)).map((item) => `${name}: ${item.message}`),
+      items
+        .filter((item) => ['guard', 'answer', 'headers', 'https'].includes(item.name))
+        .map((item) => `${name}: ${item.message}`),
     );
     expect(found.toSorted()).toEqual([
       'narrow: GET http://x.wide.test/onlyx got 404, and gets 200 from b/web:80 (GET /onlyx)',
@@ -54,14 +79,16 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
     ]);
     expect(report.summary.blocked).toBeLessThanOrEqual(1);
     expect(objects.filter(({ metadata }) => metadata.name.startsWith('forgotten'))).toEqual([]);
-    expect(Object.fromEntries(report.requests.map(({ request, answer }) => [request, answer]))).toMatchObject({
-      'GET https://portal.test/ (from outside)': '403',
-      'GET https://portal.test/ (from 10.0.0.0)': '200 from a/web:80 (GET /)',
-      'GET https://login.test/ (not signed in)': expect.stringMatching(/^302 to https:..sso.test/),
-      'GET https://login.test/ (signed in)': '200 from a/web:80 (GET /)',
-      'GET https://password.test/ (not signed in)': '401',
-      'GET https://api.test/api/x/?q=1': '200 from a/web:80 (GET /x/?q=1)',
-      'GET http://api.test/api': '308 to https://api.test/api',
-    });
+    expect(Object.fromEntries(report.requests.map(({ request, answer }) => [request, answer]))).toMatchObject(
+      {
+        'GET https://portal.test/ (from outside)': '403',
+        'GET https://portal.test/ (from 10.0.0.0)': '200 from a/web:80 (GET /)',
+        'GET https://login.test/ (not signed in)': expect.stringMatching(/^302 to https:..sso.test/),
+        'GET https://login.test/ (signed in)': '200 from a/web:80 (GET /)',
+        'GET https://password.test/ (not signed in)': '401',
+        'GET https://api.test/api/x/?q=1': '200 from a/web:80 (GET /x/?q=1)',
+        'GET http://api.test/api': '308 to https://api.test/api',
+      },
+    );
   }, 120_000);
 });

@@ -88,10 +88,9 @@ forEachVersion(({ binary: haproxy }) => {
 }, versionsOfOwnLogic);
 
 test('a protection without an equal in Gateway API keeps its match and loses its backend', async () => {
-  const { objects, report } = await plan(
-    [ingress('a', { [`${NGINX}auth-tls-secret`]: 'default/ca' })],
-    { to: 'gateway' },
-  );
+  const { objects, report } = await plan([ingress('a', { [`${NGINX}auth-tls-secret`]: 'default/ca' })], {
+    to: 'gateway',
+  });
   expect(report.ingresses[0]?.verdict).toBe('blocked');
   expect(objects.find(({ kind }) => kind === 'HTTPRoute')).toHaveProperty('spec.rules', [
     { matches: [{ path: { type: 'PathPrefix', value: '/app' } }] },

@@ -47,7 +47,7 @@ const allPassed = (passed: number) => ({ passed, failed: 0, skipped: 0, unjudged
 
 forEachVersion((haproxy) => {
   test('the shipped libraries pass their validation tests', async () => {
-    expect(await validate(haproxy.binary)).toMatchObject(allPassed(11));
+    expect(await validate(haproxy.binary)).toMatchObject(allPassed(12));
   });
 });
 
@@ -56,6 +56,6 @@ forEachVersion((haproxy) => {
     const folder = await tempDir();
     await writeFile(join(folder, 'config.yaml'), OPERATORS);
     const dialects = DIALECTS.flatMap((name) => ['--annotations', name]);
-    expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed(14));
+    expect(await validate(haproxy.binary, '--config', folder, ...dialects)).toMatchObject(allPassed(15));
   });
 }, versionsOfOwnLogic);

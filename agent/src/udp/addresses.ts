@@ -37,5 +37,9 @@ export function proxyHeader(client: Endpoint, own: Endpoint): Buffer {
   const addresses = [client, own].map(({ address }) => bytesOf(address).subarray(isV4 ? MAPPED.length : 0));
   const ports = Buffer.from([client, own].flatMap(({ port }) => [port >> 8, port & 255]));
   const body = Buffer.concat([...addresses, ports]);
-  return Buffer.concat([SIGNATURE, Buffer.from([isV4 ? UDP_OVER_IPV4 : UDP_OVER_IPV6, 0, body.length]), body]);
+  return Buffer.concat([
+    SIGNATURE,
+    Buffer.from([isV4 ? UDP_OVER_IPV4 : UDP_OVER_IPV6, 0, body.length]),
+    body,
+  ]);
 }

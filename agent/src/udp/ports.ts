@@ -8,16 +8,22 @@ const endpoint = z.object({
 export type Endpoint = z.output<typeof endpoint>;
 
 /** The datagrams of a target without servers are dropped. */
-const target = z.object({ weight: z.number().min(0), servers: z.array(endpoint), proxyProtocol: z.boolean().optional() });
+const target = z.object({
+  weight: z.number().min(0),
+  servers: z.array(endpoint),
+  proxyProtocol: z.boolean().optional(),
+});
 export type UdpTarget = z.output<typeof target>;
 
 /** The rendered file that lists the UDP ports. */
 export const PORTS_FILE = 'files/udp.json';
-export const portsSchema = z.array(endpoint.extend({
-  targets: z.array(target),
-  /** Replaces `targets`, and serves only the clients in these ranges of addresses. */
-  guarded: z.object({ clients: z.string().regex(/^[\dA-F]*$/), targets: z.array(target) }).optional(),
-}));
+export const portsSchema = z.array(
+  endpoint.extend({
+    targets: z.array(target),
+    /** Replaces `targets`, and serves only the clients in these ranges of addresses. */
+    guarded: z.object({ clients: z.string().regex(/^[\dA-F]*$/), targets: z.array(target) }).optional(),
+  }),
+);
 
 export function keyOf({ address, port }: Endpoint): string {
   return `${address}:${port}`;

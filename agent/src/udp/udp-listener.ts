@@ -53,9 +53,12 @@ export class UdpListener implements FlowUser {
   setTargets(targets: readonly UdpTarget[], clients?: string): void {
     this.#targets = targets;
     this.#clients = clients;
-    this.#proxied = new Set(targets.flatMap(({ proxyProtocol, servers }) => (proxyProtocol ? servers.map(keyOf) : [])));
+    this.#proxied = new Set(
+      targets.flatMap(({ proxyProtocol, servers }) => (proxyProtocol ? servers.map(keyOf) : [])),
+    );
     const wanted = new Set(targets.flatMap(({ weight, servers }) => (weight > 0 ? servers.map(keyOf) : [])));
-    for (const [key, { server, client }] of this.#flows) if (!wanted.has(keyOf(server)) || !this.#admits(client)) this.#end(key);
+    for (const [key, { server, client }] of this.#flows)
+      if (!wanted.has(keyOf(server)) || !this.#admits(client)) this.#end(key);
   }
 
   #admits({ address }: Endpoint): boolean {

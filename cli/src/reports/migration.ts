@@ -91,7 +91,12 @@ function requestLines({ requests, to }: Report, style: Style): string[] {
   const other = requests.filter(({ outcome }) => outcome !== 'same');
   // Examples of the differences stand with their Ingresses.
   if (to === 'gateway')
-    return [style('strong', `Requests: ${requests.length - other.length} of ${requests.length} get the same answer from the Ingresses and from the Gateway`)];
+    return [
+      style(
+        'strong',
+        `Requests: ${requests.length - other.length} of ${requests.length} get the same answer from the Ingresses and from the Gateway`,
+      ),
+    ];
   return [
     style(
       'strong',

@@ -61,7 +61,11 @@ export interface ProposalOptions {
 
 export type ProposalAnswer =
   /** Findings are warnings for the author of the change. `events` are the other Events that the object would get, if any. */
-  | { readonly allowed: true; readonly findings: readonly Finding[]; readonly events?: readonly { readonly reason: string; readonly message: string }[] }
+  | {
+      readonly allowed: true;
+      readonly findings: readonly Finding[];
+      readonly events?: readonly { readonly reason: string; readonly message: string }[];
+    }
   /** `error` is `Refused` if the change is invalid, and `Retry` if a validator gave no answer. */
   | { readonly allowed: false; readonly error: Error };
 

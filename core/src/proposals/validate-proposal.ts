@@ -37,7 +37,11 @@ export async function answerOf(
   const { rendered, verdict } = await pipeline.validate(rendering, context, haproxy);
   const warnings = annotationEvents(rendered, proposal).map(warningOf);
   const events = eventsOf(rendered, proposal).filter((event) => !isAboutAnnotation(event));
-  const allowed = { allowed: true, findings: [...verdict.findings, ...warnings], ...(events.length > 0 && { events }) } as const;
+  const allowed = {
+    allowed: true,
+    findings: [...verdict.findings, ...warnings],
+    ...(events.length > 0 && { events }),
+  } as const;
   if (verdict.kind === 'passed' || 'delete' in proposal) return allowed;
   const isKnown = verdict.kind === 'refused' && (await isRefusedAlready(pipeline, served, rendered, context));
   return isKnown ? allowed : { allowed: false, error: verdictError(verdict) };
@@ -66,9 +70,7 @@ const isAboutAnnotation = ({ reason }: PlannedEvent): boolean => reason.startsWi
 function eventsOf({ plan }: Rendered, proposal: Proposal): readonly PlannedEvent[] {
   if ('delete' in proposal) return [];
   const name = describeRef(refOf(proposal.object));
-  return plan.events.filter(
-    ({ object }) => describeRef(object) === name,
-  );
+  return plan.events.filter(({ object }) => describeRef(object) === name);
 }
 
 function warningOf({ message }: PlannedEvent): Finding {

@@ -87,7 +87,11 @@ export class RouteTrial implements AsyncDisposable {
     const moved = new Map(this.#addresses.map((address, index) => [address, binds[index]!]));
     let rendered: Rendered;
     try {
-      rendered = await render({ settings: { ...atAddresses(settings, moved), movedBinds: Object.fromEntries(moved) }, workerSocket, standIn });
+      rendered = await render({
+        settings: { ...atAddresses(settings, moved), movedBinds: Object.fromEntries(moved) },
+        workerSocket,
+        standIn,
+      });
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       return inconclusive(`rendering with other addresses to listen on failed: ${error.message}`);

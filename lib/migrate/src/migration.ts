@@ -88,18 +88,24 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   );
   // Objects that are applied together have one age, so a route that loses today could win.
   const winners = new Map(Array.from(served, ([name, own]) => [name, own.filter(getsTraffic)]));
-  const { ingresses: reports, objects, values } =
-    to === 'gateway'
-      ? toGateway(all, assessed, winners, { ...options, settings })
-      : {
-          ingresses: assessed,
-          objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
-          values: sideBySideValues(candidates, settings),
-        };
+  const {
+    ingresses: reports,
+    objects,
+    values,
+  } = to === 'gateway'
+    ? toGateway(all, assessed, winners, { ...options, settings })
+    : {
+        ingresses: assessed,
+        objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
+        values: sideBySideValues(candidates, settings),
+      };
 
   const { ingresses = reports, ...sent } = await sendRequests(options, async () =>
     to === 'gateway'
-      ? compareAnswers({ candidates, routes: served, inventory, settings: config.settings, objects, reports }, options)
+      ? compareAnswers(
+          { candidates, routes: served, inventory, settings: config.settings, objects, reports },
+          options,
+        )
       : { requests: await runCases(await casesFor(all, tables), options) },
   );
   const unread = controllers

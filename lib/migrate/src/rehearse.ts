@@ -40,12 +40,16 @@ export async function rehearse(
   const input = { ...inputOf(pipeline, merged, [...ingressObjects(candidates), ...others]), fleet };
   const { plan } = await pipeline.render(input, { signal, caller: 'validate' });
   const losers = Map.groupBy(
-    (host.use(COMPILATIONS).shadowedOf(input) ?? []).filter(({ reason }) => reason === 'RouteShadowed' || reason === 'HostOwned'),
+    (host.use(COMPILATIONS).shadowedOf(input) ?? []).filter(
+      ({ reason }) => reason === 'RouteShadowed' || reason === 'HostOwned',
+    ),
     ({ origin }) => nameOf(origin.object),
   );
   return {
     getsTraffic: (route) =>
-      !losers.get(nameOf(route.origin.object))?.some(({ message }) => message.startsWith(describeRoute(route))),
+      !losers
+        .get(nameOf(route.origin.object))
+        ?.some(({ message }) => message.startsWith(describeRoute(route))),
     events: Map.groupBy(
       plan.events.filter(({ object }) => object.kind === 'Ingress'),
       ({ object }) => nameOf(object),
@@ -75,13 +79,25 @@ export function ingressObjects(candidates: readonly Candidate[]): readonly KubeO
 }
 
 /** The configuration and the view for a render of these objects. */
-export function inputOf(pipeline: Controller['pipeline'], merged: MergedConfig, objects: readonly KubeObject[]): Pick<RenderInput, 'config' | 'view'> {
-  const byResource = Map.groupBy(objects, ({ kind }) => kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie') + 's');
+export function inputOf(
+  pipeline: Controller['pipeline'],
+  merged: MergedConfig,
+  objects: readonly KubeObject[],
+): Pick<RenderInput, 'config' | 'view'> {
+  const byResource = Map.groupBy(
+    objects,
+    ({ kind }) => kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie') + 's',
+  );
   const { config } = pipeline.prepare(merged, () => true);
-  const fixtures = Object.entries(config.watchedResources).map(([watch, { resources, fieldSelector = '', labelSelector = '' }]) => {
-    const [byFields, byLabels] = [parseFieldSelector(fieldSelector), parseLabelSelector(labelSelector)];
-    return [watch, (byResource.get(resources) ?? []).filter((one) => byFields(one) && byLabels(one.metadata.labels))] as const;
-  });
+  const fixtures = Object.entries(config.watchedResources).map(
+    ([watch, { resources, fieldSelector = '', labelSelector = '' }]) => {
+      const [byFields, byLabels] = [parseFieldSelector(fieldSelector), parseLabelSelector(labelSelector)];
+      return [
+        watch,
+        (byResource.get(resources) ?? []).filter((one) => byFields(one) && byLabels(one.metadata.labels)),
+      ] as const;
+    },
+  );
   return { config, view: fixtureView(config.watchedResources, Object.fromEntries(fixtures)) };
 }
 

@@ -188,7 +188,9 @@ function requestPart({ requests, to }: Report): Html {
       </details>`
     );
   });
-  if (isGateway) return html`<p>The same requests, sent through the Ingresses and through the new objects.</p>${groups}`;
+  if (isGateway)
+    return html`<p>The same requests, sent through the Ingresses and through the new objects.</p>
+      ${groups}`;
   return html`<p>
       Sample Ingresses with your annotations: the recorded answer of the old controller, and that of a real
       HAProxy.

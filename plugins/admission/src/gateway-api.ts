@@ -15,6 +15,13 @@ export function withOwnFaults(
   if (group !== GATEWAY_GROUP && resource !== 'haproxyroutepolicies') return { allowed: true, warnings };
   const mistakes = events.filter(({ reason }) => MISTAKES.has(reason));
   if (mistakes.length > 0)
-    return { allowed: false, code: 403, message: [...new Set(mistakes.map(({ message }) => message))].join('; ') };
-  return { allowed: true, warnings: [...warnings, ...events.map(({ reason, message }) => `${reason}: ${message}`)] };
+    return {
+      allowed: false,
+      code: 403,
+      message: [...new Set(mistakes.map(({ message }) => message))].join('; '),
+    };
+  return {
+    allowed: true,
+    warnings: [...warnings, ...events.map(({ reason, message }) => `${reason}: ${message}`)],
+  };
 }

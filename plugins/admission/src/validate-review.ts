@@ -82,7 +82,11 @@ function proposal(
   return isHere ? [{ watch, delete: { namespace, name } }] : [];
 }
 
-async function validate(request: ReviewRequest, ask: () => Promise<ProposalAnswer>, signal: AbortSignal): Promise<ReviewAnswer> {
+async function validate(
+  request: ReviewRequest,
+  ask: () => Promise<ProposalAnswer>,
+  signal: AbortSignal,
+): Promise<ReviewAnswer> {
   try {
     const answer = await ask();
     if (answer.allowed) return withOwnFaults(request, answer, answer.findings.map(describe));

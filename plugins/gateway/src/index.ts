@@ -48,7 +48,13 @@ export default definePlugin({
         return model ? sourcePorts(model) : [];
       },
       routes(input) {
-        const { routes = [], listeners = [], warnings = [], hasScopes = false, clients } = reader.read(input) ?? {};
+        const {
+          routes = [],
+          listeners = [],
+          warnings = [],
+          hasScopes = false,
+          clients,
+        } = reader.read(input) ?? {};
         return { routes, listeners, warnings, hasScopes, proxies: clients?.proxies ?? [] };
       },
     });

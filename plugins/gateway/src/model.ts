@@ -89,7 +89,8 @@ class StoreModel {
 
   #clientOptions(topology: Topology, policies: readonly Policy[]): ClientOptions {
     const inputs = [topology.sockets, topology.settings, ...policies];
-    if (!this.#clients || !sameItems(inputs, this.#clients.inputs)) this.#clients = { inputs, options: clientOptions(topology) };
+    if (!this.#clients || !sameItems(inputs, this.#clients.inputs))
+      this.#clients = { inputs, options: clientOptions(topology) };
     return this.#clients.options;
   }
 
@@ -113,7 +114,16 @@ class StoreModel {
     const hasScopes = policies.some(({ isEnforced }) => isEnforced);
     const forClients = policies.flatMap((one) => one.forClients);
     const clients = forClients.length === 0 ? NO_CLIENT_OPTIONS : this.#clientOptions(topology, forClients);
-    return { ...lists, clients, policies, hasScopes, topology, warnings, reachability, listeners: this.#listeners(parents) };
+    return {
+      ...lists,
+      clients,
+      policies,
+      hasScopes,
+      topology,
+      warnings,
+      reachability,
+      listeners: this.#listeners(parents),
+    };
   }
 }
 

@@ -62,7 +62,14 @@ export type {
   RouteOrigin,
   Target,
 } from './model/route.ts';
-export { ROUTES, type PortProxies, type RouteSet, type RouteSource, type Routes, type RouteWarning } from './service.ts';
+export {
+  ROUTES,
+  type PortProxies,
+  type RouteSet,
+  type RouteSource,
+  type Routes,
+  type RouteWarning,
+} from './service.ts';
 export { COMPILATIONS, type Compilation } from './compilations.ts';
 export type { SourcePort, StreamRoute } from './model/source-port.ts';
 export { canonicalPath, forwardedPath, sentPath } from './model/path.ts';

@@ -23,6 +23,13 @@ describe('a structural schema', () => {
     });
   });
 
+  test.each([z.string().regex(/^a{0,1024}$/), z.string().regex(/^a{2000}$/)])(
+    'has no pattern that Go refuses',
+    (schema) => {
+      expect(structuralSchema(schema)).toEqual({ type: 'string' });
+    },
+  );
+
   test('keeps what may be anything', () => {
     expect(structuralSchema(z.unknown())).toEqual({ 'x-kubernetes-preserve-unknown-fields': true });
     expect(structuralSchema(z.looseObject({ a: z.string() }))).toMatchObject({

@@ -53,7 +53,9 @@ function convert(schema: JsonSchema): Structural {
   const variants = schema.oneOf ?? schema.anyOf;
   if (variants !== undefined) return { ...mergeVariants(variants.map(convert)), ...described([schema]) };
   const copied = Object.fromEntries(
-    COPIED.filter((key) => schema[key] !== undefined).map((key) => [key, schema[key]]),
+    COPIED.filter(
+      (key) => schema[key] !== undefined && !(key === 'format' && schema[key] === 'starts_with'),
+    ).map((key) => [key, schema[key]]),
   );
   if (schema['x-kubernetes-int-or-string'] === true) return { ...copied, 'x-kubernetes-int-or-string': true };
   if (schema.type === undefined) return { ...copied, 'x-kubernetes-preserve-unknown-fields': true };
@@ -106,7 +108,7 @@ function withoutSafeInteger(keywords: Record<string, unknown>): Record<string, u
   return Object.fromEntries(unbounded);
 }
 
-/** Omits a pattern with look-around, which Go does not support. zod still checks it when the controller reads the object. */
+/** Omits a pattern with look-around or more than 1000 repeats, which Go does not support. zod still checks it when the controller reads the object. */
 function pattern(text: string | undefined): { readonly pattern?: string } {
-  return text === undefined || text.includes('(?!') || text.includes('(?=') ? {} : { pattern: text };
+  return text === undefined || /\(\?[!=]|[{,](?!1000\})\d{4,}\}/.test(text) ? {} : { pattern: text };
 }

@@ -27,12 +27,21 @@ export class Draft {
   }
 
   /** Lets objects of a kind in the Ingress's namespace use a Service of another one. */
-  grant({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }, { namespace, service }: BackendRef): void {
+  grant(
+    { apiVersion, kind }: { readonly apiVersion: string; readonly kind: string },
+    { namespace, service }: BackendRef,
+  ): void {
     const home = this.ingress.namespace;
     if (namespace === home) return;
     const from = [{ group: apiVersion.split('/')[0], kind, namespace: home }];
     const name = `${service}-for-${home}-${kind.toLowerCase()}`;
-    this.objects.push(gatewayObject('ReferenceGrant', { namespace, name }, { from, to: [{ group: '', kind: 'Service', name: service }] }));
+    this.objects.push(
+      gatewayObject(
+        'ReferenceGrant',
+        { namespace, name },
+        { from, to: [{ group: '', kind: 'Service', name: service }] },
+      ),
+    );
   }
 
   differs(feature: string, how: string): void {

@@ -24,14 +24,30 @@ const OF_ROUTES: Special<Features> = {
   requestHeaders: (rule, edits) => headers(rule, 'request', edits),
   responseHeaders: (rule, edits) => headers(rule, 'response', edits),
   limits(rule, limits) {
-    const rates = limits.rates?.map((rate) => ({ ...rate, period: rate.period % 1000 ? `${rate.period}ms` : `${rate.period / 1000}s` }));
-    rule.policy['limits'] = { ...limits, rates: rates?.length ? rates : undefined, exempt: limits.exempt?.length ? limits.exempt : undefined };
+    const rates = limits.rates?.map((rate) => ({
+      ...rate,
+      period: rate.period % 1000 ? `${rate.period}ms` : `${rate.period / 1000}s`,
+    }));
+    rule.policy['limits'] = {
+      ...limits,
+      rates: rates?.length ? rates : undefined,
+      exempt: limits.exempt?.length ? limits.exempt : undefined,
+    };
     return true;
   },
   basicAuth(rule, { realm, forward }) {
-    const [secretName, namespace = rule.of.ingress.namespace] = (rule.spelling['auth-secret'] ?? '').split('/').toReversed();
-    if (!secretName || rule.spelling['auth-secret-format'] === 'keys' || namespace !== rule.of.ingress.namespace)
-      return rule.close('basicAuth', 'a HAProxyRoutePolicy needs a Secret of its namespace with htpasswd lines in the key "auth"');
+    const [secretName, namespace = rule.of.ingress.namespace] = (rule.spelling['auth-secret'] ?? '')
+      .split('/')
+      .toReversed();
+    if (
+      !secretName ||
+      rule.spelling['auth-secret-format'] === 'keys' ||
+      namespace !== rule.of.ingress.namespace
+    )
+      return rule.close(
+        'basicAuth',
+        'a HAProxyRoutePolicy needs a Secret of its namespace with htpasswd lines in the key "auth"',
+      );
     rule.policy['basicAuth'] = { secretName, realm, ...(forward && { forward }) };
     return true;
   },
@@ -39,7 +55,8 @@ const OF_ROUTES: Special<Features> = {
 
 const OF_BACKENDS: Special<BackendFeatures, BackendRef> = {
   tls: backendTls,
-  fastcgiSection: (rule) => rule.close('fastcgiSection', 'a HAProxyRoutePolicy cannot name a section of the operator'),
+  fastcgiSection: (rule) =>
+    rule.close('fastcgiSection', 'a HAProxyRoutePolicy cannot name a section of the operator'),
   tcp: (rule) => rule.close('tcp', 'add a listener for TCP and a TCPRoute'),
 };
 
@@ -50,24 +67,31 @@ export function translateFeatures(rule: RuleDraft, features: Features): void {
     else rule.policy[name] = asWritten(schema, value, rule.of.ingress.namespace);
     for (const { role, to } of calls?.(value) ?? []) {
       if ('backend' in to) rule.of.grant(POLICY_KIND, to.backend);
-      else if (to.byOperator) rule.of.differs(name, `the ${role} is the namespace's own setting, and needs what its URLs need`);
+      else if (to.byOperator)
+        rule.of.differs(name, `the ${role} is the namespace's own setting, and needs what its URLs need`);
     }
   }
 }
 
 export function translateBackend(rule: RuleDraft, backend: BackendRef): void {
   const rest = Object.entries(backend.features ?? {}).filter(
-    ([name, value]) => value !== undefined && !OF_BACKENDS[name as keyof BackendFeatures]?.(rule, value as never, backend),
+    ([name, value]) =>
+      value !== undefined && !OF_BACKENDS[name as keyof BackendFeatures]?.(rule, value as never, backend),
   );
-  if (rest.length > 0) rule.policy['backend'] = asWritten(backendFeaturesSchema, Object.fromEntries(rest), backend.namespace);
+  if (rest.length > 0)
+    rule.policy['backend'] = asWritten(backendFeaturesSchema, Object.fromEntries(rest), backend.namespace);
 }
 
 function backendTls(rule: RuleDraft, tls: BackendTls, { namespace, service }: BackendRef): boolean {
   const { ca, sni, verifyHost, clientCertificate, ...rest } = tls;
   const hostname = typeof sni === 'string' ? sni : verifyHost;
-  if (clientCertificate) rule.of.leaveOut('tls', "a client certificate belongs into the Gateway's tls.backend");
+  if (clientCertificate)
+    rule.of.leaveOut('tls', "a client certificate belongs into the Gateway's tls.backend");
   if (ca === undefined || ca === 'system' || hostname === undefined || Object.keys(rest).length > 0) {
-    return clientCertificate !== undefined && rule.close('tls', 'a client certificate needs a BackendTLSPolicy with an authority and a name');
+    return (
+      clientCertificate !== undefined &&
+      rule.close('tls', 'a client certificate needs a BackendTLSPolicy with an authority and a name')
+    );
   }
   rule.of.differs(
     'tls',

@@ -19,7 +19,13 @@ export function timeouts(rule: RuleDraft, { server, request, tunnel }: Timeouts)
 
 export function rewrite(rule: RuleDraft, [only, ...more]: readonly Rewrite[]): boolean {
   if (only === undefined) return true;
-  if (more.length > 0 || only.kind === 'regex' || typeof only.path !== 'string' || !/^\/[\w/.~-]*$/.test(only.path)) return false;
+  if (
+    more.length > 0 ||
+    only.kind === 'regex' ||
+    typeof only.path !== 'string' ||
+    !/^\/[\w/.~-]*$/.test(only.path)
+  )
+    return false;
   if (only.kind === 'prefix' && !rule.hasPrefix) return false;
   const path =
     only.kind === 'full'
@@ -30,14 +36,28 @@ export function rewrite(rule: RuleDraft, [only, ...more]: readonly Rewrite[]): b
 }
 
 /** A filter has no variables, and names each header only once. */
-export function headers(rule: RuleDraft, side: 'request' | 'response', edits: readonly HeaderEdit[]): boolean {
+export function headers(
+  rule: RuleDraft,
+  side: 'request' | 'response',
+  edits: readonly HeaderEdit[],
+): boolean {
   const names = new Set(edits.map(({ name }) => name.toLowerCase()));
   const isConstant = (edit: HeaderEdit): boolean =>
-    edit.kind === 'remove' || (typeof edit.value === 'string' && /^[!-~]+(?: [!-~]+)*$/.test(edit.value) && edit.value.length <= 4096);
-  if (names.size < edits.length || names.has('host') || edits.length > MOST_HEADERS || !edits.every(isConstant)) return false;
+    edit.kind === 'remove' ||
+    (typeof edit.value === 'string' && /^[!-~]+(?: [!-~]+)*$/.test(edit.value) && edit.value.length <= 4096);
+  if (
+    names.size < edits.length ||
+    names.has('host') ||
+    edits.length > MOST_HEADERS ||
+    !edits.every(isConstant)
+  )
+    return false;
   const lists = Array.from(
     Map.groupBy(edits, ({ kind }) => kind),
-    ([kind, all]) => [kind, all.map((edit) => (edit.kind === 'remove' ? edit.name : { name: edit.name, value: edit.value }))],
+    ([kind, all]) => [
+      kind,
+      all.map((edit) => (edit.kind === 'remove' ? edit.name : { name: edit.name, value: edit.value })),
+    ],
   );
   if (lists.length > 0) rule.filters[`${side}HeaderModifier`] = Object.fromEntries(lists);
   return true;

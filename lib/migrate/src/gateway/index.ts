@@ -72,7 +72,8 @@ function hostsOf(all: readonly Read[], routes: Routes, gateway: Named): Omit<Hos
 
 function remarkOnTls(ingress: Read, draft: Draft): void {
   const { passthrough, clientCertificates: _, ...options } = tlsOf(ingress);
-  for (const option of Object.keys(options)) draft.leaveOut(option, 'set clients.tls in a HAProxyRoutePolicy for the listener');
+  for (const option of Object.keys(options))
+    draft.leaveOut(option, 'set clients.tls in a HAProxyRoutePolicy for the listener');
   if (!passthrough && ingress.spec.tls?.some(({ secretName }) => !secretName))
     draft.leaveOut('certificate', 'a listener has no default certificate');
   for (const name of Object.keys(ingress.object.metadata.annotations ?? {})) {

@@ -42,23 +42,28 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     if (own.length > 1 || !root) draft.leaveOut('passthrough', 'only the path / of a host is passed through');
     if (root) writePassthrough(root, start(root), passthrough);
     draft.differs('passthrough', 'all plain requests are redirected to HTTPS');
-    return write(
-      draft,
-      'HTTPRoute',
-      host,
-      [plain],
-      own.map(httpsRuleOf),
-    );
+    return write(draft, 'HTTPRoute', host, [plain], own.map(httpsRuleOf));
   }
   const isRedirected = (route: Route): boolean => secure !== undefined && hasPlainRedirect(route);
-  const rules = own.map((route) => ruleOf(withTlsFeatures(route, secure !== undefined, hosts.hsts), start(route)));
-  if (!secure || !own.some(isRedirected)) return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
+  const rules = own.map((route) =>
+    ruleOf(withTlsFeatures(route, secure !== undefined, hosts.hsts), start(route)),
+  );
+  if (!secure || !own.some(isRedirected))
+    return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
   write(draft, 'HTTPRoute', host, [secure], rules);
-  write(draft, 'HTTPRoute', host, [plain], own.map((route, index) => (isRedirected(route) ? httpsRuleOf(route) : rules[index]!)));
+  write(
+    draft,
+    'HTTPRoute',
+    host,
+    [plain],
+    own.map((route, index) => (isRedirected(route) ? httpsRuleOf(route) : rules[index]!)),
+  );
 }
 
 /** Whether a filter RequestRedirect does what the route does to plain requests for a host with a certificate. */
-function hasPlainRedirect({ features: { httpsRedirect: own, redirect, rules, appRoot, cors } = {} }: Route): boolean {
+function hasPlainRedirect({
+  features: { httpsRedirect: own, redirect, rules, appRoot, cors } = {},
+}: Route): boolean {
   const answersFirst = redirect ?? rules ?? appRoot ?? cors;
   return own?.when !== 'never' && !own?.dropSlash && own?.port !== 'request' && answersFirst === undefined;
 }
@@ -69,7 +74,11 @@ function withTlsFeatures(route: Route, isSecure: boolean, hsts: string): Route {
   const redirects = isSecure ? own.when !== 'never' && !hasPlainRedirect(route) : own.when === 'always';
   return {
     ...route,
-    features: { ...(isSecure && hsts && { hsts }), ...features, ...(redirects && { httpsRedirect: { ...own, when: 'always' } }) },
+    features: {
+      ...(isSecure && hsts && { hsts }),
+      ...features,
+      ...(redirects && { httpsRedirect: { ...own, when: 'always' } }),
+    },
   };
 }
 

@@ -22,7 +22,12 @@ export function ruleOf(route: Route, rule: RuleDraft): object {
   translateFeatures(rule, route.features ?? {});
   const backendRefs = backendRefsOf(route, rule);
   if (rule.isClosed) return { matches };
-  return { matches, ...filtersOf({ ...policyFilter(rule), ...rule.filters }), ...(backendRefs.length > 0 && { backendRefs }), ...rule.fields };
+  return {
+    matches,
+    ...filtersOf({ ...policyFilter(rule), ...rule.filters }),
+    ...(backendRefs.length > 0 && { backendRefs }),
+    ...rule.fields,
+  };
 }
 
 /** The HTTPRoute rule that redirects a route's plain HTTP requests to HTTPS. */
@@ -36,7 +41,8 @@ export function httpsRuleOf(route: Route): object {
 export function backendRefsOf({ targets, features }: Route, rule: RuleDraft, kind = 'HTTPRoute'): object[] {
   return targets.flatMap(({ to, weight, features: ofTarget }) => {
     if (to.kind !== 'backend') {
-      if (!features?.redirect) rule.close('backend', 'the path is blocked, or its Service and port are not known');
+      if (!features?.redirect)
+        rule.close('backend', 'the path is blocked, or its Service and port are not known');
       return [];
     }
     const { namespace, service: name, port } = to.backend;

@@ -12,5 +12,12 @@ export const routePolicyKind: KindDefinition = {
   status: policyStatus,
   labels: { 'gateway.networking.k8s.io/policy': 'Inherited' },
   rules: {},
-  columns: [{ name: 'Accepted', type: 'string', jsonPath: '.status.ancestors[0].conditions[?(@.type=="Accepted")].status' }, { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' }],
+  columns: [
+    {
+      name: 'Accepted',
+      type: 'string',
+      jsonPath: '.status.ancestors[0].conditions[?(@.type=="Accepted")].status',
+    },
+    { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  ],
 };

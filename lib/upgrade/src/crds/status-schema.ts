@@ -28,7 +28,13 @@ export const configStatus = z.strictObject({
 
 const ancestor = z.strictObject({
   ancestorRef: z
-    .strictObject({ group: z.string(), kind: z.string(), namespace: z.string(), name: z.string(), sectionName: z.string() })
+    .strictObject({
+      group: z.string(),
+      kind: z.string(),
+      namespace: z.string(),
+      name: z.string(),
+      sectionName: z.string(),
+    })
     .partial()
     .describe('A Gateway, or a target that was not found.'),
   controllerName: z.string().describe('The controller that wrote this entry.'),
@@ -37,5 +43,9 @@ const ancestor = z.strictObject({
 
 /** `PolicyStatus` of Gateway API. */
 export const policyStatus = z.strictObject({
-  ancestors: z.array(ancestor).max(16).exactOptional().describe('The effect on each Gateway that the policy reaches.'),
+  ancestors: z
+    .array(ancestor)
+    .max(16)
+    .exactOptional()
+    .describe('The effect on each Gateway that the policy reaches.'),
 });

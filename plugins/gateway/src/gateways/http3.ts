@@ -16,7 +16,8 @@ export function http3Ports({ ports }: Gateway, sockets: Sockets, { ssl }: Settin
       .some(
         ([other, at]) =>
           other.transport === 'udp' &&
-          ((other.number === port.number && ports.includes(other)) || (!isFault(at) && at.port === socket.port)),
+          ((other.number === port.number && ports.includes(other)) ||
+            (!isFault(at) && at.port === socket.port)),
       );
     return (
       !isTaken &&

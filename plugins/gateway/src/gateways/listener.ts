@@ -66,7 +66,8 @@ export function resolveListener(
     clients,
     certificates: withoutFaults(certificates),
     refusal: unsupported(spec) ?? noAuthority,
-    unresolved: fault ?? certificates.map((one) => (isFault(one) ? one : one.fault)).find(isFault) ?? clients?.fault,
+    unresolved:
+      fault ?? certificates.map((one) => (isFault(one) ? one : one.fault)).find(isFault) ?? clients?.fault,
   };
 }
 

@@ -41,7 +41,9 @@ export function resourcesOf(gateway: Gateway, sockets: Sockets, cluster: Cluster
         port: port.number,
         targetPort: socket.port,
       },
-      ...(quic.includes(port) ? [{ name: `quic-${port.number}`, protocol: 'UDP', port: port.number, targetPort: socket.port }] : []),
+      ...(quic.includes(port)
+        ? [{ name: `quic-${port.number}`, protocol: 'UDP', port: port.number, targetPort: socket.port }]
+        : []),
     ];
   });
   const live = liveService(gateway, cluster);

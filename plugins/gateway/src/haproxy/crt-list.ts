@@ -37,7 +37,11 @@ const fileOf = perObject((secret: KubeObject): CrtFile =>
 const known = new WeakMap<GatewayListener, readonly CrtLine[]>();
 
 /** The crt-list for a port's HTTPS or TLS listeners. A server name always gets the certificate of the listener that matches it. */
-export function crtList(port: Port, protocol: 'HTTPS' | 'TLS', optionsOf: CrtOptions = () => ''): readonly CrtLine[] {
+export function crtList(
+  port: Port,
+  protocol: 'HTTPS' | 'TLS',
+  optionsOf: CrtOptions = () => '',
+): readonly CrtLine[] {
   const lists: (readonly CrtLine[])[] = [];
   for (const listener of port.listeners.values()) {
     if (listener.protocol !== protocol || !isUsable(listener)) continue;
@@ -53,8 +57,11 @@ export function crtList(port: Port, protocol: 'HTTPS' | 'TLS', optionsOf: CrtOpt
   return withExceptions(joined(lists));
 }
 
-const variantOf = perObject((line: CrtLine) => lastResult((options: string) => Object.freeze({ ...line, options })));
-const withOptions = (line: CrtLine, options: string): CrtLine => (options === '' ? line : variantOf(line)(options));
+const variantOf = perObject((line: CrtLine) =>
+  lastResult((options: string) => Object.freeze({ ...line, options })),
+);
+const withOptions = (line: CrtLine, options: string): CrtLine =>
+  options === '' ? line : variantOf(line)(options);
 
 function linesOf(listener: GatewayListener, port: Port): readonly CrtLine[] {
   const taken = new Set<string>();

@@ -17,7 +17,10 @@ const members = [
     doc: 'Ports for HTTPS, TLS and TCP: `{key, binds, isStream, isTls, https, terminated, clients, objects}` each.',
   },
   { name: 'mayResume', doc: 'By key, whether a port may have session tickets: it checks no clients.' },
-  { name: 'quicPorts', doc: 'Ports with HTTP/3: `{key, binds, number}` each, with the number that clients use.' },
+  {
+    name: 'quicPorts',
+    doc: 'Ports with HTTP/3: `{key, binds, number}` each, with the number that clients use.',
+  },
   { name: 'identityPorts', doc: 'The keys of all ports of Gateways that check client certificates.' },
   { name: 'certificates', doc: 'The certificates of all ports: `{name, secret}` each.' },
   { name: 'grpcPorts', doc: 'Entries of gateway-grpc.map.' },
@@ -57,13 +60,23 @@ class GlobalBuilder {
     return {
       plainPorts: plainPorts(topology),
       grpcPorts: this.#grpcEntries(grpcPorts, longestSilence(topology.settings)),
-      ...this.#ports(topology.gateways, topology.sockets, topology.settings, this.#crtOptions(topology.settings, clients.handshakes)),
+      ...this.#ports(
+        topology.gateways,
+        topology.sockets,
+        topology.settings,
+        this.#crtOptions(topology.settings, clients.handshakes),
+      ),
       ...this.#streams.read(streams, topology),
     };
   }
 }
 
-function portMembers(gateways: readonly Gateway[], sockets: Sockets, settings: Settings, optionsOf: CrtOptions): object {
+function portMembers(
+  gateways: readonly Gateway[],
+  sockets: Sockets,
+  settings: Settings,
+  optionsOf: CrtOptions,
+): object {
   const ports = connectionPorts(sockets, settings, optionsOf);
   const own = new Map(ownSockets(sockets));
   const checks = ({ listeners }: Port): boolean => listeners.values().some(({ clients }) => clients);
@@ -71,12 +84,21 @@ function portMembers(gateways: readonly Gateway[], sockets: Sockets, settings: S
   return {
     ports,
     certificates: [...new Map(lines.map(({ name, file }) => [name, file])).values()],
-    mayResume: Object.fromEntries(ports.flatMap(({ key, clients }) => [[key, !clients], [`${key}-tls`, true]])),
+    mayResume: Object.fromEntries(
+      ports.flatMap(({ key, clients }) => [
+        [key, !clients],
+        [`${key}-tls`, true],
+      ]),
+    ),
     quicPorts: gateways
       .flatMap((gateway) => http3Ports(gateway, sockets, settings))
       .map((port) => {
         const socket = own.get(port)!;
-        return { key: socket.key, binds: boundAt(socket, settings), number: settings.gateway.services.enabled ? port.number : socket.port };
+        return {
+          key: socket.key,
+          binds: boundAt(socket, settings),
+          number: settings.gateway.services.enabled ? port.number : socket.port,
+        };
       }),
     identityPorts: gateways
       .filter((gateway) => gateway.ports.some(checks))

@@ -46,7 +46,11 @@ export function plainPorts(topology: Topology): readonly BoundPort[] {
 
 const described = perObject((optionsOf: CrtOptions) => perObject((port: Port) => describe(port, optionsOf)));
 
-export function connectionPorts(sockets: Sockets, settings: Settings, optionsOf: CrtOptions): readonly ConnectionPort[] {
+export function connectionPorts(
+  sockets: Sockets,
+  settings: Settings,
+  optionsOf: CrtOptions,
+): readonly ConnectionPort[] {
   return ownSockets(sockets).flatMap(([port, socket]) => {
     if (port.transport !== 'tls' && port.transport !== 'tcp') return [];
     return [{ ...described(optionsOf)(port), key: socket.key, binds: boundAt(socket, settings) }];

@@ -86,7 +86,12 @@ export class StreamLists {
     this.#keywords.set(topology.settings.serverKeywords);
     this.#services.set(watchOf(topology, 'services'));
     this.#slices.set(watchOf(topology, 'endpointslices'));
-    return { streams: this.#entries.toArray(), sources: this.#sources.toArray(), backends: this.#backends.toArray(), udp: this.#udp.toArray() };
+    return {
+      streams: this.#entries.toArray(),
+      sources: this.#sources.toArray(),
+      backends: this.#backends.toArray(),
+      udp: this.#udp.toArray(),
+    };
   }
 
   #udpForwards(stream: Stream): readonly object[] {
@@ -102,7 +107,10 @@ export class StreamLists {
     });
     const { addresses, port } = this.#udpSockets.value.get(stream.portKey)!;
     // An agent that knows no source lists finds no target.
-    const to = stream.clients === undefined ? { targets } : { targets: [], guarded: { clients: stream.clients, targets } };
+    const to =
+      stream.clients === undefined
+        ? { targets }
+        : { targets: [], guarded: { clients: stream.clients, targets } };
     return addresses.map((address) => ({ address: address || '0.0.0.0', port, ...to }));
   }
 
@@ -118,7 +126,11 @@ export class StreamLists {
       service,
       port,
       this.#slices.of(ref.namespace, ref.service).flatMap((slice) => readEndpointSlice(slice) ?? []),
-      [...(this.#keywords.value.match(/\S+/g) ?? []), ...(tls ? tlsKeywords(tls) : []), ...proxyKeyword(ref.features?.proxyProtocol)],
+      [
+        ...(this.#keywords.value.match(/\S+/g) ?? []),
+        ...(tls ? tlsKeywords(tls) : []),
+        ...proxyKeyword(ref.features?.proxyProtocol),
+      ],
     );
   }
 }

@@ -24,7 +24,9 @@ export function clientOptions(topology: Topology): ClientOptions {
   const clientsOf = (listener: GatewayListener): Clients => {
     const { gateway } = topology.parents.get(keyOfParent(listener.owner))!;
     const { clients, enforcedClients } = levelsOf(gateway, listener)
-      .map(([target, section]) => policiesOn(target, section, lookups).map((one) => policyOf(one, servicesOn(gateway), lookups)))
+      .map(([target, section]) =>
+        policiesOn(target, section, lookups).map((one) => policyOf(one, servicesOn(gateway), lookups)),
+      )
       .reduce(within, NO_POLICIES);
     return { ...clients, ...enforcedClients };
   };
@@ -35,7 +37,8 @@ export function clientOptions(topology: Topology): ClientOptions {
     for (const listener of listeners.values()) {
       const { trustedProxies: networks, ...tls } = clientsOf(listener);
       if (networks) proxies.set(socket.key, { portKey: socket.key, networks });
-      if (Object.keys(tls).length > 0) handshakes.set(listener, handshakeWords(tls, topology.settings.ssl.minVersion));
+      if (Object.keys(tls).length > 0)
+        handshakes.set(listener, handshakeWords(tls, topology.settings.ssl.minVersion));
     }
   }
   return { proxies: [...proxies.values()], handshakes };

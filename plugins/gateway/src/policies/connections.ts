@@ -16,7 +16,9 @@ export function httpGuards(features: Features): readonly string[] {
 
 /** @param direct The policies that name the route or its listener, and so mean its connections. */
 export function closesConnections(all: Effective, direct: Effective): boolean {
-  return allOf(all).some(({ closed }) => closed !== undefined) || allOf(direct).flatMap(httpGuards).length > 0;
+  return (
+    allOf(all).some(({ closed }) => closed !== undefined) || allOf(direct).flatMap(httpGuards).length > 0
+  );
 }
 
 /** The clients that may connect, as ranges of addresses. Undefined if all may. */

@@ -50,7 +50,9 @@ const NO_GATEWAY: KubeObject = { apiVersion: '', kind: 'Gateway', metadata: { na
 const outcomes = new Translations(outcomeOf);
 
 export function policyOutcomes(topology: Topology): readonly PolicyOutcome[] {
-  return [...watchOf(topology, POLICY_KIND.plural).list(), ...quarantinedPolicies(topology)].map((object) => outcomes.of(object, topology));
+  return [...watchOf(topology, POLICY_KIND.plural).list(), ...quarantinedPolicies(topology)].map((object) =>
+    outcomes.of(object, topology),
+  );
 }
 
 function outcomeOf(object: KubeObject, lookups: Lookups<Topology>): PolicyOutcome {
@@ -64,17 +66,27 @@ function outcomeOf(object: KubeObject, lookups: Lookups<Topology>): PolicyOutcom
       const { refusal, unresolved } = policy;
       const shortfall = refusal ? undefined : shortfallOf(policy, own, lookups);
       const { namespace: home, name } = gateway.metadata;
-      return { ancestorRef: { group: GROUP, kind: 'Gateway', namespace: home, name }, refusal, unresolved, shortfall, policy };
+      return {
+        ancestorRef: { group: GROUP, kind: 'Gateway', namespace: home, name },
+        refusal,
+        unresolved,
+        shortfall,
+        policy,
+      };
     },
   );
   const ancestors: readonly AncestorOutcome[] = [
     ...onGateways,
-    ...found.flatMap(([ref, refusal]) => (isFault(refusal) ? { ancestorRef: { ...ref, group: GROUP, namespace }, refusal } : [])),
+    ...found.flatMap(([ref, refusal]) =>
+      isFault(refusal) ? { ancestorRef: { ...ref, group: GROUP, namespace }, refusal } : [],
+    ),
   ];
   // A policy that waits for its target, or that filters name, may be invalid too.
   const isIdle = onGateways.length === 0 && (ancestors.length > 0 || found.length === 0);
   const faults = [
-    ...(isIdle ? [policyOf(object, servicesOn(NO_GATEWAY), lookups)] : []).map(({ refusal, unresolved }) => unresolved ?? refusal),
+    ...(isIdle ? [policyOf(object, servicesOn(NO_GATEWAY), lookups)] : []).map(
+      ({ refusal, unresolved }) => unresolved ?? refusal,
+    ),
     ...ancestors.map(({ refusal, unresolved, shortfall }) => unresolved ?? refusal ?? shortfall),
   ];
   return {
@@ -87,13 +99,20 @@ function outcomeOf(object: KubeObject, lookups: Lookups<Topology>): PolicyOutcom
 }
 
 /** Empty for a target of another controller. */
-function reachOf({ kind, name, sectionName }: TargetRef, namespace: string, lookups: Lookups<Topology>): readonly Reach[] | Fault {
+function reachOf(
+  { kind, name, sectionName }: TargetRef,
+  namespace: string,
+  lookups: Lookups<Topology>,
+): readonly Reach[] | Fault {
   const target = find(lookups, TARGET_WATCHES[kind]!, namespace, name);
   if (target === undefined) return new Fault('TargetNotFound', `there is no ${kind} ${name}`);
   const lacks = (part: string, names: readonly string[]): Fault | undefined =>
     sectionName === undefined || names.includes(sectionName)
       ? undefined
-      : new Fault('TargetNotFound', `${kind} ${name} has no ${part} named ${sectionName}${didYouMean(sectionName, names)}`);
+      : new Fault(
+          'TargetNotFound',
+          `${kind} ${name} has no ${part} named ${sectionName}${didYouMean(sectionName, names)}`,
+        );
   const level: Level = [target, sectionName];
   const whole: readonly Level[] = sectionName === undefined ? [] : [[target]];
   if (isForListeners(kind)) {
@@ -106,21 +125,34 @@ function reachOf({ kind, name, sectionName }: TargetRef, namespace: string, look
         : parent.listeners.filter((one) => one.name === (sectionName ?? one.name) && lacksHttp(one));
     const withoutHttp = listeners.map((one) => `listener ${one.name}`);
     const wider = [...(kind === 'Gateway' ? [] : [[gateway] as const]), ...whole];
-    return lacks('listener', parent.listeners.map((one) => one.name)) ?? [{ gateway, level, wider, withoutHttp, sharesPort: parent.listeners.some(({ binding }) => binding?.isShared) }];
+    return (
+      lacks(
+        'listener',
+        parent.listeners.map((one) => one.name),
+      ) ?? [
+        {
+          gateway,
+          level,
+          wider,
+          withoutHttp,
+          sharesPort: parent.listeners.some(({ binding }) => binding?.isShared),
+        },
+      ]
+    );
   }
   const spec = readRoute(target);
   if (isFault(spec)) return [];
-  const gateways = spec.parentRefs.flatMap(
-    (ref) => {
-      const key = parentKey(ref.kind, ref.namespace ?? namespace, ref.name);
-      return (ref.group === GROUP && lookups.ask(({ parents }) => parents.get(key)?.gateway)) || [];
-    },
-  );
+  const gateways = spec.parentRefs.flatMap((ref) => {
+    const key = parentKey(ref.kind, ref.namespace ?? namespace, ref.name);
+    return (ref.group === GROUP && lookups.ask(({ parents }) => parents.get(key)?.gateway)) || [];
+  });
   if (gateways.length === 0) return [];
   const withoutHttp = isHttp(target) ? [] : [`${kind} ${name}`];
   return (
-    lacks('rule', spec.rules.flatMap((rule) => rule.name ?? [])) ??
-    [...new Set(gateways)].map((gateway) => ({ gateway, level, wider: [[gateway]], withoutHttp }))
+    lacks(
+      'rule',
+      spec.rules.flatMap((rule) => rule.name ?? []),
+    ) ?? [...new Set(gateways)].map((gateway) => ({ gateway, level, wider: [[gateway]], withoutHttp }))
   );
 }
 
@@ -136,7 +168,11 @@ const connectionListeners = perObject((parents: RouteParents) =>
 
 const MOST_NAMED = 5;
 
-function shortfallOf(policy: Policy, reaches: readonly Reach[], lookups: Lookups<Topology>): Fault | undefined {
+function shortfallOf(
+  policy: Policy,
+  reaches: readonly Reach[],
+  lookups: Lookups<Topology>,
+): Fault | undefined {
   const fields = fieldsOf(policy);
   const losses = reaches.map((reach) => lostFields(policy, reach, lookups));
   const messages = [
@@ -154,7 +190,11 @@ function shortfallOf(policy: Policy, reaches: readonly Reach[], lookups: Lookups
 }
 
 /** The fields that other policies take from this one at a target, each with the winner. */
-function lostFields(policy: Policy, { gateway, level, wider }: Reach, lookups: Lookups<Topology>): ReadonlyMap<string, Policy> {
+function lostFields(
+  policy: Policy,
+  { gateway, level, wider }: Reach,
+  lookups: Lookups<Topology>,
+): ReadonlyMap<string, Policy> {
   const at = ([target, section]: Level): readonly Policy[] =>
     policiesOn(target, section, lookups).map((object) => policyOf(object, servicesOn(gateway), lookups));
   const peers = at(level);
@@ -172,7 +212,9 @@ function lostFields(policy: Policy, { gateway, level, wider }: Reach, lookups: L
 }
 
 function needsHttp(policy: Policy, { level: [target, section], withoutHttp }: Reach): string | undefined {
-  const fields = fieldsOf(policy).filter((field) => !CONNECTION_FIELDS.has(field) && !field.startsWith('clients.'));
+  const fields = fieldsOf(policy).filter(
+    (field) => !CONNECTION_FIELDS.has(field) && !field.startsWith('clients.'),
+  );
   if (fields.length === 0 || withoutHttp.length === 0) return undefined;
   const isDirect = section !== undefined || !isForListeners(target.kind);
   const effect = isDirect && httpGuards(policy.features).length > 0 ? 'which closes' : 'and so no effect on';

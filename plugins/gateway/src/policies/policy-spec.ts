@@ -1,4 +1,11 @@
-import { didYouMean, duration, goFormProblem, isJsonObject, type KubeObject, type ObjectInterest } from '@haptic/core/contract';
+import {
+  didYouMean,
+  duration,
+  goFormProblem,
+  isJsonObject,
+  type KubeObject,
+  type ObjectInterest,
+} from '@haptic/core/contract';
 import { backendFeaturesSchema, isFromPlugin, registeredFeatures, writtenForm } from '@haptic/routing';
 import { z } from 'zod';
 import { GROUP, isFault, namespaceOf, specReader } from '../api/common.ts';

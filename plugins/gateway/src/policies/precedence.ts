@@ -1,5 +1,11 @@
 import { perObject } from '@haptic/collections';
-import { registeredFeatures, type BackendFeatures, type Features, type Listener, type Scope } from '@haptic/routing';
+import {
+  registeredFeatures,
+  type BackendFeatures,
+  type Features,
+  type Listener,
+  type Scope,
+} from '@haptic/routing';
 import type { Clients } from './policy-spec.ts';
 import type { Policy } from './resolve-policy.ts';
 
@@ -40,15 +46,13 @@ export function layered(wider: Features, narrower: Features): Features {
 
 /** Each step is cached, so routes under the same policies share one result, which is then compiled once. */
 const withDefaults = perObject((wider: Effective) =>
-  perObject(
-    ({ features, backend, clients, authStatuses = wider.authStatuses }: Policy): Effective => ({
-      ...wider,
-      features: layered(wider.features, features),
-      backend: { ...wider.backend, ...backend },
-      clients: { ...wider.clients, ...clients },
-      authStatuses,
-    }),
-  ),
+  perObject(({ features, backend, clients, authStatuses = wider.authStatuses }: Policy): Effective => ({
+    ...wider,
+    features: layered(wider.features, features),
+    backend: { ...wider.backend, ...backend },
+    clients: { ...wider.clients, ...clients },
+    authStatuses,
+  })),
 );
 
 const withEnforced = perObject((wider: Effective) =>
@@ -72,14 +76,21 @@ export function within(wider: Effective, policies: readonly Policy[]): Effective
   return policies.reduceRight((all, one) => (one.isEnforced ? all : withDefaults(all)(one)), enforcing);
 }
 
-const scopedListeners = perObject((scope: readonly Scope[]) => perObject((listener: Listener): Listener => ({ ...listener, scope })));
+const scopedListeners = perObject((scope: readonly Scope[]) =>
+  perObject((listener: Listener): Listener => ({ ...listener, scope })),
+);
 
 export function withScopes(listener: Listener, { scopes }: Effective): Listener {
   return scopes.length === 0 ? listener : scopedListeners(scopes)(listener);
 }
 
 /** The fields by which policies compete, such as `hsts` and `backend.balance`. */
-export function fieldsOf({ features: { timeouts = {}, ...features }, backend, clients, authStatuses }: Policy): readonly string[] {
+export function fieldsOf({
+  features: { timeouts = {}, ...features },
+  backend,
+  clients,
+  authStatuses,
+}: Policy): readonly string[] {
   return [
     ...Object.keys(features),
     ...Object.keys(timeouts).map((name) => `timeouts.${name}`),

@@ -41,7 +41,15 @@ export function resolvePolicy(object: KubeObject, services: Services, lookups: L
   if (isFault(spec)) return refusedPolicy(object, spec.message);
   const problem = frameProblem(spec, lookups);
   if (problem !== undefined) return refusedPolicy(object, problem);
-  const { targetRefs = [], enforce = false, authStatuses, clients: { tls, ...proxies } = {}, extensions, backend: ofBackend = {}, ...own } = spec;
+  const {
+    targetRefs = [],
+    enforce = false,
+    authStatuses,
+    clients: { tls, ...proxies } = {},
+    extensions,
+    backend: ofBackend = {},
+    ...own
+  } = spec;
   const backend = ofBackend as BackendFeatures;
   const isShared = targetRefs.some(({ kind }) => isForListeners(kind));
   const features: Record<string, unknown> = { ...extensions };
@@ -58,7 +66,15 @@ export function resolvePolicy(object: KubeObject, services: Services, lookups: L
   if (invalid !== undefined) return refusedPolicy(object, invalid);
   const lost = missing.find(([name]) => mayGuard(name))?.[1];
   if (lost) return { ...refusedPolicy(object, lost.message), unresolved: lost };
-  return { object, isEnforced: enforce, features, backend, clients: { ...tls, ...proxies }, authStatuses, unresolved: missing[0]?.[1] };
+  return {
+    object,
+    isEnforced: enforce,
+    features,
+    backend,
+    clients: { ...tls, ...proxies },
+    authStatuses,
+    unresolved: missing[0]?.[1],
+  };
 }
 
 /** An invalid policy closes its routes, unless none of its fields can keep a request from the server. */
@@ -67,9 +83,18 @@ export function refusedPolicy(object: KubeObject, why: string): Policy {
   const closes = fields.some(
     (name) => mayGuard(name) || name === 'extensions' || !Object.hasOwn(routePolicySpec.shape, name),
   );
-  const features = closes ? { closed: `its policy ${namespaceOf(object)}/${object.metadata.name} is invalid` } : {};
+  const features = closes
+    ? { closed: `its policy ${namespaceOf(object)}/${object.metadata.name} is invalid` }
+    : {};
   const effect = targetsOf(object).length === 0 ? '' : closes ? '; its routes are closed' : '; it is ignored';
-  return { object, isEnforced: false, features, backend: {}, clients: {}, refusal: new Fault('Invalid', why + effect) };
+  return {
+    object,
+    isEnforced: false,
+    features,
+    backend: {},
+    clients: {},
+    refusal: new Fault('Invalid', why + effect),
+  };
 }
 
 function frameProblem(spec: PolicySpec, lookups: Lookups): string | undefined {
@@ -78,18 +103,29 @@ function frameProblem(spec: PolicySpec, lookups: Lookups): string | undefined {
   const unknown = Object.keys(extensions).find((feature) => !isFromPlugin(feature));
   if (unknown !== undefined)
     return `extensions: no plugin adds the feature "${unknown}"${nearestExtension(unknown)}`;
-  if ((enforce || clients) && (targetRefs.length === 0 || !targetRefs.every(({ kind }) => isForListeners(kind))))
+  if (
+    (enforce || clients) &&
+    (targetRefs.length === 0 || !targetRefs.every(({ kind }) => isForListeners(kind)))
+  )
     return `${enforce ? 'enforce' : 'clients'} needs targetRefs that are all Gateways or ListenerSets`;
-  if (clients?.trustedProxies && targetRefs.some(({ kind, sectionName }) => kind !== 'Gateway' || sectionName))
+  if (
+    clients?.trustedProxies &&
+    targetRefs.some(({ kind, sectionName }) => kind !== 'Gateway' || sectionName)
+  )
     return 'clients.trustedProxies needs targetRefs that are all whole Gateways';
-  const foreign = clients?.trustedProxies?.find((network) => !lookups.ask(({ settings }) => mayTrust(network, settings)));
+  const foreign = clients?.trustedProxies?.find(
+    (network) => !lookups.ask(({ settings }) => mayTrust(network, settings)),
+  );
   if (foreign !== undefined)
     return `clients.trustedProxies: ${foreign} is not in settings.trustedProxies, and could pass the operator's enforced guards`;
   const handshake = clients?.tls && handshakeProblem(clients.tls);
   if (handshake !== undefined) return `clients.tls: ${handshake}`;
   // Checks could send data to any server that HAProxy reaches.
   const { healthCheck, agentCheck } = (spec.backend ?? {}) as BackendFeatures;
-  if ((agentCheck?.address ?? (healthCheck || {}).address) && !lookups.ask(({ settings }) => settings.externalNames))
+  if (
+    (agentCheck?.address ?? (healthCheck || {}).address) &&
+    !lookups.ask(({ settings }) => settings.externalNames)
+  )
     return 'backend: the address of a check needs settings.externalNames';
   return undefined;
 }
@@ -102,14 +138,23 @@ function mayTrust(network: string, { trustedProxies, features }: Settings): bool
  * The value with backends in place of the Services that it names, or the first fault.
  * @param isShared Whether the value holds for routes of other namespaces, none of which may then answer a call to a URL.
  */
-function withServices(value: unknown, services: Services, isShared: boolean, wanted: BackendFeatures = {}): unknown {
+function withServices(
+  value: unknown,
+  services: Services,
+  isShared: boolean,
+  wanted: BackendFeatures = {},
+): unknown {
   if (value instanceof NamedService) return services(value, wanted);
   if (typeof value !== 'object' || value === null) return value;
   const below = 'protocol' in value && value.protocol === 'grpc' ? { protocol: 'http2' as const } : wanted;
-  const entries = Object.entries(value).map(([key, item]) => [key, withServices(item, services, isShared, below)] as const);
+  const entries = Object.entries(value).map(
+    ([key, item]) => [key, withServices(item, services, isShared, below)] as const,
+  );
   const items = entries.map(([, item]) => item);
   const direct = isShared && 'url' in value && { direct: true };
-  return items.find(isFault) ?? (Array.isArray(value) ? items : { ...Object.fromEntries(entries), ...direct });
+  return (
+    items.find(isFault) ?? (Array.isArray(value) ? items : { ...Object.fromEntries(entries), ...direct })
+  );
 }
 
 function nearestExtension(name: string): string {

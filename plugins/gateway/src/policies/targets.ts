@@ -36,7 +36,11 @@ function targetingPolicies(cluster: Cluster): readonly KubeObject[] {
 export const hasTargetingPolicies = (cluster: Cluster): boolean => targetingPolicies(cluster).length > 0;
 
 /** The policies that name an object, or one of its listeners or rules, the oldest first. */
-export function policiesOn(target: KubeObject, section: string | undefined, lookups: Lookups): readonly KubeObject[] {
+export function policiesOn(
+  target: KubeObject,
+  section: string | undefined,
+  lookups: Lookups,
+): readonly KubeObject[] {
   const key = keyOf(target.kind, namespaceOf(target), target.metadata.name, section);
   return lookups.ask((cluster) => {
     const served = indexOf(watchOf(cluster, POLICY_KIND.plural).list()).get(key) ?? NONE;

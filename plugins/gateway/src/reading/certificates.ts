@@ -38,7 +38,11 @@ export function certificateOf(
   );
   const valid = former && readKeyPair(former);
   if (valid === undefined || 'problem' in valid) return invalid(pair.problem);
-  return { secret: former!, ...valid, fault: invalid(`${pair.problem}; its last valid certificate is served`) };
+  return {
+    secret: former!,
+    ...valid,
+    fault: invalid(`${pair.problem}; its last valid certificate is served`),
+  };
 }
 
 /** Resolves CA references to their certificates and the first error. @param kindReason The condition reason for an unknown kind. */

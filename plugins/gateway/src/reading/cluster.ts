@@ -42,7 +42,12 @@ export function changedObjects(
 ): readonly string[] | undefined {
   const held = (cluster: Cluster) =>
     joined([...byName, ...byNamespace].map((name) => watchOf(cluster, name).unavailable()));
-  if (now.settings !== before.settings || now.lastGood !== before.lastGood || !sameItems(held(now), held(before))) return undefined;
+  if (
+    now.settings !== before.settings ||
+    now.lastGood !== before.lastGood ||
+    !sameItems(held(now), held(before))
+  )
+    return undefined;
   const keys = [
     ...byName.map((name) => changedKeys(watchOf(now, name), watchOf(before, name))),
     ...byNamespace.map((name) => changedKeys(watchOf(now, name), watchOf(before, name), namespaceOf)),

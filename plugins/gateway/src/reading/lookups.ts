@@ -67,7 +67,9 @@ export class SharedResult<C extends Cluster, T> {
   #known: { readonly value: T; readonly reads: readonly Read<C>[] } | undefined;
 
   get(lookups: Lookups<C>, compute: (lookups: Lookups<C>) => T): T {
-    if (this.#known?.reads.every(([question, key, answer]) => isSameAnswer(lookups.ask(question, key), answer)))
+    if (
+      this.#known?.reads.every(([question, key, answer]) => isSameAnswer(lookups.ask(question, key), answer))
+    )
       return this.#known.value;
     const reads: Read<C>[] = [];
     const value = compute({

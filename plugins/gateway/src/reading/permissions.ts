@@ -10,7 +10,10 @@ export function missingGrant(owner: KubeObject, ref: Reference, lookups: Lookups
   if (namespace === home) return undefined;
   const isGranted = withoutFaults(inNamespace(lookups, 'referencegrants', namespace).map(readGrant)).some(
     ({ from, to }) =>
-      from.some((one) => one.group === owner.apiVersion.split('/')[0] && one.kind === owner.kind && one.namespace === home) &&
+      from.some(
+        (one) =>
+          one.group === owner.apiVersion.split('/')[0] && one.kind === owner.kind && one.namespace === home,
+      ) &&
       to.some(
         ({ group, kind, name = ref.name }) => group === ref.group && kind === ref.kind && name === ref.name,
       ),

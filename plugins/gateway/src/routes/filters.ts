@@ -83,7 +83,10 @@ export function withAuthStatuses(effect: Effect, inherited: readonly number[] | 
   const { features, asksByFilter, authStatuses = inherited } = effect;
   if (authStatuses === undefined) return effect;
   if (!asksByFilter) return { ...effect, authStatuses };
-  const externalAuth = { ...features!.externalAuth!, statuses: [200, ...authStatuses.filter((one) => one !== 200)] };
+  const externalAuth = {
+    ...features!.externalAuth!,
+    statuses: [200, ...authStatuses.filter((one) => one !== 200)],
+  };
   return { ...effect, authStatuses, features: { ...features, externalAuth } };
 }
 

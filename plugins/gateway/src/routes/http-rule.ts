@@ -45,9 +45,14 @@ export function httpRule(
 ): HttpRule {
   const groups = Map.groupBy(places, ({ listener }) => references.policies.of(listener, rule.name));
   if (groups.size === 0) groups.set(references.policies.of(undefined, rule.name), []);
-  const parts = Array.from(groups, ([policies, some]) => ruleUnder(policies, rule, position, some, references));
+  const parts = Array.from(groups, ([policies, some]) =>
+    ruleUnder(policies, rule, position, some, references),
+  );
   if (parts.length === 1) return parts[0]!;
-  return { routes: parts.flatMap(({ routes }) => routes), problem: parts.find(({ problem }) => problem)?.problem };
+  return {
+    routes: parts.flatMap(({ routes }) => routes),
+    problem: parts.find(({ problem }) => problem)?.problem,
+  };
 }
 
 /** Translates a rule for the listeners on which it has the same policies. */
@@ -79,7 +84,9 @@ function ruleUnder(
     const targets = redirect
       ? [{ to: redirectTo(redirect, place), weight: 1 }]
       : shares.map(({ target, redirect: own }) => (own ? { ...target, to: redirectTo(own, place) } : target));
-    const features = place.hasTlsTwin ? { ...NO_REDIRECT, ...effect.features, plainOnly: true } : effect.features;
+    const features = place.hasTlsTwin
+      ? { ...NO_REDIRECT, ...effect.features, plainOnly: true }
+      : effect.features;
     // Add a placeholder target, because features such as CORS apply only to routes that have one.
     if (targets.every(({ weight }) => weight === 0)) targets.push({ to: invalid(object.kind), weight: 1 });
     return { targets, ...(features && { features }) };

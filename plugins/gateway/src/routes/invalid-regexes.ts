@@ -5,7 +5,10 @@ import type { Match, RuleSpec } from '../api/route.ts';
  * Handles matches with an invalid regex. They are dropped, unless the rule checks access: the regex is then widened to
  * its literal prefix, so that its requests cannot fall through to an unprotected rule.
  */
-export function checkedMatches(rule: RuleSpec, isGuarded = checksAccess(rule)): {
+export function checkedMatches(
+  rule: RuleSpec,
+  isGuarded = checksAccess(rule),
+): {
   readonly matches: readonly Match[];
   readonly problem?: string;
 } {

@@ -57,7 +57,9 @@ export class References {
     if (bytes === 0) return {};
     const most = this.#lookups.ask(largestBody);
     if (bytes > most)
-      this.shortfalls.add(`forwardBody.maxSize is ${bytes}, but bodies above ${most} bytes get 413; see settings.limits.headerBytes`);
+      this.shortfalls.add(
+        `forwardBody.maxSize is ${bytes}, but bodies above ${most} bytes get 413; see settings.limits.headerBytes`,
+      );
     return { maxBody: bytes };
   }
 
@@ -159,7 +161,10 @@ export const servicesOn = perObject(
     (policy, lookups) =>
     ({ namespace, name, port }, wanted) => {
       const references = new References(policy, gateway, lookups);
-      return references.backend({ group: '', kind: 'Service', namespace, name, port }, wanted) ?? references.faults[0]!;
+      return (
+        references.backend({ group: '', kind: 'Service', namespace, name, port }, wanted) ??
+        references.faults[0]!
+      );
     },
 );
 

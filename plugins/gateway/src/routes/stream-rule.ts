@@ -30,7 +30,10 @@ export function streamsOf(
     rules
       .flatMap(({ backendRefs }, index) =>
         backendRefs.map((ref) => ({
-          backend: verifiable(references.backend(ref, connectionBackend(ofRules[index] ?? NO_POLICIES), mayEncrypt), references),
+          backend: verifiable(
+            references.backend(ref, connectionBackend(ofRules[index] ?? NO_POLICIES), mayEncrypt),
+            references,
+          ),
           weight: ref.weight,
         })),
       )
@@ -40,7 +43,9 @@ export function streamsOf(
   const streamOn = perObject((listener: Place['listener']): Pick<Stream, 'targets' | 'clients'> => {
     const ofRules = rules.map(({ name }) => policies.of(listener, name));
     const targets = resolve(listener.protocol === 'TCP' || listener.terminatesTls, ofRules);
-    const isClosed = rules.some(({ name }, index) => closesConnections(ofRules[index]!, policies.direct(listener, name)));
+    const isClosed = rules.some(({ name }, index) =>
+      closesConnections(ofRules[index]!, policies.direct(listener, name)),
+    );
     return { targets: isClosed ? [] : targets, clients: admittedClients(ofRules) };
   });
   return places.map((place) => ({ ...place, object, origin: originOf(object), ...streamOn(place.listener) }));

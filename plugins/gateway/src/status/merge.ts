@@ -15,7 +15,12 @@ export interface Part extends Fields {
 }
 
 /** Condition types that are removed from a status when they do not apply. */
-const OCCASIONAL = new Set(['PartiallyInvalid', 'InsecureFrontendValidationMode', 'OverlappingTLSConfig', 'Programmed']);
+const OCCASIONAL = new Set([
+  'PartiallyInvalid',
+  'InsecureFrontendValidationMode',
+  'OverlappingTLSConfig',
+  'Programmed',
+]);
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);
 

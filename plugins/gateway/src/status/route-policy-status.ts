@@ -12,14 +12,22 @@ export function routePolicyStatuses({ topology, policies }: Model): readonly Plu
 }
 
 const statusOf = perObject(({ object, ancestors }: PolicyOutcome) =>
-  lastResult((controllerName: string) => sharedStatus(object, 'ancestors', controllerName, ancestors.map(entryOf))),
+  lastResult((controllerName: string) =>
+    sharedStatus(object, 'ancestors', controllerName, ancestors.map(entryOf)),
+  ),
 );
 
 function entryOf({ ancestorRef, refusal, unresolved, shortfall }: AncestorOutcome): Part {
   const programmed =
-    shortfall?.reason === 'PartiallyProgrammed' ? raised('Programmed', shortfall) : condition('Programmed', shortfall);
+    shortfall?.reason === 'PartiallyProgrammed'
+      ? raised('Programmed', shortfall)
+      : condition('Programmed', shortfall);
   return {
     ancestorRef,
-    conditions: [condition('Accepted', refusal), condition('ResolvedRefs', unresolved), ...(refusal ? [] : [programmed])],
+    conditions: [
+      condition('Accepted', refusal),
+      condition('ResolvedRefs', unresolved),
+      ...(refusal ? [] : [programmed]),
+    ],
   };
 }

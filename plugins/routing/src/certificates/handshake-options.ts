@@ -75,13 +75,18 @@ type Handshake = { readonly [Field in (typeof OPTIONS)[number]['field']]?: strin
 
 /** Why HAProxy would refuse one of these options, or undefined. */
 export function handshakeProblem(wanted: Handshake): string | undefined {
-  const wrong = OPTIONS.find(({ field, isValid }) => wanted[field] !== undefined && !(wanted[field].length <= LONGEST_OPTION && isValid(wanted[field])));
+  const wrong = OPTIONS.find(
+    ({ field, isValid }) =>
+      wanted[field] !== undefined && !(wanted[field].length <= LONGEST_OPTION && isValid(wanted[field])),
+  );
   return wrong && `${wrong.field}: expected a value such as "${wrong.example}"`;
 }
 
 /** Valid options as words of a crt-list. @param minVersion That of the `bind`. */
 export function handshakeWords(wanted: Handshake, minVersion: string): string {
-  const keywords = OPTIONS.flatMap(({ field, keyword }) => (wanted[field] === undefined ? [] : [[keyword, wanted[field]] as const]));
+  const keywords = OPTIONS.flatMap(({ field, keyword }) =>
+    wanted[field] === undefined ? [] : [[keyword, wanted[field]] as const],
+  );
   return wordsOf(new Map(keywords), minVersion);
 }
 

@@ -14,7 +14,8 @@ import { readKeyPair } from './key-pair.ts';
 export type LastGood = (invalid: KubeObject) => KubeObject | undefined;
 
 /** For sources of routes that serve certificates on ports of their own. `lookup` takes Secrets of the watch `certificates`. */
-export const LAST_GOOD_CERTIFICATES: ServiceKey<{ readonly lookup: LastGood }> = serviceKey('last-good-certificates');
+export const LAST_GOOD_CERTIFICATES: ServiceKey<{ readonly lookup: LastGood }> =
+  serviceKey('last-good-certificates');
 
 const DOCUMENT = 'last-good-certificates';
 const revision = z.strictObject({

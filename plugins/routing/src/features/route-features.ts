@@ -115,6 +115,7 @@ function needsRelay(
     return backend !== undefined;
   return (
     backend !== undefined &&
-    (bandwidth !== undefined || (Boolean(timeouts?.request) && Boolean(backend.features?.retry ?? backend.features?.maxConnections)))
+    (bandwidth !== undefined ||
+      (Boolean(timeouts?.request) && Boolean(backend.features?.retry ?? backend.features?.maxConnections)))
   );
 }

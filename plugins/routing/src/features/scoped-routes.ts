@@ -23,11 +23,7 @@ export class ScopedRoutes {
   #operators: Scope | undefined;
 
   /** @param hasScopes Whether a listener of the routes may have a scope. @throws Refused for mistakes in the settings */
-  apply(
-    routes: readonly Route[],
-    hasScopes: boolean,
-    { config, settings }: GlobalInput,
-  ): readonly Route[] {
+  apply(routes: readonly Route[], hasScopes: boolean, { config, settings }: GlobalInput): readonly Route[] {
     this.#operators = orEqual(this.#read(config, settings), this.#operators);
     if (this.#operators === undefined && !hasScopes) return routes;
     this.#scoping.set(this.#scopingOf(config, this.#operators));

@@ -30,7 +30,12 @@ export const backend = z
 
 export const callee = z
   .union([
-    z.strictObject({ url: text, host: text.optional(), byOperator: z.literal(true).optional(), direct: z.literal(true).optional() }),
+    z.strictObject({
+      url: text,
+      host: text.optional(),
+      byOperator: z.literal(true).optional(),
+      direct: z.literal(true).optional(),
+    }),
     z.strictObject({
       backend,
       uri: text.optional(),

@@ -40,7 +40,10 @@ const forms = z
           host: text.describe('The header Host.'),
         })
         .partial()
-        .refine(({ url, backend: to }) => (url === undefined) !== (to === undefined), 'expected url or backend'),
+        .refine(
+          ({ url, backend: to }) => (url === undefined) !== (to === undefined),
+          'expected url or backend',
+        ),
   });
 
 /**
@@ -70,7 +73,9 @@ function merged(variants: readonly z.ZodObject[]): z.ZodType {
   const fields = Array.from(
     Map.groupBy(all, ([name]) => name),
     ([name, uses]) => {
-      const schemas = uses.map(([, one]) => (one instanceof z.ZodOptional ? (one.unwrap() as z.ZodType) : one));
+      const schemas = uses.map(([, one]) =>
+        one instanceof z.ZodOptional ? (one.unwrap() as z.ZodType) : one,
+      );
       return [name, anyOf([...new Set(schemas)]).optional()];
     },
   );
@@ -80,11 +85,17 @@ function merged(variants: readonly z.ZodObject[]): z.ZodType {
 function anyOf(options: readonly z.ZodType[]): z.ZodType {
   if (options.length === 1) return writtenForm(options[0]!);
   const words = options.map(wordsOf);
-  return words.every((some) => some !== undefined) ? z.literal(words.flat()) : z.union(options.map(writtenForm));
+  return words.every((some) => some !== undefined)
+    ? z.literal(words.flat())
+    : z.union(options.map(writtenForm));
 }
 
 function wordsOf(schema: z.ZodType): readonly z.core.util.Literal[] | undefined {
-  return schema instanceof z.ZodEnum ? schema.options : schema instanceof z.ZodLiteral ? [...schema.values] : undefined;
+  return schema instanceof z.ZodEnum
+    ? schema.options
+    : schema instanceof z.ZodLiteral
+      ? [...schema.values]
+      : undefined;
 }
 
 /** The inverse of `writtenForm`, for a valid value. @param namespace That of the object which gets the value. */
@@ -98,7 +109,11 @@ export function asWritten(schema: z.ZodType, value: unknown, namespace: string):
     );
   if (schema === backend) {
     const ref = value as BackendRef;
-    return { ...(ref.namespace !== namespace && { namespace: ref.namespace }), name: ref.service, port: ref.port };
+    return {
+      ...(ref.namespace !== namespace && { namespace: ref.namespace }),
+      name: ref.service,
+      port: ref.port,
+    };
   }
   if (forms.get(schema)?.form() === durationText)
     return Number(value) % 1000 === 0 ? `${Number(value) / 1000}s` : `${Number(value)}ms`;
@@ -107,5 +122,8 @@ export function asWritten(schema: z.ZodType, value: unknown, namespace: string):
   if (schema instanceof z.ZodRecord) return fields(() => schema.valueType);
   if (schema instanceof z.ZodObject) return fields((name) => schema.shape[name]);
   if (!(schema instanceof z.ZodUnion)) return value;
-  return below(schema.options.find((option) => z.safeParse(option, value).success), value);
+  return below(
+    schema.options.find((option) => z.safeParse(option, value).success),
+    value,
+  );
 }

@@ -9,7 +9,14 @@ export interface Difference {
 }
 
 /** They differ from one request to the next, or follow from the body. */
-const PASSING = new Set(['date', 'connection', 'keep-alive', 'content-length', 'transfer-encoding', 'alt-svc']);
+const PASSING = new Set([
+  'date',
+  'connection',
+  'keep-alive',
+  'content-length',
+  'transfer-encoding',
+  'alt-svc',
+]);
 
 export function describeSeen({ status, headers, pod }: Seen): string {
   if (status === 0) return 'no answer';
@@ -27,8 +34,14 @@ export function differenceOf(
   // Whether a rate limit refuses a request depends on the moment.
   const { limits } = route.features ?? {};
   if (limits && [before.status, after.status].includes(limits.status ?? 429)) return undefined;
-  if (before.status >= 300 && before.status !== 404 && !before.pod && after.pod) return { kind: 'opened', details: [] };
-  if (before.pod && after.pod && before.pod.service !== after.pod.service && shares(before.pod.service, after.pod.service))
+  if (before.status >= 300 && before.status !== 404 && !before.pod && after.pod)
+    return { kind: 'opened', details: [] };
+  if (
+    before.pod &&
+    after.pod &&
+    before.pod.service !== after.pod.service &&
+    shares(before.pod.service, after.pod.service)
+  )
     return undefined;
   if (describeSeen(before) !== describeSeen(after)) return { kind: 'answer', details: [] };
   const details = [
@@ -39,7 +52,11 @@ export function differenceOf(
   return details.length > 0 ? { kind: 'details', details } : undefined;
 }
 
-function changedHeaders(who: string, before: IncomingHttpHeaders = {}, after: IncomingHttpHeaders = {}): readonly string[] {
+function changedHeaders(
+  who: string,
+  before: IncomingHttpHeaders = {},
+  after: IncomingHttpHeaders = {},
+): readonly string[] {
   return Object.keys({ ...before, ...after })
     .filter((name) => !PASSING.has(name) && steady(name, before) !== steady(name, after))
     .map((name) => `${who} gets ${name in after ? (name in before ? 'another' : 'a new') : 'no'} ${name}`);
@@ -48,6 +65,11 @@ function changedHeaders(who: string, before: IncomingHttpHeaders = {}, after: In
 /** The value without random ids, the values of affinity cookies, and dates. */
 function steady(name: string, headers: IncomingHttpHeaders): string | undefined {
   const values = [headers[name] ?? []].flat();
-  const texts = name === 'set-cookie' ? values.map((one) => one.replace(/=[^;]*/, '').replace(/expires=[^;]*/i, '')) : values;
-  return name in headers ? texts.join().replace(/[\da-f]{8}(?:-?[\da-f]{4}){3}-?[\da-f]{12}/gi, '') : undefined;
+  const texts =
+    name === 'set-cookie'
+      ? values.map((one) => one.replace(/=[^;]*/, '').replace(/expires=[^;]*/i, ''))
+      : values;
+  return name in headers
+    ? texts.join().replace(/[\da-f]{8}(?:-?[\da-f]{4}){3}-?[\da-f]{12}/gi, '')
+    : undefined;
 }

@@ -16,7 +16,11 @@ export interface Seen {
   readonly headers: http.IncomingHttpHeaders;
   /** Empty if the answer is a pod's. */
   readonly body: string;
-  readonly pod?: { readonly service: string; readonly line: string; readonly headers: http.IncomingHttpHeaders };
+  readonly pod?: {
+    readonly service: string;
+    readonly line: string;
+    readonly headers: http.IncomingHttpHeaders;
+  };
 }
 
 export interface Ports {
@@ -33,7 +37,11 @@ export async function startPod(): Promise<StandIn & Disposable> {
       return void response.writeHead(isKnown ? 200 : 401, { 'x-user': 'sample' }).end();
     }
     const [namespace, name, port] = String(backend).split('_');
-    const pod = { service: `${namespace}/${name}:${port}`, line: `${request.method} ${request.url}`, headers };
+    const pod = {
+      service: `${namespace}/${name}:${port}`,
+      line: `${request.method} ${request.url}`,
+      headers,
+    };
     response.writeHead(200, { [ECHO]: '1' }).end(JSON.stringify(pod));
   });
   await once(server.listen({ host: '127.0.0.1', port: 0 }), 'listening');
@@ -45,13 +53,20 @@ const AT_ONCE = 8;
 const TIMEOUT_MS = 10_000;
 
 /** Sends all samples, those of one host in order over kept connections. */
-export async function sendAll(samples: readonly Sample[], ports: Ports, signal: AbortSignal): Promise<ReadonlyMap<Sample, Seen>> {
+export async function sendAll(
+  samples: readonly Sample[],
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<Sample, Seen>> {
   const seen = new Map<Sample, Seen>();
   const hosts = Map.groupBy(samples, ({ host }) => host).values();
   const work = async (): Promise<void> => {
     for (const ofHost of hosts) {
       // The certificates are made for this run.
-      const agents = [new http.Agent({ keepAlive: true }), new https.Agent({ keepAlive: true, rejectUnauthorized: false })];
+      const agents = [
+        new http.Agent({ keepAlive: true }),
+        new https.Agent({ keepAlive: true, rejectUnauthorized: false }),
+      ];
       try {
         for (const sample of ofHost) {
           signal.throwIfAborted();
@@ -68,7 +83,11 @@ export async function sendAll(samples: readonly Sample[], ports: Ports, signal: 
 
 const NO_ANSWER: Seen = { status: 0, headers: {}, body: '' };
 
-async function send({ tls, method, host, path, headers, from }: Sample, ports: Ports, agent: http.Agent): Promise<Seen> {
+async function send(
+  { tls, method, host, path, headers, from }: Sample,
+  ports: Ports,
+  agent: http.Agent,
+): Promise<Seen> {
   const request = (tls ? https : http).request({
     // A body is only announced, so its connection cannot be used again.
     agent: 'content-length' in headers ? false : agent,
@@ -85,5 +104,7 @@ async function send({ tls, method, host, path, headers, from }: Sample, ports: P
   const [response] = (await once(request, 'response')) as [http.IncomingMessage];
   const [body, { [ECHO]: isEcho, ...rest }] = [await text(response), response.headers];
   const answer = { status: response.statusCode!, headers: rest };
-  return isEcho ? { ...answer, body: '', pod: JSON.parse(body) as NonNullable<Seen['pod']> } : { ...answer, body };
+  return isEcho
+    ? { ...answer, body: '', pod: JSON.parse(body) as NonNullable<Seen['pod']> }
+    : { ...answer, body };
 }

@@ -37,7 +37,9 @@ export async function compareAnswers(
   const standIns = await standInsFor(candidates, all, inventory);
   const samples = samplesOf(routes);
   const answers = (api: 'ingress' | 'gateway', own: readonly KubeObject[]) =>
-    whileServing({ api, objects: [...standIns, ...own], settings, pod }, options, (ports) => sendAll(samples, ports, options.signal));
+    whileServing({ api, objects: [...standIns, ...own], settings, pod }, options, (ports) =>
+      sendAll(samples, ports, options.signal),
+    );
   const before = await answers('ingress', ingressObjects(candidates));
   // The objects as they are written: without undefined fields.
   const after = await answers('gateway', JSON.parse(JSON.stringify(objects)) as KubeObject[]);
@@ -50,7 +52,9 @@ export async function compareAnswers(
   const byIngress = Map.groupBy(findings, ({ row }) => row.id);
   const ingresses = reports.map((report) => {
     const items = (byIngress.get(nameOf(report)) ?? []).flatMap(({ item }) => item ?? []);
-    const examples = [...Map.groupBy(items, ({ name }) => name).values()].flatMap((same) => same.slice(0, MOST_EXAMPLES));
+    const examples = [...Map.groupBy(items, ({ name }) => name).values()].flatMap((same) =>
+      same.slice(0, MOST_EXAMPLES),
+    );
     return { ...report, ...judged([...report.items, ...examples]) };
   });
   return { ingresses, requests: findings.map(({ row }) => row) };
@@ -58,7 +62,13 @@ export async function compareAnswers(
 
 const MOST_EXAMPLES = 2;
 
-function findingOf(sample: Sample, before: Seen, after: Seen, difference: Difference | undefined, isSecured: (host: string) => boolean): Finding {
+function findingOf(
+  sample: Sample,
+  before: Seen,
+  after: Seen,
+  difference: Difference | undefined,
+  isSecured: (host: string) => boolean,
+): Finding {
   const { ingress: id, tls, method, host, path } = sample;
   const request = `${method} ${tls ? 'https' : 'http'}://${host}${path}${sample.remark ? ` (${sample.remark})` : ''}`;
   const row = { id, request, expected: describeSeen(before), answer: describeSeen(after) };
@@ -66,8 +76,12 @@ function findingOf(sample: Sample, before: Seen, after: Seen, difference: Differ
   const { kind, details } = difference;
   const differing: Row = { ...row, outcome: kind === 'opened' ? 'failed' : 'ours', notes: details };
   if (tls && !isSecured(host))
-    return { row: differing, item: remark('https', 'differs', `in Gateway API: ${host} has no certificate, so https is not served`) };
-  if (kind === 'details') return { row: differing, item: remark('headers', 'differs', `${request}: ${details.join(', ')}`) };
+    return {
+      row: differing,
+      item: remark('https', 'differs', `in Gateway API: ${host} has no certificate, so https is not served`),
+    };
+  if (kind === 'details')
+    return { row: differing, item: remark('headers', 'differs', `${request}: ${details.join(', ')}`) };
   const message = `${request} got ${row.expected}, and gets ${row.answer}`;
   return { row: differing, item: remark(kind === 'opened' ? 'guard' : 'answer', 'incomplete', message) };
 }
@@ -76,7 +90,9 @@ function sharingServices(routes: readonly Route[]): (one: string, other: string)
   const pairs = new Set(
     routes.flatMap(({ targets }) => {
       const names = targets.flatMap(({ to, weight }) =>
-        to.kind === 'backend' && weight > 0 ? `${to.backend.namespace}/${to.backend.service}:${to.backend.port}` : [],
+        to.kind === 'backend' && weight > 0
+          ? `${to.backend.namespace}/${to.backend.service}:${to.backend.port}`
+          : [],
       );
       return names.flatMap((one) => names.map((other) => `${one} ${other}`));
     }),
@@ -86,7 +102,9 @@ function sharingServices(routes: readonly Route[]): (one: string, other: string)
 
 /** Whether a host has a listener on the port 443. */
 function securedHosts(objects: readonly KubeObject[]): (host: string) => boolean {
-  const listeners = objects.flatMap(({ spec }) => (spec as { listeners?: { hostname?: string }[] } | undefined)?.listeners ?? []);
+  const listeners = objects.flatMap(
+    ({ spec }) => (spec as { listeners?: { hostname?: string }[] } | undefined)?.listeners ?? [],
+  );
   const names = new Set(listeners.map(({ hostname }) => hostname));
   return (host) => names.has(host) || names.has(host.replace(/^[^.]+/, '*'));
 }

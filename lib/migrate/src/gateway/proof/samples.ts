@@ -45,11 +45,17 @@ export function samplesOf(routes: ReadonlyMap<string, readonly Route[]>): readon
 
 function variantsOf({ features = {}, conditions }: Route, paths: readonly string[]): readonly Variant[] {
   const { allow, deny, basicAuth, externalAuth, cors, maxBody } = features;
-  const matching = conditions.flatMap((one) => (one.kind === 'header' && one.match === 'exact' ? [[one.name, one.value]] : []));
+  const matching = conditions.flatMap((one) =>
+    one.kind === 'header' && one.match === 'exact' ? [[one.name, one.value]] : [],
+  );
   const signsIn = (basicAuth ?? externalAuth) !== undefined;
   const [inside, denied] = [addressIn(allow), addressIn(deny)];
   const headers: Record<string, string> = { ...Object.fromEntries(matching), ...(signsIn && CREDENTIALS) };
-  const remark = [inside && `from ${inside}`, signsIn && 'signed in', ...matching.map((one) => one.join(': '))];
+  const remark = [
+    inside && `from ${inside}`,
+    signsIn && 'signed in',
+    ...matching.map((one) => one.join(': ')),
+  ];
   const welcome = { headers, ...(inside && { from: inside }), remark: remark.filter(Boolean).join(', ') };
   const origin = cors?.origins[0]?.replace(/^\*$/, 'https://a.test').replace(/\*+/, 'a') ?? 'https://a.test';
   return [
@@ -60,7 +66,14 @@ function variantsOf({ features = {}, conditions }: Route, paths: readonly string
     ...(cors ? [{ method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'PUT' } }] : []),
     ...(cors ? [{ ...welcome, headers: { ...headers, origin }, remark: `for ${origin}` }] : []),
     ...(maxBody?.bytes
-      ? [{ ...welcome, method: 'POST', headers: { ...headers, 'content-length': `${maxBody.bytes + 1}` }, remark: 'too large' }]
+      ? [
+          {
+            ...welcome,
+            method: 'POST',
+            headers: { ...headers, 'content-length': `${maxBody.bytes + 1}` },
+            remark: 'too large',
+          },
+        ]
       : []),
   ];
 }
@@ -76,8 +89,18 @@ function hostOf(host: HostPattern): string {
 
 function pathsOf({ kind, value }: PathPattern): readonly string[] {
   // Of a regular expression, the literal start after a lookahead, flags and groups.
-  const start = kind === 'regex' ? (/^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(value)?.[1] ?? '/') : value;
+  const start =
+    kind === 'regex'
+      ? (/^(?:\(\?!.*?\(\?:\/\|\$\)\))?(?:\(\?i\)|\(\?:|\^)*(\/[\w/-]*)?/.exec(value)?.[1] ?? '/')
+      : value;
   const path = encodeURI(start.toWellFormed()).replace(/%25(?=[\da-f]{2})/gi, '%') || '/';
   const stem = path.replace(/\/$/, '');
-  return [...new Set([path, `${stem}/x/?q=1`, `${path}x`, ...(kind === 'regex' ? [`${stem.toUpperCase()}/x`] : [])])];
+  return [
+    ...new Set([
+      path,
+      `${stem}/x/?q=1`,
+      `${path}x`,
+      ...(kind === 'regex' ? [`${stem.toUpperCase()}/x`] : []),
+    ]),
+  ];
 }

@@ -1,7 +1,14 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isJsonObject, mergeJson, VALIDATOR_BINARY, type JsonObject, type KubeObject, type StandIn } from '@haptic/core/contract';
+import {
+  isJsonObject,
+  mergeJson,
+  VALIDATOR_BINARY,
+  type JsonObject,
+  type KubeObject,
+  type StandIn,
+} from '@haptic/core/contract';
 import { haproxyBuild } from '@haptic/presets/haproxy-build';
 import { DIALECTS } from '@haptic/presets/shipped-libraries';
 import { startNameServer } from '../../cases/name-server.ts';
@@ -12,11 +19,26 @@ import { BACKEND_HEADER, type Ports } from './exchange.ts';
 export type ServeOptions = Pick<SiteOptions, 'haproxy' | 'log' | 'signal'>;
 
 /** The settings that name addresses or Secrets. The comparison has its own. */
-const LOCAL = ['listeners', 'readiness', 'metrics', 'proxyProtocol', 'clientAddressHeader', 'gateway', 'ingress', 'ssl.listeners', 'ssl.http3', 'ssl.sharedSecret', 'ssl.defaultCertificate', 'annotations.tcpPorts'];
+const LOCAL = [
+  'listeners',
+  'readiness',
+  'metrics',
+  'proxyProtocol',
+  'clientAddressHeader',
+  'gateway',
+  'ingress',
+  'ssl.listeners',
+  'ssl.http3',
+  'ssl.sharedSecret',
+  'ssl.defaultCertificate',
+  'annotations.tcpPorts',
+];
 
 function without(settings: JsonObject, prefix = ''): JsonObject {
   const kept = Object.entries(settings).filter(([name]) => !LOCAL.includes(prefix + name));
-  return Object.fromEntries(kept.map(([name, value]) => [name, !prefix && isJsonObject(value) ? without(value, `${name}.`) : value]));
+  return Object.fromEntries(
+    kept.map(([name, value]) => [name, !prefix && isJsonObject(value) ? without(value, `${name}.`) : value]),
+  );
 }
 
 /**
@@ -25,7 +47,12 @@ function without(settings: JsonObject, prefix = ''): JsonObject {
  * @throws Refused if the objects do not render or HAProxy does not start
  */
 export async function whileServing<T>(
-  { api, objects, settings, pod }: { api: 'ingress' | 'gateway'; objects: readonly KubeObject[]; settings: JsonObject; pod: StandIn },
+  {
+    api,
+    objects,
+    settings,
+    pod,
+  }: { api: 'ingress' | 'gateway'; objects: readonly KubeObject[]; settings: JsonObject; pod: StandIn },
   options: ServeOptions,
   use: (ports: Ports) => Promise<T>,
 ): Promise<T> {
@@ -43,7 +70,11 @@ export async function whileServing<T>(
     trustedProxies: ['127.0.0.1'],
     gateway: { addresses: ['127.0.0.1'], lowPortOffset: 0 },
     movedBinds: { '127.0.0.1:80': plain, '127.0.0.1:443': secure },
-    ...(isJsonObject(settings['features']) && isJsonObject(settings['features']['waf']) && settings['features']['waf']['agent'] ? { features: { waf: { agent: podAddress } } } : {}),
+    ...(isJsonObject(settings['features']) &&
+    isJsonObject(settings['features']['waf']) &&
+    settings['features']['waf']['agent']
+      ? { features: { waf: { agent: podAddress } } }
+      : {}),
   };
   const config = configOf(mergeJson(without(settings), own), names.address().port, {
     'features-external-address': { template: podAddress },
@@ -51,7 +82,9 @@ export async function whileServing<T>(
   });
   const folder = stack.use(await mkdtempDisposable(join(tmpdir(), 'haptic-proof-')));
   await writeFile(join(folder.path, 'config.yaml'), JSON.stringify(config));
-  const { pipeline } = stack.use(await controllerOf(options, { config: folder.path, resources: [folder.path], annotations: DIALECTS }));
+  const { pipeline } = stack.use(
+    await controllerOf(options, { config: folder.path, resources: [folder.path], annotations: DIALECTS }),
+  );
   const context = { signal, caller: 'validate' } as const;
   const fleet = {
     haproxyVersion: (await haproxyBuild(options.haproxy ?? 'haproxy'))!.version,
@@ -66,5 +99,8 @@ export async function whileServing<T>(
 /** Without an address, a Gateway would share its port 80 with the Ingresses, which it does not in a cluster. */
 function withOwnAddress(object: KubeObject): KubeObject {
   if (object.kind !== 'Gateway') return object;
-  return { ...object, spec: { ...(object['spec'] as object), gatewayClassName: 'haptic', addresses: [{ value: '127.0.0.1' }] } };
+  return {
+    ...object,
+    spec: { ...(object['spec'] as object), gatewayClassName: 'haptic', addresses: [{ value: '127.0.0.1' }] },
+  };
 }

@@ -21,16 +21,26 @@ export async function standInsFor(
 }
 
 function servicesFor(routes: readonly Route[], inventory: Inventory): readonly KubeObject[] {
-  const used = routes.map(prepareRoute).flatMap((one) => ('problem' in one ? [] : one.backends.map(({ ref }) => ref)));
+  const used = routes
+    .map(prepareRoute)
+    .flatMap((one) => ('problem' in one ? [] : one.backends.map(({ ref }) => ref)));
   const byService = Map.groupBy(used, ({ namespace, service }) => nameOf({ namespace, name: service }));
   return [...byService.values()].flatMap((refs) => {
     const { namespace, service: name } = refs[0]!;
     const real = inventory.find('Service', namespace, name);
     const listed = (real && readService(real)?.spec.ports) ?? [];
     const numbers = new Set(refs.map(({ port }) => port));
-    const ports = Array.from(numbers, (port) => ({ name: listed.find((one) => one.port === port)?.name || `p${port}`, port }));
+    const ports = Array.from(numbers, (port) => ({
+      name: listed.find((one) => one.port === port)?.name || `p${port}`,
+      port,
+    }));
     return [
-      { apiVersion: 'v1', kind: 'Service', metadata: { namespace, name, annotations: real?.metadata.annotations ?? {} }, spec: { ports } },
+      {
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { namespace, name, annotations: real?.metadata.annotations ?? {} },
+        spec: { ports },
+      },
       {
         apiVersion: 'discovery.k8s.io/v1',
         kind: 'EndpointSlice',
@@ -45,14 +55,24 @@ function servicesFor(routes: readonly Route[], inventory: Inventory): readonly K
 
 function withSampleUser(secret: KubeObject): KubeObject {
   const data: JsonObject = isJsonObject(secret['data']) ? secret['data'] : {};
-  return 'auth' in data ? { ...secret, data: { auth: btoa(`${USER.name}:{PLAIN}${USER.password}`) } } : secret;
+  return 'auth' in data
+    ? { ...secret, data: { auth: btoa(`${USER.name}:{PLAIN}${USER.password}`) } }
+    : secret;
 }
 
 async function certificatesFor(candidates: readonly Candidate[]): Promise<readonly KubeObject[]> {
   const authority = await temporaryAuthority();
   const uses = candidates.flatMap(({ namespace, spec }) =>
     (spec.tls ?? []).flatMap(({ secretName: name, hosts }) =>
-      name ? [{ namespace, name, hosts: hosts?.length ? hosts : (spec.rules ?? []).flatMap(({ host }) => host || []) }] : [],
+      name
+        ? [
+            {
+              namespace,
+              name,
+              hosts: hosts?.length ? hosts : (spec.rules ?? []).flatMap(({ host }) => host || []),
+            },
+          ]
+        : [],
     ),
   );
   const secrets: KubeObject[] = [];
@@ -60,7 +80,13 @@ async function certificatesFor(candidates: readonly Candidate[]): Promise<readon
     const { namespace, name } = same[0]!;
     const { cert, key } = await authority.issue(['sample', ...new Set(same.flatMap(({ hosts }) => hosts))]);
     const data = { 'tls.crt': btoa(cert), 'tls.key': btoa(key), 'ca.crt': btoa(authority.cert) };
-    secrets.push({ apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, type: 'kubernetes.io/tls', data });
+    secrets.push({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { namespace, name },
+      type: 'kubernetes.io/tls',
+      data,
+    });
   }
   return secrets;
 }

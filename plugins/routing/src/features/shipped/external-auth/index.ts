@@ -36,7 +36,11 @@ export const externalAuthFeature = defineFeature({
     ...(maxBody ? (['body'] as const) : []),
     ...((cookies ?? protocol) ? (['editsResponse'] as const) : []),
   ],
-  encode: (auth) => ({ ...auth, to: encodedCallee(auth.to), statuses: auth.statuses && setOf(auth.statuses) }),
+  encode: (auth) => ({
+    ...auth,
+    to: encodedCallee(auth.to),
+    statuses: auth.statuses && setOf(auth.statuses),
+  }),
   calls: ({ to }) => [{ role: 'auth service', to }],
   explain: ({ to, signIn }) =>
     `asks ${shownCallee(to)}${signIn ? `; clients sign in at ${shown(signIn)}` : ''}`,
