@@ -58,7 +58,7 @@ export async function rehearse(
       const reader = new IngressReader({ controllerName, serveWithoutClasses: false });
       const { ingresses } = reader.read({
         ...input,
-        settings: config.settings,
+        settings: input.config.settings,
         contents: { read: () => undefined },
       });
       return new Map(ingresses.map((ingress) => [nameOf(ingress), ingress.routes]));
