@@ -100,7 +100,7 @@ const recorder = (name: string) =>
     createHttp2Server((request, response) => {
       void text(request).then((body) => {
         if (name === 'copy') copies.push(`${request.url} ${String(request.headers['te'])} ${body.slice(5)}`);
-        response.writeHead(200, { 'x-pod': name }).end();
+        return response.writeHead(200, { 'x-pod': name }).end();
       });
     }),
   );
