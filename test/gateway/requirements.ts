@@ -38,7 +38,7 @@ const ROWS: readonly Row[] = [
   ['GRPCMethodMatch GRPCMethodMatch.Service GRPCMethodMatch.Method GRPCMethodMatchType', 'a match has a valid service or method', tested(...DEFINITIONS)],
   ['AbsoluteURI CORSOrigin SubjectAltName.URI HTTPAuthConfig.Path', 'URIs and paths have their syntax', tested(...DEFINITIONS)],
   ['HTTPRequestRedirectFilter HTTPURLRewriteFilter ListenerFilter.ExternalAuth', 'filters that exclude each other are refused', tested(...DEFINITIONS)],
-  ['CommonRouteSpec RouteStatus BackendTLSPolicySpec.Options ListenerTLSConfig.Options PolicyLabelKey NamespacedPolicyTargetReference.Namespace', 'own kinds and options follow the conventions', whyNot('HAPTIC defines no route, no option and no policy for another namespace; the definition of its policy lacks the label, since it is both direct and inherited')],
+  ['CommonRouteSpec RouteStatus BackendTLSPolicySpec.Options ListenerTLSConfig.Options PolicyLabelKey NamespacedPolicyTargetReference.Namespace', 'own kinds and options follow the conventions', whyNot('HAPTIC defines no route, no option and no policy for another namespace; the definition of its policy has the label Inherited')],
   // Classes
   ['GatewayClass.Status GatewayClassConditionReason.GatewayClassConditionStatusAccepted', 'an own class gets Accepted', suite('GatewayClassObservedGenerationBump')],
   ['GatewayClassSpec.ParametersRef GatewayInfrastructure.ParametersRef', 'unknown parameters are InvalidParameters', suite('GatewayInvalidParametersRef', status('a class with parameters'))],
