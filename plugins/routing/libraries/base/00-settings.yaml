@@ -12,7 +12,7 @@ watchedResources:
     debounce: 0s
 
 settings:
-  # Listeners by name. The name up to the first "-" is the port key in the maps. Libraries of route kinds add their own.
+  # Where HAProxy listens, by name. A name counts up to its first "-": i80-local serves the routes of i80. Libraries add their own.
   listeners: {}
   # Load balancers that send the PROXY protocol: their addresses, such as [10.0.0.0/16]. All others send plain requests.
   proxyProtocol: []
