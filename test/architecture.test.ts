@@ -50,7 +50,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   controller: ['config', 'store', 'host', 'pipeline', 'quarantine', 'validation-tests', 'proposals'],
 };
 
-/** They decide what a configuration means, so they may not ask the machine. SHA-256 is all that they use of Node.js. */
+/** They decide what a configuration means, so they may not ask the machine. Of Node.js they use SHA-256 and deep equality. */
 const PURE = /^(core\/src\/config|plugins\/renderer\/src\/(templates|plan|render))\//;
 
 /** Only these speak of HAProxy's configuration by the name of its file; all others move files without knowing them. */
@@ -209,7 +209,7 @@ describe('the core', () => {
     const impure = all
       .filter(({ path }) => PURE.test(path))
       .flatMap((module) => [...reached(module)])
-      .filter(({ path }) => path !== 'core/src/tools/sha256.ts')
+      .filter(({ path }) => !['core/src/tools/sha256.ts', 'lib/collections/src/caches/or-equal.ts'].includes(path))
       .flatMap(({ path, imports }) =>
         imports.filter((name) => name.startsWith('node:')).map((name) => `${path} → ${name}`),
       );

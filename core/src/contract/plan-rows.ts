@@ -1,4 +1,4 @@
-import { partitionPoint } from './partition-point.ts';
+import { partitionPoint, type Chunks } from '@haptic/collections';
 import type { Backend, RenderPlan } from './render-plan.ts';
 
 /** The fields of `RenderPlan` that grow with the number of routes. */
@@ -24,8 +24,7 @@ export function rowsOf<K extends LargeRecord>(plan: WithRows, record: K): PlanRo
   return rows as PlanRows[K];
 }
 
-/** A long list, split into consecutive arrays (chunks). Successive plans share the chunks that did not change. */
-export type Chunks<T> = readonly (readonly T[])[];
+export type { Chunks };
 
 /** A non-enumerable property of an object whose long arrays are built on first use. It holds their `Chunks`, by field name. */
 export const CHUNKED_LISTS: unique symbol = Symbol('chunked lists');

@@ -68,7 +68,7 @@ class IngressLists {
   readonly #options: ClassOptions;
   readonly #objects = new ListInput<KubeObject>();
   readonly #quarantined = new ListInput<KubeObject>();
-  readonly #services = new WatchInput();
+  readonly #services = new WatchInput<KubeObject>();
   readonly #classes = new Input<IngressClasses>();
   readonly #listeners = new Input<readonly Listener[]>();
   readonly #externalNames = new Input<boolean>();

@@ -18,7 +18,6 @@ export * as ambiguousPaths from './guards/readings.ts';
 export { backendName } from './backends/backend.ts';
 export { anyHost, coveringKeys, coveringTables, hostKey, parseHost, type HostPattern } from './model/host.ts';
 export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './compiler.ts';
-export * from '@haptic/collections';
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { keyTypeRank, MOST_EXCEPTIONS } from './certificates/exceptions.ts';

@@ -1,4 +1,4 @@
-import type { ObjectRef, Server } from '@haptic/core/contract';
+import type { KubeObject, ObjectRef, Server } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 import { Input, lastResult, ListInput, perObject, WatchInput } from '@haptic/collections';
 import {
@@ -50,7 +50,7 @@ export class StreamLists {
   readonly #listenerEntries = lastResult(listenerEntries);
   readonly #udpSockets = new Input<ReadonlyMap<string, Socket>>();
   readonly #keywords = new Input<string>();
-  readonly #services = new WatchInput();
+  readonly #services = new WatchInput<KubeObject>();
   readonly #slices = new ServiceSlices();
 
   readonly #tcp = this.#streams.filter((stream) => !isUdp(stream));

@@ -7,8 +7,8 @@ import {
   type RenderInput,
 } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
-import { concatenated } from '../lists/chunked-list.ts';
-import { listOf } from '../lists/lazy-arrays.ts';
+import { concatenated } from '@haptic/collections';
+import { listOf } from './lazy-arrays.ts';
 import type { RenderOutput } from '../templates/output.ts';
 import { entriesByMap, linesByCrtList } from '../templates/runtime/declared.ts';
 import { buildCrtLists, crtListPart } from './crt-list.ts';

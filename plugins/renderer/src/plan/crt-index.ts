@@ -1,6 +1,5 @@
 import type { CrtListLine } from '@haptic/core/contract';
-import { changesIn, splices, type Equality } from '../lists/splices.ts';
-import { Table } from '../lists/table.ts';
+import { changesIn, SortedTable, splices, type Equality } from '@haptic/collections';
 
 export function keyOfLine({ certificate, options, sni }: CrtListLine): string {
   return `${certificate} [${options}] ${sni.join(' ')}`;
@@ -14,10 +13,10 @@ export const CRT_LINES: Equality<CrtListLine> = { keyOf: keyOfLine, same: sameLi
 
 /** An index of the certificates, option words and SNI filters in a crt-list. */
 export interface CrtIndex {
-  readonly certificates: Table<string>;
+  readonly certificates: SortedTable<string>;
   /** The words in the `[…]` options of all crt-list lines, among them the paths of CA files. */
-  readonly words: Table<string>;
-  readonly filters: Table<string>;
+  readonly words: SortedTable<string>;
+  readonly filters: SortedTable<string>;
 }
 
 /** Placeholder for unknown server names: those of a crt-list line with no SNI filter or with a negative one. */
@@ -29,7 +28,7 @@ function filtersOf({ sni }: CrtListLine): readonly string[] {
     : sni.map((filter) => (filter.startsWith('!') ? UNCLEAR : filter.toLowerCase()));
 }
 
-const NONE = new Table<string>((text) => text);
+const NONE = new SortedTable<string>((text) => text);
 const indexes = new WeakMap<readonly CrtListLine[], CrtIndex>();
 
 /**
@@ -41,7 +40,7 @@ export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtLis
   if (found !== undefined) return found;
   const known = indexes.get(similar);
   const { removed, added } = changesIn(splices(known ? similar : [], lines, CRT_LINES));
-  const table = (name: keyof CrtIndex, keysOf: (line: CrtListLine) => readonly string[]): Table<string> =>
+  const table = (name: keyof CrtIndex, keysOf: (line: CrtListLine) => readonly string[]): SortedTable<string> =>
     (known?.[name] ?? NONE).with({ removed: removed.flatMap(keysOf), added: added.flatMap(keysOf) });
   const index = {
     certificates: table('certificates', ({ certificate }) => [certificate]),

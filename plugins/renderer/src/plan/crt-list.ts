@@ -1,6 +1,5 @@
 import { didYouMean, filePath, type CrtList, type CrtListLine, type FileEntry } from '@haptic/core/contract';
-import { arrayOf, type List } from '../lists/chunked-list.ts';
-import { changesIn, mapSplices, spliced, splices } from '../lists/splices.ts';
+import { arrayOf, changesIn, mapSplices, spliced, splices, type Sequence } from '@haptic/collections';
 import type { CrtLineDeclaration } from '../templates/output.ts';
 import { crtIndex } from './crt-index.ts';
 import { fileNameFault, type DeclaredFiles } from './declared-files.ts';
@@ -34,7 +33,7 @@ function textOf({ certificate, options, sni }: CrtListLine): string {
 const FORMAT = lineFormat(({ certificate, sni }) => sni[0] ?? certificate, textOf);
 
 export interface BuiltCrtList {
-  readonly declared: List<CrtLineDeclaration>;
+  readonly declared: Sequence<CrtLineDeclaration>;
   /** The declared certificates that the lines were checked against. */
   readonly certificates: DeclaredFiles['certificateRows'];
   readonly record: CrtList;
@@ -53,7 +52,7 @@ function lineOf(declaration: CrtLineDeclaration, problems: Problems): CrtListLin
   });
 }
 
-function reportMissing(declared: List<CrtLineDeclaration>, files: DeclaredFiles, problems: Problems): void {
+function reportMissing(declared: Sequence<CrtLineDeclaration>, files: DeclaredFiles, problems: Problems): void {
   const names = new Set(files.certificates.toArray().map(({ name }) => name));
   for (const { list, certificate, provenance } of arrayOf(declared)) {
     if (names.has(certificate)) continue;
@@ -66,7 +65,7 @@ function reportMissing(declared: List<CrtLineDeclaration>, files: DeclaredFiles,
 
 function build(
   name: string,
-  declared: List<CrtLineDeclaration>,
+  declared: Sequence<CrtLineDeclaration>,
   files: DeclaredFiles,
   known: BuiltCrtList | undefined,
   problems: Problems,
@@ -96,7 +95,7 @@ export function crtListPart({ entry, text, declared }: BuiltCrtList): FilePart {
 }
 
 export function buildCrtLists(
-  lists: ReadonlyMap<string, List<CrtLineDeclaration>>,
+  lists: ReadonlyMap<string, Sequence<CrtLineDeclaration>>,
   files: DeclaredFiles,
   { crtLists: known }: { readonly crtLists: Map<string, BuiltCrtList> },
   problems: Problems,

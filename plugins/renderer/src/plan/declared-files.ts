@@ -1,8 +1,6 @@
 import { filePath, type FileEntry, type PlanRows, type Provenance } from '@haptic/core/contract';
-import { ChunkedList } from '../lists/chunked-list.ts';
-import { listOf } from '../lists/lazy-arrays.ts';
-import { changesIn, mapSplices, splices, type Changes } from '../lists/splices.ts';
-import { keyOfRow, Table } from '../lists/table.ts';
+import { changesIn, ChunkedList, keyOfRow, mapSplices, SortedTable, splices, type Changes } from '@haptic/collections';
+import { listOf } from './lazy-arrays.ts';
 import type { CertificateDeclaration, FileDeclaration, RenderOutput } from '../templates/output.ts';
 import { pemRefusal } from '../templates/runtime/pem.ts';
 import { fileEntry, type FileTraits } from './file-set.ts';
@@ -15,7 +13,7 @@ interface Declared {
   readonly text: string;
 }
 
-type DigestRows = Table<PlanRows['certificates'][number]>;
+type DigestRows = SortedTable<PlanRows['certificates'][number]>;
 
 /** Certificates, CA files and plain files. */
 export interface DeclaredFiles {
@@ -24,21 +22,21 @@ export interface DeclaredFiles {
   /** The final text and file entry of each declaration in `files`, at the same index. Likewise `builtCertificates` for `certificates`. */
   readonly builtFiles: ChunkedList<Declared>;
   readonly builtCertificates: ChunkedList<Declared>;
-  readonly byPath: Table<Declared>;
+  readonly byPath: SortedTable<Declared>;
   /** Sorted by path. */
   readonly entries: ChunkedList<FileEntry>;
   readonly certificateRows: DigestRows;
   readonly caRows: DigestRows;
 }
 
-const NO_ROWS: DigestRows = new Table<PlanRows['certificates'][number]>(keyOfRow);
+const NO_ROWS: DigestRows = new SortedTable<PlanRows['certificates'][number]>(keyOfRow);
 
 export const NOTHING_DECLARED: DeclaredFiles = {
   files: ChunkedList.empty,
   certificates: ChunkedList.empty,
   builtFiles: ChunkedList.empty,
   builtCertificates: ChunkedList.empty,
-  byPath: new Table(({ entry }) => entry.path),
+  byPath: new SortedTable(({ entry }) => entry.path),
   entries: ChunkedList.empty,
   certificateRows: NO_ROWS,
   caRows: NO_ROWS,

@@ -1,8 +1,6 @@
 import type { Digest, FileEntry, RenderPlan } from '@haptic/core/contract';
 import { canonicalJson, sha256 } from '@haptic/core/tools';
-import type { List } from '../lists/chunked-list.ts';
-import { isOneIn, rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
-import { splices } from '../lists/splices.ts';
+import { isOneIn, rechunk, splices, type Chunk, type Chunking, type Sequence } from '@haptic/collections';
 
 export function digestOfAll(texts: readonly string[]): Digest {
   return sha256(texts.join('\n'));
@@ -10,7 +8,7 @@ export function digestOfAll(texts: readonly string[]): Digest {
 
 /** The digest of all files except the main configuration. */
 export interface FilesDigest {
-  readonly entries: List<FileEntry>;
+  readonly entries: Sequence<FileEntry>;
   readonly chunks: readonly Chunk<Digest>[];
   readonly digest: Digest;
 }
@@ -28,7 +26,7 @@ const FILES: Chunking<FileEntry, Digest> = {
     ),
 };
 
-export function filesDigest(entries: List<FileEntry>, known: FilesDigest): FilesDigest {
+export function filesDigest(entries: Sequence<FileEntry>, known: FilesDigest): FilesDigest {
   const chunks = rechunk(known.chunks, splices(known.entries, entries), entries, FILES);
   if (chunks === known.chunks) return known;
   return { entries, chunks, digest: digestOfAll(chunks.map(({ value }) => value)) };

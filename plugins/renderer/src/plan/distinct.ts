@@ -1,6 +1,5 @@
 import { canonicalJson } from '@haptic/core/tools';
-import { changesIn, mapSplices, spliced, splices } from '../lists/splices.ts';
-import { keyOfRow, Table } from '../lists/table.ts';
+import { changesIn, keyOfRow, mapSplices, SortedTable, spliced, splices } from '@haptic/collections';
 import { listDigest } from './digests.ts';
 import { sameItems } from './same-declaration.ts';
 
@@ -8,7 +7,7 @@ import { sameItems } from './same-declaration.ts';
 export class Distinct<T> {
   #declared: readonly T[] = [];
   #rows: readonly (readonly [string, T])[] = [];
-  #table = new Table<readonly [string, T]>(keyOfRow);
+  #table = new SortedTable<readonly [string, T]>(keyOfRow);
   #values: readonly T[] = Object.freeze([]);
 
   /** Returns the previous array if the values are unchanged. */

@@ -1,6 +1,5 @@
 import { Bug, MAIN_CONFIG, type FileEntry, type FileSet, type Provenance } from '@haptic/core/contract';
-import type { List } from '../lists/chunked-list.ts';
-import { Table } from '../lists/table.ts';
+import { SortedTable, type Sequence } from '@haptic/collections';
 import type { MainText } from './main-text.ts';
 import type { TextFacts } from './text-facts.ts';
 
@@ -25,8 +24,8 @@ export function fileEntry(
 }
 
 /** @param entries Sorted by path. */
-export function byPath(entries: List<FileEntry>): Table<FileEntry> {
-  return new Table(({ path }) => path, entries);
+export function byPath(entries: Sequence<FileEntry>): SortedTable<FileEntry> {
+  return new SortedTable(({ path }) => path, entries);
 }
 
 function joinedBytes(pieces: readonly Uint8Array[]): Uint8Array {
@@ -55,7 +54,7 @@ export function contentsOf(files: FileSet & { readonly [CONTENTS]?: Contents }):
 }
 
 /** Builds a file set. A file's bytes are concatenated on its first read, because most renders change few files and only those are read. */
-export function fileSet(others: List<FileEntry>, contents: Contents): FileSet {
+export function fileSet(others: Sequence<FileEntry>, contents: Contents): FileSet {
   const bytes = new Map<string, Uint8Array>();
   const pieces = (path: string): readonly Uint8Array[] => {
     const found = path === MAIN_CONFIG ? contents.main.pieces() : contents.piecesOf(path);

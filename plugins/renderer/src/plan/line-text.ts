@@ -1,6 +1,5 @@
 import { startSha256 } from '@haptic/core/tools';
-import { isOneIn, rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
-import type { List, Splice } from '../lists/chunked-list.ts';
+import { isOneIn, rechunk, type Chunk, type Chunking, type Sequence, type Splice } from '@haptic/collections';
 import { encoded, factsOf, type TextFacts } from './text-facts.ts';
 
 /** The bytes of a file with one line for each item, such as a map. */
@@ -25,7 +24,7 @@ const CHUNKS_PER_HASH = 24;
 export function lineText<T>(
   known: LineText,
   edits: readonly Splice<unknown>[],
-  items: List<T>,
+  items: Sequence<T>,
   format: Chunking<T, Uint8Array>,
 ): LineText {
   const chunks = rechunk(known.chunks, edits, items, format);

@@ -1,8 +1,6 @@
 import { MAIN_CONFIG, type Digest, type FileEntry, type Section } from '@haptic/core/contract';
 import { startSha256 } from '@haptic/core/tools';
-import { ChunkedList } from '../lists/chunked-list.ts';
-import { rechunk, type Chunk, type Chunking } from '../lists/chunks.ts';
-import { mapSplices, splices } from '../lists/splices.ts';
+import { ChunkedList, mapSplices, rechunk, splices, type Chunk, type Chunking } from '@haptic/collections';
 import type { BuiltSection } from './backend-section.ts';
 import { digestOfAll } from './digests.ts';
 import { stampSection } from './stamp.ts';

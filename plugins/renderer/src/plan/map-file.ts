@@ -6,10 +6,8 @@ import {
   type MapFile,
   type MapMatch,
 } from '@haptic/core/contract';
-import { arrayOf, ChunkedList, type List } from '../lists/chunked-list.ts';
-import { listOf, withLazyArrays } from '../lists/lazy-arrays.ts';
-import { changesIn, mapChanges, mapSplices, splices } from '../lists/splices.ts';
-import { keyOfRow, Table } from '../lists/table.ts';
+import { arrayOf, changesIn, ChunkedList, keyOfRow, mapChanges, mapSplices, SortedTable, splices, type Sequence } from '@haptic/collections';
+import { listOf, withLazyArrays } from './lazy-arrays.ts';
 import { readPrefix } from '../templates/names/ip.ts';
 import type { EntryDeclaration } from '../templates/output.ts';
 import { mapEntryRefusal } from '../templates/runtime/map-entry.ts';
@@ -29,8 +27,8 @@ type Entry = MapFile['entries'][number];
 
 export interface BuiltMap {
   readonly content: MapContent;
-  readonly declared: List<EntryDeclaration>;
-  readonly byKey: Table<Entry>;
+  readonly declared: Sequence<EntryDeclaration>;
+  readonly byKey: SortedTable<Entry>;
   readonly text: LineText;
   readonly file: MapFile;
   readonly entry: FileEntry;
@@ -57,12 +55,12 @@ function tupleOf({ key, value }: EntryDeclaration): Entry {
 }
 
 const FORMAT = lineFormat<Entry>(keyOfRow, (entry) => `${entry[0]} ${entry[1]}\n`);
-const NO_KEYS = new Table<Entry>(keyOfRow);
+const NO_KEYS = new SortedTable<Entry>(keyOfRow);
 
 function build(
   name: string,
   content: MapContent,
-  declared: List<EntryDeclaration>,
+  declared: Sequence<EntryDeclaration>,
   known: BuiltMap | undefined,
   problems: Problems,
 ): BuiltMap {
@@ -108,7 +106,7 @@ export function mapPart({ entry, text, file, declared }: BuiltMap): FilePart {
 /** Builds all configured maps. A map without entries becomes an empty file, because the configuration refers to it anyway. */
 export function buildMaps(
   contents: Readonly<Record<string, MapContent>>,
-  declared: ReadonlyMap<string, List<EntryDeclaration>>,
+  declared: ReadonlyMap<string, Sequence<EntryDeclaration>>,
   memo: MapMemo,
   problems: Problems,
 ): ReadonlyMap<string, BuiltMap> {

@@ -8,8 +8,8 @@ import {
   type Section,
 } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
-import { ChunkedList } from '../lists/chunked-list.ts';
-import { withLazyArrays } from '../lists/lazy-arrays.ts';
+import { ChunkedList } from '@haptic/collections';
+import { withLazyArrays } from './lazy-arrays.ts';
 
 const records = new WeakMap<object, object>();
 

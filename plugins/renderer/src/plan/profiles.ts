@@ -1,7 +1,6 @@
 import { Bug, type Profile } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
-import type { ChunkedList } from '../lists/chunked-list.ts';
-import type { Changes } from '../lists/splices.ts';
+import type { Changes, ChunkedList } from '@haptic/collections';
 import {
   isBackend,
   sectionOf,

@@ -1,5 +1,5 @@
 import type { ObjectRef, Provenance, Server } from '@haptic/core/contract';
-import type { Equality } from '../lists/splices.ts';
+import type { Equality } from '@haptic/collections';
 import type {
   BackendPiece,
   CertificateDeclaration,

@@ -1,7 +1,5 @@
 import type { PlanRows, Section } from '@haptic/core/contract';
-import { ChunkedList } from '../lists/chunked-list.ts';
-import { changesIn, mapSplices, splices, type Splice } from '../lists/splices.ts';
-import { Table } from '../lists/table.ts';
+import { changesIn, ChunkedList, mapSplices, SortedTable, splices, type Splice } from '@haptic/collections';
 import type { BackendPiece, Piece } from '../templates/output.ts';
 import {
   buildBackend,
@@ -33,7 +31,7 @@ export interface LaidOut extends Layout {
   readonly built: ChunkedList<Built>;
   readonly frame: Frame;
   /** The built backends, sorted by name. */
-  readonly backends: Table<BuiltBackend>;
+  readonly backends: SortedTable<BuiltBackend>;
   readonly users: FirstUsers;
   readonly profiles: BuiltProfiles;
 }
@@ -47,7 +45,7 @@ const NOTHING: Omit<LaidOut, 'frame' | 'sections' | 'profiles'> = {
   pieces: ChunkedList.empty,
   built: ChunkedList.empty,
   rows: ChunkedList.empty,
-  backends: new Table(({ section }) => section.name),
+  backends: new SortedTable(({ section }) => section.name),
   users: new Map(),
 };
 

@@ -6,8 +6,7 @@ import {
   type RenderPlan,
 } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
-import { changesIn, splices, type Equality, type Splice } from '../lists/splices.ts';
-import { keyOfRow, Table } from '../lists/table.ts';
+import { changesIn, keyOfRow, SortedTable, splices, type Equality, type Splice } from '@haptic/collections';
 import type { EntryDeclaration } from '../templates/output.ts';
 import type { BuiltBackend, BuiltProfile, BuiltSection } from './backend-section.ts';
 import { byteLength } from './text-facts.ts';
@@ -182,5 +181,5 @@ export function assignSpareBackends(
     entries.push({ map: SPARES_MAP, key: name, value: slot, provenance: backend.piece.provenance });
   }
   const sections = laidOut.sections.spliced(edits.sort((a, b) => a.at - b.at));
-  return { layout: { sections, rows: new Table<Row>(keyOfRow, laidOut.rows).with(changes).list }, entries };
+  return { layout: { sections, rows: new SortedTable<Row>(keyOfRow, laidOut.rows).with(changes).list }, entries };
 }

@@ -8,10 +8,8 @@ import {
   type Server,
 } from '@haptic/core/contract';
 import { canonicalJson } from '@haptic/core/tools';
-import { ChunkedList } from '../lists/chunked-list.ts';
-import { listOf } from '../lists/lazy-arrays.ts';
-import { changesIn, splices, type Equality } from '../lists/splices.ts';
-import { keyOfRow, type Table } from '../lists/table.ts';
+import { changesIn, ChunkedList, keyOfRow, splices, type Equality, type SortedTable } from '@haptic/collections';
+import { listOf } from './lazy-arrays.ts';
 import type { BuiltSection } from './backend-section.ts';
 import { serversNeedReload } from './diff/servers.ts';
 import { filesDigest, idsOf } from './digests.ts';
@@ -32,7 +30,7 @@ function sharedKeywords({ name, keywords }: Server): string {
  * Whether the servers of `next` are safe without `haproxy -c`, on a pod that runs `before` and has these files. Assumed if each server has
  * the same keywords as some server of `before`. If `before` has no servers, each word with a `/` must be one of the files, such as a CA.
  */
-function areUsual(next: Backend, before: Backend, files: Table<FileEntry>): boolean {
+function areUsual(next: Backend, before: Backend, files: SortedTable<FileEntry>): boolean {
   const usual = new Set(before.servers.map(sharedKeywords));
   const isMissing = (word: string): boolean => word.includes('/') && !files.has(word);
   return next.servers.every((server) =>

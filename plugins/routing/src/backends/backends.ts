@@ -52,7 +52,7 @@ interface Resolved {
  */
 export class BackendResolver {
   readonly #wanted = new ListInput<UsedBackend>();
-  readonly #services = new WatchInput();
+  readonly #services = new WatchInput<KubeObject>();
   readonly #slices = new ServiceSlices();
   readonly #keywords = new Input<readonly string[]>();
   readonly #resolved = this.#wanted.map((used) => {

@@ -55,7 +55,7 @@ export interface ServedCertificates {
 /** Decides which certificates are served for which hosts. Unchanged certificates are the same objects as in the last render. */
 export class CertificateTable {
   readonly #claims = new ListInput<CertificateClaim>();
-  readonly #secrets = new WatchInput();
+  readonly #secrets = new WatchInput<KubeObject>();
   readonly #lastGood = new Input<LastGood>();
   readonly #budget = new Input<number | undefined>();
   readonly #ocsp = new Input<OcspSetting>();

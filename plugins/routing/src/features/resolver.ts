@@ -1,10 +1,4 @@
-import {
-  positiveDuration,
-  Refused,
-  type GlobalInput,
-  type JsonObject,
-  type MergedConfig,
-} from '@haptic/core/contract';
+import { positiveDuration, Refused, type GlobalInput, type JsonObject, type KubeObject, type MergedConfig } from '@haptic/core/contract';
 import { z } from 'zod';
 import {
   Input,
@@ -139,8 +133,8 @@ export class FeatureResolver {
   readonly #called = new ListInput<CalledRoute>();
   readonly #ofHashes = new ListInput<MapEntry>();
   readonly #hashWarnings = new ListInput<RouteWarning>();
-  readonly #services = new WatchInput();
-  readonly #pods = new WatchInput();
+  readonly #services = new WatchInput<KubeObject>();
+  readonly #pods = new WatchInput<KubeObject>();
   readonly #permissions = new Input<Permissions | undefined>();
   readonly #lacksRules = new Input<boolean>();
   readonly #options = lastResult(optionsOf);
@@ -252,7 +246,7 @@ function isUnusual({ external, features }: RoutedBackend): boolean {
   return (external ?? features?.application ?? features?.podLabels ?? features?.podWeights) !== undefined;
 }
 
-function withSelectedPods(backend: RoutedBackend, pods: WatchInput): RoutedBackend {
+function withSelectedPods(backend: RoutedBackend, pods: WatchInput<KubeObject>): RoutedBackend {
   const { podLabels, podWeights } = backend.features ?? {};
   if (podLabels === undefined && podWeights === undefined) return backend;
   const servers = backend.servers.flatMap((server) => {

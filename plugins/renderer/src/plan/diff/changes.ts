@@ -1,4 +1,4 @@
-import type { Changes } from '../../lists/splices.ts';
+import type { Changes } from '@haptic/collections';
 
 export type Change = 'added' | 'changed' | 'removed';
 

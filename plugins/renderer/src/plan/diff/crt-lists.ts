@@ -1,5 +1,5 @@
 import type { CrtList, CrtListLine } from '@haptic/core/contract';
-import { changesIn, splices } from '../../lists/splices.ts';
+import { changesIn, splices } from '@haptic/collections';
 import { CRT_LINES, hasDistinctFilters, keyOfLine, sameLine } from '../crt-index.ts';
 import type { Steps } from './steps.ts';
 

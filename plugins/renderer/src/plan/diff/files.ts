@@ -1,7 +1,6 @@
 import { filePath, type FileEntry, type RenderPlan, type MapFile } from '@haptic/core/contract';
-import { listOf } from '../../lists/lazy-arrays.ts';
-import { changesIn, splices, type Changes } from '../../lists/splices.ts';
-import { keyOfRow } from '../../lists/table.ts';
+import { changesIn, keyOfRow, splices, type Changes } from '@haptic/collections';
+import { listOf } from '../lazy-arrays.ts';
 import { changeOf, compareSorted } from './changes.ts';
 import { compareCrtList } from './crt-lists.ts';
 import { lookup } from './lookup.ts';

@@ -1,6 +1,6 @@
 import { backendOf, type Backend, type RenderPlan, type Section } from '@haptic/core/contract';
-import { listOf } from '../../lists/lazy-arrays.ts';
-import { changesIn, splices, type Equality } from '../../lists/splices.ts';
+import { changesIn, splices, type Equality } from '@haptic/collections';
+import { listOf } from '../lazy-arrays.ts';
 import { changeOf, type Change } from './changes.ts';
 import { compareServers, runtimeServer } from './servers.ts';
 import type { Steps } from './steps.ts';

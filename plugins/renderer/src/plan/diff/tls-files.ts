@@ -1,5 +1,5 @@
 import type { CrtListLine, FileEntry, RenderPlan } from '@haptic/core/contract';
-import { changesIn, splices } from '../../lists/splices.ts';
+import { changesIn, splices } from '@haptic/collections';
 import { CRT_LINES, crtIndex } from '../crt-index.ts';
 import { linesBeforeEquals, type LineBeforeEqual } from './equal-filters.ts';
 import { lookup } from './lookup.ts';

@@ -1,4 +1,4 @@
-import type { List } from '../../lists/chunked-list.ts';
+import type { Sequence } from '@haptic/collections';
 import type { RenderOutput } from '../output.ts';
 import type { ListName, Run } from './declared.ts';
 import { limits } from './limits.ts';
@@ -54,7 +54,7 @@ export class DeclarationLog {
   addToFile<K extends 'entries' | 'crtLines'>(
     list: K,
     file: string,
-    items: List<RenderOutput[K][number]>,
+    items: Sequence<RenderOutput[K][number]>,
   ): void {
     const lists = [list, `${list} ${file}`] as const;
     if (items.length === 1) for (const name of lists) this.#append(name, items.at(0));

@@ -1,5 +1,5 @@
-import { ChunkedList, concatenated, type List } from '../../lists/chunked-list.ts';
-import { withLazyArrays } from '../../lists/lazy-arrays.ts';
+import { ChunkedList, concatenated, type Sequence } from '@haptic/collections';
+import { withLazyArrays } from '../../plan/lazy-arrays.ts';
 import type { CrtLineDeclaration, EntryDeclaration, RenderOutput } from '../output.ts';
 
 export type ListName = Exclude<keyof RenderOutput, 'requests'>;
@@ -8,11 +8,11 @@ export type ListName = Exclude<keyof RenderOutput, 'requests'>;
 export interface Run {
   /** The target list. Map entries and crt-list lines go into two: the overall list and that of their file. */
   readonly list: ListName | `entries ${string}` | `crtLines ${string}`;
-  readonly items: List<unknown>;
+  readonly items: Sequence<unknown>;
 }
 
-function itemsOf(runs: readonly Run[] = []): List<never> {
-  return concatenated(runs.map(({ items }) => items)) as List<never>;
+function itemsOf(runs: readonly Run[] = []): Sequence<never> {
+  return concatenated(runs.map(({ items }) => items)) as Sequence<never>;
 }
 
 function byList(runs: readonly Run[]): ReadonlyMap<Run['list'], readonly Run[]> {
@@ -48,18 +48,18 @@ export function outputOf(
 }
 
 /** The declarations grouped by file; undefined if another template engine produced the output. */
-function byFile({ [RUNS]: lists }: WithRuns, prefix: string): Map<string, List<never>> | undefined {
+function byFile({ [RUNS]: lists }: WithRuns, prefix: string): Map<string, Sequence<never>> | undefined {
   if (lists === undefined) return undefined;
-  const files = new Map<string, List<never>>();
+  const files = new Map<string, Sequence<never>>();
   for (const [list, runs] of lists)
     if (list.startsWith(prefix)) files.set(list.slice(prefix.length), itemsOf(runs));
   return files;
 }
 
-export function entriesByMap(output: RenderOutput): Map<string, List<EntryDeclaration>> {
+export function entriesByMap(output: RenderOutput): Map<string, Sequence<EntryDeclaration>> {
   return byFile(output, 'entries ') ?? Map.groupBy(output.entries, ({ map }) => map);
 }
 
-export function linesByCrtList(output: RenderOutput): Map<string, List<CrtLineDeclaration>> {
+export function linesByCrtList(output: RenderOutput): Map<string, Sequence<CrtLineDeclaration>> {
   return byFile(output, 'crtLines ') ?? Map.groupBy(output.crtLines, ({ list }) => list);
 }

@@ -1,6 +1,5 @@
 import { didYouMean, type MapContent, type Provenance } from '@haptic/core/contract';
-import { ChunkedList } from '../../lists/chunked-list.ts';
-import { changesIn, mapSplices, splices } from '../../lists/splices.ts';
+import { changesIn, ChunkedList, mapSplices, splices } from '@haptic/collections';
 import type { EntryDeclaration } from '../output.ts';
 import type { DeclarationLog } from './declaration-log.ts';
 import { shown } from './escape.ts';

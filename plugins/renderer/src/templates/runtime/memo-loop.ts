@@ -1,6 +1,4 @@
-import { ChunkedList, joined } from '../../lists/chunked-list.ts';
-import { rechunk, type Chunk, type Chunking } from '../../lists/chunks.ts';
-import { changesIn, mapSplices, splices, type Splice } from '../../lists/splices.ts';
+import { changesIn, ChunkedList, joined, mapSplices, rechunk, splices, type Chunk, type Chunking, type Splice } from '@haptic/collections';
 import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
 import { merged } from './declared.ts';
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EMPTY, ofArray, type Flat } from './flat.ts';
-import { Input, ListInput } from './index.ts';
+import { Input, ListInput } from '../index.ts';
 
 const range = (length: number, first = 0): number[] => Array.from({ length }, (_, index) => first + index);
 
@@ -90,9 +90,9 @@ test('a function runs only for new items, and for those whose questions have ano
 test.each([0, 0.5, 1])('items that arrive one by one at %d of a list leave no short chunks', (place) => {
   let flat: Flat<number> = EMPTY;
   for (const item of range(1000)) {
-    const before = new Set(flat.chunks);
+    const before = new Set(flat.list.chunks);
     flat = ofArray(flat.items.toSpliced(item * place, 0, item), flat);
-    expect(flat.chunks.filter((chunk) => !before.has(chunk)).length).toBeLessThanOrEqual(2);
+    expect(flat.list.chunks.filter((chunk) => !before.has(chunk)).length).toBeLessThanOrEqual(2);
   }
-  expect(flat.chunks.length).toBeLessThanOrEqual(1000 / 8);
+  expect(flat.list.chunks.length).toBeLessThanOrEqual(1000 / 8);
 });

@@ -1,6 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { StoreView } from '@haptic/core/contract';
-import { isSameAnswer } from './reads.ts';
+import { isSameAnswer } from '../arrays.ts';
 
 /** Returns the last result again while the arguments are the same objects, or arrays of the same objects. */
 export function lastResult<A extends readonly unknown[], R>(compute: (...args: A) => R): (...args: A) => R {
@@ -23,18 +21,13 @@ export function perObject<K extends object, V>(compute: (key: K) => V): (key: K)
   };
 }
 
-/** Returns `before` if it deeply equals `value`, so that identity checks downstream see no change. */
-export function orEqual<T>(value: T, before: T | undefined): T {
-  return before !== undefined && isDeepStrictEqual(value, before) ? before : value;
-}
-
 const FIXTURES = {};
 
 /**
  * Keeps separate state for each store of watched objects that views are taken from. Views of test fixtures have no store and share another
  * state, so that a validation test does not evict the cluster's cache.
  */
-export function perStore<T>(create: () => T): (view: StoreView) => T {
+export function perStore<T>(create: () => T): (view: { readonly store?: object | undefined }) => T {
   const stateOf = perObject(create);
   return ({ store = FIXTURES }) => stateOf(store);
 }

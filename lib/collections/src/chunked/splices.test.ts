@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { rechunk, type Chunk } from './chunks.ts';
+import { rechunk, type Chunk } from './rechunk.ts';
 import { changesIn, spliced, splices } from './splices.ts';
-import { Table } from './table.ts';
+import { SortedTable } from './sorted-table.ts';
 
 const item = fc.nat(30).map(String);
 const edit = fc.tuple(fc.nat(40), fc.nat(4), fc.array(item, { maxLength: 6 }));
@@ -16,7 +16,7 @@ it('splices, tables and chunks follow any sequence of lists', () => {
   fc.assert(
     fc.property(fc.array(fc.array(edit, { maxLength: 4 }), { minLength: 10 }), (steps) => {
       let list: readonly string[] = [];
-      let table = new Table<string>(String);
+      let table = new SortedTable<string>(String);
       let chunks: readonly Chunk<string>[] = [];
       for (const step of steps) {
         const next = step.reduce((all, [at, count, added]) => all.toSpliced(at, count, ...added), list);

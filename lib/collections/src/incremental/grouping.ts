@@ -1,4 +1,4 @@
-import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
+import { difference, joined, NONE, orBefore, removedOf, replaced, type Chunks } from '../arrays.ts';
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
 /**
@@ -60,7 +60,7 @@ export class Grouping<K, T> {
     for (const { part, items, range, keys } of edits) {
       const [left, entered] = [removedOf(part.groups, range), keys.map((key) => this.#groupOf(key))];
       part.items = items;
-      part.groups = replaced(part.groups, range.start, left.length, entered);
+      part.groups = replaced(part.groups, range.at, left.length, entered);
       piecesOf(part, left.concat(entered)).forEach((piece, group) => {
         touched.add(group);
         outdated.add(group.parts[0]);

@@ -1,5 +1,4 @@
-import { sameItems } from './same-items.ts';
-import { NONE } from './chunks.ts';
+import { isSameAnswer, NONE, sameItems } from '../arrays.ts';
 
 /** A global version counter, incremented when any input changes. A list updated at the current version needs no work. */
 export const changes = { count: 0 };
@@ -57,10 +56,6 @@ export class Reader {
     }
     return true;
   }
-}
-
-export function isSameAnswer(a: unknown, b: unknown): boolean {
-  return a === b || (Array.isArray(a) && Array.isArray(b) && sameItems(a, b));
 }
 
 /** State that `List` callbacks can depend on. It notifies their readers of changes. */

@@ -1,4 +1,4 @@
-import type { Chunks } from './chunks.ts';
+import type { Chunks } from '../arrays.ts';
 import { NOWHERE, Parts, type Part } from './parts.ts';
 
 interface Keyed<T> extends Part {

@@ -1,29 +1,25 @@
-import { sameItems } from './same-items.ts';
-import { difference, finder, joined, NONE, orBefore, removedOf, replaced, type Chunks } from './chunks.ts';
+import { difference, finder, joined, NONE, orBefore, replaced, sameItems, type Chunks } from '../arrays.ts';
+import { ChunkedList } from '../chunked/chunked-list.ts';
 
 /** A list both as an array and as chunks. */
 export interface Flat<T> {
   readonly items: readonly T[];
-  readonly chunks: Chunks<T>;
-  /** The length of each chunk. Reading it from the chunk would cost a miss in the processor's cache. */
-  readonly lengths: readonly number[];
+  readonly list: ChunkedList<T>;
 }
 
-export const EMPTY: Flat<never> = { items: NONE, chunks: NONE, lengths: NONE };
+export const EMPTY: Flat<never> = { items: NONE, list: ChunkedList.empty };
 
 const [SHORTEST, USUAL, LONGEST_MEAN] = [8, 32, 128];
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
-const lengthsOf = (chunks: Chunks<unknown>): number[] => chunks.map(({ length }) => length);
 
 /**
  * Remembers the chunks of each array that `ofChunks` built, so that a `List` that gets the array as input need not compare its items.
  * The values omit the array itself: a WeakMap key that its own value refers to is freed only by a full garbage collection.
  */
-const made = new WeakMap<readonly unknown[], Omit<Flat<unknown>, 'items'>>();
+const made = new WeakMap<readonly unknown[], ChunkedList<unknown>>();
 
 /** Whether the chunks are short enough on average to be reused. An edit reprocesses a whole chunk, so long ones are split first. */
 export function areShort(chunks: Chunks<unknown>): boolean {
-  return sum(lengthsOf(chunks)) <= chunks.length * LONGEST_MEAN;
+  return chunks.reduce((sum, { length }) => sum + length, 0) <= chunks.length * LONGEST_MEAN;
 }
 
 export function hasItemsOf<T>(array: readonly T[], chunks: Chunks<T>): boolean {
@@ -37,39 +33,37 @@ export function hasItemsOf<T>(array: readonly T[], chunks: Chunks<T>): boolean {
 
 /** Flattens chunks into an array, reusing the array of `before` if the items are the same. */
 export function ofChunks<T>(chunks: Chunks<T>, before: Flat<T>): Flat<T> {
-  if (chunks === before.chunks) return before;
-  const range = difference(before.chunks, chunks);
-  const [start, count] = [sum(before.lengths.slice(0, range.start)), sum(removedOf(before.lengths, range))];
+  if (chunks === before.list.chunks) return before;
+  const range = difference(before.list.chunks, chunks);
+  const start = before.list.startOf(range.at);
+  const count = before.list.startOf(range.at + range.removed.length) - start;
   const added = joined(range.added);
   const isSame = added.length === count && sameItems(added, before.items.slice(start, start + count));
   const items = isSame ? before.items : orBefore(replaced(before.items, start, count, added));
-  const lengths = replaced(before.lengths, range.start, range.removed.length, lengthsOf(range.added));
-  if (items.length <= chunks.length * LONGEST_MEAN) made.set(items, { chunks, lengths });
-  return { items, chunks, lengths };
+  const list = before.list.withChunks(range, chunks);
+  if (items.length <= chunks.length * LONGEST_MEAN) made.set(items, list);
+  return { items, list };
 }
 
 /** Splits an array into chunks, reusing the unchanged chunks of `before`. */
 export function ofArray<T>(array: readonly T[], before: Flat<T>): Flat<T> {
   if (array.length === 0) return EMPTY;
-  if (made.has(array)) return { items: array, ...made.get(array) } as Flat<T>;
+  if (made.has(array)) return { items: array, list: made.get(array) as ChunkedList<T> };
   // Copy the array: the caller may mutate it later, or may have frozen it, which makes V8 slow.
   const items = [...array];
-  const { start, removed, added } = difference(before.items, items);
+  const { at, removed, added } = difference(before.items, items);
   if (removed.length + added.length === 0) return before;
   // Find the chunks to rebuild (`first` to `last`) and the range of items that they cover (`from` to `to`).
-  const { lengths } = before;
-  let [first, from] = [0, 0];
-  while (first < lengths.length - 1 && from + lengths[first]! <= start) from += lengths[first++]!;
+  const { list } = before;
+  const first = Math.max(0, Math.min(list.chunkAt(at), list.chunks.length - 1));
+  const from = list.startOf(first);
   let [last, to] = [first, from];
   const growth = added.length - removed.length;
-  while (last < lengths.length && (to <= start + removed.length || to + growth - from < SHORTEST))
-    to += lengths[last++]!;
-  const chunks = cut(items.slice(from, to + growth), before.chunks.slice(first, last));
-  return {
-    items,
-    chunks: replaced(before.chunks, first, last - first, chunks),
-    lengths: replaced(lengths, first, last - first, lengthsOf(chunks)),
-  };
+  while (last < list.chunks.length && (to <= at + removed.length || to + growth - from < SHORTEST))
+    to = list.startOf(++last);
+  const former = list.chunks.slice(first, last);
+  const chunks = cut(items.slice(from, to + growth), former);
+  return { items, list: list.withChunks({ at: first, removed: former, added: chunks }) };
 }
 
 /** Splits a list into chunks, reusing the chunks of `before` whose items are unchanged. */

@@ -1,6 +1,5 @@
-import { ChunkedList, joined, MOST_ARGUMENTS, type List, type Splice } from './chunked-list.ts';
-
-export type { Splice };
+import { flattened, joined, replaced, type Splice } from '../arrays.ts';
+import { ChunkedList, type Sequence } from './chunked-list.ts';
 
 /** Recognises equal items that are not identical objects. Equal items have equal keys. */
 export interface Equality<T> {
@@ -40,8 +39,8 @@ function nextMatch<T>(
 
 /** The differences of two lists, in order. An identical item or chunk costs one comparison of pointers. A moved item is removed and added. */
 export function splices<T>(
-  earlier: List<T>,
-  later: List<T>,
+  earlier: Sequence<T>,
+  later: Sequence<T>,
   equality: Equality<T> = IDENTITY,
 ): readonly Splice<T>[] {
   const found: Splice<T>[] = [];
@@ -76,21 +75,20 @@ export function mapChanges<T, U>({ removed, added }: Changes<T>, map: (item: T) 
 export function spliced<T>(list: readonly T[], all: readonly Splice<T>[]): readonly T[] {
   const [only] = all;
   if (only === undefined) return list;
-  if (all.length === 1 && only.added.length < MOST_ARGUMENTS)
-    return list.toSpliced(only.at, only.removed.length, ...only.added);
+  if (all.length === 1) return replaced(list, only.at, only.removed.length, only.added);
   const parts: (readonly T[])[] = [];
   let from = 0;
   for (const { at, removed, added } of all) {
     parts.push(list.slice(from, at), added);
     from = at + removed.length;
   }
-  return joined([...parts, list.slice(from)]);
+  return flattened([...parts, list.slice(from)]);
 }
 
 /** Translates splices of a list into splices of its mapped counterpart. Only added items are mapped. */
 export function mapSplices<T, U>(
   all: readonly Splice<T>[],
-  results: List<U>,
+  results: Sequence<U>,
   build: (item: T) => U,
 ): readonly Splice<U>[] {
   return all.map(({ at, removed, added }) => ({

@@ -1,5 +1,4 @@
-import { sameItems } from './same-items.ts';
-import { difference, finder, NONE, orBefore, replaced, type Chunks } from './chunks.ts';
+import { difference, finder, NONE, orBefore, replaced, sameItems, type Chunks } from '../arrays.ts';
 
 /**
  * The state that an operation such as `map` keeps for one chunk (a short slice) of its input list. An edited chunk keeps its `Part`.
@@ -36,7 +35,7 @@ export class Parts<T, P extends Part, U> {
 
   /** Computes the changes from the previous input to this one. They take effect at `commit`. */
   plan(input: Chunks<T>): { readonly changes: Change<T, P>[]; readonly commit: () => void } {
-    const { start, removed, added } = difference(this.#input, input);
+    const { at: start, removed, added } = difference(this.#input, input);
     const former = this.all.slice(start, start + removed.length);
     const changes: Change<T, P>[] = [];
     const indexOf = finder(removed);

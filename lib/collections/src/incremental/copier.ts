@@ -1,5 +1,5 @@
+import { isSameAnswer } from '../arrays.ts';
 import { List } from './list.ts';
-import { isSameAnswer } from './reads.ts';
 
 type WithArrays<M> = { [K in keyof M]: M[K] extends List<infer T> ? readonly T[] : M[K] };
 

@@ -1,50 +1,43 @@
-/** One place where two lists differ. */
-export interface Splice<T> {
-  /** Index in the earlier list. */
-  readonly at: number;
-  readonly removed: readonly T[];
-  readonly added: readonly T[];
-}
+import { flattened, NONE, partitionPoint, replaced, type Chunks, type Splice } from '../arrays.ts';
 
-export type List<T> = readonly T[] | ChunkedList<T>;
+export type Sequence<T> = readonly T[] | ChunkedList<T>;
 
 /** An edit copies about this many items, and the array of chunks. */
 const LONGEST_CHUNK = 128;
 
 /** An immutable list. An edited copy shares its unchanged chunks with the original. */
 export class ChunkedList<T> {
-  static readonly empty: ChunkedList<never> = new ChunkedList([]);
+  static readonly empty: ChunkedList<never> = new ChunkedList(NONE);
 
-  readonly chunks: readonly (readonly T[])[];
+  readonly chunks: Chunks<T>;
   readonly length: number;
   /** The index after the last item of each chunk. */
   readonly #ends: readonly number[];
   #array: readonly T[] | undefined;
 
-  constructor(chunks: readonly (readonly T[])[]) {
-    let length = 0;
+  constructor(chunks: Chunks<T>, ends = endsOf(chunks)) {
     this.chunks = chunks;
-    this.#ends = chunks.map((chunk) => (length += chunk.length));
-    this.length = length;
+    this.#ends = ends;
+    this.length = ends.at(-1) ?? 0;
   }
 
   /**
    * Wraps an array as one chunk. A frozen array is copied: in V8, a loop that has once read a frozen array becomes five times slower for
    * all arrays.
    */
-  static of<T>(list: List<T>): ChunkedList<T> {
+  static of<T>(list: Sequence<T>): ChunkedList<T> {
     if (list instanceof ChunkedList) return list;
     return new ChunkedList([Object.isExtensible(list) ? list : [...list]]);
   }
 
   at(index: number): T | undefined {
-    const chunk = this.#chunkAt(index);
-    return this.chunks[chunk]?.[index - this.#startOf(chunk)];
+    const chunk = this.chunkAt(index);
+    return this.chunks[chunk]?.[index - this.startOf(chunk)];
   }
 
   indexOf(item: T, from = 0): number {
-    for (let chunk = this.#chunkAt(from); chunk < this.chunks.length; chunk++) {
-      const start = this.#startOf(chunk);
+    for (let chunk = this.chunkAt(from); chunk < this.chunks.length; chunk++) {
+      const start = this.startOf(chunk);
       const found = this.chunks[chunk]!.indexOf(item, Math.max(0, from - start));
       if (found !== -1) return start + found;
     }
@@ -53,17 +46,19 @@ export class ChunkedList<T> {
 
   /** A new array without holes. */
   slice(from: number, to: number): readonly T[] {
-    return [...joined(this.#range(from, to))];
+    return [...flattened(this.#range(from, to))];
   }
 
   /** The first call concatenates the chunks in O(n); the array is cached. */
   toArray(): readonly T[] {
-    return (this.#array ??= joined(this.chunks));
+    return (this.#array ??= this.chunks.length === 1 ? this.chunks[0]! : flattened(this.chunks));
   }
 
   /** Applies splices, which are in order, to a copy. Returns this list if there are none. */
   spliced(edits: readonly Splice<T>[]): ChunkedList<T> {
     if (edits.length === 0) return this;
+    const edited = edits.length === 1 ? this.#withinChunk(edits[0]!) : undefined;
+    if (edited) return edited;
     const chunks: (readonly T[])[] = [];
     let from = 0;
     for (const { at, removed, added } of edits) {
@@ -75,17 +70,40 @@ export class ChunkedList<T> {
     return new ChunkedList(chunks);
   }
 
+  /** Replaces whole chunks without reading the others. @param chunks All chunks of the result, if the caller has them. */
+  withChunks(
+    { at, removed, added }: Splice<readonly T[]>,
+    chunks: Chunks<T> = replaced(this.chunks, at, removed.length, added),
+  ): ChunkedList<T> {
+    let end = this.startOf(at);
+    const ends = replaced(this.#ends, at, removed.length, added.map(({ length }) => (end += length)));
+    const growth = end - this.startOf(at + removed.length);
+    if (growth !== 0) for (let next = at + added.length; next < ends.length; next++) ends[next]! += growth;
+    return new ChunkedList(chunks, ends);
+  }
+
+  /** Binary search in a sorted list: the index of the first item that is not below the wanted one. */
+  partitionPoint(isBelow: (item: T) => boolean): number {
+    const { chunks } = this;
+    const chunk = partitionPoint(this.#ends, (end, index) => {
+      const items = chunks[index]!;
+      // An empty chunk stands where the item before it does.
+      return end === 0 || isBelow(items.length > 0 ? items[items.length - 1]! : this.at(end - 1)!);
+    });
+    return this.startOf(chunk) + partitionPoint(chunks[chunk] ?? NONE, isBelow);
+  }
+
   /** Counts the identical items from `at` in this list and from `to` in the other. Shared chunks are not read. */
   identicalRun(at: number, other: ChunkedList<T>, to: number): number {
     let run = 0;
     while (at + run < this.length && to + run < other.length) {
-      const own = this.#chunkAt(at + run);
-      const others = other.#chunkAt(to + run);
+      const own = this.chunkAt(at + run);
+      const others = other.chunkAt(to + run);
       const length = identicalItems(
         this.chunks[own]!,
-        at + run - this.#startOf(own),
+        at + run - this.startOf(own),
         other.chunks[others]!,
-        to + run - other.#startOf(others),
+        to + run - other.startOf(others),
       );
       if (length === 0) break;
       run += length;
@@ -93,23 +111,38 @@ export class ChunkedList<T> {
     return run;
   }
 
+  /** The usual edit, which changes one chunk. Undefined if chunks must be split or joined. */
+  #withinChunk({ at, removed, added }: Splice<T>): ChunkedList<T> | undefined {
+    const index = Math.min(this.chunkAt(at), this.chunks.length - 1);
+    const chunk = this.chunks[index];
+    if (chunk === undefined || at + removed.length > this.#ends[index]!) return undefined;
+    const length = chunk.length - removed.length + added.length;
+    const fits = (other: readonly T[] | undefined): boolean =>
+      other !== undefined && other.length + length <= LONGEST_CHUNK;
+    if (length === 0 || length > LONGEST_CHUNK || fits(this.chunks[index - 1]) || fits(this.chunks[index + 1]))
+      return undefined;
+    const items = replaced(chunk, at - this.startOf(index), removed.length, added);
+    return this.withChunks({ at: index, removed: [chunk], added: [items] });
+  }
+
   /** The items between two indexes: whole chunks, and copied parts of the first and the last one. */
   #range(from: number, to: number): readonly (readonly T[])[] {
     if (from >= to) return [];
-    const first = this.#chunkAt(from);
-    return this.chunks.slice(first, this.#chunkAt(to - 1) + 1).map((chunk, index) => {
-      const start = this.#startOf(first + index);
+    const first = this.chunkAt(from);
+    return this.chunks.slice(first, this.chunkAt(to - 1) + 1).map((chunk, index) => {
+      const start = this.startOf(first + index);
       const isWhole = from <= start && start + chunk.length <= to;
       return isWhole ? chunk : chunk.slice(Math.max(0, from - start), to - start);
     });
   }
 
-  #startOf(chunk: number): number {
+  /** The index of the first item of a chunk; the length for the count of chunks. */
+  startOf(chunk: number): number {
     return chunk === 0 ? 0 : this.#ends[chunk - 1]!;
   }
 
   /** The number of the chunk with this item; the count of chunks for an index beyond the end. */
-  #chunkAt(index: number): number {
+  chunkAt(index: number): number {
     let low = 0;
     for (let high = this.#ends.length; low < high;) {
       const middle = (low + high) >>> 1;
@@ -118,6 +151,11 @@ export class ChunkedList<T> {
     }
     return low;
   }
+}
+
+function endsOf(chunks: Chunks<unknown>): readonly number[] {
+  let end = 0;
+  return chunks.map(({ length }) => (end += length));
 }
 
 /** `Object.is` is faster than `===`, which dereferences the objects in V8. */
@@ -138,16 +176,7 @@ function append<T>(chunks: (readonly T[])[], items: readonly T[]): void {
     for (let at = 0; at < items.length; at += LONGEST_CHUNK) chunks.push(items.slice(at, at + LONGEST_CHUNK));
 }
 
-/** Limit for spread arguments in one call, to avoid a stack overflow. */
-export const MOST_ARGUMENTS = 2_000;
-
-/** Like `flat`, which is many times slower for long lists. A single list is not copied. */
-export function joined<T>(lists: readonly (readonly T[])[]): readonly T[] {
-  if (lists.length === 1) return lists[0]!;
-  return lists.length > MOST_ARGUMENTS ? lists.flat() : ([] as T[]).concat(...lists);
-}
-
-export function arrayOf<T>(list: List<T>): readonly T[] {
+export function arrayOf<T>(list: Sequence<T>): readonly T[] {
   return list instanceof ChunkedList ? list.toArray() : list;
 }
 
@@ -155,9 +184,9 @@ export function arrayOf<T>(list: List<T>): readonly T[] {
 const SHORTEST_SHARED = 16;
 
 /** Joins lists. Long ones are shared with the result, short ones are copied. */
-export function concatenated<T>(lists: readonly List<T>[]): List<T> {
+export function concatenated<T>(lists: readonly Sequence<T>[]): Sequence<T> {
   if (lists.length === 1) return lists[0]!;
   if (lists.reduce((sum, { length }) => sum + length, 0) <= lists.length * SHORTEST_SHARED)
-    return joined(lists.map(arrayOf));
-  return new ChunkedList(joined(lists.map((list) => (list instanceof ChunkedList ? list.chunks : [list]))));
+    return flattened(lists.map(arrayOf));
+  return new ChunkedList(flattened(lists.map((list) => (list instanceof ChunkedList ? list.chunks : [list]))));
 }

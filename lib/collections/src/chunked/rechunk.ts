@@ -1,4 +1,5 @@
-import type { List, Splice } from './chunked-list.ts';
+import type { Splice } from '../arrays.ts';
+import type { Sequence } from './chunked-list.ts';
 
 /** The cached result for a run of consecutive list items. */
 export interface Chunk<V> {
@@ -29,7 +30,7 @@ export function isOneIn(count: number, key: string): boolean {
 export function rechunk<T, V>(
   known: readonly Chunk<V>[],
   edits: readonly Splice<unknown>[],
-  items: List<T>,
+  items: Sequence<T>,
   chunking: Chunking<T, V>,
 ): readonly Chunk<V>[] {
   if (edits.length === 0) return known;

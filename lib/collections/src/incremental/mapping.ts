@@ -6,8 +6,8 @@ import {
   removedOf,
   replaced,
   type Chunks,
-  type Difference,
-} from './chunks.ts';
+  type Splice,
+} from '../arrays.ts';
 import { KeyIndex } from './key-index.ts';
 import { NOWHERE, Parts, type Change, type Part } from './parts.ts';
 import { Reader, type Read } from './reads.ts';
@@ -21,7 +21,7 @@ interface Results<T, V> extends Part {
 
 /** The range of a chunk's items whose values must be recomputed or revalidated. */
 interface Edit<T, V> extends Change<T, Results<T, V>> {
-  readonly range: Difference<T>;
+  readonly range: Splice<T>;
 }
 
 /** Keeps a value for each item of a list. An update that throws changes nothing. */
@@ -97,8 +97,8 @@ export class Mapping<T, V, U> {
     for (const some of removed) for (const { key } of some) this.#byKey.delete(key, part);
     for (const some of added) for (const { key } of some) this.#byKey.add(key, part);
     part.items = items;
-    part.values = replaced(part.values, range.start, range.removed.length, values);
-    part.reads = shared(replaced(part.reads, range.start, range.removed.length, reads));
+    part.values = replaced(part.values, range.at, range.removed.length, values);
+    part.reads = shared(replaced(part.reads, range.at, range.removed.length, reads));
     this.#parts.setOutput(part, this.#collect(part.values));
   }
 }
@@ -111,5 +111,5 @@ function shared(reads: readonly (readonly Read[])[]): readonly (readonly Read[])
 }
 
 function whole<T, V>(part: Results<T, V>, items: readonly T[]): Edit<T, V> {
-  return { part, items, range: { start: 0, removed: part.items, added: items } };
+  return { part, items, range: { at: 0, removed: part.items, added: items } };
 }

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { arrayOf, ChunkedList, concatenated, type Splice } from './chunked-list.ts';
-import { listOf, withLazyArrays } from './lazy-arrays.ts';
+import type { Splice } from '../arrays.ts';
+import { arrayOf, ChunkedList, concatenated } from './chunked-list.ts';
 import { spliced, splices } from './splices.ts';
 
 let last = 0;
@@ -53,10 +53,12 @@ test('a removal copies few chunks, and many leave no tiny ones', () => {
   expect(list.chunks.length).toBeLessThanOrEqual(3);
 });
 
-test('a lazy array is an ordinary member, and a changed copy of its owner has no stale chunks', () => {
-  const owner = withLazyArrays({}, { items: new ChunkedList([[1], [2]]) });
-  expect(structuredClone(owner)).toEqual({ items: [1, 2] });
-  expect(owner.items).toBe(owner.items);
-  expect(listOf(owner, 'items').chunks).toEqual([[1], [2]]);
-  expect(listOf({ ...owner, items: [3] }, 'items').chunks).toEqual([[3]]);
+test('finds the place of an item in a sorted list, also between empty chunks', () => {
+  fc.assert(
+    fc.property(fc.array(fc.nat(3)), fc.nat(12), (sizes, skipped) => {
+      const wanted = last + 1 + skipped;
+      const list = new ChunkedList(sizes.map(fresh));
+      expect(list.partitionPoint((item) => item < wanted)).toBe(Math.min(skipped, list.length));
+    }),
+  );
 });

@@ -1,8 +1,9 @@
-import { ChunkedList, type List } from './chunked-list.ts';
-import type { Changes, Splice } from './splices.ts';
+import { compareText, type Splice } from '../arrays.ts';
+import { ChunkedList, type Sequence } from './chunked-list.ts';
+import type { Changes } from './splices.ts';
 
 /** An immutable list that is sorted by key. It holds one item for a key, and counts how often the key was added. */
-export class Table<T> {
+export class SortedTable<T> {
   readonly list: ChunkedList<T>;
   readonly #keyOf: (item: T) => string;
   /** The reference counts of keys that were added more than once. */
@@ -10,7 +11,7 @@ export class Table<T> {
 
   constructor(
     keyOf: (item: T) => string,
-    items: List<T> = ChunkedList.empty,
+    items: Sequence<T> = ChunkedList.empty,
     repeats: ReadonlyMap<string, number> = new Map(),
   ) {
     this.list = ChunkedList.of(items);
@@ -37,25 +38,18 @@ export class Table<T> {
 
   /** Index of the key, or where it would be inserted. */
   placeOf(key: string): number {
-    let low = 0;
-    let high = this.list.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#keyOf(this.list.at(middle)!) < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return this.list.partitionPoint((item) => this.#keyOf(item) < key);
   }
 
-  with(changes: Changes<T>): Table<T> {
+  with(changes: Changes<T>): SortedTable<T> {
     return this.edit(changes).table;
   }
 
   /** The changed table, and the splices of its items. Removed items must be in the table; only their keys matter. */
-  edit({ removed, added }: Changes<T>): { readonly table: Table<T>; readonly edits: readonly Splice<T>[] } {
+  edit({ removed, added }: Changes<T>): { readonly table: SortedTable<T>; readonly edits: readonly Splice<T>[] } {
     if (removed.length + added.length === 0) return { table: this, edits: [] };
     const gone = removed.map(this.#keyOf).sort();
-    const come = added.toSorted((a, b) => compare(this.#keyOf(a), this.#keyOf(b)));
+    const come = added.toSorted((a, b) => compareText(this.#keyOf(a), this.#keyOf(b)));
     const keys = come.map(this.#keyOf);
     const edits: { at: number; removed: T[]; added: T[] }[] = [];
     let repeats: Map<string, number> | undefined;
@@ -71,17 +65,13 @@ export class Table<T> {
       else if (this.#repeats.has(key)) (repeats ??= new Map(this.#repeats)).delete(key);
       if (item !== old) addEdit(edits, at, old, item);
     }
-    return { table: new Table(this.#keyOf, this.list.spliced(edits), repeats ?? this.#repeats), edits };
+    return { table: new SortedTable(this.#keyOf, this.list.spliced(edits), repeats ?? this.#repeats), edits };
   }
 
   #at(index: number, key: string): T | undefined {
     const item = this.list.at(index);
     return item !== undefined && this.#keyOf(item) === key ? item : undefined;
   }
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : Number(a !== b);
 }
 
 /** Adjacent edits become one splice. */

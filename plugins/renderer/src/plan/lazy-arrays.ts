@@ -1,5 +1,5 @@
 import { CHUNKED_LISTS, chunksOf } from '@haptic/core/contract';
-import { ChunkedList } from './chunked-list.ts';
+import { ChunkedList } from '@haptic/collections';
 
 type Lists = Readonly<Record<string, ChunkedList<unknown>>>;
 type Arrays<L extends Lists> = { readonly [K in keyof L]: ReturnType<L[K]['toArray']> };

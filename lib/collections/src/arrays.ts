@@ -1,18 +1,18 @@
-import { sameItems } from './same-items.ts';
-
 /** A list split into non-empty chunks. Successive versions of a list share their unchanged chunks. */
 export type Chunks<T> = readonly (readonly T[])[];
 
 export const NONE: readonly never[] = [];
 
-/** The range in which two lists differ. */
-export interface Difference<T> {
-  readonly start: number;
+/** One place where two lists differ. */
+export interface Splice<T> {
+  /** Index in the earlier list. */
+  readonly at: number;
   readonly removed: readonly T[];
   readonly added: readonly T[];
 }
 
-export function difference<T>(before: readonly T[], now: readonly T[]): Difference<T> {
+/** The one range in which two lists differ. */
+export function difference<T>(before: readonly T[], now: readonly T[]): Splice<T> {
   let [former, present] = [before.length, now.length];
   let start = before === now ? former : 0;
   while (start < former && start < present && Object.is(before[start], now[start])) start += 1;
@@ -20,12 +20,12 @@ export function difference<T>(before: readonly T[], now: readonly T[]): Differen
     former -= 1;
     present -= 1;
   }
-  return { start, removed: before.slice(start, former), added: now.slice(start, present) };
+  return { at: start, removed: before.slice(start, former), added: now.slice(start, present) };
 }
 
-/** Given a `list` that is parallel to the old list of a `Difference`, returns its items at the indexes of the removed ones. */
-export function removedOf<T>(list: readonly T[], { start, removed }: Difference<unknown>): readonly T[] {
-  return list.slice(start, start + removed.length);
+/** Given a `list` that is parallel to the old list of a `Splice`, returns its items at the indexes of the removed ones. */
+export function removedOf<T>(list: readonly T[], { at, removed }: Splice<unknown>): readonly T[] {
+  return list.slice(at, at + removed.length);
 }
 
 /** Limit for spread arguments in one call, to avoid a stack overflow. */
@@ -60,10 +60,44 @@ export function orBefore<T>(items: readonly T[], before: readonly T[] = NONE): r
   return sameItems(items, before) ? before : items;
 }
 
-/** Like `Array.flat`, but a hundred times faster. If only one list has items, it is returned without a copy. */
+/** Like `Array.flat`, but a hundred times faster. */
+export function flattened<T>(lists: readonly (readonly T[])[]): T[] {
+  return lists.length > MOST_ARGUMENTS ? lists.flat() : ([] as T[]).concat(...lists);
+}
+
+/** Like `flattened`. If only one list has items, it is returned without a copy. */
 export function joined<T>(lists: readonly (readonly T[])[]): readonly T[] {
   if (lists.length === 1) return lists[0]!;
   const filled = lists.filter(({ length }) => length > 0);
   if (filled.length <= 1) return filled[0] ?? NONE;
-  return filled.length > MOST_ARGUMENTS ? filled.flat() : ([] as T[]).concat(...filled);
+  return flattened(filled);
+}
+
+/** Whether two lists hold the same objects, by identity, in the same order. */
+export function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a === b) return true;
+  if (a.length !== b.length) return false;
+  // `Object.is` is faster here: unlike with `===`, V8 does not dereference identical objects.
+  for (let index = 0; index < a.length; index += 1) if (!Object.is(a[index], b[index])) return false;
+  return true;
+}
+
+export function isSameAnswer(a: unknown, b: unknown): boolean {
+  return a === b || (Array.isArray(a) && Array.isArray(b) && sameItems(a, b));
+}
+
+/** Binary search: the index of the first item of a sorted list that is not below the wanted one. */
+export function partitionPoint<T>(items: readonly T[], isBelow: (item: T, index: number) => boolean): number {
+  let low = 0;
+  for (let high = items.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (isBelow(items[middle]!, middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Orders texts by their code units, which is the same in every locale. */
+export function compareText(a: string, b: string): number {
+  return a === b ? 0 : a < b ? -1 : 1;
 }

@@ -1,9 +1,9 @@
-import { joined, NONE, orBefore, type Chunks } from './chunks.ts';
+import { joined, NONE, orBefore, type Chunks } from '../arrays.ts';
 import { areShort, EMPTY, hasItemsOf, ofArray, ofChunks, type Flat } from './flat.ts';
 import { Grouping, type Reduce } from './grouping.ts';
 import { Mapping } from './mapping.ts';
 import { changes, Reader, Source } from './reads.ts';
-import { lastResult } from './reuse.ts';
+import { lastResult } from '../caches/reuse.ts';
 import { Unique } from './unique.ts';
 
 /**
@@ -56,7 +56,7 @@ export class List<T> {
   }
 
   flatMap<U>(compute: (item: T) => readonly U[]): List<U> {
-    const mapping = new Mapping((item: T) => orBefore(compute(item)), flattened<U>);
+    const mapping = new Mapping((item: T) => orBefore(compute(item)), pushedTogether<U>);
     return new List(() => mapping.update(this.chunks()));
   }
 
@@ -73,7 +73,7 @@ export class List<T> {
 
   /** Sorts all items again after each change: for short lists. */
   toSorted(compare: (a: T, b: T) => number): List<T> {
-    const sort = lastResult((items: readonly T[]) => ofArray(items.toSorted(compare), EMPTY).chunks);
+    const sort = lastResult((items: readonly T[]) => ofArray(items.toSorted(compare), EMPTY).list.chunks);
     return new List(() => sort(this.toArray()));
   }
 
@@ -136,7 +136,7 @@ export class ListInput<T> extends List<T> {
   #chunksOf(items: readonly T[] | List<T>): Chunks<T> {
     const isReady = items instanceof List && areShort(items.chunks());
     this.#cut = isReady ? EMPTY : ofArray(items instanceof List ? items.toArray() : items, this.#cut);
-    return isReady ? items.chunks() : this.#cut.chunks;
+    return isReady ? items.chunks() : this.#cut.list.chunks;
   }
 
   set(items: readonly T[] | List<T>): void {
@@ -161,7 +161,7 @@ function defined<T>(values: readonly (T | undefined)[]): readonly T[] {
     : (values as readonly T[]);
 }
 
-function flattened<T>(lists: readonly (readonly T[])[]): readonly T[] {
+function pushedTogether<T>(lists: readonly (readonly T[])[]): readonly T[] {
   const all: T[] = [];
   for (const list of lists) for (let index = 0; index < list.length; index += 1) all.push(list[index]!);
   return all;
