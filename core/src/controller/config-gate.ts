@@ -23,7 +23,7 @@ import type { LoopOptions } from './state.ts';
 import type { Watching } from '../store/index.ts';
 
 /** A newly loaded configuration that is not validated yet, with the store of its watched objects. */
-export interface Candidate {
+export interface LoadedConfig {
   readonly merged: MergedConfig;
   readonly watching: Watching;
   /** The version of the Kubernetes object that holds the configuration, if there is one. */
@@ -31,7 +31,7 @@ export interface Candidate {
 }
 
 /** A new configuration, compiled for the resource kinds that the API server serves. */
-export interface Prepared extends Candidate {
+export interface Prepared extends LoadedConfig {
   /** The configuration to render, without content that needs kinds which the cluster lacks. */
   readonly config: MergedConfig;
   /** The optional watches whose kinds the API server did not serve, as a string for comparison. */
@@ -57,7 +57,7 @@ export interface ConfigGateOptions extends Pick<LoopOptions, 'pipeline' | 'valid
 export type RenderContext = Omit<RenderInput, 'config' | 'view'>;
 
 /** Names the optional watches whose kinds the API server lacks. The text changes when such a CRD is installed or removed. */
-export function unservedOf({ merged, watching }: Candidate): string {
+export function unservedOf({ merged, watching }: LoadedConfig): string {
   return Object.keys(merged.watchedResources)
     .filter((watch) => !watching.isServed(watch))
     .join();
@@ -73,7 +73,7 @@ const JUDGED: ReadonlySet<string> = new Set(['haproxy_valid', 'routes']);
  */
 export async function passTests(
   { pipeline, hooks, validator, clock }: ConfigGateOptions,
-  candidate: Candidate,
+  candidate: LoadedConfig,
   { fleet }: RenderContext,
   context: HookContext,
 ): Promise<Prepared> {

@@ -1,6 +1,6 @@
 import type { Prepared } from './config-gate.ts';
 import type { Rollout } from './rollout.ts';
-import type { Context } from './state.ts';
+import type { LoopContext } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { RequeueAfter } from './work-queue.ts';
  * only the servers from the result. The other validators must pass the render, because they may have rules about
  * servers.
  */
-export function sendEndpointsFirst(context: Context, serving: Prepared, rollout: Rollout): RequeueAfter {
+export function sendEndpointsFirst(context: LoopContext, serving: Prepared, rollout: Rollout): RequeueAfter {
   const { state, jobs, pipeline, quarantine } = context;
   const change = state.unsentEndpoints;
   if (change === undefined || !state.isLeading || jobs.isRunning('endpoints')) return {};

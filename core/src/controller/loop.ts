@@ -6,7 +6,7 @@ import { Configurations } from './configurations.ts';
 import { Jobs } from './jobs.ts';
 import { Reconciler } from './reconcile.ts';
 import { Rollout } from './rollout.ts';
-import { RECHECK_MS, State, type Context, type LoopOptions } from './state.ts';
+import { RECHECK_MS, State, type LoopContext, type LoopOptions } from './state.ts';
 import { KEYS, WorkQueue, type Handler, type Key, type RequeueAfter } from './work-queue.ts';
 
 /** How long a new leader waits for the state of the previous one, milliseconds. */
@@ -21,7 +21,7 @@ const CONFIG_LIMIT_MS = 5_000;
  * job, whose result comes back through the queue. So no validator, store or pod ever delays a handler.
  */
 export class Loop {
-  readonly #context: Context;
+  readonly #context: LoopContext;
   readonly #rollout: Rollout;
   readonly #configurations: Configurations;
   readonly #reconciler: Reconciler;

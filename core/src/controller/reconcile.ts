@@ -15,7 +15,7 @@ import { sendEndpointsFirst } from './endpoints-first.ts';
 import { asError } from '../tools/as-error.ts';
 import { evaluateRun, type Run } from './render-job.ts';
 import type { Rollout } from './rollout.ts';
-import { RECHECK_MS, type Context, type State } from './state.ts';
+import { RECHECK_MS, type LoopContext, type State } from './state.ts';
 import { sooner, type RequeueAfter } from './work-queue.ts';
 
 /** Shortest pause between two retries of quarantined objects, also after a retry without a verdict. Milliseconds. */
@@ -23,7 +23,7 @@ const RETRY_PAUSE_MS = 1_000;
 
 /** Renders the live objects, validates the result, and deploys it if it passes. */
 export class Reconciler {
-  readonly #context: Context;
+  readonly #context: LoopContext;
   readonly #state: State;
   readonly #configurations: Configurations;
   readonly #rollout: Rollout;
@@ -33,7 +33,7 @@ export class Reconciler {
   #failures = 0;
   #undecided = 0;
 
-  constructor(context: Context, configurations: Configurations, rollout: Rollout) {
+  constructor(context: LoopContext, configurations: Configurations, rollout: Rollout) {
     this.#context = context;
     this.#state = context.state;
     this.#configurations = configurations;

@@ -2,7 +2,7 @@ import { hasNewSecretText, type HookContext, type RenderInput } from '../contrac
 import type { Evaluation, FirstPhase, Rendering } from '../pipeline/index.ts';
 import { evaluateAround, type Around, type Attempt, type Failure } from '../quarantine/index.ts';
 import type { Trigger } from './changed-objects.ts';
-import type { Context } from './state.ts';
+import type { LoopContext } from './state.ts';
 
 export interface Run {
   readonly job: number;
@@ -23,7 +23,7 @@ export interface Run {
 
 /** Renders and validates, and quarantines refused objects, including those that made an already deployed plan fail. */
 export async function evaluateRun(
-  context: Context,
+  context: LoopContext,
   run: Run,
   call: HookContext,
   onRendered: () => void,

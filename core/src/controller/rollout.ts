@@ -5,7 +5,7 @@ import { Deployer } from './deployer.ts';
 import type { Variant } from './endpoint-plans.ts';
 import type { Unvalidated } from './late-checks.ts';
 import type { Release } from './releases.ts';
-import type { Context, State } from './state.ts';
+import type { LoopContext, State } from './state.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
 type Refusing = Extract<Verdict, { readonly kind: 'refused' }>;
@@ -14,11 +14,11 @@ export type Origin = Omit<Release, 'rendered'>;
 
 /** Deploys renders, publishes them once all validators passed them, and rolls back what HAProxy refuses afterwards. */
 export class Rollout {
-  readonly #context: Context;
+  readonly #context: LoopContext;
   readonly #state: State;
   readonly #deployer: Deployer;
 
-  constructor(context: Context) {
+  constructor(context: LoopContext) {
     const { queue, state } = context;
     this.#context = context;
     this.#state = state;

@@ -44,7 +44,7 @@ export interface LoopOptions {
 }
 
 /** The dependencies of all handlers. */
-export interface Context extends LoopOptions {
+export interface LoopContext extends LoopOptions {
   readonly state: State;
   readonly queue: WorkQueue;
   readonly jobs: Jobs;
