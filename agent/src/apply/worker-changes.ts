@@ -1,4 +1,5 @@
 import type { Clock, Meter, Operation } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import type { Tree } from '../files/tree.ts';
 import type { ReadyConnection } from '../haproxy/ready-connection.ts';
 import type { WorkerConnection } from '../haproxy/worker-connection.ts';
@@ -127,7 +128,7 @@ export class WorkerChanges {
 
 /** Turns an error in the middle of the operations, such as an unreadable file, into the result `unknown`. */
 function unknownResult(error: unknown): RunResult {
-  return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
+  return { kind: 'unknown', message: messageOf(error) };
 }
 
 function known({ worker, record, connection }: Observation): KnownWorker | undefined {

@@ -1,5 +1,6 @@
 import { Bug, Cancelled, PluginError, Refused, Retry } from '../contract/errors.ts';
 import type { Clock, Log, Meter, MetricDefinition } from '../contract/observability.ts';
+import { messageOf } from '../tools/as-error.ts';
 import { DeadlineExceeded, withDeadline } from '../tools/deadline.ts';
 import { isValidatorCollector, type ValidatorCollector } from './validator-collector.ts';
 import type { PendingRuns } from './pending.ts';
@@ -174,7 +175,7 @@ export class GuardedTap {
     if (cause instanceof PluginError && cause.plugin === this.#plugin) return cause;
     const hook = this.#hook.name;
     const code = cause instanceof DeadlineExceeded ? 'PLUGIN_TIMEOUT' : 'PLUGIN_HOOK';
-    const text = cause instanceof Error ? cause.message : String(cause);
+    const text = messageOf(cause);
     const message = code === 'PLUGIN_TIMEOUT' ? `${hook} ${text}` : `${hook} failed: ${text}`;
     return new PluginError(code, this.#plugin, message, { hook, cause });
   }

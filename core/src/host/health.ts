@@ -1,5 +1,6 @@
 import type { Clock } from '../contract/observability.ts';
 import type { HealthCheck } from '../contract/plugin.ts';
+import { messageOf } from '../tools/as-error.ts';
 import { withDeadline } from '../tools/deadline.ts';
 
 /** Kubernetes probes time out, so one check that hangs must not delay the others. */
@@ -22,6 +23,6 @@ async function problemOf(check: HealthCheck, clock: Clock): Promise<string | und
   try {
     return await withDeadline(async () => await check(), { ms: CHECK_DEADLINE_MS, clock });
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }

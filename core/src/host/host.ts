@@ -2,6 +2,7 @@ import type { HealthReport } from '../contract/controller.ts';
 import { PluginError } from '../contract/errors.ts';
 import type { Clock, Log, Meter } from '../contract/observability.ts';
 import type { ServiceKey } from '../contract/service-key.ts';
+import { messageOf } from '../tools/as-error.ts';
 import { systemClock } from './clock.ts';
 import { withDeadline } from '../tools/deadline.ts';
 import { parseEnabled, type EnabledPlugin, type ReadyPlugin } from './enabled.ts';
@@ -218,6 +219,6 @@ export class Host<H extends object> {
 
 function setupError(plugin: string, cause: unknown): PluginError {
   if (cause instanceof PluginError && cause.plugin === plugin) return cause;
-  const text = cause instanceof Error ? cause.message : String(cause);
+  const text = messageOf(cause);
   return new PluginError('PLUGIN_SETUP', plugin, `setup failed: ${text}`, { cause });
 }

@@ -1,6 +1,7 @@
 import { PluginError } from '../contract/errors.ts';
 import type { Log } from '../contract/observability.ts';
 import type { HealthCheck } from '../contract/plugin.ts';
+import { messageOf } from '../tools/as-error.ts';
 
 type Dispose = () => void | Promise<void>;
 
@@ -37,7 +38,7 @@ export class PluginRecord {
       try {
         await next();
       } catch (cause) {
-        const text = cause instanceof Error ? cause.message : String(cause);
+        const text = messageOf(cause);
         failures.push(new PluginError('PLUGIN_DISPOSE', this.name, `dispose failed: ${text}`, { cause }));
       }
     }

@@ -5,6 +5,7 @@ import { objectRefSchema } from '../contract/object.ts';
 import type { Rendered } from '../contract/render-plan.ts';
 import { isSecretPlace, SECRET_WORDS } from '../contract/secret-parts.ts';
 import type { ValidatorCollector, ValidatorRecord } from '../host/validator-collector.ts';
+import { messageOf } from '../tools/as-error.ts';
 
 const Reported = z.strictObject({
   judge: z.string().min(1).optional(),
@@ -113,7 +114,7 @@ class Entry implements ValidatorRecord {
       this.#reason = 'was cancelled';
       return;
     }
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     const prefix = `${this.#validator}: `;
     this.#reason = text.startsWith(prefix) ? text.slice(prefix.length) : text;
     this.#put({ severity: 'error', message: this.#reason });

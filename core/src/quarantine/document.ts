@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { perObject } from '@haptic/collections';
 import { z } from 'zod';
 import { objectRefSchema, parseDocument, type KubeObject } from '../contract/index.ts';
 import { deepFreeze } from '../tools/deep-freeze.ts';
@@ -100,16 +101,7 @@ function keptEntry(entry: Entry, lost: Set<string>): Kept {
   return kept;
 }
 
-const packings = new WeakMap<KubeObject, string>();
-
-function packed(object: KubeObject): string {
-  let text = packings.get(object);
-  if (text === undefined) {
-    text = gzipSync(JSON.stringify(object)).toString('base64');
-    packings.set(object, text);
-  }
-  return text;
-}
+const packed = perObject((object: KubeObject) => gzipSync(JSON.stringify(object)).toString('base64'));
 
 function unpacked(text: string): KubeObject {
   const json = gunzipSync(Buffer.from(text, 'base64'), { maxOutputLength: LARGEST_OBJECT }).toString('utf8');

@@ -62,9 +62,9 @@ function tooMany(failure: Failure): Blame {
   return { kind: 'unknown', reason: `after ${MOST_ROUNDS} rounds: ${what}` };
 }
 
-type Outcome<T> = { readonly failure: Failure } | { readonly failure?: never; readonly value: T };
+type ValueOrFailure<T> = { readonly failure: Failure } | { readonly failure?: never; readonly value: T };
 
-async function attemptOnce<T>(subject: RenderSubject, attempt: Attempt<T>): Promise<Outcome<T>> {
+async function attemptOnce<T>(subject: RenderSubject, attempt: Attempt<T>): Promise<ValueOrFailure<T>> {
   const { view } = subject;
   try {
     const { value, rendered, verdict } = await attempt(subject);

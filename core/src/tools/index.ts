@@ -1,4 +1,4 @@
-export { asError } from './as-error.ts';
+export { asError, messageOf } from './as-error.ts';
 export { backoff, type BackoffLimits } from './backoff.ts';
 export { canonicalJson } from './canonical-json.ts';
 export {

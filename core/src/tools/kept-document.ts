@@ -1,4 +1,5 @@
 import { Cancelled, Outage, Retry, type Clock, type Log, type StateStore } from '../contract/index.ts';
+import { messageOf } from './as-error.ts';
 import { backoff } from './backoff.ts';
 import { withDeadline } from './deadline.ts';
 
@@ -60,7 +61,7 @@ export class KeptDocument {
         return text;
       } catch (error) {
         if (signal.aborted) throw new Cancelled('the read of the state was cancelled', { cause: error });
-        const words = error instanceof Error ? error.message : String(error);
+        const words = messageOf(error);
         this.#unread = new Retry(`stored state cannot be read: ${words}`, { cause: error });
         this.#failed(error, 'stored state cannot be read yet');
         await clock.sleep(backoff(failures), signal);

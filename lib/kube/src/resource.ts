@@ -8,6 +8,15 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
+function coreKind(kind: string, resource: string): Resource {
+  return { apiVersion: 'v1', resource, kind, namespaced: true };
+}
+
+export const configMapResource = coreKind('ConfigMap', 'configmaps');
+export const podResource = coreKind('Pod', 'pods');
+export const secretResource = coreKind('Secret', 'secrets');
+export const serviceResource = coreKind('Service', 'services');
+
 /** API path of all objects of a kind, or of those in one namespace. */
 export function collectionPath({ apiVersion, resource }: Resource, namespace?: string): string {
   const root = apiVersion.includes('/') ? '/apis' : '/api';

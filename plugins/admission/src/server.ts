@@ -107,9 +107,9 @@ function demands({ ca }: Credentials): { readonly requestCert?: true; readonly r
   return ca === undefined ? {} : { requestCert: true, rejectUnauthorized: true };
 }
 
-type Context = Pick<Credentials, 'cert' | 'key' | 'ca'> & { readonly minVersion: 'TLSv1.2' };
+type TlsContext = Pick<Credentials, 'cert' | 'key' | 'ca'> & { readonly minVersion: 'TLSv1.2' };
 
-function contextOf({ cert, key, ca }: Credentials): Context {
+function contextOf({ cert, key, ca }: Credentials): TlsContext {
   // Supported API servers speak TLS 1.3, but proxies in front of the webhook may not.
   return { cert, key, ca, minVersion: 'TLSv1.2' };
 }

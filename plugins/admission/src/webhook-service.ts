@@ -1,15 +1,6 @@
 import { Refused } from '@haptic/core/contract';
-import {
-  FIELD_MANAGER,
-  getObject,
-  mergeObject,
-  type CallOptions,
-  type KubeApi,
-  type Resource,
-  type Manifest,
-} from '@haptic/kube';
+import { FIELD_MANAGER, getObject, mergeObject, serviceResource, type CallOptions, type KubeApi, type Manifest } from '@haptic/kube';
 
-const services: Resource = { apiVersion: 'v1', resource: 'services', kind: 'Service', namespaced: true };
 
 /**
  * Sets `publishNotReadyAddresses` of the webhook's Service to `isWanted`, and returns whether the Service changed. Normally it is false,
@@ -22,7 +13,7 @@ export async function askUnready(
   isWanted: boolean,
   options: CallOptions,
 ): Promise<boolean> {
-  const key = { resource: services, namespace, name };
+  const key = { resource: serviceResource, namespace, name };
   const service = await getObject(api, key, options);
   if (service === undefined) {
     throw new Refused(`the Service ${namespace}/${name} of the webhook does not exist`);

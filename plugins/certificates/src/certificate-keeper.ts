@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { Cancelled, Outage, Retry, type Clock, type Log, type Meter } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import { Backoff, refusalOf } from '@haptic/kube';
 import { writeFiles } from './certificate-files.ts';
 import { secretName, textsOf, type FoundSecrets, type InstallationSecrets } from './installation-secrets.ts';
@@ -84,7 +85,7 @@ export class CertificateKeeper {
       return undefined;
     } catch (error) {
       if (error instanceof Cancelled) return undefined;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = messageOf(error);
       this.#problem = message;
       const reason = refusalOf(error) === undefined ? (error as Error).name : message;
       if (this.#outage.isNews(reason)) log.warn({ err: error }, 'the certificates are not complete');

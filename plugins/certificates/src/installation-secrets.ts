@@ -1,19 +1,8 @@
 import { Retry, type KubeObject } from '@haptic/core/contract';
-import {
-  configResource,
-  createObject,
-  getObject,
-  isApiError,
-  objectPath,
-  replaceObject,
-  type KubeApi,
-  type Resource,
-  type Manifest,
-} from '@haptic/kube';
+import { configResource, createObject, getObject, isApiError, objectPath, replaceObject, secretResource, type KubeApi, type Manifest } from '@haptic/kube';
 import type { Renewal, SideSecret, Situation } from './next-renewal.ts';
 import type { Texts } from './side-certificate.ts';
 
-const secrets: Resource = { apiVersion: 'v1', resource: 'secrets', kind: 'Secret', namespaced: true };
 
 /** When a CA was last added to `ca.crt`. */
 const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';
@@ -136,7 +125,7 @@ export class InstallationSecrets {
 
   #key(use: SecretUse) {
     const { namespace, name } = this.#options;
-    return { resource: secrets, namespace, name: secretName(name, use) };
+    return { resource: secretResource, namespace, name: secretName(name, use) };
   }
 
   async #put(
@@ -160,7 +149,7 @@ export class InstallationSecrets {
     const options = { signal, timeout: TIMEOUT_MS };
     const secret = { type, metadata, data } satisfies Manifest['Secret'];
     try {
-      if (before === undefined) await createObject(api, secrets, secret, options);
+      if (before === undefined) await createObject(api, secretResource, secret, options);
       else await replaceObject(api, this.#key(use), { ...before, metadata, data }, options);
       return true;
     } catch (error) {

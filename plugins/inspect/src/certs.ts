@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
+import { compareText } from '@haptic/collections';
 import { describeRef, type CrtListLine, type FileEntry, type ObjectRef } from '@haptic/core/contract';
 import { readKeyPair } from '@haptic/routing';
 import type { Served } from './served.ts';
 import type { Serving } from './subject.ts';
-import { compareText } from './wording.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -1,3 +1,4 @@
+import { compareText } from '@haptic/collections';
 import { describeRef } from '@haptic/core/contract';
 import {
   backendName,
@@ -10,7 +11,6 @@ import {
 import type { RouteRow, TargetRow } from './route-row.ts';
 import type { Served } from './served.ts';
 import { streamRows } from './streams.ts';
-import { compareText } from './wording.ts';
 
 /** Lists the served routes, sorted by host and path. `search` filters by a substring of host plus path, of a target or of the object. */
 export function routes(served: Served, search: string): { readonly routes: readonly RouteRow[] } {

@@ -16,10 +16,6 @@ export function printable(text: string): string {
   );
 }
 
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
-}
-
 /** Quotes a word for a shell. Users paste suggested commands, and names from files are not validated by an API server. */
 export function shellWord(word: string): string {
   return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -1,17 +1,7 @@
 import { isIP } from 'node:net';
 import { type FoundPod, type KubeObject, z, type PluginContext } from '@haptic/core/contract';
-import {
-  countRestarts,
-  keepByName,
-  refusalOf,
-  Reflector,
-  type ApiError,
-  type KubeConnection,
-  type ReflectorEvent,
-  type Resource,
-} from '@haptic/kube';
+import { countRestarts, keepByName, podResource, Reflector, refusalOf, type ApiError, type KubeConnection, type ReflectorEvent } from '@haptic/kube';
 
-const pods: Resource = { apiVersion: 'v1', resource: 'pods', kind: 'Pod', namespaced: true };
 
 /** Large or frequently changing fields that do not affect the address of a pod. */
 const IGNORED = [
@@ -94,7 +84,7 @@ export class PodWatch {
     };
     return new Reflector({
       api,
-      resource: pods,
+      resource: podResource,
       namespace,
       labelSelector,
       ignoreFields: IGNORED,

@@ -160,14 +160,14 @@ export class RouteCompiler {
   }
 }
 
-type Outcome = PreparedRoute | Shadowed;
-const isPrepared = (outcome: Outcome) => 'route' in outcome;
-const isShadowed = (outcome: Outcome) => 'reason' in outcome;
+type Preparation = PreparedRoute | Shadowed;
+const isPrepared = (outcome: Preparation) => 'route' in outcome;
+const isShadowed = (outcome: Preparation) => 'reason' in outcome;
 
 /** The stand-ins of invalid routes, by their reports. */
-const standIns = new WeakMap<Outcome, PreparedRoute | undefined>();
+const standIns = new WeakMap<Preparation, PreparedRoute | undefined>();
 
-function prepared(route: Route): Outcome {
+function prepared(route: Route): Preparation {
   const result = prepareRoute(route);
   if (!('problem' in result)) return result;
   const standIn = standInForInvalid(route);
@@ -176,7 +176,7 @@ function prepared(route: Route): Outcome {
   return report;
 }
 
-function placed(one: PreparedRoute, listeners: Listeners): Outcome {
+function placed(one: PreparedRoute, listeners: Listeners): Preparation {
   if (listeners.serves(one.route.listener, one.covering)) return one;
   return dropped(one.route, 'OtherListener', 'a more specific listener of its port serves the host');
 }

@@ -21,7 +21,7 @@ export { RouteCompiler, type CompiledRoutes, type RoutesToCompile } from './comp
 export type { CertificateClaim, SecureHost } from './certificates/claim.ts';
 export type { ClientCertificates, HostTls, TlsVersion } from './certificates/host-tls.ts';
 export { keyTypeRank, MOST_EXCEPTIONS } from './certificates/exceptions.ts';
-export { compareText } from './match/precedence.ts';
+export { compareText } from '@haptic/collections';
 export { longestDuration } from './features/value-schemas.ts';
 export { ServiceSlices } from './backends/service-slices.ts';
 export { LAST_GOOD_CERTIFICATES, type LastGood } from './certificates/last-good.ts';

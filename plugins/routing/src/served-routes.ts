@@ -1,3 +1,4 @@
+import { compareText } from '@haptic/collections';
 import { serviceKey, type GlobalInput, type ServiceKey } from '@haptic/core/contract';
 import type { HostPattern } from './model/host.ts';
 import type { Destination, PathPattern, Route, Target } from './model/route.ts';
@@ -27,7 +28,7 @@ export function servedRoutes(sources: ReadonlyMap<string, RouteSource>): ServedR
     list(input) {
       const routes = [...sources.values()].flatMap((source) => source.routes(input).routes);
       const lines = new Map(routes.map((route) => [lineKey(route), servedRoute(route)]));
-      return [...lines.values()].toSorted((a, b) => compare(a.host, b.host) || compare(a.path, b.path));
+      return [...lines.values()].toSorted((a, b) => compareText(a.host, b.host) || compareText(a.path, b.path));
     },
   };
 }
@@ -66,8 +67,4 @@ function destinationText(to: Destination): string {
   if (to.kind === 'redirect') return `${to.redirect.code} redirect`;
   const { namespace, service, port } = to.backend;
   return `${namespace}/${service}:${port}`;
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
 }

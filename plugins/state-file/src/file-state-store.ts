@@ -1,13 +1,10 @@
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Bug, Cancelled, nameOfNewer, Retry, type StateStore } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 
 /** Valid document names, which become file names. They come from our code, never from users, so a mismatch is a bug. */
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
 
 async function readIfThere(path: string): Promise<string | undefined> {
   try {

@@ -1,15 +1,9 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { deleteObject, getObject, type KubeApi, type Resource } from '@haptic/kube';
+import { configMapResource, deleteObject, getObject, type KubeApi } from '@haptic/kube';
 
 /** Current leader term. A new leader writes it first, which invalidates the resourceVersion of its predecessor's late requests. */
 export const TERM = 'haproxy-haptic.org/term';
 
-const configMaps: Resource = {
-  apiVersion: 'v1',
-  resource: 'configmaps',
-  kind: 'ConfigMap',
-  namespaced: true,
-};
 
 export interface FormerConfigMapOptions {
   readonly api: KubeApi;
@@ -48,7 +42,7 @@ export class FormerConfigMap {
   }
 
   get #key() {
-    return { resource: configMaps, namespace: this.#options.namespace, name: this.#options.name };
+    return { resource: configMapResource, namespace: this.#options.namespace, name: this.#options.name };
   }
 }
 

@@ -1,19 +1,9 @@
 import { Bug, Cancelled, Refused, Retry, type KubeObject, type StateStore } from '@haptic/core/contract';
-import {
-  createObject,
-  FIELD_MANAGER,
-  getObject,
-  isApiError,
-  mergeObject,
-  refusalOf,
-  type KubeApi,
-  type Resource,
-  type Manifest,
-} from '@haptic/kube';
+import { messageOf } from '@haptic/core/tools';
+import { createObject, FIELD_MANAGER, getObject, isApiError, mergeObject, refusalOf, secretResource, type KubeApi, type Manifest } from '@haptic/kube';
 import { checkSum, documentOf, replacingData, type DocumentData } from './document-data.ts';
 import { FormerConfigMap, isNewer, secretData, TERM } from './former-config-map.ts';
 
-const secrets: Resource = { apiVersion: 'v1', resource: 'secrets', kind: 'Secret', namespaced: true };
 
 /** Document names are constants of this project, and valid keys of a Secret. */
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;
@@ -118,7 +108,7 @@ export class SecretStore implements StateStore {
   }
 
   get #key() {
-    return { resource: secrets, namespace: this.#options.namespace, name: this.#options.name };
+    return { resource: secretResource, namespace: this.#options.namespace, name: this.#options.name };
   }
 
   /** Returns false if another process changed the Secret first. */
@@ -157,7 +147,7 @@ export class SecretStore implements StateStore {
         metadata: { namespace, name, annotations },
         data: present(data),
       } satisfies Manifest['Secret'];
-      return createObject(api, secrets, object, options);
+      return createObject(api, secretResource, object, options);
     }
     const { uid, resourceVersion } = found.metadata;
     const fields = { metadata: { uid, resourceVersion, annotations }, data } satisfies Manifest['Secret'];
@@ -229,7 +219,7 @@ export class SecretStore implements StateStore {
     } catch (error) {
       if (error instanceof Cancelled || error instanceof Retry) throw error;
       if (isApiError(error, 409) || isApiError(error, 404)) throw error;
-      const problem = `${this.#place} cannot be ${what}: ${error instanceof Error ? error.message : String(error)}`;
+      const problem = `${this.#place} cannot be ${what}: ${messageOf(error)}`;
       if (refusalOf(error) !== undefined || isApiError(error, 422)) this.#refusals.set(what, problem);
       if (isApiError(error, 403) || isApiError(error, 422)) throw new Refused(problem);
       throw new Retry(`${this.#place} cannot be reached`, { cause: error });

@@ -6,6 +6,7 @@ import type { z } from 'zod';
 import { PluginError } from '../../contract/errors.ts';
 import { didYouMean } from '../../contract/nearest.ts';
 import type { PluginDefinition } from '../../contract/plugin.ts';
+import { messageOf } from '../../tools/as-error.ts';
 import { systemClock } from '../clock.ts';
 import { withDeadline } from '../../tools/deadline.ts';
 import { checkDefinition } from '../definition.ts';
@@ -43,7 +44,7 @@ export async function importPlugin<H>(
       clock: systemClock,
     });
   } catch (cause) {
-    const text = cause instanceof Error ? cause.message : String(cause);
+    const text = messageOf(cause);
     throw new PluginError('PLUGIN_IMPORT', use, `cannot be imported: ${text}`, { cause });
   }
   return { plugin: checkDefinition<H>(use, module.default), version: versionOf(url) };

@@ -1,5 +1,5 @@
 import { Refused, type ConfigSource, type KubeObject } from '@haptic/core/contract';
-import { configResource, libraryResource, type Resource } from '@haptic/kube';
+import { configMapResource, configResource, libraryResource, type Resource } from '@haptic/kube';
 import { configSet } from '@haptic/source-crd';
 
 export interface Container {
@@ -42,12 +42,6 @@ export interface Installation {
 export type Lookup = (resource: Resource, name: string) => Promise<KubeObject | undefined>;
 
 export const CONTROLLER = 'controller';
-const configMaps: Resource = {
-  apiVersion: 'v1',
-  resource: 'configmaps',
-  kind: 'ConfigMap',
-  namespaced: true,
-};
 
 export function controllerOf({ containers }: PodSpec): Container {
   const found = containers.find(({ name }) => name === CONTROLLER);

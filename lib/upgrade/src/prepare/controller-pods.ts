@@ -1,5 +1,5 @@
 import type { KubeObject } from '@haptic/core/contract';
-import { collectionPath, type KubeApi, type Resource } from '@haptic/kube';
+import { collectionPath, podResource, type KubeApi, type Resource } from '@haptic/kube';
 import { CONTROLLER, controllerOf, type PodSpec, type Workload } from '../preflight/installation.ts';
 
 export interface ControllerPod {
@@ -24,7 +24,6 @@ interface Pod extends KubeObject {
   };
 }
 
-const pods: Resource = { apiVersion: 'v1', resource: 'pods', kind: 'Pod', namespaced: true };
 const replicaSets: Resource = {
   apiVersion: 'apps/v1',
   resource: 'replicasets',

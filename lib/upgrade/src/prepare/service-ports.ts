@@ -1,5 +1,5 @@
 import { z } from '@haptic/core/contract';
-import { getObject, mergeObject, type KubeApi, type Resource, type Manifest } from '@haptic/kube';
+import { getObject, mergeObject, serviceResource, type KubeApi, type Manifest } from '@haptic/kube';
 import { fieldManager, ownersOf, releaseFields } from './field-owner.ts';
 
 const Port = z.looseObject({
@@ -21,7 +21,6 @@ export const Service = z.object({
 });
 export type Service = z.output<typeof Service>;
 
-const resource: Resource = { apiVersion: 'v1', resource: 'services', kind: 'Service', namespaced: true };
 /** Time limit for the patch and for giving up its fields, which ignore cancellation. */
 const WRITE_MS = 20_000;
 
@@ -35,7 +34,7 @@ export async function mendPorts(
   { metadata: { name, namespace, annotations }, spec }: Service,
   stop: AbortSignal,
 ): Promise<'absent' | 'unchanged' | 'mended'> {
-  const key = { resource, namespace, name };
+  const key = { resource: serviceResource, namespace, name };
   const live = await getObject(api, key, { signal: stop });
   if (live === undefined) return 'absent';
   // An earlier run may have been killed after its patch.

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf, TimeLimit } from '@haptic/core/tools';
 import type { Dispatcher } from 'undici';
 import {
   answerWithStateSchema,
@@ -16,7 +17,6 @@ import {
   type Prelude,
 } from '@haptic/agent/protocol';
 import type { WorkerQuery, WorkerReading } from '@haptic/core/contract';
-import { TimeLimit } from '@haptic/core/tools';
 import type { z } from 'zod';
 import { AgentConnections, type AgentResponse, type ConnectionTarget } from './agent-connections.ts';
 
@@ -143,7 +143,7 @@ export class AgentClient {
       });
     } catch (error) {
       signal.throwIfAborted();
-      throw new AgentUnreachable(error instanceof Error ? error.message : String(error), { cause: error });
+      throw new AgentUnreachable(messageOf(error), { cause: error });
     }
   }
 }

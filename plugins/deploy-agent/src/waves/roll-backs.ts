@@ -1,9 +1,10 @@
 import type { Log, Outcome } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import type { PodSession } from '../pods/pod-session.ts';
 import type { Waves } from './waves.ts';
 
 export function unreachable(pod: string, reasons: readonly string[], error: unknown): Outcome {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return { pod, result: 'unreachable', reasons, message, durationMs: 0 };
 }
 

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { compareText } from '@haptic/collections';
 import { describeRef, redactText } from '@haptic/core/contract';
 import { backendName, explainFeatures, servedRoute, type Route } from '@haptic/routing';
 import { matchText, routesInForce, targetsOf } from '../routes.ts';
 import type { Served } from '../served.ts';
 import { streamRows } from '../streams.ts';
-import { compareText, listed } from '../wording.ts';
+import { listed } from '../wording.ts';
 import { hostTlsChanges } from './host-tls.ts';
 import { changeOf, type FileChange } from './text.ts';
 

@@ -1,5 +1,5 @@
 import type { KubeObject, PluginContext } from '@haptic/core/contract';
-import { countRestarts, Reflector, type KubeApi } from '@haptic/kube';
+import { countRestarts, Reflector, serviceResource, type KubeApi } from '@haptic/kube';
 import { addressesOf, type Address } from './address.ts';
 
 export interface ServiceAddressesOptions extends Pick<PluginContext, 'clock' | 'log' | 'meter'> {
@@ -26,7 +26,7 @@ export class ServiceAddresses {
     this.#reflector = new Reflector({
       api,
       namespace: service.namespace,
-      resource: { apiVersion: 'v1', resource: 'services', kind: 'Service', namespaced: true },
+      resource: serviceResource,
       fieldSelector: `metadata.name=${service.name}`,
       observe: countRestarts(meter, 'services'),
       handler: {

@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import {
   Cancelled,
   Retry,
@@ -218,15 +219,10 @@ export class TermEvents {
 }
 
 /** Caches each warning's digest and Event, since most warnings carry over from one render to the next. */
-const descriptions = new WeakMap<PlannedEvent, readonly [digest: string, Occurrence]>();
-
-function described(event: PlannedEvent): readonly [string, Occurrence] {
-  if (!descriptions.has(event)) {
-    const occurrence = plannedOccurrence(event);
-    descriptions.set(event, [digestOf(occurrence), occurrence]);
-  }
-  return descriptions.get(event)!;
-}
+const described = perObject((event: PlannedEvent): readonly [digest: string, Occurrence] => {
+  const occurrence = plannedOccurrence(event);
+  return [digestOf(occurrence), occurrence];
+});
 
 function byDigest(occurrences: readonly Occurrence[]): Standing {
   return new Map(occurrences.map((occurrence) => [digestOf(occurrence), occurrence]));

@@ -1,4 +1,5 @@
 import type { ConfigVersion, JsonObject, Log } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import type { KubeConnection, Occurrence } from '@haptic/kube';
 import { configRef } from '../names.ts';
 import { Attempts, isPassing } from '../writing/attempts.ts';
@@ -129,7 +130,7 @@ export class ResourceWriter {
   }
 
   #problemOf(name: string, error: unknown): Occurrence {
-    const words = error instanceof Error ? error.message : String(error);
+    const words = messageOf(error);
     return {
       regarding: configRef(this.#config!),
       type: 'Warning',

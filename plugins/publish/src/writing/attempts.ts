@@ -1,4 +1,5 @@
 import { Cancelled, type Log, Retry } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import { refusalOf, type ApiError, isApiError } from '@haptic/kube';
 import { isUnanswered, ObjectsFailed } from './later.ts';
 
@@ -72,7 +73,7 @@ export class FailureLog {
 
   /** @param about Subject of the failure. @param sentence Constant message for the log. */
   report(about: string, error: unknown, sentence: string): void {
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     // Treat all conflicts as the same failure, since their messages differ in the resourceVersion.
     const key = isApiError(error, 409) ? 'conflict' : text;
     if (this.#logged.get(about) === key) return;

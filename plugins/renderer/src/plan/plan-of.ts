@@ -1,3 +1,4 @@
+import { ChunkedList, perObject } from '@haptic/collections';
 import {
   PLAN_ROWS,
   rowChunksOf,
@@ -8,18 +9,15 @@ import {
   type Section,
 } from '@haptic/core/contract';
 import { frozenRecord } from '@haptic/core/tools';
-import { ChunkedList } from '@haptic/collections';
 import { withLazyArrays } from './lazy-arrays.ts';
 
-const records = new WeakMap<object, object>();
+const recordOf = perObject((rows: readonly (readonly [string, object])[]) => frozenRecord<object>(rows));
 
 function builtOnUse(name: LargeRecord): PropertyDescriptor {
   return {
     enumerable: true,
     get(this: RenderPlan) {
-      const rows = rowsOf(this, name);
-      if (!records.has(rows)) records.set(rows, frozenRecord<object>(rows));
-      return records.get(rows);
+      return recordOf(rowsOf(this, name));
     },
   };
 }

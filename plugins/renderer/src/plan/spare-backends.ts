@@ -1,3 +1,4 @@
+import { changesIn, keyOfRow, perObject, SortedTable, splices, type Equality, type Splice } from '@haptic/collections';
 import {
   backendOf,
   RETAINED_PROFILE,
@@ -6,7 +7,6 @@ import {
   type RenderPlan,
 } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
-import { changesIn, keyOfRow, SortedTable, splices, type Equality, type Splice } from '@haptic/collections';
 import type { EntryDeclaration } from '../templates/output.ts';
 import type { BuiltBackend, BuiltProfile, BuiltSection } from './backend-section.ts';
 import { byteLength } from './text-facts.ts';
@@ -109,12 +109,7 @@ const LOADED: Equality<Row> = {
     name === other && a.profile === b.profile && a.shape === b.shape && a.spareFor === b.spareFor,
 };
 
-const rows = new WeakMap<Spare, Row>();
-
-function rowOf(spare: Spare): Row {
-  if (!rows.has(spare)) rows.set(spare, [spare.section.name, spare.record]);
-  return rows.get(spare)!;
-}
+const rowOf = perObject((spare: Spare): Row => [spare.section.name, spare.record]);
 
 function namesOfSpares(profiles: Iterable<string>, count: number): ReadonlySet<string> {
   const names = new Set<string>();

@@ -1,9 +1,8 @@
 import { isIP } from 'node:net';
+import { compareText, flatText } from '@haptic/collections';
 import type { Server } from '@haptic/core/contract';
-import { flatText } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import type { Endpoint, EndpointSlice, Service } from '../model/kube-objects.ts';
-import { compareText } from '../match/precedence.ts';
 import type { ServicePort } from '../model/service-port.ts';
 
 /** HAProxy's limit for a guid. */
@@ -11,7 +10,7 @@ const longestGuid = 127;
 const serverName = /^[A-Za-z0-9_.:-]{1,253}$/;
 
 /** An endpoint that may become a server. */
-interface Candidate {
+interface ServerCandidate {
   readonly name: string;
   readonly address: string;
   readonly port: number;
@@ -60,7 +59,7 @@ function ofOneFamily(
   service: Service,
   port: ServicePort,
   slices: readonly EndpointSlice[],
-): readonly Candidate[] {
+): readonly ServerCandidate[] {
   const families = new Set([...(service.spec.ipFamilies ?? []), 'IPv4', 'IPv6']);
   for (const family of families) {
     const candidates = slices
@@ -71,7 +70,7 @@ function ofOneFamily(
   return [];
 }
 
-function candidatesOf(slice: EndpointSlice, servicePort: ServicePort): readonly Candidate[] {
+function candidatesOf(slice: EndpointSlice, servicePort: ServicePort): readonly ServerCandidate[] {
   const wanted = servicePort.name ?? '';
   const protocol = servicePort.protocol ?? 'TCP';
   const port = (slice.ports ?? []).find(
@@ -81,7 +80,7 @@ function candidatesOf(slice: EndpointSlice, servicePort: ServicePort): readonly 
   return (slice.endpoints ?? []).flatMap((endpoint) => candidateOf(endpoint, port) ?? []);
 }
 
-function candidateOf({ addresses, conditions, targetRef }: Endpoint, port: number): Candidate | undefined {
+function candidateOf({ addresses, conditions, targetRef }: Endpoint, port: number): ServerCandidate | undefined {
   const [address] = addresses;
   if (address === undefined || isIP(address) === 0) return undefined;
   const ready = conditions.ready ?? true;
@@ -94,7 +93,7 @@ function candidateOf({ addresses, conditions, targetRef }: Endpoint, port: numbe
 }
 
 /** Orders the endpoints of a pod that is listed twice: ready before terminating, then by address. */
-function preferredFirst(a: Candidate, b: Candidate): number {
+function preferredFirst(a: ServerCandidate, b: ServerCandidate): number {
   return (
     Number(b.ready) - Number(a.ready) ||
     compareText(a.name, b.name) ||

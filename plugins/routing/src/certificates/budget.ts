@@ -1,12 +1,12 @@
 import type { Input, List } from '@haptic/collections';
 import type { RouteWarning } from '../service.ts';
-import { compareClaims, warned, type Candidate } from './candidate.ts';
+import { compareClaims, warned, type CertificateCandidate } from './candidate.ts';
 
 /** Keeps as many certificates of each namespace as its budget allows, those of the oldest objects first. */
 export function withinCertificateBudget(
-  candidates: List<Candidate>,
+  candidates: List<CertificateCandidate>,
   budget: Input<number | undefined>,
-): { readonly candidates: List<Candidate>; readonly warnings: List<RouteWarning> } {
+): { readonly candidates: List<CertificateCandidate>; readonly warnings: List<RouteWarning> } {
   const beyond = candidates
     .when(() => budget.value !== undefined)
     .groupBy(({ claim }) => claim.object.namespace)

@@ -10,7 +10,7 @@ import { covers, readKeyPair, type KeyPair } from './key-pair.ts';
 import type { LastGood } from './last-good.ts';
 
 /** A requested certificate whose Secret is valid. The object keeps its identity when the certificate is renewed. */
-export interface Candidate {
+export interface CertificateCandidate {
   readonly claim: CertificateClaim;
   /** Identifies the Secret, and names its file. */
   readonly name: string;
@@ -19,12 +19,12 @@ export interface Candidate {
 }
 
 export interface Valid {
-  readonly candidate: Candidate;
+  readonly candidate: CertificateCandidate;
   readonly secret: KubeObject;
   readonly pair: KeyPair;
 }
 
-export interface Judged {
+export interface CheckedClaim {
   readonly valid?: Valid;
   readonly warning?: RouteWarning;
 }
@@ -37,8 +37,8 @@ export function checkClaim(
   claim: CertificateClaim,
   secret: KubeObject | undefined,
   lastGood: LastGood,
-  before?: Judged,
-): Judged {
+  before?: CheckedClaim,
+): CheckedClaim {
   const servedWith = (which: string): string =>
     `${hostList(claim.hosts)} served with the ${which} certificate`;
   if (secret === undefined) {
@@ -97,7 +97,7 @@ function hostList(hosts: readonly SecureHost[]): string {
 }
 
 /** Orders competing certificates like routes: that of the oldest object comes first. */
-export function compareClaims(a: Candidate, b: Candidate): number {
+export function compareClaims(a: CertificateCandidate, b: CertificateCandidate): number {
   const [left, right] = [a.claim, b.claim];
   return compareObjects(left.object, left.age, right.object, right.age) || left.index - right.index;
 }

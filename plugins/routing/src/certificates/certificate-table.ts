@@ -3,7 +3,7 @@ import { Input, ListInput, WatchInput } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
 import type { RouteWarning } from '../service.ts';
 import { withinCertificateBudget } from './budget.ts';
-import { checkClaim, warned, type Judged, type Valid } from './candidate.ts';
+import { checkClaim, warned, type CheckedClaim, type Valid } from './candidate.ts';
 import type { CertificateClaim } from './claim.ts';
 import { CrtList, DEFAULT, type CrtLines, type NamedLines } from './crt-lines.ts';
 import { exceptionsIn } from './exceptions.ts';
@@ -66,7 +66,7 @@ export class CertificateTable {
   readonly #clock = new Input<{ now: number; nextExpiry: number } | undefined>();
   readonly #below: HostsBelow = (wildcard) => this.#ruleHosts.value(wildcard);
 
-  readonly #judged = this.#claims.map<Judged>((claim, before) => {
+  readonly #judged = this.#claims.map<CheckedClaim>((claim, before) => {
     if (claim.secret === undefined) return undefined;
     const secret = this.#secrets.get(claim.secret.namespace, claim.secret.name);
     return checkClaim(claim, secret, (invalid) => this.#lastGood.value(invalid), before);

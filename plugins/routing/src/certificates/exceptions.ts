@@ -1,5 +1,5 @@
 import { NONE, type Input } from '@haptic/collections';
-import type { Candidate } from './candidate.ts';
+import type { CertificateCandidate } from './candidate.ts';
 import type { Assignment, MayServe } from './hosts.ts';
 import type { HostsBelow } from './rule-hosts.ts';
 import { isWildcard, wildcardOf } from './wildcard.ts';
@@ -10,7 +10,7 @@ const PREFERRED = ['ec', 'rsa'];
 export const MOST_EXCEPTIONS = 1000;
 
 /** Finds the hosts below a wildcard that must not get its certificate. */
-export type ExceptionsOf = (wildcard: string, candidate: Candidate) => readonly string[];
+export type ExceptionsOf = (wildcard: string, candidate: CertificateCandidate) => readonly string[];
 
 /**
  * Finds the hosts to exclude from a wildcard certificate: those whose own certificate would lose to it by key type (HAProxy prefers EC
@@ -44,7 +44,7 @@ export function exceptionsIn(
   };
 }
 
-const rankOf = ({ keyType }: Candidate): number => keyTypeRank(keyType);
+const rankOf = ({ keyType }: CertificateCandidate): number => keyTypeRank(keyType);
 
 /** The lower the rank, the more HAProxy prefers the key type. */
 export function keyTypeRank(keyType: string): number {

@@ -1,4 +1,5 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { perObject } from '@haptic/collections';
 import { digest } from '../model/digest.ts';
 import { featuresProblem } from '../features/registry.ts';
 import { quoted } from '../model/quoted.ts';
@@ -100,13 +101,8 @@ export function wordsOf(keywords: ReadonlyMap<string, string>, minVersion: strin
 
 type Warn = (reason: string, message: string) => void;
 
-const checked = new WeakMap<HostTls, CheckedHostTls>();
-
 /** Validates a host's TLS options and drops those that HAProxy would refuse. Cached per object. */
-export function checkHostTls(wanted: HostTls): CheckedHostTls {
-  if (!checked.has(wanted)) checked.set(wanted, check(wanted));
-  return checked.get(wanted)!;
-}
+export const checkHostTls: (wanted: HostTls) => CheckedHostTls = perObject(check);
 
 function check(wanted: HostTls): CheckedHostTls {
   const warnings: RouteWarning[] = [];

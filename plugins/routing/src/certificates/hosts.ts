@@ -1,13 +1,13 @@
 import { describeRef } from '@haptic/core/contract';
 import { joined, NONE, type Groups, type Input, type List } from '@haptic/collections';
 import type { RouteWarning } from '../service.ts';
-import { compareClaims, warned, type Candidate } from './candidate.ts';
+import { compareClaims, warned, type CertificateCandidate } from './candidate.ts';
 import type { SecureHost } from './claim.ts';
 import type { NamespacesOn } from './rule-hosts.ts';
 import { isWildcard } from './wildcard.ts';
 
 export interface Assigned {
-  readonly candidate: Candidate;
+  readonly candidate: CertificateCandidate;
   /** The hosts for which this certificate was chosen. */
   readonly hosts: readonly SecureHost[];
   readonly warnings: readonly RouteWarning[];
@@ -16,7 +16,7 @@ export interface Assigned {
 /** A certificate for one host. */
 export interface Offer {
   readonly host: string;
-  readonly candidate: Candidate;
+  readonly candidate: CertificateCandidate;
 }
 
 export interface Assignment {
@@ -34,7 +34,7 @@ export type MayServe = (host: string, namespace: string) => boolean;
  * ECDSA certificate displaces an older RSA one.
  */
 export function assignHosts(
-  candidates: List<Candidate>,
+  candidates: List<CertificateCandidate>,
   mayServe: Input<MayServe | undefined>,
   namespacesOn: Input<NamespacesOn>,
 ): Assignment {
@@ -48,7 +48,7 @@ export function assignHosts(
     const users = namespaces.length > 1 ? namespacesOn.value(host) : NONE;
     return namespaces.find((namespace) => users.includes(namespace)) ?? namespaces[0];
   };
-  const stranded = (candidate: Candidate): readonly SecureHost[] =>
+  const stranded = (candidate: CertificateCandidate): readonly SecureHost[] =>
     candidate.hosts.some(({ name }) => isWildcard(name))
       ? strandedHosts(candidate, supplierOf, namespacesOn.value)
       : NONE;
@@ -69,7 +69,7 @@ export function assignHosts(
  * candidate is served for them by name.
  */
 function strandedHosts(
-  candidate: Candidate,
+  candidate: CertificateCandidate,
   supplierOf: (host: string) => string | undefined,
   namespacesOn: NamespacesOn,
 ): readonly SecureHost[] {
@@ -93,11 +93,11 @@ function oldestOfEachNamespace(offers: readonly Offer[]): readonly Offer[] {
   );
 }
 
-function offersOf(candidate: Candidate, hosts: readonly SecureHost[]): readonly Offer[] {
+function offersOf(candidate: CertificateCandidate, hosts: readonly SecureHost[]): readonly Offer[] {
   return hosts.map(({ name }) => ({ host: name, candidate }));
 }
 
-function namespaceOf({ claim }: Candidate): string {
+function namespaceOf({ claim }: CertificateCandidate): string {
   return claim.object.namespace;
 }
 
@@ -117,12 +117,12 @@ function oldestByKeyType(offers: readonly Offer[]): readonly Offer[] {
 }
 
 function assign(
-  candidate: Candidate,
+  candidate: CertificateCandidate,
   hosts: readonly SecureHost[],
   winners: Assignment['winners'],
 ): Assigned {
   const { keyType } = candidate;
-  const winnerOf = ({ name }: SecureHost): Candidate | undefined => {
+  const winnerOf = ({ name }: SecureHost): CertificateCandidate | undefined => {
     const served = winners.get(name);
     // A younger winner of this key type did not beat the candidate: the oldest offer did, by deciding the namespace.
     const winner = served.find(
@@ -142,7 +142,7 @@ function assign(
   };
 }
 
-function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate | undefined): RouteWarning {
+function shadowed(candidate: CertificateCandidate, { name }: SecureHost, winner: CertificateCandidate | undefined): RouteWarning {
   if (winner === undefined) {
     const message = `it is not served for ${name}: the host belongs to another namespace, which had it first`;
     return warned(candidate.claim, 'HostOwned', message).warning;
@@ -155,9 +155,9 @@ function shadowed(candidate: Candidate, { name }: SecureHost, winner: Candidate 
 }
 
 function contested(
-  { claim: { object } }: Candidate,
+  { claim: { object } }: CertificateCandidate,
   { name }: SecureHost,
-  winner: Candidate | undefined,
+  winner: CertificateCandidate | undefined,
 ): readonly RouteWarning[] {
   if (winner === undefined || describeRef(winner.claim.object) === describeRef(object)) return [];
   const message = `it is served for ${name}, for which ${describeRef(object)} names another certificate`;

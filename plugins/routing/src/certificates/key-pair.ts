@@ -1,4 +1,5 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
+import { perObject } from '@haptic/collections';
 import type { KubeObject } from '@haptic/core/contract';
 import { responderOf, type Responder } from './ocsp.ts';
 import { wildcardOf } from './wildcard.ts';
@@ -18,17 +19,8 @@ export interface KeyPair {
 
 export type ReadKeyPair = KeyPair | { readonly problem: string };
 
-const read = new WeakMap<KubeObject, ReadKeyPair>();
-
 /** Reads the certificate of a Secret, or returns the result of the last call for the same object. */
-export function readKeyPair(secret: KubeObject): ReadKeyPair {
-  let result = read.get(secret);
-  if (result === undefined) {
-    result = parse(secret);
-    read.set(secret, result);
-  }
-  return result;
-}
+export const readKeyPair: (secret: KubeObject) => ReadKeyPair = perObject(parse);
 
 /** Matches a complete PEM block. Like OpenSSL, it ignores a block that begins on the line where another one ends. */
 const PEM_BLOCK = /^-----BEGIN ([A-Z0-9 ]+)-----[ \t]*$[^-]+^-----END \1-----[ \t]*$/gm;

@@ -1,6 +1,6 @@
 import { joined, NONE, type Input, type List } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
-import type { Candidate } from './candidate.ts';
+import type { CertificateCandidate } from './candidate.ts';
 import type { CertificateClaim } from './claim.ts';
 import type { MayServe } from './hosts.ts';
 import type { HostsBelow, NamespacesOn } from './rule-hosts.ts';
@@ -8,7 +8,7 @@ import { isWildcard, wildcardOf } from './wildcard.ts';
 
 /** Map entries that say which hosts have a certificate (`yes`). A host without one under a `yes` wildcard gets `no`. */
 export function secureHosts(
-  candidates: List<Candidate>,
+  candidates: List<CertificateCandidate>,
   claims: List<CertificateClaim>,
   mayServe: Input<MayServe | undefined>,
   namespacesOn: Input<NamespacesOn>,
@@ -39,7 +39,7 @@ export function secureHosts(
  * if that lost, the host has the winner's.
  */
 function entriesOf(
-  { claim: { object }, hosts }: Pick<Candidate, 'claim' | 'hosts'>,
+  { claim: { object }, hosts }: Pick<CertificateCandidate, 'claim' | 'hosts'>,
   mayServe: MayServe | undefined,
   namespacesOn: NamespacesOn,
 ): readonly MapEntry[] {

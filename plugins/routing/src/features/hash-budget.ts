@@ -1,7 +1,6 @@
+import { compareText, NONE } from '@haptic/collections';
 import { describeRef, type ObjectRef } from '@haptic/core/contract';
-import { NONE } from '@haptic/collections';
 import type { MapEntry } from '../model/map-entry.ts';
-import { compareText } from '../match/precedence.ts';
 import type { RouteWarning } from '../service.ts';
 
 /** `settings.features.passwordHashes`: how many bcrypt hashes of cost 10 the userlist may have. */

@@ -1,18 +1,8 @@
+import { compareText, Input, lastResult, ListInput, NONE, optionalWatch, sameItems, WatchInput, type List } from '@haptic/collections';
 import { positiveDuration, Refused, type GlobalInput, type JsonObject, type KubeObject, type MergedConfig } from '@haptic/core/contract';
 import { z } from 'zod';
-import {
-  Input,
-  lastResult,
-  ListInput,
-  NONE,
-  optionalWatch,
-  sameItems,
-  WatchInput,
-  type List,
-} from '@haptic/collections';
 import type { RoutedBackend } from '../backends/backends.ts';
 import type { MapEntry } from '../model/map-entry.ts';
-import { compareText } from '../match/precedence.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 import {
   hasFirstRouter,

@@ -1,5 +1,5 @@
+import { compareText } from '@haptic/collections';
 import type { ObjectRef } from '@haptic/core/contract';
-import { compareText } from './precedence.ts';
 import type { RouteWarning } from '../service.ts';
 import type { Shadowed } from './shadow.ts';
 

@@ -1,3 +1,4 @@
+import { compareText } from '@haptic/collections';
 import type { ObjectRef } from '@haptic/core/contract';
 import type { PreparedRoute } from './prepared-route.ts';
 
@@ -52,10 +53,5 @@ function lengthOf({ route, pathKey }: PreparedRoute): number {
 
 // Not `a - b`: routes without a creation time have the age Infinity, and Infinity - Infinity is NaN.
 function compareNumbers(a: number, b: number): number {
-  return a === b ? 0 : a < b ? -1 : 1;
-}
-
-/** Compares code units, which does not depend on the locale. */
-export function compareText(a: string, b: string): number {
   return a === b ? 0 : a < b ? -1 : 1;
 }

@@ -186,17 +186,17 @@ function frozen(entries: readonly MapEntry[]): readonly MapEntry[] {
   return orBefore(entries.map((entry) => Object.freeze(entry)));
 }
 
-type Candidate = PreparedRoute | 'regexes';
+type Contender = PreparedRoute | 'regexes';
 
 /** The routes that may answer a request for this key, in order, up to the first one without conditions. */
-function candidatesOf(pathKey: string, { paths, regexes, late }: Keyed): readonly Candidate[] {
+function candidatesOf(pathKey: string, { paths, regexes, late }: Keyed): readonly Contender[] {
   const at = (key: string): readonly PreparedRoute[] =>
     key === '/' && late.length > 0 ? [...late, ...(paths.get(key) ?? [])] : (paths.get(key) ?? []);
   const known = late.length === 0 ? paths : { has: (key: string) => key === '/' || paths.has(key) };
   const own = at(pathKey);
-  const patterns: readonly Candidate[] = regexes.length === 0 ? [] : ['regexes'];
+  const patterns: readonly Contender[] = regexes.length === 0 ? [] : ['regexes'];
   const exact = pathKey.endsWith('?');
-  const candidates: Candidate[] = exact ? [...own, ...patterns] : [...patterns, ...own];
+  const candidates: Contender[] = exact ? [...own, ...patterns] : [...patterns, ...own];
   let key = parentPrefix(pathKey, known);
   while (key !== undefined && !candidates.some(isUnconditional)) {
     candidates.push(...at(key));
@@ -206,7 +206,7 @@ function candidatesOf(pathKey: string, { paths, regexes, late }: Keyed): readonl
   return end < 0 ? candidates : candidates.slice(0, end + 1);
 }
 
-function isUnconditional(candidate: Candidate): boolean {
+function isUnconditional(candidate: Contender): boolean {
   return candidate !== 'regexes' && candidate.conditions === '' && !isLate(candidate);
 }
 
@@ -217,7 +217,7 @@ function sharedRegexes(regexes: readonly PreparedRoute[]): DecisionList | undefi
 }
 
 function listOf(
-  candidates: readonly Candidate[],
+  candidates: readonly Contender[],
   keyed: Keyed,
   regexes: DecisionList | undefined,
 ): { readonly list: DecisionList; readonly routes: readonly PreparedRoute[] } {

@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import type { CrtListLine, RenderPlan } from '@haptic/core/contract';
 import { hasDistinctFilters } from '../crt-index.ts';
 
@@ -54,13 +55,12 @@ export interface LineBeforeEqual {
 export function linesBeforeEquals(lists: CrtLists): readonly LineBeforeEqual[] {
   return Object.values(lists).flatMap(({ lines }) => {
     if (hasDistinctFilters(lines)) return [];
-    if (!known.has(lines)) known.set(lines, beforeEqualsIn(lines));
-    return known.get(lines)!;
+    return knownBeforeEquals(lines);
   });
 }
 
 /** Cached per array of lines, which stays the same object when a certificate is renewed. */
-const known = new WeakMap<readonly CrtListLine[], readonly LineBeforeEqual[]>();
+const knownBeforeEquals = perObject(beforeEqualsIn);
 
 function beforeEqualsIn(lines: readonly CrtListLine[]): readonly LineBeforeEqual[] {
   const found: LineBeforeEqual[] = [];

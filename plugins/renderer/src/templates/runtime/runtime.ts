@@ -10,6 +10,7 @@ import {
   type Contents,
   type JsonObject,
 } from '@haptic/core/contract';
+import { messageOf } from '@haptic/core/tools';
 import type { KnownGlobal } from '../names/known.ts';
 import { DeclarationLog } from './declaration-log.ts';
 import { Declarations } from './declarations.ts';
@@ -201,7 +202,7 @@ function guarded<T>(run: () => T, site: number, what: string): T {
     return run();
   } catch (error) {
     if (error instanceof SiteError || error instanceof DeadlinePassed) throw error;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     throw new SiteError(site, `${what}: ${message}`, { cause: error });
   }
 }
