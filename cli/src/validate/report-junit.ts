@@ -1,8 +1,9 @@
 import type { TestReport, TestResult } from '@haptic/core/validation-tests';
 import type { ValidatorStatus } from '@haptic/presets/validator-status';
+import xml, { type XMLElement } from 'xmlbuilder';
 import { problemLines } from './report-text.ts';
 
-type Outcome = {
+type CaseProblem = {
   readonly kind: 'failure' | 'error' | 'skipped';
   readonly message: string;
   readonly text: string;
@@ -11,7 +12,7 @@ type Outcome = {
 interface Case {
   readonly name: string;
   readonly seconds: number;
-  readonly outcome?: Outcome;
+  readonly outcome?: CaseProblem;
 }
 
 interface Suite {
@@ -19,34 +20,7 @@ interface Suite {
   readonly cases: readonly Case[];
 }
 
-/** Characters that XML 1.0 cannot represent. */
-const unwritable =
-  /[\0-\x08\x0B\x0C\x0E-\x1F\uFFFE\uFFFF]|[\uD800-\uDBFF](?![\uDC00-\uDFFF])|(?<![\uD800-\uDBFF])[\uDC00-\uDFFF]/g;
-
-const entities: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  '\n': '&#10;',
-  '\r': '&#13;',
-  '\t': '&#9;',
-};
-
-function text(value: string): string {
-  return value.replaceAll(unwritable, '\uFFFD').replaceAll(/[&<>]/g, (char) => entities[char]!);
-}
-
-function attributes(values: Readonly<Record<string, string | number>>): string {
-  return Object.entries(values)
-    .map(([name, value]) => {
-      const plain = String(value).replaceAll(unwritable, '\uFFFD');
-      return ` ${name}="${plain.replaceAll(/[&<>"\n\r\t]/g, (char) => entities[char]!)}"`;
-    })
-    .join('');
-}
-
-function outcomeOf({ status, reason, assertions }: TestResult, allowSkip: boolean): Outcome | undefined {
+function outcomeOf({ status, reason, assertions }: TestResult, allowSkip: boolean): CaseProblem | undefined {
   const lines = [...(reason === undefined ? [] : [reason]), ...problemLines(assertions)].join('\n');
   const first = reason ?? assertions.find(({ failure }) => failure !== undefined)?.failure;
   switch (status) {
@@ -85,7 +59,7 @@ function suitesOf(report: TestReport, validators: readonly ValidatorStatus[], al
 }
 
 function totals(cases: readonly Case[], seconds: number): Readonly<Record<string, string | number>> {
-  const count = (kind: Outcome['kind']): number =>
+  const count = (kind: CaseProblem['kind']): number =>
     cases.filter(({ outcome }) => outcome?.kind === kind).length;
   return {
     tests: cases.length,
@@ -96,23 +70,16 @@ function totals(cases: readonly Case[], seconds: number): Readonly<Record<string
   };
 }
 
-function caseLines({ name, seconds, outcome }: Case, classname: string): readonly string[] {
-  const open = `    <testcase${attributes({ name, classname, time: seconds.toFixed(3) })}`;
-  if (outcome === undefined) return [`${open}/>`];
-  const { kind, message } = outcome;
-  const type = kind === 'skipped' ? {} : { type: kind };
-  const tag = `      <${kind}${attributes({ message, ...type })}`;
-  const body = outcome.text === '' ? `${tag}/>` : `${tag}>${text(outcome.text)}</${kind}>`;
-  return [`${open}>`, body, '    </testcase>'];
-}
-
-function suiteLines({ name, cases }: Suite): readonly string[] {
-  const seconds = cases.reduce((sum, each) => sum + each.seconds, 0);
-  return [
-    `  <testsuite${attributes({ name, ...totals(cases, seconds) })}>`,
-    ...cases.flatMap((each) => caseLines(each, name)),
-    '  </testsuite>',
-  ];
+function addSuite(root: XMLElement, { name: classname, cases }: Suite): void {
+  const total = cases.reduce((sum, each) => sum + each.seconds, 0);
+  const suite = root.element('testsuite', { name: classname, ...totals(cases, total) });
+  for (const { name, seconds, outcome } of cases) {
+    const element = suite.element('testcase', { name, classname, time: seconds.toFixed(3) });
+    if (outcome === undefined) continue;
+    const { kind, message, text } = outcome;
+    const problem = element.element(kind, { message, ...(kind !== 'skipped' && { type: kind }) });
+    if (text !== '') problem.text(text);
+  }
 }
 
 /** The report in JUnit's XML: a suite for each library or config with tests, and one for external validators. */
@@ -123,10 +90,8 @@ export function junitReport(
 ): string {
   const suites = suitesOf(report, validators, allowSkip);
   const all = suites.flatMap(({ cases }) => cases);
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites${attributes({ name: 'haptic validate', ...totals(all, report.durationMs / 1000) })}>`,
-    ...suites.flatMap(suiteLines),
-    '</testsuites>',
-  ].join('\n');
+  const root = xml.create('testsuites', { encoding: 'UTF-8', invalidCharReplacement: '\uFFFD' });
+  root.attribute({ name: 'haptic validate', ...totals(all, report.durationMs / 1000) });
+  for (const suite of suites) addSuite(root, suite);
+  return root.end({ pretty: true });
 }

@@ -34,6 +34,12 @@ describe('a path', () => {
     ['$.ports[?@.port == 443].names[1]', ['b'], false],
     ['$.ports[?@.names[0] == "a"].name', ['https'], false],
     ['$.ports[?@.name == null]', [], false],
+    ['$.ports[?@.names].port', [443], false],
+    ['$.ports[?@.port > 80 && @.name != "a,b..c($"].port', [443], false],
+    ['$.ports[?@["name"] == "http"].port', [80], false],
+    ['$.ports[1:].port', [443], false],
+    ['$.ports[01].port', [443], true],
+    ['$.metadata.labels.no-such', [], true],
   ])('%s', (text, found, single) => {
     const path = parseJsonPath(text);
     expect(readJsonPath(path, value)).toEqual(found);
@@ -41,19 +47,28 @@ describe('a path', () => {
   });
 
   it.each([
-    ['', 'its end'],
-    ['ports', 'character 1'],
-    ['$.', 'character 2'],
-    ['$..name', 'character 2'],
-    ['$.ports[', 'character 8'],
-    ['$.ports[x]', 'character 8'],
-    ['$.ports[?@.name]', 'character 8'],
-    ['$.ports[?(@.name == "x"]', 'its end'],
-    ['$.ports[?@.name == "x")]', 'its end'],
-    ['$[(@.length-1)]', 'character 2'],
-    [String.raw`$["\x"]`, 'its end'],
-  ])('is not %j', (text, place) => {
-    expect(() => parseJsonPath(text)).toThrow(`is not understood at ${place}: `);
+    ['', 'at its end'],
+    ['ports', 'at character 1'],
+    ['$.', 'at its end'],
+    ['$.ports[', 'at its end'],
+    ['$.ports[x]', 'at character 9'],
+    ['$.ports[?(@.name == "x"]', 'at character 24'],
+    ['$.ports[?@.name == "x")]', 'at character 23'],
+    ['$[(@.length-1)]', ''],
+    [String.raw`$["\x"]`, 'at character 5'],
+    ['$..name', 'with descendants'],
+    ['$[0,0][0,0]', 'with lists of selectors'],
+    ['$[?length(@) > 1]', 'with functions'],
+    ['$[?$.*]', 'with $ in a filter'],
+    ['$[?((@.a))]', 'with nested parentheses'],
+    ['$[?@[?@.a]]', 'with nested brackets'],
+  ])('is not %j', (text, why) => {
+    expect(() => parseJsonPath(text)).toThrow(`${`is not understood ${why}`.trimEnd()}: `);
+  });
+
+  it('may have hyphens in names', () => {
+    const path = parseJsonPath('$.a-b[?@.c-d == "e.f-g"].h');
+    expect(readJsonPath(path, { 'a-b': [{ 'c-d': 'e.f-g', h: 1 }, { h: 2 }] })).toEqual([1]);
   });
 
   it('takes no time that grows faster than its text', () => {

@@ -314,7 +314,7 @@ describe('parseSource', () => {
       test({ type: 'jsonpath', target: 'map:hosts', path: '$..x' }),
       [
         'library base | validationTests.t.assertions.0.target: target "map:hosts" is a text, and a path needs data: k8s:<name>, status:<namespace>/<name>, events or plan',
-        'library base | validationTests.t.assertions.0.path: path "$..x" is not understood at character 2: a path is like $.spec.ports[0].name, $.items[*], $["a.b"] or $.conditions[?@.type == "Ready"].status',
+        'library base | validationTests.t.assertions.0.path: path "$..x" is not understood with descendants: a path is like $.spec.ports[0].name, $.items[*], $["a.b"] or $.conditions[?@.type == "Ready"].status',
       ],
     ],
     [

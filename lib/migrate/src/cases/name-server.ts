@@ -1,24 +1,37 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
+import dns from 'dns-packet';
 
-const A = 1;
-const HEADER_BYTES = 12;
+/** The response code for a name that does not exist. */
+const NXDOMAIN = 3;
+
+/** Undefined for a datagram that is no query. */
+function responseTo(datagram: Buffer, address: () => string): Buffer | undefined {
+  let query: dns.Packet;
+  try {
+    query = dns.decode(datagram);
+  } catch {
+    return undefined;
+  }
+  const [question] = query.questions ?? [];
+  if (question === undefined) return undefined;
+  const { name, type } = question;
+  const exists = !/(?:^|\.)invalid$/.test(name);
+  return dns.encode({
+    type: 'response',
+    id: query.id,
+    flags: dns.RECURSION_DESIRED | dns.RECURSION_AVAILABLE | (exists ? 0 : NXDOMAIN),
+    questions: [question],
+    answers: exists && type === 'A' ? [{ type, name, ttl: 1, data: address() }] : [],
+  });
+}
 
 /** A DNS server on a loopback port. It answers questions for an IPv4 address with the result of `address`, except in `.invalid`. */
 export async function startNameServer(address: () => string): Promise<Socket> {
   const socket = createSocket('udp4');
-  socket.on('message', (query, { port, address: client }) => {
-    // The question ends with its type and class, after a name that ends with an empty label.
-    const end = query.indexOf(0, HEADER_BYTES) + 5;
-    if (end < HEADER_BYTES || end > query.length) return;
-    const exists = !query.includes('\x07invalid\0');
-    const isAnswered = exists && query.readUInt16BE(end - 4) === A;
-    const header = Buffer.from([0x81, exists ? 0x80 : 0x83, 0, 1, 0, Number(isAnswered), 0, 0, 0, 0]);
-    // The answer record: a pointer to the question's name, type A, class IN, TTL 1 s.
-    const record = Buffer.from([0xc0, HEADER_BYTES, 0, A, 0, 1, 0, 0, 0, 1, 0, 4]);
-    const answer = isAnswered ? [record, Buffer.from(address().split('.').map(Number))] : [];
-    const id = query.subarray(0, 2);
-    socket.send(Buffer.concat([id, header, query.subarray(HEADER_BYTES, end), ...answer]), port, client);
+  socket.on('message', (datagram, { port, address: client }) => {
+    const response = responseTo(datagram, address);
+    if (response !== undefined) socket.send(response, port, client);
   });
   await once(socket.bind(0, '127.0.0.1'), 'listening');
   return socket;

@@ -1,40 +1,8 @@
 import { BlockList, isIP } from 'node:net';
+import ipaddr from 'ipaddr.js';
 
-/**
- * IPv4 and IPv6 ranges that are not public: loopback, link-local (which metadata services use), private and shared ranges, and the rest
- * of the special-purpose registry.
- */
-const SPECIAL_V4: readonly (readonly [string, number])[] = [
-  ['0.0.0.0', 8],
-  ['10.0.0.0', 8],
-  ['100.64.0.0', 10],
-  ['127.0.0.0', 8],
-  ['169.254.0.0', 16],
-  ['172.16.0.0', 12],
-  ['192.0.0.0', 24],
-  ['192.0.2.0', 24],
-  ['192.88.99.0', 24],
-  ['192.168.0.0', 16],
-  ['198.18.0.0', 15],
-  ['198.51.100.0', 24],
-  ['203.0.113.0', 24],
-  ['224.0.0.0', 4],
-  ['240.0.0.0', 4],
-];
-
-/** The public range of IPv6. */
-const GLOBAL_V6 = ['2000::', 3] as const;
-
-/**
- * Ranges inside `GLOBAL_V6` that are not public: protocol assignments such as Teredo, documentation, and 6to4. Some
- * embed other addresses.
- */
-const SPECIAL_V6: readonly (readonly [string, number])[] = [
-  ['2001::', 23],
-  ['2001:db8::', 32],
-  ['2002::', 16],
-  ['3fff::', 20],
-];
+/** All public addresses of IPv6 are in this range. */
+const GLOBAL_V6 = ipaddr.IPv6.parseCIDR('2000::/3');
 
 function listOf(v4: Iterable<readonly [string, number]>, v6: Iterable<readonly [string, number]>): BlockList {
   const list = new BlockList();
@@ -42,9 +10,6 @@ function listOf(v4: Iterable<readonly [string, number]>, v6: Iterable<readonly [
   for (const [address, prefix] of v6) list.addSubnet(address, prefix, 'ipv6');
   return list;
 }
-
-const special = listOf(SPECIAL_V4, SPECIAL_V6);
-const global = listOf([], [GLOBAL_V6]);
 
 /** `10.0.0.0/8`, `fd00::/8` or a single address; undefined for other text. */
 export function parseCidr(text: string): readonly [address: string, prefix: number] | undefined {
@@ -57,17 +22,7 @@ export function parseCidr(text: string): readonly [address: string, prefix: numb
   return prefix <= longest ? [address, prefix] : undefined;
 }
 
-/** The IPv4 address in an IPv4-mapped IPv6 address, such as `::ffff:10.0.0.1`. */
-function mappedV4(address: string): string | undefined {
-  // The URL parser normalises the spelling.
-  const short = new URL(`http://[${address}]`).hostname;
-  const match = /^\[::ffff:([0-9a-f]{1,4}):([0-9a-f]{1,4})\]$/.exec(short);
-  if (match === null) return undefined;
-  const [high, low] = [parseInt(match[1]!, 16), parseInt(match[2]!, 16)];
-  return [high >> 8, high & 255, low >> 8, low & 255].join('.');
-}
-
-/** Allows connections to public addresses and to those in `allowAddresses`. */
+/** Allows connections to public addresses, which are in no special-purpose range, and to those in `allowAddresses`. */
 export class AddressRules {
   readonly #allowed: BlockList;
 
@@ -83,10 +38,10 @@ export class AddressRules {
     const address = text.replace(/%.*$/, '');
     const family = isIP(address);
     if (family === 0) return false;
-    if (family === 4) return this.#allowed.check(address, 'ipv4') || !special.check(address, 'ipv4');
-    const mapped = mappedV4(address);
-    if (mapped !== undefined) return this.allows(mapped);
-    if (this.#allowed.check(address, 'ipv6')) return true;
-    return global.check(address, 'ipv6') && !special.check(address, 'ipv6');
+    if (family === 4) return this.#allowed.check(address, 'ipv4') || ipaddr.IPv4.parse(address).range() === 'unicast';
+    // The URL parser turns a dotted end into groups. ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
+    const v6 = ipaddr.IPv6.parse(new URL(`http://[${address}]`).hostname.slice(1, -1));
+    if (v6.isIPv4MappedAddress()) return this.allows(v6.toIPv4Address().toString());
+    return this.#allowed.check(address, 'ipv6') || (v6.match(GLOBAL_V6) && v6.range() === 'unicast');
   }
 }
