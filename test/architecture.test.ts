@@ -34,7 +34,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** They put plugins together, and may import every package. No other package imports them. */
-const COMPOSERS = ['cli', 'lib/presets', 'lib/migrate', 'lib/upgrade'];
+const COMPOSERS = ['cli', 'lib/presets', 'lib/inspection', 'lib/migrate', 'lib/upgrade'];
 
 /** What a folder of the core may import of the others, besides `contract` and `tools`. */
 const layers: Readonly<Record<string, readonly string[]>> = {

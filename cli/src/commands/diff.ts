@@ -4,7 +4,7 @@ import type { DiffReport } from '@haptic/inspect/client';
 import { withTimeout } from '../cluster-command.ts';
 import { Negative } from '../exit.ts';
 import { examples } from '../flags.ts';
-import type { Run } from '../inspect/render.ts';
+import type { CommandRun } from '../inspect/run.ts';
 import { addTargetFlags, repeated, type DiffFlags } from '../inspect/target.ts';
 import { diffLines, hasChanges, print } from '../inspect/text.ts';
 import type { Terminal } from '../terminal.ts';
@@ -56,12 +56,13 @@ export function diffCommand(terminal: Terminal): Command {
     });
 }
 
-async function compare(folders: readonly string[], run: Run<DiffFlags>): Promise<DiffReport> {
+async function compare(folders: readonly string[], run: CommandRun<DiffFlags>): Promise<DiffReport> {
   const { release, newConfig, controller, resources, haproxyVersion } = run.flags;
   const [first = '', second = ''] = folders;
+  const local = async () => (await import('../inspect/run.ts')).localRun(run);
   const isOfConfig = release === true || newConfig !== undefined;
   if (folders.length === 2 && !release)
-    return await (await import('../inspect/folders.ts')).diffFolders(first, second, run);
+    return await (await import('@haptic/inspection/folders')).diffFolders(first, second, await local());
   if (resources !== undefined)
     throw new Refused('--config needs an old and a new folder of objects, which may be the same');
   if (folders.length === 1 && !isOfConfig) {
@@ -70,7 +71,7 @@ async function compare(folders: readonly string[], run: Run<DiffFlags>): Promise
     return await (await import('../inspect/diff-objects.ts')).diffObjects(first, run);
   }
   if (folders.length === 0 && isOfConfig && controller === undefined)
-    return await (await import('../inspect/diff-release.ts')).diffRelease(run);
+    return await (await import('@haptic/inspection/diff-release')).diffRelease(await local());
   throw new Refused(
     'expected one folder, two folders, or for a cluster --release or --new-config alone; see `haptic help diff`',
   );

@@ -1,9 +1,9 @@
 import { Command, type ParseOptionsResult } from 'commander';
 import { parseRequest, type Answers } from '@haptic/inspect/client';
+import { NoController } from '@haptic/inspection/cluster';
 import { Negative } from '../exit.ts';
 import { examples } from '../flags.ts';
 import { ask } from '../inspect/ask.ts';
-import { NoController } from '../inspect/cluster.ts';
 import { addTargetFlags, repeated, type TargetFlags } from '../inspect/target.ts';
 import {
   certificateLines,

@@ -3,9 +3,9 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { Command } from 'commander';
 import { stopSignal } from '@haptic/core/host';
+import { inCluster } from '@haptic/inspection/cluster';
 import { examples, portNumber, shared } from '../flags.ts';
 import { findUp } from '../inspect/ask.ts';
-import { inCluster } from '../inspect/cluster.ts';
 import { addInstallationFlags, type TargetFlags } from '../inspect/target.ts';
 import type { Terminal } from '../terminal.ts';
 

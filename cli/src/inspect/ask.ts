@@ -1,11 +1,11 @@
 import { Refused } from '@haptic/core/contract';
 import type { Answers, Questions } from '@haptic/inspect/client';
 import { loadKubeConfig } from '@haptic/kube';
+import { inCluster } from '@haptic/inspection/cluster';
+import { atUrl, type Remote } from '@haptic/inspection/remote';
 import { withTimeout } from '../cluster-command.ts';
 import type { Terminal } from '../terminal.ts';
 import { isStartedHere, runningUps } from '../up/running.ts';
-import { inCluster } from './cluster.ts';
-import { atUrl, type Remote } from './remote.ts';
 import type { TargetFlags } from './target.ts';
 
 export async function openRemote(
@@ -55,8 +55,9 @@ export function ask<Name extends keyof Questions>(
   return withTimeout(flags.timeout, async (signal) => {
     if (flags.resources !== undefined) {
       // Imported lazily: loading all plugins takes longer than querying a running controller.
-      const { askFolders } = await import('./folders.ts');
-      return (await askFolders(name, question, { flags, terminal, signal })) as Answers[Name];
+      const { askFolders } = await import('@haptic/inspection/folders');
+      const { localRun } = await import('./run.ts');
+      return (await askFolders(name, question, localRun({ flags, terminal, signal }))) as Answers[Name];
     }
     await using remote = await openRemote(flags, terminal, signal);
     return await remote.ask<Answers[Name]>(name, question, signal);

@@ -3,16 +3,16 @@ import { createHooks, createLogger, Host } from '@haptic/core/host';
 import type { DiffReport } from '@haptic/inspect/client';
 import { configResource, libraryResource } from '@haptic/kube';
 import sourceFile from '@haptic/source-file';
+import type { RemoteStatus } from '@haptic/inspection/remote';
 import { logLines } from '../up/log-lines.ts';
 import { openRemote } from './ask.ts';
-import type { RemoteStatus } from './remote.ts';
-import type { Run } from './render.ts';
+import type { CommandRun } from './run.ts';
 import type { DiffFlags } from './target.ts';
 
 /** Asks a controller what would change if the objects of a folder were applied. Sends only objects that the controller watches. */
 export async function diffObjects(
   folder: string,
-  { flags, terminal, signal }: Run<DiffFlags>,
+  { flags, terminal, signal }: CommandRun<DiffFlags>,
 ): Promise<DiffReport> {
   const log = createLogger({ level: 'error', destination: logLines(terminal), pretty: false });
   const options = { resources: [folder], watch: false, strict: true };

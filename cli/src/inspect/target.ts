@@ -1,27 +1,10 @@
+import type { DiffTarget, Target } from '@haptic/inspection/target';
 import { Option, type Command } from 'commander';
 import type { ClusterFlags } from '../cluster-command.ts';
 import { milliseconds, shared } from '../flags.ts';
 
-/** The target of a command: folders, a controller on this machine, or else a cluster. */
-export interface TargetFlags extends ClusterFlags {
-  readonly resources?: readonly string[] | undefined;
-  readonly annotations?: readonly string[];
-  readonly config?: string | undefined;
-  readonly hostConfig?: string;
-  readonly haproxy?: string;
-  readonly controller?: string;
-  readonly namespace?: string;
-  readonly configName?: string;
-}
-
-export interface DiffFlags extends TargetFlags {
-  readonly newConfig?: string;
-  readonly release?: true;
-  readonly values?: readonly string[];
-  readonly helm: string;
-  readonly haproxyVersion?: string;
-  readonly text?: true;
-}
+export type TargetFlags = Target & ClusterFlags;
+export type DiffFlags = DiffTarget & ClusterFlags;
 
 /** Adds the short form that users of kubectl expect. */
 function withShort(short: string, option: Option): Option {

@@ -3,7 +3,7 @@ import { unlessAborted } from '@haptic/core/tools';
 import { isApiError, type KubeApi } from '@haptic/kube';
 import { connect } from '@haptic/upgrade/connect';
 import { Remote, type RemoteStatus } from './remote.ts';
-import type { TargetFlags } from './target.ts';
+import type { Target } from './target.ts';
 
 const SELECTOR = 'app.kubernetes.io/name=haptic,app.kubernetes.io/component=controller';
 /** Timeout of a status request, since a pod on a lost node never answers. */
@@ -54,7 +54,7 @@ export class NoController extends Error {
 }
 
 /** The leading controller, through the API server. Without a leader it is any controller that answers. */
-export async function inCluster(flags: TargetFlags, signal: AbortSignal): Promise<Remote> {
+export async function inCluster(flags: Target, signal: AbortSignal): Promise<Remote> {
   const api = apiOf(flags);
   try {
     const pods = await findControllers(api, flags, signal);
@@ -76,7 +76,7 @@ export async function inCluster(flags: TargetFlags, signal: AbortSignal): Promis
   }
 }
 
-function apiOf(flags: TargetFlags): KubeApi {
+function apiOf(flags: Target): KubeApi {
   try {
     return connect(flags);
   } catch (error) {
@@ -109,7 +109,7 @@ async function leaderOf(remotes: readonly Remote[], signal: AbortSignal): Promis
 /** The controllers of one installation: in the given namespace, else in that of the context, else anywhere. @throws Refused */
 export async function findControllers(
   api: KubeApi,
-  { namespace, configName }: TargetFlags,
+  { namespace, configName }: Target,
   signal: AbortSignal,
 ): Promise<readonly ControllerPod[]> {
   const list = async (within: string | undefined): Promise<readonly ControllerPod[]> => {

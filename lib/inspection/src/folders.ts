@@ -14,8 +14,8 @@ import { diff, questions, type Served, type Subject } from '@haptic/inspect/answ
 import type { DiffReport, Questions } from '@haptic/inspect/client';
 import { compose } from '@haptic/presets/compose';
 import { onceOnlyPreset, type FolderChoice } from '@haptic/presets';
-import { logOf, render, type Run } from './render.ts';
-import type { DiffFlags } from './target.ts';
+import { render, type Run } from './render.ts';
+import type { DiffTarget } from './target.ts';
 
 export async function askFolders(name: keyof Questions, question: object, run: Run): Promise<unknown> {
   await using controller = await openFolders(run.flags, run);
@@ -28,7 +28,7 @@ export async function askFolders(name: keyof Questions, question: object, run: R
 export async function diffFolders(
   oldFolder: string,
   newFolder: string,
-  run: Run<DiffFlags>,
+  run: Run<DiffTarget>,
 ): Promise<DiffReport> {
   const { config, newConfig = config, haproxyVersion, text = false } = run.flags;
   await using old = await openFolders({ resources: [oldFolder], config }, run);
@@ -50,7 +50,7 @@ export function openFolders(
   return compose({
     preset: onceOnlyPreset({ haproxy, haproxyOptional: true }, { resources, config, annotations }),
     hostConfig,
-    log: logOf(run),
+    log: run.log,
   });
 }
 

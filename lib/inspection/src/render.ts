@@ -7,21 +7,20 @@ import {
   type Log,
 } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/runtime';
-import { createLogger } from '@haptic/core/host';
 import { Watching } from '@haptic/core/store';
 import { unlessAborted } from '@haptic/core/tools';
 import { Served } from '@haptic/inspect/answers';
 import { COMPILATIONS } from '@haptic/routing';
-import type { Terminal } from '../terminal.ts';
-import { logLines } from '../up/log-lines.ts';
-import type { TargetFlags } from './target.ts';
+import type { Target } from './target.ts';
 
 /** The paths on HAProxy pods that a local render assumes. `haptic render` uses the same ones. */
 const paths = { base: '/etc/haproxy', workerSocket: '/var/run/haproxy/worker.sock' };
 
-export interface Run<Flags = TargetFlags> {
+export interface Run<Flags = Target> {
   readonly flags: Flags;
-  readonly terminal: Terminal;
+  readonly log: Log;
+  /** Shows what takes time; `undefined` when it has ended. */
+  readonly progress: ((text: string | undefined) => void) | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -36,15 +35,6 @@ export interface RenderOptions {
   readonly haproxyVersion?: string | undefined;
 }
 
-/** A log without the warning about a missing HAProxy: only `doctor` needs one, and reports its absence itself. */
-export function logOf({ terminal }: Run): Log {
-  return createLogger({
-    level: 'warn',
-    destination: logLines(terminal, ({ msg }) => msg.startsWith('no HAProxy')),
-    pretty: false,
-  });
-}
-
 /**
  * Renders in this process. Use one `controller` for renders that are compared: each controller generates its own self-signed certificate,
  * which would show up as a difference.
@@ -52,10 +42,10 @@ export function logOf({ terminal }: Run): Log {
 export async function render(controller: Controller, options: RenderOptions, run: Run): Promise<Served> {
   const { pipeline, host } = controller;
   const { set, objects = controller, before } = options;
-  const { signal, terminal } = run;
+  const { signal, progress } = run;
   const merged = pipeline.merge(set);
-  terminal.progress?.('reading the objects …');
-  const watching = new Watching(objects.host.use(RESOURCE_SOURCE), merged.watchedResources, logOf(run));
+  progress?.('reading the objects …');
+  const watching = new Watching(objects.host.use(RESOURCE_SOURCE), merged.watchedResources, run.log);
   try {
     await unlessAborted(watching.synced(), signal);
     const { config } = pipeline.prepare(merged, ({ watch }) => watching.isServed(watch));
@@ -73,6 +63,6 @@ export async function render(controller: Controller, options: RenderOptions, run
   } finally {
     if (options.keep) options.keep.defer(() => watching.stop());
     else watching.stop();
-    terminal.progress?.(undefined);
+    progress?.(undefined);
   }
 }

@@ -13,20 +13,20 @@ import { validatingController, validatingPreset } from '@haptic/upgrade/prefligh
 import { renderChart } from '@haptic/upgrade/preflight/render-chart';
 import { findControllers } from './cluster.ts';
 import { openFolders } from './folders.ts';
-import { logOf, render, type Run } from './render.ts';
-import type { DiffFlags } from './target.ts';
+import { render, type Run } from './render.ts';
+import type { DiffTarget } from './target.ts';
 
 /**
  * Compares the configuration of a cluster with that of the shipped chart or of a folder. Templates can read Secrets, so they run in
  * this process, with the rights of the user. Plugins come from the user's files, never from the cluster.
  */
-export async function diffRelease(run: Run<DiffFlags>): Promise<DiffReport> {
+export async function diffRelease(run: Run<DiffTarget>): Promise<DiffReport> {
   const { flags, signal } = run;
   const { kubeconfig, context, haproxy, helm, values = [], newConfig, hostConfig } = flags;
   await using api = connect(flags);
   const { namespace, configName, image, release } = (await findControllers(api, flags, signal))[0]!;
   const version = flags.haproxyVersion ?? /-haproxy(\d+\.\d+)/.exec(image)?.[1]?.concat('.0');
-  const log = logOf(run);
+  const log = run.log;
   const options = {
     haproxy,
     haproxyOptional: true,
@@ -58,7 +58,7 @@ async function compare(
   controller: Controller,
   set: ConfigSet,
   haproxyVersion: string | undefined,
-  run: Run<DiffFlags>,
+  run: Run<DiffTarget>,
 ): Promise<DiffReport> {
   const live = await controller.pipeline.load({ signal: run.signal, caller: 'validate' });
   using keep = new DisposableStack();
