@@ -78,7 +78,7 @@ export class PodWatch {
     const { api, namespace } = this.#options.kube;
     const { clock, log, meter } = this.#options;
     const known = new Map<string, KubeObject>();
-    const count = countRestarts(meter, pods.resource);
+    const count = countRestarts(meter, podResource.resource);
     const changed = (): void => {
       if (!signal.aborted) this.#report(foundPods(known.values()));
     };

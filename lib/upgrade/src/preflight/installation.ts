@@ -66,7 +66,7 @@ export async function readInstallation(deployment: Workload, lookup: Lookup): Pr
   const libraries = await Promise.all(libraryRefs(config).map(({ name }) => lookup(libraryResource, name)));
   const hostName = pod.volumes?.find(({ name }) => name === 'host')?.configMap?.name;
   if (hostName === undefined) throw new Refused('the pods have no volume "host" of a ConfigMap');
-  const host = await lookup(configMaps, hostName);
+  const host = await lookup(configMapResource, hostName);
   return { configName, config, libraries: libraries.filter((found) => found !== undefined), host };
 }
 

@@ -53,7 +53,7 @@ export async function controllerPods(
     ((await api.json({ path: collectionPath(resource, namespace), query, signal })) as { items: unknown })
       .items;
   // Pods are listed first, so that the second list has the ReplicaSet of every pod.
-  const found = (await list(pods)) as readonly Pod[];
+  const found = (await list(podResource)) as readonly Pod[];
   const sets = ((await list(replicaSets)) as readonly Workload[]).filter((set) => ownerOf(set) === uid);
   return found.flatMap((pod) => {
     const set = sets.find(({ metadata }) => metadata.uid === ownerOf(pod));
