@@ -209,7 +209,9 @@ describe('the core', () => {
     const impure = all
       .filter(({ path }) => PURE.test(path))
       .flatMap((module) => [...reached(module)])
-      .filter(({ path }) => !['core/src/tools/sha256.ts', 'lib/collections/src/caches/or-equal.ts'].includes(path))
+      .filter(
+        ({ path }) => !['core/src/tools/sha256.ts', 'lib/collections/src/caches/or-equal.ts'].includes(path),
+      )
       .flatMap(({ path, imports }) =>
         imports.filter((name) => name.startsWith('node:')).map((name) => `${path} → ${name}`),
       );

@@ -35,8 +35,14 @@ test.each([
     composeController({ ...options, plugins: [...options.plugins, { plugin }] }, engine),
   );
   const proposal = { watch: 'ingresses', object: ingress('bad') };
-  expect(await access![method](proposal, signal)).toMatchObject({ kind: 'refused' });
-  expect(await harness.controller[method](proposal, signal)).toMatchObject({ kind: 'refused' });
+  expect(await access![method](proposal, signal)).toMatchObject({
+    allowed: false,
+    error: { message: 'mine: no' },
+  });
+  expect(await harness.controller[method](proposal, signal)).toMatchObject({
+    allowed: false,
+    error: { message: 'mine: no' },
+  });
   expect(seen).toEqual(expect.arrayContaining(['load-gate passed', 'admission refused']));
 });
 

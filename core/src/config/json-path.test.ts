@@ -37,6 +37,7 @@ describe('a path', () => {
     ['$.ports[?@.names].port', [443], false],
     ['$.ports[?@.port > 80 && @.name != "a,b..c($"].port', [443], false],
     ['$.ports[?@["name"] == "http"].port', [80], false],
+    ['$.ports[?@.name && @.port && @.names].port', [443], false],
     ['$.ports[1:].port', [443], false],
     ['$.ports[01].port', [443], true],
     ['$.metadata.labels.no-such', [], true],
@@ -54,7 +55,7 @@ describe('a path', () => {
     ['$.ports[x]', 'at character 9'],
     ['$.ports[?(@.name == "x"]', 'at character 24'],
     ['$.ports[?@.name == "x")]', 'at character 23'],
-    ['$[(@.length-1)]', ''],
+    ['$[(@.length-1)]', 'at character 3'],
     [String.raw`$["\x"]`, 'at character 5'],
     ['$..name', 'with descendants'],
     ['$[0,0][0,0]', 'with lists of selectors'],
@@ -63,7 +64,7 @@ describe('a path', () => {
     ['$[?((@.a))]', 'with nested parentheses'],
     ['$[?@[?@.a]]', 'with nested brackets'],
   ])('is not %j', (text, why) => {
-    expect(() => parseJsonPath(text)).toThrow(`${`is not understood ${why}`.trimEnd()}: `);
+    expect(() => parseJsonPath(text)).toThrow(`is not understood ${why}: `);
   });
 
   it('may have hyphens in names', () => {

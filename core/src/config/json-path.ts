@@ -1,11 +1,10 @@
-import { query, type JsonValue } from 'jsonpath-rfc9535';
-import parse, { type JsonPathQuery } from 'jsonpath-rfc9535/parser';
+import { compile, JSONPathError, type JSONPathQuery, type JSONValue } from 'json-p3';
 import { Refused } from '../contract/errors.ts';
 import type { Json } from '../contract/object.ts';
 
 /** A JSONPath (RFC 9535) whose time is linear in the data. */
 export interface JsonPath {
-  readonly text: string;
+  readonly query: JSONPathQuery;
   /** The path has only members and items, so it finds one value at most. */
   readonly single: boolean;
 }
@@ -26,19 +25,11 @@ const LIMITS: readonly (readonly [RegExp, string])[] = [
   [/\[[^\]]*\[/, 'nested brackets'],
 ];
 
-/** Beyond the RFC, a member's name may have hyphens, and an index leading zeros. */
-const EXTENSIONS = new RegExp(String.raw`${QUOTED.source}|(?<!\.)\.([A-Za-z_]\w*-[\w-]*)|\[(-?\d{1,9})\]`, 'g');
+const PADDED_INDEX = new RegExp(String.raw`${QUOTED.source}|\[(-?0\d{0,8})\]`, 'g');
 
+/** Beyond the RFC, an index may have leading zeros. */
 function standard(text: string): string {
-  return text.replaceAll(EXTENSIONS, (found, name?: string, index?: string) => {
-    if (name !== undefined) return `["${name}"]`;
-    return index === undefined ? found : `[${Number(index)}]`;
-  });
-}
-
-function isSingle({ node }: JsonPathQuery['segments'][number]): boolean {
-  if (node.type !== 'BracketedSelection') return node.type === 'MemberNameShorthand';
-  return node.selectors.every(({ type }) => type === 'NameSelector' || type === 'IndexSelector');
+  return text.replaceAll(PADDED_INDEX, (found, index?: string) => (index ? `[${Number(index)}]` : found));
 }
 
 /** @throws Refused for an invalid path, or one beyond the limits. */
@@ -50,14 +41,16 @@ export function parseJsonPath(written: string): JsonPath {
   const bare = text.replaceAll(QUOTED, '0').replaceAll(/\[\s*-?\d+\s*\]/g, '#');
   for (const [pattern, what] of LIMITS) if (pattern.test(bare)) throw refusal(` with ${what}`);
   try {
-    return { text, single: parse(text).segments.every(isSingle) };
+    const query = compile(text);
+    return { query, single: query.singularQuery() };
   } catch (error) {
-    const at = (error as { location?: { start: { offset: number } } }).location?.start.offset;
-    if (at === undefined || text !== written) throw refusal('');
+    if (!(error instanceof JSONPathError)) throw error;
+    const at = error.token.index;
     throw refusal(at >= text.length ? ' at its end' : ` at character ${at + 1}`);
   }
 }
 
-export function readJsonPath({ text }: JsonPath, value: Json): readonly Json[] {
-  return (query(value as JsonValue, text) as (Json | undefined)[]).filter((found) => found !== undefined);
+export function readJsonPath({ query }: JsonPath, value: Json): readonly Json[] {
+  const found = query.query(value as JSONValue).values() as (Json | undefined)[];
+  return found.filter((one) => one !== undefined);
 }

@@ -1,4 +1,10 @@
-import { Cancelled, Refused, type ConfigVersion, type MergedConfig, type StoreChange } from '../contract/index.ts';
+import {
+  Cancelled,
+  Refused,
+  type ConfigVersion,
+  type MergedConfig,
+  type StoreChange,
+} from '../contract/index.ts';
 import { withDeadline } from '../tools/deadline.ts';
 import { backoff } from '../tools/backoff.ts';
 import {

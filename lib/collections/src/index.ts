@@ -7,7 +7,16 @@
  * - `perObject`, `perStore` and `lastResult` cache results by the identity of their arguments.
  */
 export {
-  compareText, flattened, joined, NONE, orBefore, partitionPoint, sameItems, isSameAnswer, type Chunks, type Splice,
+  compareText,
+  flattened,
+  joined,
+  NONE,
+  orBefore,
+  partitionPoint,
+  sameItems,
+  isSameAnswer,
+  type Chunks,
+  type Splice,
 } from './arrays.ts';
 export { fastSchema } from './caches/fast-schema.ts';
 export { orEqual } from './caches/or-equal.ts';
@@ -15,7 +24,15 @@ export { lastResult, perObject, perStore } from './caches/reuse.ts';
 export { arrayOf, ChunkedList, concatenated, type Sequence } from './chunked/chunked-list.ts';
 export { isOneIn, rechunk, type Chunk, type Chunking } from './chunked/rechunk.ts';
 export { keyOfRow, SortedTable } from './chunked/sorted-table.ts';
-export { changesIn, mapChanges, mapSplices, spliced, splices, type Changes, type Equality } from './chunked/splices.ts';
+export {
+  changesIn,
+  mapChanges,
+  mapSplices,
+  spliced,
+  splices,
+  type Changes,
+  type Equality,
+} from './chunked/splices.ts';
 export { flatText } from './flat-text.ts';
 export { listCopier } from './incremental/copier.ts';
 export { Input } from './incremental/input.ts';

@@ -10,7 +10,16 @@
  * network failure.
  */
 export { KubeApi, type ApiAnswer, type ApiRequest, type Method } from './api.ts';
-export { type AccessRule, collectionPath, configMapResource, objectPath, podResource, type Resource, secretResource, serviceResource } from './resource.ts';
+export {
+  type AccessRule,
+  collectionPath,
+  configMapResource,
+  objectPath,
+  podResource,
+  type Resource,
+  secretResource,
+  serviceResource,
+} from './resource.ts';
 export { ApiError, apiErrorOf, isApiError } from './api-error.ts';
 export { Backoff, type BackoffOptions } from './backoff.ts';
 export { refusalOf, refusalProblem } from './refusal.ts';

@@ -1,6 +1,13 @@
 import { Refused } from '@haptic/core/contract';
-import { FIELD_MANAGER, getObject, mergeObject, serviceResource, type CallOptions, type KubeApi, type Manifest } from '@haptic/kube';
-
+import {
+  FIELD_MANAGER,
+  getObject,
+  mergeObject,
+  serviceResource,
+  type CallOptions,
+  type KubeApi,
+  type Manifest,
+} from '@haptic/kube';
 
 /**
  * Sets `publishNotReadyAddresses` of the webhook's Service to `isWanted`, and returns whether the Service changed. Normally it is false,

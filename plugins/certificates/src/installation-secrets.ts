@@ -1,8 +1,17 @@
 import { Retry, type KubeObject } from '@haptic/core/contract';
-import { configResource, createObject, getObject, isApiError, objectPath, replaceObject, secretResource, type KubeApi, type Manifest } from '@haptic/kube';
+import {
+  configResource,
+  createObject,
+  getObject,
+  isApiError,
+  objectPath,
+  replaceObject,
+  secretResource,
+  type KubeApi,
+  type Manifest,
+} from '@haptic/kube';
 import type { Renewal, SideSecret, Situation } from './next-renewal.ts';
 import type { Texts } from './side-certificate.ts';
-
 
 /** When a CA was last added to `ca.crt`. */
 const TRUSTED_SINCE = 'haproxy-haptic.org/authority-added';

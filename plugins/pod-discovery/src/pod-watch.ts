@@ -1,7 +1,15 @@
 import { isIP } from 'node:net';
 import { type FoundPod, type KubeObject, z, type PluginContext } from '@haptic/core/contract';
-import { countRestarts, keepByName, podResource, Reflector, refusalOf, type ApiError, type KubeConnection, type ReflectorEvent } from '@haptic/kube';
-
+import {
+  countRestarts,
+  keepByName,
+  podResource,
+  Reflector,
+  refusalOf,
+  type ApiError,
+  type KubeConnection,
+  type ReflectorEvent,
+} from '@haptic/kube';
 
 /** Large or frequently changing fields that do not affect the address of a pod. */
 const IGNORED = [

@@ -28,7 +28,9 @@ export function servedRoutes(sources: ReadonlyMap<string, RouteSource>): ServedR
     list(input) {
       const routes = [...sources.values()].flatMap((source) => source.routes(input).routes);
       const lines = new Map(routes.map((route) => [lineKey(route), servedRoute(route)]));
-      return [...lines.values()].toSorted((a, b) => compareText(a.host, b.host) || compareText(a.path, b.path));
+      return [...lines.values()].toSorted(
+        (a, b) => compareText(a.host, b.host) || compareText(a.path, b.path),
+      );
     },
   };
 }

@@ -4,7 +4,6 @@ import { configMapResource, deleteObject, getObject, type KubeApi } from '@hapti
 /** Current leader term. A new leader writes it first, which invalidates the resourceVersion of its predecessor's late requests. */
 export const TERM = 'haproxy-haptic.org/term';
 
-
 export interface FormerConfigMapOptions {
   readonly api: KubeApi;
   readonly namespace: string;

@@ -1,9 +1,18 @@
 import { Bug, Cancelled, Refused, Retry, type KubeObject, type StateStore } from '@haptic/core/contract';
 import { messageOf } from '@haptic/core/tools';
-import { createObject, FIELD_MANAGER, getObject, isApiError, mergeObject, refusalOf, secretResource, type KubeApi, type Manifest } from '@haptic/kube';
+import {
+  createObject,
+  FIELD_MANAGER,
+  getObject,
+  isApiError,
+  mergeObject,
+  refusalOf,
+  secretResource,
+  type KubeApi,
+  type Manifest,
+} from '@haptic/kube';
 import { checkSum, documentOf, replacingData, type DocumentData } from './document-data.ts';
 import { FormerConfigMap, isNewer, secretData, TERM } from './former-config-map.ts';
-
 
 /** Document names are constants of this project, and valid keys of a Secret. */
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;

@@ -76,7 +76,12 @@ export class ChunkedList<T> {
     chunks: Chunks<T> = replaced(this.chunks, at, removed.length, added),
   ): ChunkedList<T> {
     let end = this.startOf(at);
-    const ends = replaced(this.#ends, at, removed.length, added.map(({ length }) => (end += length)));
+    const ends = replaced(
+      this.#ends,
+      at,
+      removed.length,
+      added.map(({ length }) => (end += length)),
+    );
     const growth = end - this.startOf(at + removed.length);
     if (growth !== 0) for (let next = at + added.length; next < ends.length; next++) ends[next]! += growth;
     return new ChunkedList(chunks, ends);
@@ -119,7 +124,12 @@ export class ChunkedList<T> {
     const length = chunk.length - removed.length + added.length;
     const fits = (other: readonly T[] | undefined): boolean =>
       other !== undefined && other.length + length <= LONGEST_CHUNK;
-    if (length === 0 || length > LONGEST_CHUNK || fits(this.chunks[index - 1]) || fits(this.chunks[index + 1]))
+    if (
+      length === 0 ||
+      length > LONGEST_CHUNK ||
+      fits(this.chunks[index - 1]) ||
+      fits(this.chunks[index + 1])
+    )
       return undefined;
     const items = replaced(chunk, at - this.startOf(index), removed.length, added);
     return this.withChunks({ at: index, removed: [chunk], added: [items] });
@@ -188,5 +198,7 @@ export function concatenated<T>(lists: readonly Sequence<T>[]): Sequence<T> {
   if (lists.length === 1) return lists[0]!;
   if (lists.reduce((sum, { length }) => sum + length, 0) <= lists.length * SHORTEST_SHARED)
     return flattened(lists.map(arrayOf));
-  return new ChunkedList(flattened(lists.map((list) => (list instanceof ChunkedList ? list.chunks : [list]))));
+  return new ChunkedList(
+    flattened(lists.map((list) => (list instanceof ChunkedList ? list.chunks : [list]))),
+  );
 }

@@ -46,7 +46,10 @@ export class SortedTable<T> {
   }
 
   /** The changed table, and the splices of its items. Removed items must be in the table; only their keys matter. */
-  edit({ removed, added }: Changes<T>): { readonly table: SortedTable<T>; readonly edits: readonly Splice<T>[] } {
+  edit({ removed, added }: Changes<T>): {
+    readonly table: SortedTable<T>;
+    readonly edits: readonly Splice<T>[];
+  } {
     if (removed.length + added.length === 0) return { table: this, edits: [] };
     const gone = removed.map(this.#keyOf).sort();
     const come = added.toSorted((a, b) => compareText(this.#keyOf(a), this.#keyOf(b)));

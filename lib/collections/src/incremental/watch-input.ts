@@ -39,6 +39,9 @@ export class WatchInput<O extends Named> {
 }
 
 /** Undefined if the configuration has no such watch. */
-export function optionalWatch<W>(view: { readonly watches: readonly string[]; watch(name: string): W }, name: string): W | undefined {
+export function optionalWatch<W>(
+  view: { readonly watches: readonly string[]; watch(name: string): W },
+  name: string,
+): W | undefined {
   return view.watches.includes(name) ? view.watch(name) : undefined;
 }

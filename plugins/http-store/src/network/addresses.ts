@@ -38,7 +38,8 @@ export class AddressRules {
     const address = text.replace(/%.*$/, '');
     const family = isIP(address);
     if (family === 0) return false;
-    if (family === 4) return this.#allowed.check(address, 'ipv4') || ipaddr.IPv4.parse(address).range() === 'unicast';
+    if (family === 4)
+      return this.#allowed.check(address, 'ipv4') || ipaddr.IPv4.parse(address).range() === 'unicast';
     // The URL parser turns a dotted end into groups. ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
     const v6 = ipaddr.IPv6.parse(new URL(`http://[${address}]`).hostname.slice(1, -1));
     if (v6.isIPv4MappedAddress()) return this.allows(v6.toIPv4Address().toString());

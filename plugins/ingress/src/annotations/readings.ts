@@ -36,7 +36,11 @@ export interface ReadIngress extends Pick<PlainIngress, 'object' | 'spec' | 'rou
 /** Parses the annotations of Ingresses. Lookups of other objects are tracked, for use in an incremental `List`. */
 export class Readings {
   readonly #effects: Effects;
-  readonly #watches = { Service: new WatchInput<KubeObject>(), Secret: new WatchInput<KubeObject>(), ConfigMap: new WatchInput<KubeObject>() };
+  readonly #watches = {
+    Service: new WatchInput<KubeObject>(),
+    Secret: new WatchInput<KubeObject>(),
+    ConfigMap: new WatchInput<KubeObject>(),
+  };
   readonly #find: Subject['find'] = (kind, namespace, name) => this.#watches[kind].get(namespace, name);
 
   constructor(tables: AnnotationTables) {

@@ -40,7 +40,10 @@ export function crtIndex(lines: readonly CrtListLine[], similar: readonly CrtLis
   if (found !== undefined) return found;
   const known = indexes.get(similar);
   const { removed, added } = changesIn(splices(known ? similar : [], lines, CRT_LINES));
-  const table = (name: keyof CrtIndex, keysOf: (line: CrtListLine) => readonly string[]): SortedTable<string> =>
+  const table = (
+    name: keyof CrtIndex,
+    keysOf: (line: CrtListLine) => readonly string[],
+  ): SortedTable<string> =>
     (known?.[name] ?? NONE).with({ removed: removed.flatMap(keysOf), added: added.flatMap(keysOf) });
   const index = {
     certificates: table('certificates', ({ certificate }) => [certificate]),

@@ -52,7 +52,11 @@ function lineOf(declaration: CrtLineDeclaration, problems: Problems): CrtListLin
   });
 }
 
-function reportMissing(declared: Sequence<CrtLineDeclaration>, files: DeclaredFiles, problems: Problems): void {
+function reportMissing(
+  declared: Sequence<CrtLineDeclaration>,
+  files: DeclaredFiles,
+  problems: Problems,
+): void {
   const names = new Set(files.certificates.toArray().map(({ name }) => name));
   for (const { list, certificate, provenance } of arrayOf(declared)) {
     if (names.has(certificate)) continue;

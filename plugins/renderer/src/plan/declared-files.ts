@@ -1,5 +1,13 @@
 import { filePath, type FileEntry, type PlanRows, type Provenance } from '@haptic/core/contract';
-import { changesIn, ChunkedList, keyOfRow, mapSplices, SortedTable, splices, type Changes } from '@haptic/collections';
+import {
+  changesIn,
+  ChunkedList,
+  keyOfRow,
+  mapSplices,
+  SortedTable,
+  splices,
+  type Changes,
+} from '@haptic/collections';
 import { listOf } from './lazy-arrays.ts';
 import type { CertificateDeclaration, FileDeclaration, RenderOutput } from '../templates/output.ts';
 import { pemRefusal } from '../templates/runtime/pem.ts';

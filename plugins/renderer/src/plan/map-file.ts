@@ -6,7 +6,17 @@ import {
   type MapFile,
   type MapMatch,
 } from '@haptic/core/contract';
-import { arrayOf, changesIn, ChunkedList, keyOfRow, mapChanges, mapSplices, SortedTable, splices, type Sequence } from '@haptic/collections';
+import {
+  arrayOf,
+  changesIn,
+  ChunkedList,
+  keyOfRow,
+  mapChanges,
+  mapSplices,
+  SortedTable,
+  splices,
+  type Sequence,
+} from '@haptic/collections';
 import { listOf, withLazyArrays } from './lazy-arrays.ts';
 import { readPrefix } from '../templates/names/ip.ts';
 import type { EntryDeclaration } from '../templates/output.ts';

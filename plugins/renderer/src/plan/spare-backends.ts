@@ -1,4 +1,12 @@
-import { changesIn, keyOfRow, perObject, SortedTable, splices, type Equality, type Splice } from '@haptic/collections';
+import {
+  changesIn,
+  keyOfRow,
+  perObject,
+  SortedTable,
+  splices,
+  type Equality,
+  type Splice,
+} from '@haptic/collections';
 import {
   backendOf,
   RETAINED_PROFILE,
@@ -176,5 +184,8 @@ export function assignSpareBackends(
     entries.push({ map: SPARES_MAP, key: name, value: slot, provenance: backend.piece.provenance });
   }
   const sections = laidOut.sections.spliced(edits.sort((a, b) => a.at - b.at));
-  return { layout: { sections, rows: new SortedTable<Row>(keyOfRow, laidOut.rows).with(changes).list }, entries };
+  return {
+    layout: { sections, rows: new SortedTable<Row>(keyOfRow, laidOut.rows).with(changes).list },
+    entries,
+  };
 }

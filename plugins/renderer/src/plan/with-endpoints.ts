@@ -8,7 +8,14 @@ import {
   type Server,
 } from '@haptic/core/contract';
 import { canonicalJson } from '@haptic/core/tools';
-import { changesIn, ChunkedList, keyOfRow, splices, type Equality, type SortedTable } from '@haptic/collections';
+import {
+  changesIn,
+  ChunkedList,
+  keyOfRow,
+  splices,
+  type Equality,
+  type SortedTable,
+} from '@haptic/collections';
 import { listOf } from './lazy-arrays.ts';
 import type { BuiltSection } from './backend-section.ts';
 import { serversNeedReload } from './diff/servers.ts';

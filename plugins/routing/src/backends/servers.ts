@@ -80,7 +80,10 @@ function candidatesOf(slice: EndpointSlice, servicePort: ServicePort): readonly 
   return (slice.endpoints ?? []).flatMap((endpoint) => candidateOf(endpoint, port) ?? []);
 }
 
-function candidateOf({ addresses, conditions, targetRef }: Endpoint, port: number): ServerCandidate | undefined {
+function candidateOf(
+  { addresses, conditions, targetRef }: Endpoint,
+  port: number,
+): ServerCandidate | undefined {
   const [address] = addresses;
   if (address === undefined || isIP(address) === 0) return undefined;
   const ready = conditions.ready ?? true;

@@ -1,4 +1,14 @@
-import { compareText, Input, joined, lastResult, ListInput, NONE, orEqual, type Groups, type List } from '@haptic/collections';
+import {
+  compareText,
+  Input,
+  joined,
+  lastResult,
+  ListInput,
+  NONE,
+  orEqual,
+  type Groups,
+  type List,
+} from '@haptic/collections';
 import { MOST_EXCEPTIONS, type ExceptionsOf } from './exceptions.ts';
 import type { HandshakeOptions } from './handshake-options.ts';
 import type { Assignment, Offer } from './hosts.ts';

@@ -142,7 +142,11 @@ function assign(
   };
 }
 
-function shadowed(candidate: CertificateCandidate, { name }: SecureHost, winner: CertificateCandidate | undefined): RouteWarning {
+function shadowed(
+  candidate: CertificateCandidate,
+  { name }: SecureHost,
+  winner: CertificateCandidate | undefined,
+): RouteWarning {
   if (winner === undefined) {
     const message = `it is not served for ${name}: the host belongs to another namespace, which had it first`;
     return warned(candidate.claim, 'HostOwned', message).warning;

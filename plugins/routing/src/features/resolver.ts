@@ -1,5 +1,22 @@
-import { compareText, Input, lastResult, ListInput, NONE, optionalWatch, sameItems, WatchInput, type List } from '@haptic/collections';
-import { positiveDuration, Refused, type GlobalInput, type JsonObject, type KubeObject, type MergedConfig } from '@haptic/core/contract';
+import {
+  compareText,
+  Input,
+  lastResult,
+  ListInput,
+  NONE,
+  optionalWatch,
+  sameItems,
+  WatchInput,
+  type List,
+} from '@haptic/collections';
+import {
+  positiveDuration,
+  Refused,
+  type GlobalInput,
+  type JsonObject,
+  type KubeObject,
+  type MergedConfig,
+} from '@haptic/core/contract';
 import { z } from 'zod';
 import type { RoutedBackend } from '../backends/backends.ts';
 import type { MapEntry } from '../model/map-entry.ts';

@@ -4,8 +4,26 @@ import { expect, test } from 'vitest';
 import { isIp, isWithin, readPrefix } from './ip.ts';
 
 test('a text is an address exactly if Node.js says so', () => {
-  const piece = fc.constantFrom('0', '1', 'ff', '01', '255', '256', '12345', ':', ':', '::', '.', '1.2.3.4', '0x1');
-  const text = fc.oneof(fc.ipV4Extended(), fc.ipV6(), fc.array(piece).map((pieces) => pieces.join('')));
+  const piece = fc.constantFrom(
+    '0',
+    '1',
+    'ff',
+    '01',
+    '255',
+    '256',
+    '12345',
+    ':',
+    ':',
+    '::',
+    '.',
+    '1.2.3.4',
+    '0x1',
+  );
+  const text = fc.oneof(
+    fc.ipV4Extended(),
+    fc.ipV6(),
+    fc.array(piece).map((pieces) => pieces.join('')),
+  );
   fc.assert(
     fc.property(text, (one) => {
       expect([isIp(one), readPrefix(one)?.family ?? 0]).toEqual([isIP(one) !== 0, isIP(one)]);
@@ -14,9 +32,12 @@ test('a text is an address exactly if Node.js says so', () => {
   );
 });
 
-test.each(['fe80::1%eth0', '::1]', '1.2.3.4\n', '1.2.3.4/08', '1.2.3.4/', '::/1/2'])('%j is no prefix', (text) => {
-  expect(readPrefix(text)).toBeUndefined();
-});
+test.each(['fe80::1%eth0', '::1]', '1.2.3.4\n', '1.2.3.4/08', '1.2.3.4/', '::/1/2'])(
+  '%j is no prefix',
+  (text) => {
+    expect(readPrefix(text)).toBeUndefined();
+  },
+);
 
 test.each([
   ['::1.2.3.4', '::102:304', true],

@@ -1,4 +1,14 @@
-import { changesIn, ChunkedList, joined, mapSplices, rechunk, splices, type Chunk, type Chunking, type Splice } from '@haptic/collections';
+import {
+  changesIn,
+  ChunkedList,
+  joined,
+  mapSplices,
+  rechunk,
+  splices,
+  type Chunk,
+  type Chunking,
+  type Splice,
+} from '@haptic/collections';
 import type { DeclarationLog, Kept, Mark } from './declaration-log.ts';
 import { merged } from './declared.ts';
 
