@@ -132,7 +132,9 @@ test('pods serve as a user that the cluster chooses, with HTTP/3 that a hook has
   const chosen = ['controller', 'haproxy'].flatMap((pods) =>
     ['runAsUser', 'fsGroup'].map((field) => `--set=${pods}.podSecurityContext.${field}=1000660000`),
   );
-  await roll([profile('openshift'), profile('tenants'), ...chosen, '--set=service.http3=true'], quick);
+  // The tests reach the addresses of Services through the first node.
+  const onFirst = { ...quick, nodeSelector: { 'kubernetes.io/hostname': 'node1' } };
+  await roll([profile('openshift'), profile('tenants'), ...chosen, '--set=service.http3=true'], onFirst);
   await serves(await release.address());
   const ports = await release.kubectl(
     'get',
