@@ -110,8 +110,8 @@ describe.skipIf(chromiumPath === undefined)('the site in Chromium', () => {
     await page.locator('.vp-code-group .active', { hasText: 'basicAuth' }).waitFor();
     expect(page.url()).toContain('guides/basic-auth.html');
 
-    await page.locator('.language-console').first().hover();
-    await page.locator('.language-console .copy').first().click();
+    await page.locator('.language-shell').first().hover();
+    await page.locator('.language-shell .copy').first().click();
     const copied = await page.evaluate<string>('navigator.clipboard.readText()');
     expect(copied).toMatch(/^curl .*\ncurl -u ada:lovelace .*$/);
     expect(faults).toEqual([]);

@@ -12,12 +12,12 @@ export function markdownOptions(source: string | undefined): MarkdownOptions {
     linkify: false,
     anchor: { slugify: anchorOf },
     theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
-    languageAlias: { haproxy: 'ssh-config', console: 'bash' },
+    languageAlias: { haproxy: 'ssh-config' },
     codeTransformers: [
       {
         // The button copies the commands of a session without their answers.
         line(node, number) {
-          if (this.options.lang !== 'console') return;
+          if (this.options.lang !== 'shell') return;
           const lines = this.source.split('\n');
           if (!lines[number - 1]!.startsWith('$ ') && !lines[number - 2]?.endsWith('\\'))
             this.addClassToHast(node, 'vp-copy-ignore');
@@ -35,6 +35,8 @@ export function markdownOptions(source: string | undefined): MarkdownOptions {
             state.tokens.findIndex(({ tag }) => tag === 'h2'),
           );
         if (places.has(file)) for (const { children } of state.tokens) relink(children ?? [], file, source);
+        // VitePress copies without the prompt only for this name.
+        for (const token of state.tokens) if (token.info === 'console') token.info = 'shell';
         state.tokens = withTabs(state.tokens, (type, nesting) => new state.Token(type, 'div', nesting));
       });
       literalText(md);
