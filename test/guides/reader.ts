@@ -18,7 +18,7 @@ import { patternOf, type Step } from './steps.ts';
 /** The ports on which HAProxy listens in the guides. The test takes free ones instead. */
 const PORTS = [8080, 8443, 10_443, 8405, 5433, 5300];
 const SETTINGS = 'playground/config/settings.yaml';
-const POLL = { timeout: Number(process.env['DL'] ?? 60_000), interval: 200 };
+const POLL = { timeout: 60_000, interval: 200 };
 
 export interface ReaderOptions {
   readonly haproxy: string;
