@@ -1,5 +1,6 @@
 import { AnnotationTables, readAnnotations } from '@haptic/ingress';
 import { expect, test } from 'vitest';
+import { releasedLibraries } from '../releases/copies.ts';
 import { library, merged } from '../routing/libraries.ts';
 import { ingress } from '../support/objects.ts';
 import { nginx, read, tables, tablesWith, type Annotations } from './fixtures.ts';
@@ -60,4 +61,16 @@ test.each([
   [{ 'stream-snippet': 'a;' }, undefined],
 ])('ingress-nginx ignores %j, too: %s', (annotations, ignoredThere) => {
   expect(read(nginx(annotations)).outcomes.map((outcome) => outcome.ignoredThere)).toEqual([ignoredThere]);
+});
+
+test("a dialect works with an operator's copy of the library annotations from release 0.3", () => {
+  const copy = {
+    kind: 'library',
+    name: 'annotations',
+    spec: releasedLibraries.get('0.3.2')!['annotations']!,
+  } as const;
+  const config = merged(libraries.with(2, copy), {});
+  const annotations = nginx({ 'rewrite-target': '/', 'default-backend': 'app', 'auth-type': 'digest' });
+  const { model, closed } = read(annotations, {}, new AnnotationTables(config.annotations, config.settings));
+  expect([model.rules?.rewrite, model.route?.fallback?.service, closed]).toEqual(['/', 'app', true]);
 });

@@ -33,7 +33,7 @@ const namesOf = (rows: readonly Row[]): ReadonlySet<string> => new Set(rows.map(
 
 /** The guard of the kind `identity` that an annotation sets. */
 function loginOf(row: Row, tables: AnnotationTables): string | undefined {
-  const own = [row, ...targetsOf(row.content).map((short) => tables.under(OWN_PREFIX, short)!)];
+  const own = [row, ...targetsOf(row.content).flatMap((short) => tables.under(OWN_PREFIX, short) ?? [])];
   return own
     .map(({ field }) => field[1] ?? '')
     .find((name) => registeredFeatures().get(name)?.guards === 'identity');

@@ -56,8 +56,16 @@ const deny: Translator = (directive, scope) => {
 
 const TRUSTED = { differs: 'the header counts for the networks in settings.trustedProxies' };
 
+/** The Lua code by which users of oauth2-proxy pass on the further cookies of a large session, without blanks. */
+const FURTHER_COOKIES =
+  /^(?:ifngx\.var\.\w+~=""thenngx\.header\["Set-Cookie"\]="[\w-]+="\.\.ngx\.var\.\w+\.\.ngx\.var\.auth_cookie:match\("\(;\.\*\)"\)end)+$/;
+
 export const accessTranslators: Readonly<Record<string, Translator>> = {
   deny,
+  access_by_lua_block({ name, code = '' }) {
+    if (!FURTHER_COOKIES.test(code.replaceAll(/\s/g, ''))) return leftOut(name);
+    return { unneeded: 'HAPTIC passes on all cookies of the auth service' };
+  },
   allow: (directive) => checkNetwork(argumentsOf(directive, 1)[0]),
   satisfy(directive, scope) {
     const [mode] = argumentsOf(directive, 1);

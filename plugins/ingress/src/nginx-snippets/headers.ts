@@ -54,7 +54,8 @@ function edit(
     scope.phases.headers.push({ when: scope.when, action, ...(inherited && { inherited }) });
   } catch (error) {
     if (!(error instanceof Untranslatable)) throw error;
-    const isRemoved = side === 'request' && error instanceof InformativeVariable && wanted.length === 1;
+    const isSpare = wanted.length === 1 && wanted[0]![0]!.toLowerCase() !== 'host';
+    const isRemoved = side === 'request' && error instanceof InformativeVariable && isSpare;
     if (isRemoved) edit(scope, side, 'set', [[wanted[0]![0]!]], flags);
     throw new Untranslatable(error.message, side === 'request' && !isRemoved ? 'closes' : 'harmless');
   }

@@ -6,6 +6,8 @@ export interface Directive {
   /** As written, without its block. */
   readonly text: string;
   readonly block?: readonly Directive[];
+  /** The content of a block of Lua. */
+  readonly code?: string;
 }
 
 export const flattened = (directives: readonly Directive[]): Directive[] =>
@@ -64,11 +66,12 @@ class Parser {
     if (this.#take(/;/y)) return directive;
     if (!this.#take(/\{/y)) this.#fail('expected ";" or a closing quote', line);
     if (!name.endsWith('_by_lua_block')) return { ...directive, block: this.block(depth + 1) };
+    const start = this.#at;
     for (let open = 1; open > 0;) {
       const token = this.#take(LUA) ?? this.#fail('expected "}"');
       open += Number(token === '{') - Number(token === '}');
     }
-    return directive;
+    return { ...directive, code: this.#text.slice(start, this.#at - 1) };
   }
 
   #take(pattern: RegExp): string | undefined {

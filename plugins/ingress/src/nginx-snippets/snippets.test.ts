@@ -19,6 +19,7 @@ test.each([
   'set $a $geoip_country_code; if ($a = XX) { return 403; }',
   'if ($geoip_country_code = XX) { set $a 1; } if ($a) { return 403; }',
   'constructor;',
+  'proxy_set_header Host $proxy_host;',
   'auth_basic "Members";',
   'if ($geoip_country_code = XX) { return 403; }',
   'if (-f /down) { return 503; }',
@@ -75,6 +76,10 @@ test.each([
   ['set_real_ip_from 10.1.0.0/16; deny 10.0.0.1;', false],
   ['if ($geoip_country_code = XX) { add_header A b; }', false],
   ['map $a $b { default 1; }', false],
+  [
+    'access_by_lua_block { if ngx.var.a ~= "" then ngx.header["Set-Cookie"] = "s_1=" .. ngx.var.a .. ngx.var.auth_cookie:match("(; .*)") end }',
+    false,
+  ],
 ])('%s is served, with less protection: %s', (text, weakens) => {
   const { lines } = translateSnippet(text, 'server', {}, { bodyLimit: 1e6, trustedProxies: ['10.0.0.0/8'] });
   expect([lines.some((line) => line.closes), lines.some((line) => line.weakens)]).toEqual([false, weakens]);
