@@ -25,6 +25,12 @@ const pods = {
       (socket) => void socket.on('error', () => {}).once('data', (data) => socket.end(data)),
     ) as never,
   ),
+  hop: await listening(
+    createServer(
+      (_, response) =>
+        void response.writeHead(200, { connection: 'x-hop', 'x-hop': '1', 'x-user': 'ada' }).end(),
+    ),
+  ),
   slow: await listening(createServer((_, response) => void setTimeout(() => response.end(), 600))),
 };
 const udpPod = createSocket('udp4').on('message', (data, { port, address }) =>
@@ -114,6 +120,12 @@ forNewestAnd('3.0', ({ binary }) => {
       policy('route', ['HTTPRoute', 'levels'], { deny: ['192.0.2.2'], ...header('x-level', 'route') }),
       policy('younger', ['HTTPRoute', 'levels'], { deny: ['192.0.2.3'], appRoot: '/start' }, 9),
       policy('rule', ['HTTPRoute', 'levels', 'rule'], header('x-level', 'rule')),
+      site('either', [
+        to('web'),
+        at('/filter', asking('web')),
+        { ...at('/share'), backendRefs: [{ name: 'web', port: 80, ...asking('web') }] },
+      ]),
+      policy('either', ['HTTPRoute', 'either'], { allow: ['127.0.0.1'], satisfy: 'any' }),
       site('typo'),
       policy('typo', ['HTTPRoute', 'typo'], { alow: ['10.0.0.0/8'] }),
       site('fallback', [{}]),
@@ -121,6 +133,7 @@ forNewestAnd('3.0', ({ binary }) => {
       site('auth', [
         at('/', asking('web', { forwardBody: { maxSize: 30_000 } })),
         at('/202', { name: 'wider', ...asking('web') }),
+        at('/hop', asking('hop', { http: { allowedResponseHeaders: ['x-user', 'x-hop'] } })),
         at('/late', { timeouts: { request: '200ms' }, ...asking('slow') }),
         at('/sum', { timeouts: { request: '900ms' }, ...asking('slow') }),
       ]),
@@ -157,6 +170,9 @@ forNewestAnd('3.0', ({ binary }) => {
     ['team', from('192.0.2.5'), 429],
     ['team', from('192.0.2.66'), 403],
     ['team', from('198.51.100.1'), 403],
+    ['either', { path: '/?status=201' }, 201],
+    ['either', { path: '/filter?status=201' }, 403],
+    ['either', { path: '/share?status=201' }, 403],
     ['typo', {}, 503],
     ['fallback', from('192.0.2.66'), 403],
     ['auth', { path: '/?status=200' }, 200],
@@ -171,6 +187,11 @@ forNewestAnd('3.0', ({ binary }) => {
     const answer = await ask(ports.http, host, question);
     expect(answer.status).toBe(status);
     if (headers) expect(answer.seen?.headers).toMatchObject(headers);
+  });
+
+  test('a header that the auth answer names in Connection is not copied', async () => {
+    const { seen } = await ask(ports.http, 'auth', { path: '/hop' });
+    expect([seen?.headers['x-user'], seen?.headers['x-hop']]).toEqual(['ada', undefined]);
   });
 
   test("one Gateway's proxies are not another's", async () => {

@@ -1,6 +1,7 @@
 import {
   parseFieldSelector,
   parseLabelSelector,
+  PREVIEWS,
   type KubeObject,
   type MergedConfig,
   type PlannedEvent,
@@ -40,9 +41,10 @@ export async function rehearse(
   const input = { ...inputOf(pipeline, merged, [...ingressObjects(candidates), ...others]), fleet };
   const { plan } = await pipeline.render(input, { signal, caller: 'validate' });
   const losers = Map.groupBy(
-    (host.use(COMPILATIONS).shadowedOf(input) ?? []).filter(
-      ({ reason }) => reason === 'RouteShadowed' || reason === 'HostOwned',
-    ),
+    host
+      .use(COMPILATIONS)
+      .shadowedOf(host.use(PREVIEWS).asRendered(input))!
+      .filter(({ reason }) => reason === 'RouteShadowed' || reason === 'HostOwned'),
     ({ origin }) => nameOf(origin.object),
   );
   return {

@@ -41,7 +41,15 @@ export function layered(wider: Features, narrower: Features): Features {
   const all = { ...below, ...above };
   for (const name of ADDED) if (below![name] && above![name]) all[name] = [below![name], above![name]].flat();
   if (wider.timeouts && narrower.timeouts) all['timeouts'] = { ...wider.timeouts, ...narrower.timeouts };
+  if (addsCheck(wider, narrower)) delete all['satisfy'];
   return all;
+}
+
+/** Whether a narrower level has a check of its own that the `satisfy: any` of a wider one would let clients skip. */
+export function addsCheck(wider: Features, { satisfy, allow, basicAuth, externalAuth }: Features): boolean {
+  return (
+    wider.satisfy === 'any' && satisfy === undefined && (allow ?? basicAuth ?? externalAuth) !== undefined
+  );
 }
 
 /** Each step is cached, so routes under the same policies share one result, which is then compiled once. */

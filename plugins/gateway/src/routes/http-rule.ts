@@ -16,7 +16,7 @@ import {
 import { ageOf } from '../api/common.ts';
 import type { FilterFields, RuleSpec } from '../api/route.ts';
 import type { ParentListener } from '../gateways/route-parents.ts';
-import { layered, withScopes, type Effective } from '../policies/precedence.ts';
+import { addsCheck, layered, withScopes, type Effective } from '../policies/precedence.ts';
 import type { Place } from './attachment.ts';
 import { combine, effectOf, withAuthStatuses, type Effect } from './filters.ts';
 import { checkedMatches, checksAccess, widenedRegex } from './invalid-regexes.ts';
@@ -158,7 +158,9 @@ function shareOf(
     rule.authStatuses,
   );
   const backend = references.backend(ref, own.backend);
-  const { features } = own;
+  const isStricter =
+    own.features && rule.features?.satisfy === undefined && addsCheck(policies.features, own.features);
+  const features = isStricter ? { ...own.features, satisfy: 'all' as const } : own.features;
   const to: Destination =
     backend && !own.isClosed ? { kind: 'backend', backend } : invalid(references.route.kind);
   const problem = problemOf(own) ?? replacedCheck(rule.features, features);

@@ -20,8 +20,6 @@ const WEB_SOCKETS = new Set(['kubernetes.io/ws', 'kubernetes.io/wss']);
 export class References {
   readonly faults: Fault[] = [];
   readonly notices: Fault[] = [];
-  /** Values of which HAProxy can keep only a part. Their rules are served. */
-  readonly shortfalls = new Set<string>();
   readonly tlsPolicies: TlsPolicy[] = [];
   readonly route: KubeObject;
   readonly policies: RoutePolicies;
@@ -57,8 +55,11 @@ export class References {
     if (bytes === 0) return {};
     const most = this.#lookups.ask(largestBody);
     if (bytes > most)
-      this.shortfalls.add(
-        `forwardBody.maxSize is ${bytes}, but bodies above ${most} bytes get 413; see settings.limits.headerBytes`,
+      this.notices.push(
+        new Fault(
+          'PartlyUnsupportedValue',
+          `forwardBody.maxSize is ${bytes}, but bodies above ${most} bytes get 413; see settings.limits.headerBytes`,
+        ),
       );
     return { maxBody: bytes };
   }

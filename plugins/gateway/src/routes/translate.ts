@@ -153,11 +153,7 @@ function onGateway(
   const problems = rules.flatMap(({ problem }, index) =>
     problem === undefined ? [] : [`Dropped Rule ${index}: ${problem}`],
   );
-  const message = [
-    ...problems,
-    ...references.shortfalls,
-    ...spec.hostnames.flatMap((host) => hostProblem(host) ?? []),
-  ].join('; ');
+  const message = [...problems, ...spec.hostnames.flatMap((host) => hostProblem(host) ?? [])].join('; ');
   const invalid = message === '' ? undefined : new Fault('UnsupportedValue', message);
   const unusable = rules.length > 0 && problems.length === rules.length ? invalid : undefined;
   const routes = joined(rules.map((rule) => rule.routes));

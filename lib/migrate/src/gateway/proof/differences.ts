@@ -26,7 +26,7 @@ export function describeSeen({ status, headers, pod }: Seen): string {
 
 /** @param shares Whether two Services share the requests of a route by weight, so that either may get one. */
 export function differenceOf(
-  { route }: Sample,
+  { route, tls, host, isBeside }: Sample,
   before: Seen,
   after: Seen,
   shares: (one: string, other: string) => boolean,
@@ -43,6 +43,8 @@ export function differenceOf(
     shares(before.pod.service, after.pod.service)
   )
     return undefined;
+  if (!tls && after.status === 404 && before.headers.location?.startsWith(`https://${host}/`) && isBeside)
+    return { kind: 'details', details: ['a path without a rule gets 404 and no redirect to https'] };
   if (describeSeen(before) !== describeSeen(after)) return { kind: 'answer', details: [] };
   const details = [
     ...changedHeaders('the pod', before.pod?.headers, after.pod?.headers),

@@ -12,6 +12,8 @@ export interface Sample {
   readonly headers: Readonly<Record<string, string>>;
   /** The client's address. Each sample has its own unless a source list needs another, so that few meet a rate limit. */
   readonly from: string;
+  /** True for a path that the route may not match. */
+  readonly isBeside?: boolean;
   /** What sets it apart, for the report. */
   readonly remark?: string;
 }
@@ -20,7 +22,7 @@ export const USER = { name: 'sample', password: 'sample' };
 export const SESSION = 'session=sample';
 const CREDENTIALS = { authorization: `Basic ${btoa(`${USER.name}:${USER.password}`)}`, cookie: SESSION };
 
-type Variant = Partial<Pick<Sample, 'method' | 'path' | 'headers' | 'from' | 'remark'>>;
+type Variant = Partial<Pick<Sample, 'method' | 'path' | 'headers' | 'from' | 'remark' | 'isBeside'>>;
 
 /** Requests for each route, over http and https: its path, the paths beside it, and clients that its features treat differently. */
 export function samplesOf(routes: ReadonlyMap<string, readonly Route[]>): readonly Sample[] {
@@ -59,7 +61,7 @@ function variantsOf({ features = {}, conditions }: Route, paths: readonly string
   const welcome = { headers, ...(inside && { from: inside }), remark: remark.filter(Boolean).join(', ') };
   const origin = cors?.origins[0]?.replace(/^\*$/, 'https://a.test').replace(/\*+/, 'a') ?? 'https://a.test';
   return [
-    ...paths.map((path) => ({ ...welcome, path })),
+    ...paths.map((path, index) => ({ ...welcome, path, isBeside: index > 0 })),
     ...(signsIn ? [{ ...welcome, headers: {}, remark: 'not signed in' }] : []),
     ...(allow ? [{ headers, remark: 'from outside' }] : []),
     ...(denied ? [{ headers, from: denied, remark: `from ${denied}` }] : []),
