@@ -26,10 +26,10 @@ function firstOf(validators: readonly string[]): string {
 export function measureConfig(
   {
     rendered,
-    validated,
+    judged,
     configAccepted,
     configRejected,
-  }: Pick<PluginHooks<Hooks>, 'rendered' | 'validated' | 'configAccepted' | 'configRejected'>,
+  }: Pick<PluginHooks<Hooks>, 'rendered' | 'judged' | 'configAccepted' | 'configRejected'>,
   name: string,
   meter: Meter,
 ): void {
@@ -48,7 +48,7 @@ export function measureConfig(
   rendered.tap(name, (_plan, { caller }) => {
     if (caller === 'load-gate') refusedBy = '';
   });
-  validated.tap(name, (_plan, { kind, findings }, { caller }) => {
+  judged.tap(name, (_plan, { kind, findings }, { caller }) => {
     if (kind !== 'refused') return;
     const errors = findings.filter(({ severity }) => severity === 'error');
     const validator = firstOf(errors.map(validatorOf));

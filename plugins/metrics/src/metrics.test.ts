@@ -143,13 +143,9 @@ test('a whole life is what the golden scrape says', async () => {
   hooks.configAccepted.call({} as never, undefined);
   hooks.rendered.call(one, { durationMs: 20, caller: 'reconcile' });
   await judge(here);
-  hooks.validated.call(one, { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'reconcile' });
+  hooks.judged.call(one, { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'reconcile' });
   hooks.rendered.call(plan('asked'), { durationMs: 20, caller: 'admission' });
-  hooks.validated.call(
-    plan('asked'),
-    { kind: 'passed', findings: [] },
-    { durationMs: 40, caller: 'admission' },
-  );
+  hooks.judged.call(plan('asked'), { kind: 'passed', findings: [] }, { durationMs: 40, caller: 'admission' });
   hooks.refused.call({ stage: 'render', error: new Error('x') });
   here.pods = [pod('a', one), pod('b', one)];
   applied(here, one, [took('a', 'reload', ['skew:op dance']), took('b', 'runtime')]);
@@ -180,11 +176,7 @@ describe('reconciles', () => {
     const [one, two] = [plan('one'), plan('two')];
     here.hooks.rendered.call(one, { durationMs: 100, caller: 'reconcile' });
     here.hooks.rendered.call(two, { durationMs: 1, caller: 'reconcile' });
-    here.hooks.validated.call(
-      one,
-      { kind: 'refused', findings: [] },
-      { durationMs: 400, caller: 'reconcile' },
-    );
+    here.hooks.judged.call(one, { kind: 'refused', findings: [] }, { durationMs: 400, caller: 'reconcile' });
     here.hooks.refused.call({ stage: 'validate', plan: one, verdict: { kind: 'refused', findings: [] } });
     expect(await here.value('haptic_reconciliation_total')).toBe(2);
     expect(await here.value('haptic_reconciliation_duration_seconds_sum')).toBe(0.5);
@@ -327,7 +319,7 @@ describe('states', () => {
     } as const;
     const policy = { ...finding, judge: 'policy', phase: 'external' } as const;
     const judged = (findings: readonly Finding[], caller: Caller): void =>
-      here.hooks.validated.call(plan('one'), { kind: 'refused', findings }, { durationMs: 1, caller });
+      here.hooks.judged.call(plan('one'), { kind: 'refused', findings }, { durationMs: 1, caller });
     expect(await count('HAProxyValidationFailed', 'haproxy')).toBe(0);
     judged([policy, finding], 'reconcile');
     judged([finding], 'load-gate');

@@ -16,7 +16,7 @@ function isForPods(caller: Caller): boolean {
 }
 
 export function measureRenders(
-  { rendered, validated, refused }: Pick<PluginHooks<Hooks>, 'rendered' | 'validated' | 'refused'>,
+  { rendered, judged, refused }: Pick<PluginHooks<Hooks>, 'rendered' | 'judged' | 'refused'>,
   name: string,
   meter: Meter,
 ): void {
@@ -30,7 +30,8 @@ export function measureRenders(
     meter.count(RECONCILIATIONS);
     renderMs.set(plan, durationMs);
   });
-  validated.tap(name, (plan, _verdict, { durationMs, caller }) => {
+  // The former name of `validated`: the durations of these taps are series with the label hook="judged".
+  judged.tap(name, (plan, _verdict, { durationMs, caller }) => {
     if (!isForPods(caller)) return;
     meter.observe(RECONCILIATION_DURATION, ((renderMs.get(plan) ?? 0) + durationMs) / 1_000);
   });
