@@ -74,3 +74,13 @@ test("a dialect works with an operator's copy of the library annotations from re
   const { model, closed } = read(annotations, {}, new AnnotationTables(config.annotations, config.settings));
   expect([model.rules?.rewrite, model.route?.fallback?.service, closed]).toEqual(['/', 'app', true]);
 });
+
+test('an empty value takes away what a dialect implies', () => {
+  const dialects = { 'ingress-nginx': { implies: { 'auth-open-rules': '' } } };
+  const { model, outcomes } = read(
+    nginx({ 'proxy-read-timeout': '5' }),
+    {},
+    tablesWith({ settings: { annotations: { dialects } } }),
+  );
+  expect([model.rules?.openRules, outcomes.map(({ kind }) => kind)]).toEqual([undefined, ['exact']]);
+});

@@ -33,7 +33,8 @@ export function assemble(
     return row && own.entryOf(row);
   };
   for (const short in dialect?.implies) {
-    const entry = entryOf(short);
+    // An operator takes an entry away by an empty value.
+    const entry = dialect.implies[short] === '' ? undefined : entryOf(short);
     if (entry !== undefined) entry.text = dialect.implies[short];
   }
   for (const { row, result } of sources) {
