@@ -46,6 +46,9 @@ export { admittedRanges } from './features/networks.ts';
 export { handshakeProblem, handshakeWords } from './certificates/handshake-options.ts';
 export { proxyKeyword, tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
+export { featuresOf } from './features/route-features.ts';
+export { isNetwork } from './features/networks.ts';
+export { logFormat } from './templates/log-format.ts';
 export type { Routing } from './templates/routing.ts';
 export { objectRef, readEndpointSlice, readService } from './model/kube-objects.ts';
 export type { MapEntry } from './model/map-entry.ts';
@@ -71,7 +74,7 @@ export {
 } from './service.ts';
 export { COMPILATIONS, type Compilation } from './compilations.ts';
 export type { SourcePort, StreamRoute } from './model/source-port.ts';
-export { canonicalPath, forwardedPath, sentPath } from './model/path.ts';
+export { canonicalPath, forwardedPath, normalPath, sentPath } from './model/path.ts';
 export { prepareRoute, ruleOf, type PreparedRoute } from './match/prepared-route.ts';
 export type { Table } from './match/table.ts';
 export { isWellFormedRegex } from './model/regex-structure.ts';

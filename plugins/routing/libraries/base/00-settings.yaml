@@ -63,6 +63,8 @@ settings:
   spareBackends: 4
   # Log requests to the standard output of the HAProxy container: true for lines of text, "json" for objects.
   accessLog: false
+  # A line of your own for `accessLog`, with variables of nginx: '$remote_addr "$request" $status "$http_user_agent"'. Empty: the usual one.
+  accessLogFormat: ''
   # The share of requests that is logged. Answers from 500 on and requests of a sampled trace always are.
   accessLogPercent: 100
   # A header, such as X-Request-ID, that carries the id of each request to the server and back to the client. Empty: none.
@@ -73,6 +75,10 @@ settings:
   # is no such proxy is the client's. "any" keeps the headers of all clients, and the client is whoever connects; only X-Forwarded-Proto
   # is then replaced, by the scheme of the connection.
   trustedProxies: any
+  # The header in which trusted proxies name the client, such as CF-Connecting-IP.
+  clientAddressHeader: X-Forwarded-For
+  # Responses of these content types are compressed with gzip, on all routes: [text/html, application/json].
+  compressTypes: []
   # Lua memory of all threads together: megabytes, or a size such as "1GiB". HAProxy may not survive reaching it. router.lua
   # needs at most 8 MiB for each thread, and what one decision takes.
   luaMemory: 1024

@@ -26,8 +26,9 @@ templateSnippets:
           {% endfor %}
           http-request set-var(txn.proxy) bool(true) if trusted-proxy
           {# No proxy vouches for what stands before an entry that is no address, such as "unknown". #}
+          {% set header = settings.clientAddressHeader ?? "X-Forwarded-For" %}
           {% for hop in range(1, 6) %}
-          http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
+          http-request set-src req.hdr_ip({{ header | word }},-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr({{ header | word }},-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt({{ header | word }}) ge {{ hop }} }
           {% endfor %}
           {% endif %}
           {% include "base-original-headers" with {when: removes} %}
@@ -79,7 +80,7 @@ templateSnippets:
           http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
           http-request set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
           http-after-response set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
-      {% elif settings.accessLog === "json" %}
+      {% elif settings.accessLog === "json" || settings.accessLog && settings.accessLogFormat %}
           http-request set-var(txn.request_id) req.fhdr(X-Request-ID)
           http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
       {% endif %}

@@ -3,7 +3,9 @@ templateSnippets:
     template: |
       {% if settings.accessLog %}
           log global
-          {% if settings.accessLog === "json" %}
+          {% if routing.logFormat %}
+          {% include "base-own-log" %}
+          {% elif settings.accessLog === "json" %}
           {% include "json-log" %}
           {% else %}
           log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %ts %{+Q}r route=%[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)]"
@@ -16,6 +18,21 @@ templateSnippets:
           http-after-response set-log-level silent if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found } { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
           {% endif %}
       {% endif %}
+
+  base-own-log:
+    internal: true
+    template: |
+      {% for kept in routing.logFormat.request %}
+          http-request set-var({{ kept.variable | raw }}) {{ kept.sample | raw }}
+      {% endfor %}
+      {% for kept in routing.logFormat.response %}
+          http-after-response set-var({{ kept.variable | raw }}) {{ kept.sample | expr }}
+      {% endfor %}
+      {% if routing.logFormat.namesRoute %}
+          http-after-response set-var(txn.log_route) str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }})
+      {% endif %}
+          option dontlognull
+          log-format {{ routing.logFormat.format | expr }}
 
   json-log:
     template: |

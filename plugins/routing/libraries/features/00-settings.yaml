@@ -17,6 +17,8 @@ settings:
     defaults: {}
     # Whether the first X-Forwarded-Host of a trusted proxy becomes the Host that servers get, on routes with `proxyHeaders`.
     forwardedHost: true
+    # Whether the feature `proxyHeaders` lets headers with "_" in their names pass. Many applications read X_User as X-User.
+    keepUnderscores: false
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.

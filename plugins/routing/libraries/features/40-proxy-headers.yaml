@@ -11,7 +11,7 @@ templateSnippets:
           http-request set-var(txn.odd_names) bool(true) if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-[fh] }
           {% set removes = "{ var(txn.odd_names) -m found }" %}
           {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
+          http-request del-header [^a-z0-9{% if settings.features.keepUnderscores %}_{% endif %}-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
           http-request del-header Proxy if {{ removes | raw }}
           {% if settings.trustedProxies === "any" %}
           {% include "base-original-headers" with {when: removes} %}

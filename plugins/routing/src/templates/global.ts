@@ -50,6 +50,7 @@ export function routingGlobal(
       },
       { name: 'portProxies', doc: 'Ports with trusted proxies of their own: `{portKey, networks}` each.' },
       { name: 'fastTier', doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.' },
+      { name: 'logFormat', doc: '`settings.accessLogFormat` as a format of HAProxy, or undefined.' },
       {
         name: 'featureCode',
         doc: 'The steps of all features in order, and the Lua code of those from plugins.',

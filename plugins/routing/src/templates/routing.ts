@@ -7,6 +7,7 @@ import type { Compilations } from '../compilations.ts';
 import { RouteCompiler, type CompiledRoutes } from '../compiler.ts';
 import { conflictWarnings } from '../match/conflicts.ts';
 import { defaultBackend, type DefaultBackend } from '../backends/default-backend.ts';
+import { ownLogFormat, type LogFormat } from './log-format.ts';
 import { fastTier, type FastTier } from './fast-tier.ts';
 import { featureCode, type FeatureCode } from '../features/order.ts';
 import { registeredFeatures } from '../features/registry.ts';
@@ -32,6 +33,7 @@ export interface Routing
   readonly features: RoutingFeatures;
   readonly fastTier: FastTier;
   readonly portProxies: readonly PortProxies[];
+  readonly logFormat: LogFormat | undefined;
   readonly featureCode: FeatureCode;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
@@ -50,6 +52,7 @@ export class RoutingBuilder {
   readonly #tenancy = lastResult((setting: unknown) => tenancySchema.parse(setting).hosts);
   readonly #fastFeatures = new FastFeatures();
   readonly #fastTier = lastResult(fastTier);
+  readonly #logFormat = lastResult(ownLogFormat);
   readonly #conflicts = lastResult(conflictWarnings);
   readonly #warnings = new ListInput<RouteWarning>();
   // Frozen, so that the renderer can cache them by identity.
@@ -113,6 +116,7 @@ export class RoutingBuilder {
       features: featured.features,
       fastTier: tier,
       portProxies: all((set) => set.proxies),
+      logFormat: this.#logFormat(settings['accessLogFormat']),
       ...this.#fastFeatures.resolve(tier.features ? routes : NONE, input.fleet.haproxyVersion),
       featureCode: featureCode(registeredFeatures().all),
       defaultBackend: fallback.backend?.name,
