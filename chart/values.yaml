@@ -86,6 +86,9 @@ service:
   loadBalancerClass: ''
   # Fixed ports of the nodes. 0: Kubernetes chooses.
   nodePorts: { http: 0, https: 0 }
+  # Further ports by name, and changes to `http` and `https`: { ssh: { port: 22, targetPort: 2222 }, https: { targetPort: http } }.
+  # Port 0 removes one.
+  ports: {}
   # More fields of the Service, such as loadBalancerSourceRanges or ipFamilyPolicy.
   spec: {}
 
@@ -101,6 +104,8 @@ internalService:
   loadBalancerClass: ''
   # Fixed ports of the nodes. 0: Kubernetes chooses.
   nodePorts: { http: 0, https: 0 }
+  # As `service.ports`.
+  ports: {}
   # More fields of the Service.
   spec: {}
 

@@ -66,6 +66,14 @@ one number (docs/decisions/0047-two-ports-with-one-number.md).
 {{- range $port := $ports }}
   {{- with get $nodePorts (eq $port.port 80 | ternary "http" "https") }}{{ $_ := set $port "nodePort" . }}{{ end }}
 {{- end }}
+{{- range $name, $own := $values.ports | default dict }}
+  {{- $port := dict "name" $name }}
+  {{- range $ports }}{{ if eq .name $name }}{{ $port = . }}{{ end }}{{ end }}
+  {{- $ports = without $ports $port }}
+  {{- range $field, $value := $own }}{{ $_ := set $port $field $value }}{{ end }}
+  {{- if not (hasKey $port "port") }}{{ fail (printf "ports.%s: a further port of a Service needs `port`" $name) }}{{ end }}
+  {{- if $port.port }}{{ $ports = append $ports $port }}{{ end }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
