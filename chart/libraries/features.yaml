@@ -21,6 +21,8 @@ settings:
     defaults: {}
     # Whether the first X-Forwarded-Host of a trusted proxy becomes the Host that servers get, on routes with `proxyHeaders`.
     forwardedHost: true
+    # Whether the feature `proxyHeaders` lets headers with "_" in their names pass. Many applications read X_User as X-User.
+    keepUnderscores: false
     # The longest silence of an auth service, error service or mirror.
     callTimeout: 10s
     # Pairs of client and object that limits remember. The oldest are dropped.
@@ -225,7 +227,7 @@ templateSnippets:
           http-request set-var(txn.odd_names) bool(true) if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-[fh] }
           {% set removes = "{ var(txn.odd_names) -m found }" %}
           {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
+          http-request del-header [^a-z0-9{% if settings.features.keepUnderscores %}_{% endif %}-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
           http-request del-header Proxy if {{ removes | raw }}
           {% if settings.trustedProxies === "any" %}
           {% include "base-original-headers" with {when: removes} %}

@@ -53,7 +53,7 @@ test('the Ingresses that will refuse some paths with %2F are told, with the swit
 test('annotations of the other nginx controller are named', async () => {
   const { report } = await plan([ingress('a', { 'nginx.org/basic-auth-secret': 'users' })]);
   expect(report.ingresses).toMatchObject([
-    { verdict: 'incomplete', items: [{ name: 'nginx.org/basic-auth-secret' }] },
+    { verdict: 'blocked', items: [{ name: 'nginx.org/basic-auth-secret' }] },
   ]);
 });
 
@@ -77,7 +77,7 @@ test("the controller's ConfigMap, conflicts and absent Secrets are reported", as
     ingress('b', {}, { host: 'a.test' }),
     ingress('c', { [`${NGINX}app-root`]: '\x1B[2J' }),
   ]);
-  expect(report.configMaps[0]?.items.map(({ kind }) => kind)).toEqual(['unsupported', 'invalid', 'exact']);
+  expect(report.configMaps[0]?.items.map(({ kind }) => kind)).toEqual(['invalid', 'differs', 'exact']);
   expect(report.values).toMatchObject({
     ingressClass: { shadow: ['nginx'] },
     config: {
@@ -107,7 +107,7 @@ test('authentication that would fail, cannot be checked or never worked is told 
     ingress('inside', inside),
     ingress('dropped', { ...inside, [`${NGINX}auth-request-redirect`]: '$request_uri' }),
     ingress('typeless', { [`${NGINX}auth-secret`]: 'users' }),
-  ]);
+  ], { set: { externalNames: false } });
   expect(
     report.ingresses.map(({ name, verdict, items }) => [name, verdict, items[0]?.name === 'unprotected']),
   ).toEqual([
@@ -161,7 +161,7 @@ forEachVersion(
         expected: '308 http://ww1.test:80/foo',
         answer: '308 http://ww1.test/foo',
       });
-      expect(await readdir(out)).toEqual(['objects', 'report.html', 'report.json', 'values.yaml']);
+      expect(await readdir(out)).toEqual(['objects', 'report.html', 'report.json', 'takeover.yaml', 'values.yaml']);
       expect(await haptic([...args, '--no-requests', '--fail-on', 'differs'])).toMatchObject({ exitCode: 1 });
       expect(await haptic([...args, '--out', out])).toMatchObject({ exitCode: 2, stdout: '' });
       expect(await haptic([...args, '--class', 'other'])).toMatchObject({ exitCode: 2, stdout: '' });
@@ -182,7 +182,7 @@ test.each([
       metadata: { name: 'login', namespace },
     };
     const app = ingress('app', { [`${NGINX}auth-url`]: 'https://$host/oauth2/auth' });
-    const { report } = await plan([app, login], { set: { features: { otherNamespaces: listed } } });
+    const { report } = await plan([app, login], { set: { externalNames: false, features: { otherNamespaces: listed } } });
     const found = report.ingresses.find(({ name }) => name === 'app');
     expect(found?.verdict).toBe(verdict);
     expect(JSON.stringify(found).includes('leads to the Service sso/oauth2')).toBe(verdict === 'blocked');

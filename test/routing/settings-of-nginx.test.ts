@@ -58,7 +58,9 @@ forEachVersion((haproxy) => {
       clientAddressHeader: 'CF-Connecting-IP',
       compressTypes: ['text/html', 'application/json'],
     };
-    const site = await startSite(haproxy, { objects, config: { settings } });
+    // With one thread, HAProxy drops no line and keeps their order.
+    const templateSnippets = { 'global-threads': { template: 'nbthread 1\n' } };
+    const site = await startSite(haproxy, { objects, config: { settings, templateSnippets } });
     const lines = async (count: number): Promise<unknown[]> => {
       const found = () => site.haproxy.output().match(/^\{.*\n/gm) ?? [];
       await until(() => found().length >= count);

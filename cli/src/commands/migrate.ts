@@ -4,7 +4,7 @@ import { mergeJson, type Json, type JsonObject } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
 import { assertUnused, toYaml, writeFolder } from '@haptic/migrate/files';
 import { planMigration, type Migration, type MigrationOptions } from '@haptic/migrate/migration';
-import { VERDICTS, type Named, type Report, type Verdict } from '@haptic/migrate/report';
+import { VERDICTS, verdictsOf, type Named, type Report, type Verdict } from '@haptic/migrate/report';
 import { reportPage } from '@haptic/migrate/report-page';
 import { DIALECTS } from '@haptic/presets/shipped-libraries';
 import { Negative } from '../exit.ts';
@@ -14,7 +14,7 @@ import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 
 const FORMATS = {
-  text: ({ report }: Migration, { style }: Terminal) => reportText(report, style),
+  text: ({ report }: Migration, { style }: Terminal, isVerbose = false) => reportText(report, style, isVerbose),
   json: ({ report }: Migration) => JSON.stringify(report),
   html: ({ report }: Migration) => reportPage(report),
   yaml: ({ objects }: Migration) => toYaml(...objects),
@@ -22,6 +22,7 @@ const FORMATS = {
 
 interface MigrateFlags extends Omit<MigrationOptions, 'log' | 'signal' | 'progress'> {
   readonly out?: string;
+  readonly verbose?: boolean;
   readonly output: keyof typeof FORMATS;
   readonly failOn: Verdict | 'never';
   readonly logLevel: LogLevel;
@@ -31,7 +32,7 @@ export function migrateCommand(terminal: Terminal): Command {
   return new Command('migrate')
     .summary('Report what carries over from another ingress controller.')
     .description(
-      'Report what carries over from another ingress controller, and translate its Ingresses. Reads folders, or else the cluster, and changes neither.',
+      'Report what carries over from another ingress controller, and translate its installation and Ingresses. Reads folders, or else the cluster, and changes neither.',
     )
     .addOption(shared.resources())
     .addOption(shared.kubeconfig())
@@ -43,7 +44,10 @@ export function migrateCommand(terminal: Terminal): Command {
         DIALECTS,
       ),
     )
-    .option('--controller-config <ns/name>', "its ConfigMap (default: by its chart's label)")
+    .option('--controller-config <ns/name>', 'its ConfigMap (default: by its flags, label or keys)')
+    .option('--controller-values <file>', 'Helm values of ingress-nginx; may be repeated', (file, earlier: string[] = []) => [...earlier, file])
+    .option('--variable <name=value>', 'the value of a ${NAME} in files; may be repeated', variable)
+    .option('--access-log <file>', 'a log of ingress-nginx, whose requests are compared; - for standard input')
     .addOption(
       new Option('--to <api>', 'the objects to write').choices(['ingress', 'gateway']).default('ingress'),
     )
@@ -55,6 +59,7 @@ export function migrateCommand(terminal: Terminal): Command {
     )
     .option('--out <dir>', 'a new folder for the objects, values of the chart and the report')
     .addOption(shared.output(Object.keys(FORMATS)))
+    .option('--verbose', 'list every annotation and key in the text')
     .addOption(
       new Option('--fail-on <verdict>', 'the mildest verdict that gives exit code 1')
         .choices([...VERDICTS.slice(1), 'never'])
@@ -70,7 +75,7 @@ export function migrateCommand(terminal: Terminal): Command {
       examples([
         'haptic migrate --out ./move',
         'haptic migrate --resources ./kubernetes --fail-on blocked --output json',
-        'haptic migrate --set externalNames=true --output html > report.html',
+        'haptic migrate --access-log nginx.log --output html > report.html',
         'haptic migrate --to gateway --output yaml > gateway.yaml',
       ]),
     )
@@ -86,9 +91,9 @@ async function migrate(flags: MigrateFlags, terminal: Terminal): Promise<void> {
   const migration = await planMigration({ ...flags, log, signal: stop.signal, progress }).finally(progress);
   const files = out === undefined ? {} : filesOf(migration);
   if (out !== undefined) await writeFolder(out, files);
-  terminal.out(FORMATS[output](migration, terminal));
+  terminal.out(FORMATS[output](migration, terminal, flags.verbose));
   // The YAML does not show which annotations were lost, so the report goes to standard error.
-  if (output === 'yaml') terminal.err(FORMATS.text(migration, terminal));
+  if (output === 'yaml') terminal.err(FORMATS.text(migration, terminal, flags.verbose));
   if (out !== undefined) terminal.err(`\nwrote ${Object.keys(files).join(', ')} to ${out}`);
   else if (output === 'text')
     terminal.err('\n--out DIR writes the translated objects, values of the chart and this report as a page');
@@ -100,16 +105,17 @@ function filesOf(migration: Migration): Record<string, string> {
     'report.html': FORMATS.html(migration),
     'report.json': FORMATS.json(migration),
     'values.yaml': toYaml(migration.report.values),
+    'takeover.yaml': toYaml(migration.report.takeover),
     [`objects/${migration.report.to}.yaml`]: FORMATS.yaml(migration),
   };
 }
 
-function fails({ ingresses, configMaps, requests }: Report, mildest: MigrateFlags['failOn']): boolean {
+function fails(report: Report, mildest: MigrateFlags['failOn']): boolean {
   if (mildest === 'never') return false;
   const failing = VERDICTS.slice(VERDICTS.indexOf(mildest));
   return (
-    [...ingresses, ...configMaps].some(({ verdict }) => failing.includes(verdict)) ||
-    requests.some(({ outcome }) => outcome === 'failed')
+    verdictsOf(report).some((verdict) => failing.includes(verdict)) ||
+    report.requests.some(({ outcome }) => outcome === 'failed')
   );
 }
 
@@ -118,6 +124,12 @@ function setting(text: string, earlier: JsonObject = {}): JsonObject {
   if (path === undefined) throw new InvalidArgumentError('expected a setting such as externalNames=true');
   const nested = path.split('.').reduceRight<Json>((inner, key) => ({ [key]: inner }), parse(value) as Json);
   return mergeJson(earlier, nested as JsonObject);
+}
+
+function variable(text: string, earlier: Record<string, string> = {}): Record<string, string> {
+  const [, name, value = ''] = /^(\w+)=(.*)$/.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('expected a variable such as DOMAIN=example.com');
+  return { ...earlier, [name]: value };
 }
 
 function named(text: string): Named {

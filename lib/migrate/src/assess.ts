@@ -1,5 +1,6 @@
 import type { PlannedEvent } from '@haptic/core/contract';
 import {
+  isLostProtection,
   OWN_PREFIX,
   readAnnotations,
   type AnnotationTables,
@@ -8,6 +9,7 @@ import {
   type Spelling,
 } from '@haptic/ingress';
 import { asRead, backendsOf, type Candidate } from './candidates.ts';
+import { cannotDiffer } from './equal-values.ts';
 import type { Inventory } from './inventory.ts';
 import { judged, remark, verdictOf, type IngressReport, type Item } from './report.ts';
 
@@ -46,35 +48,29 @@ const REFUSED_THERE = {
 /** Reasons of Events that the report ignores, because the migration reads no endpoints and no certificates. */
 const UNRELATED = /^(NoEndpoints|ServiceMissing|RouteContested|TlsOff|Certificate.*|Secret.*)$/;
 
+/** What the verdicts depend on, besides an Ingress itself. */
+export interface Surroundings {
+  readonly tables: AnnotationTables;
+  /** Whether an object that was not read does not exist. */
+  readonly isComplete: boolean;
+  readonly headerBytes: number;
+  /** Whether the old controller may have a default certificate that the settings lack. */
+  readonly lacksDefaultCertificate: boolean;
+}
+
 /** Assesses how migration affects one Ingress. @param events The Events that a trial render produced for it. */
-export function assess(
-  ingress: Read,
-  events: readonly PlannedEvent[],
-  tables: AnnotationTables,
-  { isComplete }: Inventory,
-  ofHost: Item | undefined,
-): IngressReport {
+export function assess(ingress: Read, events: readonly PlannedEvent[], surroundings: Surroundings, ofHost: Item | undefined): IngressReport {
   const { namespace, name, controller, readings } = ingress;
+  const { tables, isComplete } = surroundings;
   const items = [...readings].flatMap(([service, { outcomes }]) =>
     outcomes.map((outcome): Item => {
-      const { name, value, kind, lines, on } = outcome;
+      const { name, value, lines, on } = outcome;
       const place = { ingress: '', service: ` (Service ${service})`, default: ' (default)' }[on];
-      const isUnchecked = kind === 'missing' && !isComplete;
       return {
         name: name + place,
         value,
         feature: featureOf(outcome, tables),
-        kind,
-        // An annotation may name an object, such as a Secret, that was not among the input. Rate it `differs` if it could be translated
-        // anyway, else `incomplete`.
-        verdict: isUnchecked
-          ? Object.keys(outcome.spelling).length > 0
-            ? 'differs'
-            : 'incomplete'
-          : verdictOf(outcome),
-        message: isUnchecked
-          ? `not checked: among the objects read, ${outcome.message}`
-          : explain(outcome, controller, tables),
+        ...rate(outcome, outcomes, controller, surroundings),
         spelling: withPrefix(outcome.spelling),
         ...(lines && { lines }),
       };
@@ -83,8 +79,10 @@ export function assess(
   const ofRoutes = events
     .filter(({ reason, message }) => !UNRELATED.test(reason) && !tables.concerns(message.split(':')[0]!))
     .map((event) => ofEvent(event, isComplete));
+  const foreign = ofOtherNginx(ingress);
+  const isOpened = foreign.some(({ verdict }) => verdict === 'blocked');
   const spellings = Object.fromEntries(
-    [...readings].map(([service, reading]) => [service, withPrefix(safeSpelling(reading))]),
+    [...readings].map(([service, reading]) => [service, withPrefix(safeSpelling(reading, isOpened))]),
   );
   return {
     namespace,
@@ -93,16 +91,44 @@ export function assess(
     ...judged([
       ...items,
       ...ofRoutes,
-      ...ofPaths(ingress),
+      ...ofCertificate(ingress, surroundings),
       ...openToday(ingress),
-      ...ofOtherNginx(ingress),
+      ...foreign,
       ...(ofHost ? [ofHost] : []),
     ]),
     spellings,
   };
 }
 
-function ofEvent({ reason, message }: PlannedEvent, isComplete: boolean): Item {
+function rate(outcome: Outcome, all: readonly Outcome[], controller: string, { tables, isComplete, headerBytes }: Surroundings): Pick<Item, 'kind' | 'verdict' | 'message'> {
+  const { kind, message, value, declared = '' } = outcome;
+  const verdict = verdictOf(outcome);
+  // An annotation may name an object, such as a Secret, that was not among the input. Rate it `differs` if it could be translated anyway.
+  if (kind === 'missing' && !isComplete) {
+    const isTranslated = Object.keys(outcome.spelling).length > 0;
+    return { kind, verdict: isTranslated ? 'differs' : 'incomplete', message: `not checked: among the objects read, ${message}` };
+  }
+  if (kind === 'unknown' && verdict === 'incomplete' && tables.missingDialect(outcome.name))
+    return { kind, verdict: 'equal', message: `${controller} ignores it, too` };
+  const sibling = (short: string): string => {
+    const name = declared.replace(/[^/]*$/, short);
+    return all.find((other) => other.declared === name)?.value ?? tables.settings.defaults[name] ?? '';
+  };
+  if (verdict === 'differs' && cannotDiffer(declared, value, sibling, headerBytes)) return { kind: 'exact', verdict: 'equal', message: '' };
+  const { invalidThere, type = '' } = tables.rows.get(declared)?.content ?? {};
+  // Of free text, the old controller may take what HAPTIC refuses.
+  if (kind !== 'invalid' || !invalidThere || type === 'string' || type === 'text') return { kind, verdict, message };
+  const isIgnored = invalidThere === 'default' && (type === 'int' ? !/^[+-]?\d+$/.test(value.trim()) : type === 'bool');
+  if (isIgnored && verdict === 'incomplete')
+    return { kind, verdict: 'differs', message: `${message}. ${controller} ignores it, too, but HAPTIC's webhook will deny changes of the Ingress` };
+  return { kind, verdict, message: `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[invalidThere]}` };
+}
+
+function ofEvent(event: PlannedEvent, isComplete: boolean): Item {
+  const { reason, message } = event;
+  if (isLostProtection(event)) return remark(reason, 'blocked', message);
+  if (message.includes('is not inspected')) return remark(reason, 'differs', message);
+  if (reason === 'PathIsLiteral') return { ...remark(reason, 'differs', message), kind: 'exact', verdict: 'equal' };
   if (!isComplete && (reason === 'ClientCaInvalid' || message.includes('there is no Service')))
     return {
       ...remark(reason, 'differs', `not checked: with only the objects read, ${message}`),
@@ -112,11 +138,13 @@ function ofEvent({ reason, message }: PlannedEvent, isComplete: boolean): Item {
 }
 
 /** Reports annotations of F5's NGINX Ingress Controller, which also uses the class `nginx`. */
-function ofOtherNginx({ object }: Read): Item[] {
+function ofOtherNginx({ object, isKnown }: Read): Item[] {
+  // The old controller ignores them, too.
+  if (isKnown) return [];
   return Object.keys(object.metadata.annotations ?? {})
     .filter((name) => /^nginx\.(?:org|com)\//.test(name))
     .map((name) =>
-      remark(name, 'incomplete', 'it belongs to the NGINX controller of F5, and has no effect with HAPTIC'),
+      remark(name, /auth|jwt|polic|snippet|limit-req|protect/.test(name) ? 'blocked' : 'incomplete', 'it belongs to the NGINX controller of F5, and has no effect with HAPTIC'),
     );
 }
 
@@ -150,37 +178,21 @@ function featureOf(outcome: Outcome, tables: AnnotationTables): string {
   return tables.featureOf(follower ? { name: follower.name, spelling: {} } : outcome);
 }
 
-function explain(
-  { kind, message, declared = '' }: Outcome,
-  controller: string,
-  tables: AnnotationTables,
-): string {
-  const there = kind === 'invalid' && tables.rows.get(declared)?.content.invalidThere;
-  return there ? `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[there]}` : message;
-}
-
-/** Reports ImplementationSpecific paths: the controller being replaced matches `/app` against `/appx` too, HAPTIC does not. */
-function ofPaths({ spec, readings }: Read): Item[] {
-  if (readings.values().some(({ model }) => model.rules?.pathType !== undefined)) return [];
-  return (spec.rules ?? [])
-    .flatMap(({ http }) => http?.paths ?? [])
-    .filter(({ path, pathType }) => pathType === 'ImplementationSpecific' && /^[\w./-]*\w$/.test(path ?? ''))
-    .map(({ path }) =>
-      remark(
-        'pathType',
-        'differs',
-        `ImplementationSpecific is read as Prefix: ${path} does not match ${path}x. ${OWN_PREFIX}path-type: begin would`,
-      ),
-    );
+/** Reports hosts that get the default certificate, if none is known. */
+function ofCertificate({ spec }: Read, { lacksDefaultCertificate }: Surroundings): Item[] {
+  if (!lacksDefaultCertificate || !spec.tls?.some(({ secretName }) => !secretName)) return [];
+  const message =
+    'a host without secretName gets the default certificate, and the flags were not read; name it in settings.ssl.defaultCertificate';
+  return [{ ...remark('defaultCertificate', 'differs', message), kind: 'missing' }];
 }
 
 /**
  * The translated annotations, plus the rule `respond 503` if an access check could not be translated, so that the route is not left open. A
  * translated check whose Secret is missing needs no such rule: it answers 503 by itself.
  */
-function safeSpelling({ spelling, outcomes }: Reading): Spelling {
-  const isLost = outcomes.some(
-    ({ closes, kind, spelling: own }) => closes && (kind !== 'missing' || Object.keys(own).length === 0),
+function safeSpelling({ spelling, outcomes }: Reading, isOpened: boolean): Spelling {
+  const isLost = isOpened || outcomes.some(
+    ({ closes, weakens, kind, spelling: own }) => weakens === true || closes && (kind !== 'missing' || Object.keys(own).length === 0),
   );
   return isLost
     ? { ...spelling, rules: `respond 503\n${spelling['rules']?.replace(/^respond 503$/, '') ?? ''}`.trim() }

@@ -1,5 +1,7 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { classOf, readIngress, type AnnotationTables, type IngressSpec } from '@haptic/ingress';
+import { claim } from './installation/choose.ts';
+import { installationsIn } from './installation/find.ts';
 import type { Inventory } from './inventory.ts';
 import type { Named, Report } from './report.ts';
 
@@ -10,6 +12,8 @@ export interface Candidate extends Named {
   /** The Ingress's class; empty if it has none. */
   readonly className: string;
   readonly controller: string;
+  /** Whether an IngressClass or a workload shows the controller, which is otherwise guessed. */
+  readonly isKnown: boolean;
 }
 
 export interface Selection {
@@ -26,13 +30,22 @@ const CONTROLLERS = {
   haproxytech: /^haproxy\.org\//,
 };
 
-/** Finds the controller of each Ingress: by `from`, by its IngressClass, by its annotations, by the name of its class. */
+const byName = (className: string): string | undefined => (/nginx/.test(className) ? 'ingress-nginx' : undefined);
+
+/** Finds the controller of each Ingress: by `from`, by its IngressClass, by the flags of a controller, by its annotations, by the name of its class. */
 export function candidatesOf(
   inventory: Inventory,
   tables: AnnotationTables,
   selection: Selection,
 ): Pick<Report, 'skipped'> & { readonly candidates: readonly Candidate[] } {
   const owners = ownersOf(inventory);
+  const installations = installationsIn(inventory);
+  const claims = new Map<string, string | undefined>();
+  const installed = (className: string): string | undefined => {
+    if (!claims.has(className))
+      claims.set(className, installations.find((one) => claim(one, className, inventory) > 0)?.controller);
+    return claims.get(className);
+  };
   const candidates: Candidate[] = [];
   const skipped: Report['skipped'][number][] = [];
   for (const object of inventory.list('Ingress')) {
@@ -45,8 +58,8 @@ export function candidatesOf(
     const controller =
       selection.from ??
       (owner === undefined
-        ? tables.dialectOf(Object.keys(annotations ?? {}), className)?.name
-        : Object.entries(CONTROLLERS).find(([, pattern]) => pattern.test(owner))?.[0]);
+        ? (installed(className) ?? tables.dialectOf(Object.keys(annotations ?? {}), className)?.name ?? byName(className))
+        : (Object.entries(CONTROLLERS).find(([, pattern]) => pattern.test(owner))?.[0] ?? installed(className)));
     const { spec, problem } = object.apiVersion.endsWith('/v1')
       ? readIngress(object)
       : { problem: `Kubernetes has removed ${object.apiVersion}; convert it to networking.k8s.io/v1` };
@@ -56,7 +69,7 @@ export function candidatesOf(
         : `its class belongs to ${owner}`;
     if (spec === undefined || controller === undefined)
       skipped.push({ namespace, name, reason: problem ?? why });
-    else candidates.push({ namespace, name, object, spec, className, controller });
+    else candidates.push({ namespace, name, object, spec, className, controller, isKnown: (owner ?? installed(className)) !== undefined });
   }
   return { candidates, skipped };
 }

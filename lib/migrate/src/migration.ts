@@ -1,42 +1,47 @@
-import { mergeJson, Refused, type JsonObject, type KubeObject, type Log } from '@haptic/core/contract';
-import { startController } from '@haptic/core/runtime';
-import { enabledPlugins } from '@haptic/core/host';
-import { AnnotationTables } from '@haptic/ingress';
+import { mergeJson, Refused, type JsonObject, type KubeObject } from '@haptic/core/contract';
+import type { Controller } from '@haptic/core/runtime';
 import { KubeApi, loadKubeConfig } from '@haptic/kube';
-import { clusterPreset, onceOnlyPreset } from '@haptic/presets';
 import { haproxyBuild } from '@haptic/presets/haproxy-build';
-import { ownedKeys } from '@haptic/presets/owned-keys';
 import { DIALECTS } from '@haptic/presets/shipped-libraries';
-import { runCases } from './cases/run-cases.ts';
-import { ambiguousPathRemarks } from './ambiguous-paths.ts';
-import { assess, read } from './assess.ts';
 import { candidatesOf, type Selection } from './candidates.ts';
-import { readConfigMaps } from './config-maps.ts';
+import { runCases } from './cases/run-cases.ts';
+import { readFolders, readValues } from './folders/read-folders.ts';
+import { Variables } from './folders/variables.ts';
 import { toGateway } from './gateway/index.ts';
 import { compareAnswers } from './gateway/proof/index.ts';
-import { readCluster, readFolders } from './inventory.ts';
-import { assumePasswords, assumeServices, rehearse } from './rehearse.ts';
-import { byFeature, countsOf, gravestFirst, nameOf, type Named, type Report } from './report.ts';
+import { combined, itemOf, type Entry } from './installation/carried.ts';
+import { carryInstallation, sumOf, type CarriedInstallation, type Part } from './installation/carry.ts';
+import { chooseInstallations, type Choice } from './installation/choose.ts';
+import { askedPermissions } from './installation/permissions.ts';
+import type { Inventory } from './inventory.ts';
+import { readCluster } from './read-cluster.ts';
+import { assumeServices } from './rehearse.ts';
+import { byFeature, countsOf, gravestFirst, judged, nameOf, type Named, type Report } from './report.ts';
 import { casesFor } from './request-shapes.ts';
 import { respell } from './respell.ts';
-import { controllersOf, sideBySideValues } from './values.ts';
+import { compareTraffic } from './traffic/compare.ts';
+import { configured, tryOut, type TrialOptions } from './trial.ts';
+import { adoptingValues, sideBySideValues } from './values.ts';
 
-export interface MigrationOptions extends Selection {
+export interface MigrationOptions extends Selection, TrialOptions {
   /** Folders of manifests to read. If absent, the cluster is read. */
   readonly resources?: readonly string[];
+  /** Values of the variables `${NAME}` in files. */
+  readonly variable?: Readonly<Record<string, string>>;
   readonly kubeconfig?: string;
   readonly context?: string;
-  readonly config?: string;
-  /** Settings of HAPTIC. They win over those from the ConfigMaps of the controllers. */
+  /** Settings of HAPTIC. They win over those from the old installation. */
   readonly set?: JsonObject;
   readonly controllerConfig?: string;
+  /** Files with the Helm values of ingress-nginx. */
+  readonly controllerValues?: readonly string[];
+  /** A log of the old controller; `-` for the standard input. */
+  readonly accessLog?: string;
   readonly to: Report['to'];
   readonly toClass: string;
   readonly gateway: Named;
   readonly requests: boolean;
   readonly haproxy?: string;
-  readonly log: Log;
-  readonly signal: AbortSignal;
   readonly progress: (text: string) => void;
 }
 
@@ -46,119 +51,126 @@ export interface Migration {
   readonly objects: readonly KubeObject[];
 }
 
+/** The first enforced rule of the values while a protection of the installation is lost. */
+const CLOSING = { when: [], action: { kind: 'respond', status: 503 } };
+const CLOSED =
+  'A protection of the old installation is lost, so the values answer every request 503. When it is replaced, remove the first rule of config.settings.features.enforced.rules.';
+
 /** Reads the objects and works out how a migration affects them. Changes nothing. @throws Refused */
 export async function planMigration(options: MigrationOptions): Promise<Migration> {
-  const { signal, progress, to } = options;
+  const { progress, to } = options;
   await using stack = new AsyncDisposableStack();
   progress('reading the objects');
-  const plain = await configured(stack, options, {});
-  const inventory = options.resources
-    ? await readFolders(plain.controller, signal)
-    : await readCluster(
-        stack.adopt(connect(options), (api) => api.close()),
-        options.namespace,
-        signal,
-      );
-  const { candidates, skipped } = candidatesOf(inventory, plain.tables, options);
-  if (candidates.length === 0) throw nothingToMove(skipped);
+  const plain = await configured(stack, options, DIALECTS, {});
+  const variables = new Variables(options.variable);
+  const inventory = await readInventory(stack, plain.controller, variables, options);
+  const found = candidatesOf(inventory, plain.tables, options);
+  if (found.candidates.length === 0) throw nothingToMove(found.skipped, inventory);
+  const choice = await inventory.settle(() => chooseInstallations(found.candidates, inventory, options.controllerConfig));
+  const { candidates } = choice;
+  if (candidates.length === 0) throw nothingToMove(choice.skipped, inventory);
   if (!inventory.isComplete) assumeServices(candidates, inventory);
-  const controllers = controllersOf(candidates);
-  const { reports: configMaps, settings: carried } = await readConfigMaps(
-    inventory,
-    plain.tables,
-    controllers,
-    options.controllerConfig,
+  const carried = await inventory.settle(() =>
+    choice.installations.map((installation) => {
+      const own = candidates.filter(({ controller }) => controller === installation.controller);
+      return carryInstallation(installation, own, plain.tables, inventory);
+    }),
   );
-  const settings = mergeJson(carried, options.set ?? {});
 
   progress(`translating ${candidates.length} Ingresses`);
-  const dialects = Object.fromEntries(DIALECTS.map((name) => [name, { classes: [name] }]));
-  const { controller, config, tables } = await configured(
-    stack,
-    options,
-    mergeJson(settings, { annotations: { dialects } }),
-  );
-  const all = await inventory.settle(() => candidates.map((candidate) => read(candidate, tables, inventory)));
-  if (!inventory.isComplete) assumePasswords(all, inventory);
-  const { events, routes, getsTraffic } = await rehearse(controller, config, candidates, inventory, signal);
-  const served = routes();
-  const remarks = ambiguousPathRemarks([...served.values()].flat());
-  const assessed = all.map((one) =>
-    assess(one, events.get(nameOf(one)) ?? [], tables, inventory, remarks.get(nameOf(one))),
-  );
+  const { trial, parts, settings: tried } = await tryWithPermissions(stack, choice, carried, inventory, options);
+  const { all, assessed, tables, rehearsal } = trial;
+  const isClosed = parts.some(({ entries }) => entries.some(({ closes }) => closes));
+  const settings = isClosed ? combined([{ features: { enforced: { rules: [CLOSING] } } }, tried]) : tried;
+  const routes = rehearsal.routes();
   // Objects that are applied together have one age, so a route that loses today could win.
-  const winners = new Map(Array.from(served, ([name, own]) => [name, own.filter(getsTraffic)]));
-  const {
-    ingresses: reports,
-    objects,
-    values,
-  } = to === 'gateway'
-    ? toGateway(all, assessed, winners, { ...options, settings })
-    : {
-        ingresses: assessed,
-        objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
-        values: sideBySideValues(candidates, settings),
-      };
-
-  const { ingresses = reports, ...sent } = await sendRequests(options, async () =>
+  const winners = new Map(Array.from(routes, ([name, own]) => [name, own.filter(rehearsal.getsTraffic)]));
+  const { objects, values, ...written } =
     to === 'gateway'
-      ? compareAnswers(
-          { candidates, routes: served, inventory, settings: config.settings, objects, reports },
-          options,
-        )
+      ? toGateway(all, assessed, winners, { ...options, settings })
+      : {
+          ingresses: assessed,
+          objects: all.flatMap((one, index) => respell(one, assessed[index]!, tables, options.toClass)),
+          values: sideBySideValues(candidates, settings),
+        };
+
+  const { ingresses = written.ingresses, ...sent } = await sendRequests(options, async () =>
+    to === 'gateway'
+      ? compareAnswers({ candidates, routes, inventory, settings: trial.settings, objects, reports: written.ingresses }, options)
       : { requests: await runCases(await casesFor(all, tables), options) },
   );
-  const unread = controllers
-    .filter((name) => !configMaps.some((one) => one.controller === name))
-    .map(
-      (name) =>
-        `The ConfigMap of ${name} was not found. It decides on HSTS and may restrict access to all Ingresses; name it with --controller-config.`,
-    );
-  const notes = [...inventory.gaps, ...unread, ...sent.notes];
-  const totals = { summary: countsOf(ingresses), features: byFeature(ingresses) };
-  return {
+  const { accessLog } = options;
+  const format = carried.map(({ old }) => old.text('log-format-upstream')).find(Boolean) ?? '';
+  const traffic = accessLog === undefined ? undefined : await compareTraffic(accessLog, format, trial, options);
+  const reports = parts.map(({ entries, ...part }) => ({ ...part, ...judged(entries.map(itemOf)) }));
+  const { open } = variables;
+  return variables.restore<Migration>({
     objects,
     report: {
       to,
-      ...totals,
+      summary: countsOf(ingresses),
+      features: byFeature(ingresses),
       ingresses: gravestFirst(ingresses),
-      configMaps,
-      skipped,
+      configMaps: reports.filter(({ kind }) => kind === 'ConfigMap').map(({ kind: _, ...report }) => report),
+      installation: reports.filter(({ kind }) => kind !== 'ConfigMap'),
+      unread: inventory.unread,
+      skipped: [...found.skipped, ...choice.skipped],
       requests: sent.requests,
-      values,
-      notes,
+      ...(traffic && { traffic }),
+      values: combined([sumOf(parts, 'values'), values as JsonObject]),
+      takeover: combined([to === 'ingress' ? adoptingValues(candidates) : {}, sumOf(parts, 'takeover')]),
+      notes: [
+        ...(isClosed ? [CLOSED] : []),
+        ...inventory.gaps,
+        ...carried.flatMap(({ notes }) => notes),
+        ...(open.length > 0 ? [`${open.length} variables such as ${open[0]} have no value and stay in the results; --variable gives them one.`] : []),
+        ...sent.notes,
+      ],
     },
-  };
+  });
 }
 
-/** Starts an in-process controller with the annotation libraries of all emulated ingress controllers, and loads its configuration. */
-async function configured(stack: AsyncDisposableStack, options: MigrationOptions, more: JsonObject) {
-  const { config: folder, resources, log, signal } = options;
-  // Declare a TLS listener so that the render includes TLS. No port is actually opened.
-  const settings = mergeJson(more, {
-    annotations: { assume: '' },
-    ssl: { listeners: { 'i80-tls': { bind: ':443' } } },
-  });
-  const preset = onceOnlyPreset(
-    { haproxyOptional: true },
-    { config: folder, resources, settings, annotations: DIALECTS },
-  );
-  const plugins = await enabledPlugins(preset, undefined);
-  const controller = stack.use(
-    await startController({ plugins, log, foreignKeys: ownedKeys(clusterPreset({}, {})) }),
-  );
-  const config = controller.pipeline.merge(await controller.pipeline.load({ signal, caller: 'validate' }));
-  const tables = new AnnotationTables(config.annotations, config.settings);
-  return { controller, config, tables };
+async function readInventory(stack: AsyncDisposableStack, controller: Controller, variables: Variables, options: MigrationOptions): Promise<Inventory> {
+  const { resources, controllerValues = [], signal } = options;
+  const readsValues = controllerValues.length === 0;
+  const inventory = resources
+    ? await readFolders(controller, resources, variables, { readsValues, signal })
+    : await readCluster(stack.adopt(connect(options), (api) => api.close()), options.namespace, signal);
+  if (!readsValues) await readValues(controllerValues, variables, inventory);
+  return inventory;
+}
+
+/** Repeats the trial until the Ingresses ask for no further permission that the old controller gave them. */
+async function tryWithPermissions(stack: AsyncDisposableStack, choice: Choice, carried: readonly CarriedInstallation[], inventory: Inventory, options: MigrationOptions) {
+  const parts = carried.flatMap((one) => one.parts);
+  const decided = [...carried.map(({ defaults }) => defaults), sumOf(parts, 'settings'), options.set ?? {}].reduce(mergeJson);
+  const olds = carried.map(({ old }) => old);
+  const entries: Entry[] = [];
+  for (;;) {
+    const settings = mergeJson(combined(entries.map((entry) => entry.settings)), decided);
+    const trial = await tryOut(stack, choice, inventory, settings, options);
+    const messages = trial.assessed.flatMap(({ items }) =>
+      items.filter(({ kind }) => kind !== 'differs').map(({ message }) => message),
+    );
+    const asked = askedPermissions(messages, olds, decided, settings);
+    entries.push(...asked);
+    if (asked.length > 0) continue;
+    const { controller } = choice.installations[0]!;
+    const granted: Part = { kind: 'Permissions', namespace: '', name: controller, controller, entries };
+    return { trial, settings, parts: entries.length > 0 ? [...parts, granted] : parts };
+  }
 }
 
 function connect({ kubeconfig: file, context }: MigrationOptions): KubeApi {
   return new KubeApi(loadKubeConfig({ ...(file && { file }), ...(context && { context }) }));
 }
 
-function nothingToMove([first]: Report['skipped']): Refused {
-  const why = first === undefined ? '' : `\n  ${nameOf(first)}: ${first.reason}`;
-  return new Refused(`found no Ingress (networking.k8s.io/v1) of ${DIALECTS.join(', ')}${why}`);
+function nothingToMove([first]: Report['skipped'], { unread }: Inventory): Refused {
+  const reasons = [
+    ...(first ? [`${nameOf(first)}: ${first.reason}`] : []),
+    ...unread.toSorted((a, b) => Number(b.matters) - Number(a.matters)).slice(0, 5).map(({ file, reason }) => `${file}: ${reason}`),
+  ];
+  return new Refused([`found no Ingress (networking.k8s.io/v1) of ${DIALECTS.join(', ')}`, ...reasons].join('\n  '));
 }
 
 type Sent = Pick<Report, 'requests'> & Partial<Pick<Report, 'ingresses'>>;

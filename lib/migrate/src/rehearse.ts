@@ -9,6 +9,7 @@ import {
 } from '@haptic/core/contract';
 import { fixtureView, type Controller } from '@haptic/core/runtime';
 import { IngressReader, type IngressModel } from '@haptic/ingress';
+import { Served } from '@haptic/inspect/answers';
 import { COMPILATIONS, describeRoute, type Route } from '@haptic/routing';
 import type { Read } from './assess.ts';
 import { asRead, backendsOf, type Candidate } from './candidates.ts';
@@ -18,6 +19,7 @@ import { nameOf } from './report.ts';
 /** The result of one render of all Ingresses, by `namespace/name`. */
 export interface Rehearsal {
   readonly events: ReadonlyMap<string, readonly PlannedEvent[]>;
+  readonly served: () => Served;
   readonly routes: () => ReadonlyMap<string, IngressModel['routes']>;
   /** False for a route that loses its host and path to another. */
   readonly getsTraffic: (route: Route) => boolean;
@@ -39,7 +41,8 @@ export async function rehearse(
 ): Promise<Rehearsal> {
   const others = (['Service', 'Secret', 'ConfigMap'] as const).flatMap((kind) => inventory.list(kind));
   const input = { ...inputOf(pipeline, merged, [...ingressObjects(candidates), ...others]), fleet };
-  const { plan } = await pipeline.render(input, { signal, caller: 'validate' });
+  const rendered = await pipeline.render(input, { signal, caller: 'validate' });
+  const { plan } = rendered;
   const losers = Map.groupBy(
     host
       .use(COMPILATIONS)
@@ -48,6 +51,8 @@ export async function rehearse(
     ({ origin }) => nameOf(origin.object),
   );
   return {
+    served: () =>
+      new Served({ input, rendered, compiled: host.use(COMPILATIONS).of(host.use(PREVIEWS).asRendered(input)) }),
     getsTraffic: (route) =>
       !losers
         .get(nameOf(route.origin.object))

@@ -1,8 +1,10 @@
 import { Html, html, type HtmlValue } from '@haptic/core/tools';
 import { toYaml } from './files.ts';
+import { percentOf, trafficSummary } from './findings.ts';
 import {
   MEANINGS,
   nameOf,
+  partsOf,
   verdictOf,
   VERDICTS,
   type IngressReport,
@@ -11,6 +13,7 @@ import {
   type Report,
   type Verdict,
 } from './report.ts';
+import type { Traffic } from './traffic/compare.ts';
 
 const STYLE = new Html(`
 :root { color-scheme: light dark; --line: light-dark(#d5d9e0, #39404b); --soft: light-dark(#f5f6f8, #1d222a); }
@@ -45,16 +48,18 @@ const OUTCOMES = {
 
 /** The report as one self-contained HTML file without scripts. */
 export function reportPage(report: Report): string {
-  const { ingresses, features, configMaps, requests, skipped, notes, summary, values } = report;
+  const { ingresses, features, requests, skipped, unread, traffic, notes, summary, values, takeover } = report;
   const title = `Move to ${report.to === 'gateway' ? 'Gateway API' : 'HAPTIC'}`;
   const counts = features.map((one) => [
     one.feature,
     ...VERDICTS.map((verdict) => one[verdict] > 0 && mark(verdict, one[verdict])),
   ]);
+  const parts = partsOf(report);
   const sections = Object.entries({
+    Installation: parts.length > 0 && parts.map((one) => objectPart(one, undefined, one.kind)),
+    Traffic: traffic && trafficPart(traffic),
     Ingresses: ingresses.map((one) => objectPart(one, spellingPart(one))),
     Features: features.length > 0 && table('counts', ['Feature', ...VERDICTS], counts),
-    ConfigMaps: configMaps.length > 0 && configMaps.map((one) => objectPart(one)),
     Requests: requests.length > 0 && requestPart(report),
     Skipped:
       skipped.length > 0 &&
@@ -63,8 +68,11 @@ export function reportPage(report: Report): string {
         ['Ingress', 'Why'],
         skipped.map((one) => [nameOf(one), one.reason]),
       ),
+    Unread: unread.length > 0 && table('', ['File', 'Why'], unread.map((one) => [one.file, one.reason])),
     Values: html`<p>Install the chart with these values.</p>
-      <pre class="file">${toYaml(values)}</pre>`,
+      <pre class="file">${toYaml(values)}</pre>
+      <p>Add these when the old controller has given up its classes and addresses.</p>
+      <pre class="file">${toYaml(takeover)}</pre>`,
   }).filter(([, content]) => content);
   return html`<!doctype html>
     <html lang="en">
@@ -128,10 +136,10 @@ function table(style: string, heads: readonly string[], rows: readonly (readonly
   </table>`;
 }
 
-function objectPart(object: ObjectReport, more?: HtmlValue): Html {
+function objectPart(object: ObjectReport, more?: HtmlValue, kind?: string): Html {
   const { verdict, controller, items } = object;
   return html`<details class="object ${verdict}" ${verdict === 'blocked' && 'open'}>
-    <summary><b>${nameOf(object)}</b> ${mark(verdict)} <small>${controller}</small></summary>
+    <summary><b>${nameOf(object)}</b> ${mark(verdict)} <small>${kind ?? controller}</small></summary>
     ${items.length > 0 ? table('results', ['Result', 'Today', 'With HAPTIC'], items.map(itemCells)) : html`<p>Nothing to translate.</p>`}
     ${more}
   </details>`;
@@ -166,6 +174,18 @@ function spellingPart({ spellings }: IngressReport): HtmlValue {
         <pre class="file">${text}</pre>
       </details>`,
   );
+}
+
+function trafficPart(traffic: Traffic): Html {
+  const rows = traffic.groups.map(({ verdict, requests, share, host, example, before, after }) => [
+    mark(verdict),
+    `${requests} (${percentOf(share)})`,
+    html`${host} <code>${example}</code>`,
+    before,
+    after,
+  ]);
+  return html`<p>${trafficSummary(traffic)}.</p>
+    ${rows.length > 0 && table('results', ['Result', 'Requests', 'Example', 'Before', 'With HAPTIC'], rows)}`;
 }
 
 function requestPart({ requests, to }: Report): Html {

@@ -1,12 +1,13 @@
 import type { Outcome, OutcomeKind, Spelling } from '@haptic/ingress';
 import type { Row } from './cases/run-cases.ts';
+import type { Traffic } from './traffic/compare.ts';
 
 /** The possible ratings of how well an Ingress migrates, from best to worst. */
 export const MEANINGS = {
   equal: 'clients and pods see the same',
   differs: 'carried over, with differences',
   incomplete: 'served, but something is left out',
-  blocked: 'not served until it is changed',
+  blocked: 'not served, or less protected, until it is changed',
 } as const;
 export type Verdict = keyof typeof MEANINGS;
 export const VERDICTS = Object.keys(MEANINGS) as Verdict[];
@@ -34,6 +35,20 @@ export interface IngressReport extends ObjectReport {
   readonly spellings: Readonly<Record<string, Spelling>>;
 }
 
+/** An object of the old installation other than its ConfigMaps. */
+export interface PartReport extends ObjectReport {
+  /** `Controller` for what follows from several objects. */
+  readonly kind: string;
+}
+
+/** A file, or a part of one, that is left out. */
+export interface Unread {
+  readonly file: string;
+  readonly reason: string;
+  /** Whether it may have an Ingress or settings of the controller. The report is then incomplete. */
+  readonly matters: boolean;
+}
+
 export type Counts = Readonly<Record<Verdict, number>>;
 
 export interface Report {
@@ -43,10 +58,17 @@ export interface Report {
   /** How many Ingresses have each verdict for a feature. */
   readonly features: readonly (Counts & { readonly feature: string })[];
   readonly configMaps: readonly ObjectReport[];
+  /** Workloads with their flags, and Services. */
+  readonly installation: readonly PartReport[];
+  readonly unread: readonly Unread[];
   readonly skipped: readonly (Named & { readonly reason: string })[];
   readonly requests: readonly Row[];
   /** Suggested Helm values for the next step of the migration. */
   readonly values: object;
+  /** Further values for the time when the old controller has given up its classes, addresses and ports. */
+  readonly takeover: object;
+  /** With an access log: how HAPTIC would answer its requests. */
+  readonly traffic?: Traffic;
   /** What the report could not check. */
   readonly notes: readonly string[];
 }
@@ -62,8 +84,9 @@ const BY_KIND: Readonly<Record<OutcomeKind, Verdict>> = {
   unknown: 'incomplete',
 };
 
-export function verdictOf({ kind, closes }: Pick<Outcome, 'kind' | 'closes'>): Verdict {
-  return closes ? 'blocked' : BY_KIND[kind];
+export function verdictOf(outcome: Pick<Outcome, 'kind' | 'closes' | 'weakens' | 'ignoredThere'>): Verdict {
+  if (outcome.closes || outcome.weakens) return 'blocked';
+  return outcome.ignoredThere ? 'equal' : BY_KIND[outcome.kind];
 }
 
 /** Creates a report item about something other than an annotation. */
@@ -112,4 +135,18 @@ export function byFeature(ingresses: readonly IngressReport[]): Report['features
 
 export function nameOf({ namespace = '', name }: Partial<Named>): string {
   return `${namespace}/${name}`;
+}
+
+/** The reports on all objects of the old installation. */
+export function partsOf({ configMaps, installation }: Report): PartReport[] {
+  return gravestFirst([...configMaps.map((one) => ({ ...one, kind: 'ConfigMap' })), ...installation]);
+}
+
+/** The verdicts that decide on the exit code. */
+export function verdictsOf(report: Report): Verdict[] {
+  const { ingresses, unread, traffic } = report;
+  return [
+    ...[...ingresses, ...partsOf(report), ...(traffic?.groups ?? [])].map(({ verdict }) => verdict),
+    ...unread.filter(({ matters }) => matters).map(() => 'incomplete' as const),
+  ];
 }

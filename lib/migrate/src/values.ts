@@ -3,24 +3,31 @@ import type { Candidate } from './candidates.ts';
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)].toSorted();
 
+const classesOf = (some: readonly Candidate[]): string[] => unique(some.map(({ className }) => className));
+
 export function controllersOf(candidates: readonly Candidate[]): string[] {
   return unique(candidates.map(({ controller }) => controller));
 }
 
 /** Helm values with which HAPTIC serves the unchanged Ingresses in parallel with their current controllers. */
-export function sideBySideValues(candidates: readonly Candidate[], settings: JsonObject): object {
-  const classesOf = (some: readonly Candidate[]): string[] => unique(some.map(({ className }) => className));
+export function sideBySideValues(candidates: readonly Candidate[], settings: JsonObject): JsonObject {
   const byController = Map.groupBy(
     candidates.filter(({ className }) => className !== ''),
     ({ controller }) => controller,
   );
   const annotations = {
+    whenOff: 'close',
     assume: candidates.find(({ className }) => className === '')?.controller ?? '',
     dialects: Object.fromEntries([...byController].map(([name, own]) => [name, { classes: classesOf(own) }])),
   };
   return {
     libraries: { annotations: controllersOf(candidates) },
     ingressClass: { shadow: classesOf(candidates) },
-    config: { settings: mergeJson(settings, { annotations }) },
+    config: { settings: mergeJson({ annotations }, settings) },
   };
+}
+
+/** The values that make HAPTIC the controller of these classes. */
+export function adoptingValues(candidates: readonly Candidate[]): JsonObject {
+  return { ingressClass: { shadow: [], adopt: classesOf(candidates) } };
 }

@@ -9,6 +9,7 @@ import { why } from './why/why.ts';
 
 export { diff } from './diff/diff.ts';
 export { Served } from './served.ts';
+export { Router } from './why/router.ts';
 export type { Subject } from './subject.ts';
 
 const search = z.object({ search: z.string().default('') });

@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import {
   describeRef,
   filePath,
@@ -26,6 +27,13 @@ export interface ServedOptions {
   readonly files?: ObjectFiles | undefined;
 }
 
+/** The position of each key of a map, and the lengths of its keys, the longest first. */
+const indexOf = perObject(({ entries }: MapFile) => {
+  const positions = new Map(entries.map(([key], position) => [key, position] as const).toReversed());
+  const lengths = [...new Set(positions.keys().map((key) => key.length))].toSorted((a, b) => b - a);
+  return { positions, lengths };
+});
+
 /** One render, with the routes and objects that it was made from. */
 export class Served {
   readonly input: RenderInput;
@@ -52,13 +60,15 @@ export class Served {
   lookup(name: string, key: string): MapHit | undefined {
     const map = this.map(name);
     if (map === undefined || map.secret) return undefined;
-    let hit: MapHit | undefined;
-    for (const [index, [own, value]] of map.entries.entries()) {
-      if (own === key) return { key, value, line: index + 1 };
-      // The entries are sorted, so a longer prefix comes later.
-      if (map.match === 'beg' && key.startsWith(own)) hit = { key: own, value, line: index + 1 };
+    const { positions, lengths } = indexOf(map);
+    let position = positions.get(key);
+    for (const length of map.match === 'beg' ? lengths : []) {
+      if (position !== undefined) break;
+      if (length < key.length) position = positions.get(key.slice(0, length));
     }
-    return hit;
+    if (position === undefined) return undefined;
+    const [own, value] = map.entries[position]!;
+    return { key: own, value, line: position + 1 };
   }
 
   /** Finds a backend by name. If it was added without a reload, returns the placeholder backend that serves it (`spares.map`). */

@@ -1,4 +1,5 @@
-import { coveringTables, ruleOf, type PreparedRoute, type Route } from '@haptic/routing';
+import { perObject } from '@haptic/collections';
+import { coveringTables, ruleOf, type PreparedRoute, type Route, type Table } from '@haptic/routing';
 import { matchText } from '../routes.ts';
 import type { Entry, Trace } from './trace.ts';
 
@@ -21,8 +22,17 @@ export function hostsOf(key: string): string {
 }
 
 export function routesOf({ served }: Trace, table: string): readonly PreparedRoute[] {
-  return served.tables.find(({ name }) => name === table)?.routes ?? [];
+  return byName(served.tables).get(table)?.routes ?? [];
 }
+
+const byName = perObject((tables: readonly Table[]) => new Map(tables.map((table) => [table.name, table])));
+
+/** The routes with their texts in `lists.map`, the longest path first. */
+const withRules = perObject((routes: readonly PreparedRoute[]) =>
+  routes
+    .toSorted((a, b) => b.pathKey.length - a.pathKey.length)
+    .map((one) => ({ route: one.route, pathKey: one.pathKey, value: one.value, rule: ruleOf(one) })),
+);
 
 /** Searches a host's routing tables in order, as HAProxy's Lua router does. `path` must be the result of `canonicalPath`. */
 export function findRoute(trace: Trace, tables: readonly string[], path: string): Route | undefined {
@@ -37,12 +47,13 @@ export function findRoute(trace: Trace, tables: readonly string[], path: string)
 
 function routeOfEntry(trace: Trace, table: string, entry: Entry, path: string): Route | undefined {
   // The map value alone does not identify the route, since several paths may share it. So filter by the request's path too.
-  const routes = routesOf(trace, table)
-    .filter(({ route, pathKey }) => route.path.kind === 'regex' || `${path}/?`.startsWith(pathKey))
-    .sort((a, b) => b.pathKey.length - a.pathKey.length)
-    .map((one) => ({ route: one.route, value: one.value, rule: ruleOf(one) }));
-  const note = (name: string, route: Route, at: Entry): void =>
-    trace.step(name, matchText(route), at, trace.served.describeRule(route.origin));
+  const key = `${path}/?`;
+  const routes = withRules(routesOf(trace, table)).filter(
+    ({ route, pathKey }) => route.path.kind === 'regex' || key.startsWith(pathKey),
+  );
+  const note = (name: string, route: Route, at: Entry): void => {
+    if (!trace.isQuiet) trace.step(name, matchText(route), at, trace.served.describeRule(route.origin));
+  };
   const [, list] = /^\?([^|]+)/.exec(entry.value) ?? [];
   if (list === undefined) {
     const route = routes.find(({ value, rule }) => value === entry.value && rule.startsWith('>'))?.route;

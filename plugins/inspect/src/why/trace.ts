@@ -38,7 +38,9 @@ export class Trace {
   /** The request path as the client sent it. */
   readonly path: string;
   readonly query: string;
-  readonly regexes = new Regexes();
+  readonly regexes: Pick<Regexes, 'test'>;
+  /** A quiet trace records nothing. */
+  readonly isQuiet: boolean;
   readonly steps: Step[] = [];
   readonly lookups: { readonly map: string; readonly key: string; readonly value: string | null }[] = [];
   /** Caveats about behaviour that the rendered maps alone cannot predict. */
@@ -49,7 +51,10 @@ export class Trace {
   readonly objects: ObjectRef[] = [];
   certificate: Certificate | undefined;
 
-  constructor(served: Served, request: HttpRequest) {
+  /** @param quiet Makes the trace quiet, and matches its patterns. */
+  constructor(served: Served, request: HttpRequest, quiet?: Pick<Regexes, 'test'>) {
+    this.regexes = quiet ?? new Regexes();
+    this.isQuiet = quiet !== undefined;
     this.served = served;
     this.request = request;
     this.host = plainName(request.host.replace(/:\d*$/, ''));
@@ -73,7 +78,7 @@ export class Trace {
   lookup(name: string, key: string): Entry | undefined {
     const { served } = this;
     const [hit, map] = [served.lookup(name, key), filePath('map', name)];
-    if (served.map(name)?.secret === false && key !== '')
+    if (!this.isQuiet && served.map(name)?.secret === false && key !== '')
       this.lookups.push({ map, key, value: hit?.value ?? null });
     if (hit === undefined) return undefined;
     const object = (): string | undefined => {
@@ -83,8 +88,9 @@ export class Trace {
     return { ...hit, place: `${map}:${hit.line}`, object };
   }
 
-  step(name: string, text: string, entry?: Entry, object = entry?.object()): void {
-    this.steps.push({ name, text, object, place: entry?.place });
+  step(name: string, text: string, entry?: Entry, object?: string): void {
+    if (this.isQuiet) return;
+    this.steps.push({ name, text, object: object ?? entry?.object(), place: entry?.place });
   }
 }
 

@@ -5,7 +5,7 @@ metadata:
   name: harbor
   namespace: harbor
   annotations:
-    nginx.ingress.kubernetes.io/proxy-body-size: '0' # differs
+    nginx.ingress.kubernetes.io/proxy-body-size: '0' # exact
     nginx.ingress.kubernetes.io/ssl-redirect: 'true' # exact
     nginx.ingress.kubernetes.io/proxy-read-timeout: '900' # exact
     nginx.ingress.kubernetes.io/proxy-buffering: 'off' # unneeded

@@ -7,7 +7,7 @@ metadata:
   annotations:
     nginx.ingress.kubernetes.io/affinity: 'cookie' # differs
     nginx.ingress.kubernetes.io/session-cookie-name: 'KC_ROUTE' # exact
-    nginx.ingress.kubernetes.io/proxy-buffer-size: '128k' # differs
+    nginx.ingress.kubernetes.io/proxy-buffer-size: '128k' # exact
 spec:
   ingressClassName: nginx
   tls: [{ hosts: [keycloak.example.test], secretName: keycloak-tls }]

@@ -5,7 +5,7 @@ metadata:
   name: rancher
   namespace: rancher
   annotations:
-    nginx.ingress.kubernetes.io/proxy-connect-timeout: '30' # differs
+    nginx.ingress.kubernetes.io/proxy-connect-timeout: '30' # exact
     nginx.ingress.kubernetes.io/proxy-read-timeout: '1800s' # invalid
 spec:
   ingressClassName: nginx

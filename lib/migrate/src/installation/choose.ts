@@ -1,0 +1,83 @@
+import { Refused } from '@haptic/core/contract';
+import type { Candidate } from '../candidates.ts';
+import { textAt } from '../fields.ts';
+import type { Inventory } from '../inventory.ts';
+import type { Report } from '../report.ts';
+import { installationName, installationsIn, namedInstallation, type Installation } from './find.ts';
+import { INSTANCE_LABEL } from './recognise.ts';
+
+export interface Choice {
+  /** One for each controller of the candidates. */
+  readonly installations: readonly Installation[];
+  readonly candidates: readonly Candidate[];
+  readonly skipped: Report['skipped'];
+}
+
+/**
+ * Chooses one installation of each controller: the one that serves most Ingresses. Those of the others are skipped, because one HAPTIC for
+ * both would put the hosts of an internal installation on a public address.
+ * @param named The ConfigMap of the installation to take
+ * @throws Refused
+ */
+export function chooseInstallations(all: readonly Candidate[], inventory: Inventory, named: string | undefined): Choice {
+  const found = installationsIn(inventory);
+  const byController = Map.groupBy(all, ({ controller }) => controller);
+  if (named !== undefined && byController.size > 1)
+    throw new Refused('--controller-config needs the Ingresses of one controller; choose them with --class');
+  const skipped = new Map<Candidate, string>();
+  const installations = [...byController].map(([controller, candidates]) => {
+    const own = found.filter((one) => one.controller === controller);
+    const owners = new Map(
+      [...new Set(candidates.map(({ className }) => className))].map((name) => [name, ownersOf(name, own, inventory)]),
+    );
+    const served = (one: Installation): number =>
+      candidates.filter(({ className }) => owners.get(className)!.includes(one)).length;
+    const chosen =
+      named === undefined ? most(own, served, controller) : namedInstallation(own, controller, named, inventory);
+    for (const candidate of candidates) {
+      const { className } = candidate;
+      const [first, ...others] = owners.get(className)!;
+      if (first && chosen && own.includes(chosen) && ![first, ...others].includes(chosen))
+        skipped.set(candidate, `${installationName(first)} serves its class; move it to a release of its own with --class '${className}'`);
+    }
+    return chosen ?? { controller, flags: new Map() };
+  });
+  return {
+    installations,
+    candidates: all.filter((candidate) => !skipped.has(candidate)),
+    skipped: [...skipped].map(([{ namespace, name }, reason]) => ({ namespace, name, reason })),
+  };
+}
+
+function most(all: readonly Installation[], served: (one: Installation) => number, controller: string): Installation | undefined {
+  const [first, second] = all.toSorted((a, b) => served(b) - served(a));
+  const isTie = first && second && served(first) === served(second) && served(first) === 0;
+  if (!isTie) return first;
+  throw new Refused(
+    `${controller} is installed several times (${all.map(installationName).join(', ')}); choose one with --class and --controller-config`,
+  );
+}
+
+function ownersOf(className: string, all: readonly Installation[], inventory: Inventory): Installation[] {
+  const best = Math.max(1, ...all.map((one) => claim(one, className, inventory)));
+  return all.filter((one) => claim(one, className, inventory) === best);
+}
+
+/** How much speaks for an installation serving a class; 0 for nothing. The empty name stands for Ingresses without a class. */
+export function claim({ controller, flags, workload, configMap }: Installation, className: string, inventory: Inventory): number {
+  const usual = controller === 'ingress-nginx' ? { controller: 'k8s.io/ingress-nginx', className: 'nginx' } : undefined;
+  const object = inventory
+    .list('IngressClass')
+    .find(({ metadata: { name, annotations } }) =>
+      className === '' ? annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true' : name === className,
+    );
+  const instance = (workload ?? configMap)?.metadata.labels?.[INSTANCE_LABEL];
+  const signs = [
+    workload && textAt(object, 'spec.controller') === (flags.get('controller-class') ?? usual?.controller),
+    instance && object?.metadata.labels?.[INSTANCE_LABEL] === instance,
+    className === ''
+      ? flags.get('watch-ingress-without-class') === 'true'
+      : workload && !object && className === (flags.get('ingress-class') ?? usual?.className),
+  ];
+  return signs.filter(Boolean).length;
+}
