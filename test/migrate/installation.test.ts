@@ -151,6 +151,12 @@ test.each([
   expect(reportText(report, (_, line) => line)).toMatch(new RegExp(`not needed\\n +blocked +${Object.keys(config)[0]}`));
 });
 
+test('source ranges are blocked for a Gateway, whose Service lacks them', async () => {
+  const { report } = await plan([release({ controller: { service: VALUES.controller.service } }), site('shop')], { to: 'gateway' });
+  expect(itemsOf(report)['loadBalancerSourceRanges']?.verdict).toBe('blocked');
+  expect(report.values).toHaveProperty('config.settings.gateway.services.annotations', { 'example.test/scheme': 'internal' });
+});
+
 test('an internal installation is never merged with the public one', async () => {
   const named = (name: string, config: object) =>
     release({ controller: { ingressClassResource: { name, controllerValue: `k8s.io/${name}` }, config } }, name);

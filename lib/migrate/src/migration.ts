@@ -73,7 +73,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   const carried = await inventory.settle(() =>
     choice.installations.map((installation) => {
       const own = candidates.filter(({ controller }) => controller === installation.controller);
-      return carryInstallation(installation, own, plain.tables, inventory);
+      return carryInstallation(installation, own, plain.tables, inventory, to);
     }),
   );
 

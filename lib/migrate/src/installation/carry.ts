@@ -4,10 +4,10 @@ import type { Candidate } from '../candidates.ts';
 import { bytesOf } from '../equal-values.ts';
 import { textsAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
-import type { Named } from '../report.ts';
+import type { Named, Report } from '../report.ts';
 import { combined, differs, setting, unsupported, type Entry } from './carried.ts';
 import { claim } from './choose.ts';
-import { serviceEntries, servicesOf, workloadEntries } from './exposure.ts';
+import { gatewayServiceEntries, serviceEntries, servicesOf, workloadEntries } from './exposure.ts';
 import { findNamed, namespaceOf, type Installation } from './find.ts';
 import { flag } from './flags.ts';
 import { haproxyDefaults, haproxyKey } from './haproxy-keys.ts';
@@ -35,7 +35,7 @@ export interface CarriedInstallation {
 const HEADER_BYTES = { usual: 33 * 1024, most: 128 * 1024 };
 
 /** Translates an installation. Its Ingresses decide on the settings that HAPTIC has only once. */
-export function carryInstallation(installation: Installation, ingresses: readonly Candidate[], tables: AnnotationTables, inventory: Inventory): CarriedInstallation {
+export function carryInstallation(installation: Installation, ingresses: readonly Candidate[], tables: AnnotationTables, inventory: Inventory, to: Report['to']): CarriedInstallation {
   const { controller, configMap, workload, flags } = installation;
   const old = new OldSettings(installation, tables, inventory);
   const isNginx = controller === 'ingress-nginx';
@@ -56,7 +56,7 @@ export function carryInstallation(installation: Installation, ingresses: readonl
     ...part(configMap, keys),
     ...ports,
     ...part(workload, [...ofFlags, ...workloadEntries(old)]),
-    ...services.flatMap((service, position) => part(service, serviceEntries(service, position))),
+    ...services.flatMap((service, position) => part(service, to === 'gateway' && position === 0 ? gatewayServiceEntries(service) : serviceEntries(service, position))),
     ...(general.length > 0 ? [{ kind: 'Controller', namespace: namespaceOf(installation), name: controller, controller, entries: general }] : []),
   ];
   const lacks = (what: string, why: string): string => `The ${what} of ${controller} was not found. ${why}.`;

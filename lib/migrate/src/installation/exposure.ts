@@ -65,6 +65,19 @@ export function serviceEntries(service: KubeObject, position: number): Entry[] {
   ];
 }
 
+/** Gateways get Services of their own, which take only annotations from the settings. */
+export function gatewayServiceEntries(service: KubeObject): Entry[] {
+  const fields = pick(objectAt(service, 'spec'), ['loadBalancerSourceRanges', 'externalTrafficPolicy', 'loadBalancerIP', 'loadBalancerClass']);
+  return [
+    ...Object.entries(fields).map(([name, value]) =>
+      entry(name, value, (name === 'loadBalancerSourceRanges' ? lost : differs)("the Gateway's Service does not get it")),
+    ),
+    ...Object.entries(textsAt(service, 'metadata.annotations')).map(([name, value]) =>
+      entry(name, value, annotation('config.settings.gateway.services.annotations', name, value)),
+    ),
+  ];
+}
+
 function annotation(path: string, name: string, value: string): Carried {
   if (OF_TOOLS.test(name)) return unneeded('it describes the old Service');
   if (/^prometheus\.io\//.test(name)) return differs('it names a port of the old pods; see monitoring.monitor');

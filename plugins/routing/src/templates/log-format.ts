@@ -17,8 +17,11 @@ interface Kept {
   readonly sample: string;
 }
 
-/** Text of the client is escaped as in JSON, so it can end neither a quoted field nor the line. */
-const escaped = (sample: string): string => `%[${sample},json(utf8s)]`;
+/** Text of the client is escaped as in JSON, so it can end neither a quoted field nor the line. Slashes stay as they are. */
+const escaped = (sample: string): string => String.raw`%[${sample},json(utf8s),regsub('\\/',/,g)]`;
+
+/** The backend as `namespace_service_port`. Those of HAProxy's own answers begin with `_`. */
+const BACKEND = 'var(txn.t),regsub(^_.*,-)';
 
 /** Milliseconds as seconds with three decimals; `none` for a phase that was not reached, which HAProxy counts as -1. */
 const seconds = (timer: string, none = '-'): string =>
@@ -56,9 +59,9 @@ const FIELDS: Readonly<Record<string, string>> = {
   ssl_client_s_dn: escaped('ssl_c_s_dn(,0,rfc2253)'),
   namespace: '%[var(txn.log_route),field(1,/)]',
   ingress_name: '%[var(txn.log_route),field(2,/)]',
-  service_name: '%[var(txn.t),field(2,_)]',
-  service_port: '%[var(txn.t),field(3,_)]',
-  proxy_upstream_name: '%[var(txn.t),word(1,_,3),regsub(_,-,g)]',
+  service_name: `%[${BACKEND},field(2,_)]`,
+  service_port: `%[${BACKEND},field(3,_)]`,
+  proxy_upstream_name: `%[${BACKEND},word(1,_,3),regsub(_,-,g)]`,
   proxy_alternative_upstream_name: '',
   upstream_addr: '%si:%sp',
   upstream_response_length: '%B',
