@@ -69,6 +69,8 @@ settings:
   spareBackends: 4
   # Log requests to the standard output of the HAProxy container: true for lines of text, "json" for objects.
   accessLog: false
+  # A line of your own for `accessLog`, with variables of nginx: '$remote_addr "$request" $status "$http_user_agent"'. Empty: the usual one.
+  accessLogFormat: ''
   # The share of requests that is logged. Answers from 500 on and requests of a sampled trace always are.
   accessLogPercent: 100
   # A header, such as X-Request-ID, that carries the id of each request to the server and back to the client. Empty: none.
@@ -79,6 +81,10 @@ settings:
   # is no such proxy is the client's. "any" keeps the headers of all clients, and the client is whoever connects; only X-Forwarded-Proto
   # is then replaced, by the scheme of the connection.
   trustedProxies: any
+  # The header in which trusted proxies name the client, such as CF-Connecting-IP.
+  clientAddressHeader: X-Forwarded-For
+  # Responses of these content types are compressed with gzip, on all routes: [text/html, application/json].
+  compressTypes: []
   # Lua memory of all threads together: megabytes, or a size such as "1GiB". HAProxy may not survive reaching it. router.lua
   # needs at most 8 MiB for each thread, and what one decision takes.
   luaMemory: 1024
@@ -138,7 +144,7 @@ templateSnippets:
           stats socket {{ haproxy.paths.workerSocket | word }} mode 600 level admin
           {% if settings.accessLog %}
           {# A line that is cut off is no JSON. #}
-          log stdout {% if settings.accessLog === "json" %}len 65535 {% endif %}format raw local0
+          log stdout {% if settings.accessLog === "json" || settings.accessLogFormat %}len 65535 {% endif %}format raw local0
           {% endif %}
           {% if haproxy.supports.boolSampleConversion %}
           tune.lua.bool-sample-conversion normal
@@ -472,8 +478,9 @@ templateSnippets:
           {% endfor %}
           http-request set-var(txn.proxy) bool(true) if trusted-proxy
           {# No proxy vouches for what stands before an entry that is no address, such as "unknown". #}
+          {% set header = settings.clientAddressHeader ?? "X-Forwarded-For" %}
           {% for hop in range(1, 6) %}
-          http-request set-src req.hdr_ip(X-Forwarded-For,-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr(X-Forwarded-For,-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt(X-Forwarded-For) ge {{ hop }} }
+          http-request set-src req.hdr_ip({{ header | word }},-{{ hop | word }}) if trusted-proxy {% for at in range(1, hop + 1) %}{ req.hdr({{ header | word }},-{{ at | word }}),ipmask(0,0) -m found } {% endfor %}{ req.hdr_cnt({{ header | word }}) ge {{ hop }} }
           {% endfor %}
           {% endif %}
           {% include "base-original-headers" with {when: removes} %}
@@ -525,7 +532,7 @@ templateSnippets:
           http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
           http-request set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
           http-after-response set-header {{ settings.requestIdHeader | word }} %[var(txn.request_id)]
-      {% elif settings.accessLog === "json" %}
+      {% elif settings.accessLog === "json" || settings.accessLog && settings.accessLogFormat %}
           http-request set-var(txn.request_id) req.fhdr(X-Request-ID)
           http-request set-var(txn.request_id) uuid if !{ var(txn.request_id) -m reg ^[A-Za-z0-9_.:=+/@-]{1,128}$ }
       {% endif %}
@@ -534,7 +541,9 @@ templateSnippets:
     template: |
       {% if settings.accessLog %}
           log global
-          {% if settings.accessLog === "json" %}
+          {% if routing.logFormat %}
+          {% include "base-own-log" %}
+          {% elif settings.accessLog === "json" %}
           {% include "json-log" %}
           {% else %}
           log-format "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %ts %{+Q}r route=%[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)]"
@@ -548,11 +557,37 @@ templateSnippets:
           {% endif %}
       {% endif %}
 
+  base-own-log:
+    internal: true
+    template: |
+      {% for kept in routing.logFormat.request %}
+          http-request set-var({{ kept.variable | raw }}) {{ kept.sample | raw }}
+      {% endfor %}
+      {% for kept in routing.logFormat.response %}
+          http-after-response set-var({{ kept.variable | raw }}) {{ kept.sample | expr }}
+      {% endfor %}
+      {% if routing.logFormat.namesRoute %}
+          http-after-response set-var(txn.log_route) str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }})
+      {% endif %}
+          option dontlognull
+          log-format {{ routing.logFormat.format | expr }}
+
   json-log:
     template: |
       {# HAProxy writes a value that is missing as null. 3.0 does not escape control characters, so "json" does. #}
           http-request set-var(txn.trace) req.hdr(traceparent)
           log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host),json] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni,json] %(id)[var(txn.request_id)] %(trace)[var(txn.trace),json] %(capture)[var(txn.capture),json] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
+
+  frontend-before-base-compression:
+    internal: true
+    template: |
+      {% if length(settings.compressTypes ?? []) > 0 %}
+          filter compression
+          compression algo gzip
+          {% for type in settings.compressTypes %}
+          compression type {{ type }}
+          {% endfor %}
+      {% endif %}
 
   # A map holds the pages. Errors always read it, so that their first page needs no reload either.
   base-error-pages:

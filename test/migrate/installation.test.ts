@@ -64,7 +64,7 @@ const VALUES = {
       'ssl-protocols': 'TLSv1.3',
       'keep-alive': 120,
       'limit-req-status-code': 429,
-      'server-snippet': 'location /metrics { deny all; }',
+      'server-snippet': 'add_header X-Global yes; location /metrics { deny all; }',
       'enable-cors': true,
     },
   },
@@ -143,6 +143,7 @@ test.each([
   [{ 'location-snippet': 'access_by_lua_block { ngx.exit(403) }' }],
   [{ 'whitelist-source-range': '10.0.0.0/33' }],
   [{ 'block-cidrs': 'nobody' }],
+  [{ 'location-snippet': 'rewrite ^/a/(.*) /$1 break;' }],
   [{ plugins: 'crowdsec' }],
 ])('the lost protection %j is blocked, stands first and closes the routes', async (config) => {
   const { report } = await plan([release({ controller: { config: { 'enable-brotli': true, ...config } } }), site('shop')]);

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { classOf, readIngress, type AnnotationTables, type IngressSpec } from '@haptic/ingress';
-import { claim } from './installation/choose.ts';
+import { claim } from './installation/installation.ts';
 import { installationsIn } from './installation/find.ts';
 import type { Inventory } from './inventory.ts';
 import type { Named, Report } from './report.ts';

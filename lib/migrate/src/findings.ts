@@ -1,5 +1,4 @@
-import { gravestFirst, nameOf, verdictOf, type Item, type Report, type Verdict } from './report.ts';
-import type { Traffic } from './traffic/compare.ts';
+import { gravestFirst, nameOf, verdictOf, type Item, type Report, type Traffic, type Verdict } from './report.ts';
 
 /** One thing to decide, and the Ingresses that have it. */
 export interface Finding {

@@ -11,9 +11,9 @@ import {
   type Item,
   type ObjectReport,
   type Report,
+  type Traffic,
   type Verdict,
 } from './report.ts';
-import type { Traffic } from './traffic/compare.ts';
 
 const STYLE = new Html(`
 :root { color-scheme: light dark; --line: light-dark(#d5d9e0, #39404b); --soft: light-dark(#f5f6f8, #1d222a); }

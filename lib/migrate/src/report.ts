@@ -1,6 +1,5 @@
 import type { Outcome, OutcomeKind, Spelling } from '@haptic/ingress';
 import type { Row } from './cases/run-cases.ts';
-import type { Traffic } from './traffic/compare.ts';
 
 /** The possible ratings of how well an Ingress migrates, from best to worst. */
 export const MEANINGS = {
@@ -47,6 +46,37 @@ export interface Unread {
   readonly reason: string;
   /** Whether it may have an Ingress or settings of the controller. The report is then incomplete. */
   readonly matters: boolean;
+}
+
+/** Requests that HAPTIC would treat differently in the same way. It has no query and no value of a header. */
+export interface Difference {
+  readonly kind: 'service' | 'path' | 'status';
+  /** `blocked` if the request was refused and would be served, `differs` if it failed anyway. */
+  readonly verdict: Exclude<Verdict, 'equal'>;
+  /** The host of the rule, not of the request; empty without a rule. */
+  readonly host: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+export interface Group extends Difference {
+  readonly requests: number;
+  /** Its part of all requests, from 0 to 1. */
+  readonly share: number;
+  /** Method and path of its first request. */
+  readonly example: string;
+}
+
+/** How HAPTIC would answer the requests of a log. */
+export interface Traffic {
+  readonly requests: number;
+  readonly same: number;
+  /** Requests for which the log lacks something, such as the host, or the password that was refused. */
+  readonly unknown: number;
+  /** Lines that are no request, such as those of the error log. */
+  readonly otherLines: number;
+  /** The gravest first, then the largest. */
+  readonly groups: readonly Group[];
 }
 
 export type Counts = Readonly<Record<Verdict, number>>;

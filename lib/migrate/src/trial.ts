@@ -8,7 +8,7 @@ import { ambiguousPathRemarks } from './ambiguous-paths.ts';
 import { assess, read, type Read } from './assess.ts';
 import type { Candidate } from './candidates.ts';
 import { at } from './fields.ts';
-import type { Installation } from './installation/find.ts';
+import type { Installation } from './installation/installation.ts';
 import type { Inventory } from './inventory.ts';
 import { assumePasswords, rehearse, type Rehearsal } from './rehearse.ts';
 import { nameOf, type IngressReport } from './report.ts';

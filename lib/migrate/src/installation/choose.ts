@@ -1,10 +1,9 @@
 import { Refused } from '@haptic/core/contract';
 import type { Candidate } from '../candidates.ts';
-import { textAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
 import type { Report } from '../report.ts';
-import { installationName, installationsIn, namedInstallation, type Installation } from './find.ts';
-import { INSTANCE_LABEL } from './recognise.ts';
+import { installationsIn, namedInstallation } from './find.ts';
+import { claim, installationName, type Installation } from './installation.ts';
 
 export interface Choice {
   /** One for each controller of the candidates. */
@@ -63,21 +62,3 @@ function ownersOf(className: string, all: readonly Installation[], inventory: In
   return all.filter((one) => claim(one, className, inventory) === best);
 }
 
-/** How much speaks for an installation serving a class; 0 for nothing. The empty name stands for Ingresses without a class. */
-export function claim({ controller, flags, workload, configMap }: Installation, className: string, inventory: Inventory): number {
-  const usual = controller === 'ingress-nginx' ? { controller: 'k8s.io/ingress-nginx', className: 'nginx' } : undefined;
-  const object = inventory
-    .list('IngressClass')
-    .find(({ metadata: { name, annotations } }) =>
-      className === '' ? annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true' : name === className,
-    );
-  const instance = (workload ?? configMap)?.metadata.labels?.[INSTANCE_LABEL];
-  const signs = [
-    workload && textAt(object, 'spec.controller') === (flags.get('controller-class') ?? usual?.controller),
-    instance && object?.metadata.labels?.[INSTANCE_LABEL] === instance,
-    className === ''
-      ? flags.get('watch-ingress-without-class') === 'true'
-      : workload && !object && className === (flags.get('ingress-class') ?? usual?.className),
-  ];
-  return signs.filter(Boolean).length;
-}

@@ -2,31 +2,9 @@ import { Refused, type JsonObject, type KubeObject } from '@haptic/core/contract
 import { listAt, objectAt, textAt, textOf, textsAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
 import { nameOf } from '../report.ts';
+import { findNamed, namespaceOf, type Installation } from './installation.ts';
 import { NGINX_KEYS } from './nginx-keys.ts';
 import { CHART_NAMES, controllerIn, NAME_LABEL } from './recognise.ts';
-
-/** One installation of an ingress controller, as far as its objects were found. */
-export interface Installation {
-  readonly controller: string;
-  readonly configMap?: KubeObject | undefined;
-  /** Its Deployment or DaemonSet. Without it, the flags and Services are unknown. */
-  readonly workload?: KubeObject | undefined;
-  readonly container?: JsonObject | undefined;
-  /** Without the dashes. A flag without a value is `true`. */
-  readonly flags: ReadonlyMap<string, string>;
-}
-
-export const namespaceOf = ({ workload, configMap }: Installation): string =>
-  (workload ?? configMap)?.metadata.namespace ?? '';
-
-export const installationName = ({ workload, configMap }: Installation): string =>
-  nameOf((workload ?? configMap)?.metadata ?? {});
-
-/** Finds an object by `namespace/name`. */
-export function findNamed({ find }: Inventory, kind: 'ConfigMap' | 'Service', reference = ''): KubeObject | undefined {
-  const [namespace = '', name] = reference.split('/');
-  return name ? find(kind, namespace, name) : undefined;
-}
 
 /** Finds the installations by their workloads, and those without one by their ConfigMaps. */
 export function installationsIn(inventory: Inventory): Installation[] {

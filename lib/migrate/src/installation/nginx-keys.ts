@@ -4,7 +4,7 @@ import { listAt, nested, textAt } from '../fields.ts';
 import { USUAL_LOG } from '../traffic/log-lines.ts';
 import { annotationDefault } from './annotation-defaults.ts';
 import { became, chartValue, combined, differs, invalid, lost, setting, unneeded, unsupported, type Carried } from './carried.ts';
-import { findNamed } from './find.ts';
+import { findNamed } from './installation.ts';
 import { blocksBy, features, headersFrom, hidesHeaders, snippet } from './nginx-rules.ts';
 import { commas, isBoolean, isTrue, table, type OldSettings, type Translator } from './old-settings.ts';
 

@@ -3,7 +3,7 @@ import { escapeRegex, OWN_PREFIX, translateSnippet } from '@haptic/ingress';
 import { featuresProblem, isWellFormedRegex, type Features } from '@haptic/routing';
 import { textsAt } from '../fields.ts';
 import { became, combined, lost, setting, unsupported, type Carried } from './carried.ts';
-import { findNamed } from './find.ts';
+import { findNamed } from './installation.ts';
 import { commas, type Translator } from './old-settings.ts';
 
 // Keys of ingress-nginx that become features of all routes. Refusals are enforced. Headers are default rules, which stay beside the
@@ -57,7 +57,10 @@ export function headersFrom(line: (name: string, value: string) => string): Tran
 
 /** Lines of nginx for all servers or locations. */
 export function snippet(text: string, place: 'server' | 'location'): Carried {
-  const { rules, spelling, lines } = translateSnippet(text, place);
+  const { spelling, lines, ...translated } = translateSnippet(text, place);
+  const rules = translated.rules.map(({ inherited: _, ...rule }) => rule);
+  if (rules.some(({ action }) => ['rewrite', 'reroute', 'skipAuth'].includes(action.kind)))
+    return lost('as a rule of all routes, it could skip the checks of an Ingress; move it into the Ingresses that need it');
   const defaults = Object.fromEntries(Object.entries(spelling).map(([name, value]) => [OWN_PREFIX + name, value]));
   const own = rules.length > 0 ? features('defaults', { rules }) : undefined;
   if (own?.kind === 'invalid') return { ...own, closes: true };

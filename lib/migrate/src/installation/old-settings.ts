@@ -2,7 +2,7 @@ import type { AnnotationTables } from '@haptic/ingress';
 import { textAt, textsAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
 import type { Carried } from './carried.ts';
-import type { Installation } from './find.ts';
+import type { Installation } from './installation.ts';
 
 /** Translates the value of one key or flag. */
 export type Translator = (value: string, old: OldSettings, key: string) => Carried;

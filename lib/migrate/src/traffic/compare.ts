@@ -1,43 +1,12 @@
 import { Refused } from '@haptic/core/contract';
 import { textAt } from '../fields.ts';
-import type { Verdict } from '../report.ts';
+import type { Difference, Traffic, Verdict } from '../report.ts';
 import type { Trial } from '../trial.ts';
 import { lineReader, linesOf, USUAL_LOG } from './log-lines.ts';
 import { requestOf, type LoggedRequest } from './logged-request.ts';
 import { nginxPath, OldLocations, type Location } from './old-locations.ts';
 import { Patterns } from './patterns.ts';
 import { Predictor, type Prediction } from './prediction.ts';
-
-/** Requests that HAPTIC would treat differently in the same way. It has no query and no value of a header. */
-export interface Difference {
-  readonly kind: 'service' | 'path' | 'status';
-  /** `blocked` if the request was refused and would be served, `differs` if it failed anyway. */
-  readonly verdict: Exclude<Verdict, 'equal'>;
-  /** The host of the rule, not of the request; empty without a rule. */
-  readonly host: string;
-  readonly before: string;
-  readonly after: string;
-}
-
-export interface Group extends Difference {
-  readonly requests: number;
-  /** Its part of all requests, from 0 to 1. */
-  readonly share: number;
-  /** Method and path of its first request. */
-  readonly example: string;
-}
-
-/** How HAPTIC would answer the requests of a log. */
-export interface Traffic {
-  readonly requests: number;
-  readonly same: number;
-  /** Requests for which the log lacks something, such as the host, or the password that was refused. */
-  readonly unknown: number;
-  /** Lines that are no request, such as those of the error log. */
-  readonly otherLines: number;
-  /** The gravest first, then the largest. */
-  readonly groups: readonly Group[];
-}
 
 type Result = Difference | 'same' | 'unknown';
 
@@ -132,6 +101,7 @@ class Comparison {
   #judge(request: LoggedRequest, host: string, location: Location | undefined): Result {
     const { status, wasForwarded, upstream } = request;
     const here = this.#predictor.predict(request, host);
+    if (here === undefined) return 'unknown';
     const differ = (kind: Difference['kind'], before: string, after: string, isOpened = false): Difference => ({
       kind,
       verdict: isOpened ? 'blocked' : status >= 400 ? 'differs' : 'incomplete',

@@ -70,13 +70,15 @@ export class Predictor {
     this.#patterns = patterns;
   }
 
-  predict(request: LoggedRequest, host: string): Prediction {
+  /** Undefined if a rule may send the request to another route. */
+  predict(request: LoggedRequest, host: string): Prediction | undefined {
     const found = this.#router.find(host, request.method, request.path);
     if (typeof found === 'number') return { status: found };
     const { own, scopes, services, status, hasOtherGuards, host: ofRule } = factsOf(found);
     if (status !== undefined) return { host: ofRule, status };
     const run = new Run(request, host, this.#patterns);
     const answer = run.answer(scopes);
+    if (run.mayLeave) return undefined;
     const mayAnswer = run.isUnsure || hasOtherGuards || (own.cors !== undefined && request.method === 'OPTIONS');
     const needsHttps = own.httpsRedirect?.when !== 'never';
     if (answer !== undefined) return { host: ofRule, status: answer, mayAnswer: run.isUnsure, needsHttps };
@@ -91,6 +93,7 @@ export class Predictor {
 class Run {
   isUnsure = false;
   isPathUnsure = false;
+  mayLeave = false;
   newPath: string | undefined;
   #groups: readonly (string | null | undefined)[] = [];
   readonly #request: LoggedRequest;
@@ -127,9 +130,10 @@ class Run {
 
   #rules(rules: readonly Rule[]): number | undefined {
     for (const { when, action } of rules) {
-      if (action.kind === 'headers') continue;
+      if (action.kind === 'headers' || action.kind === 'set' || action.kind === 'reroute') continue;
       const results = when.map((test) => this.#test(test));
       if (results.includes(false)) continue;
+      this.mayLeave ||= action.kind === 'rewrite' && (action.next === true || action.reroute === true);
       const answers = action.kind === 'respond' || action.kind === 'redirect';
       if (results.includes(undefined) || !(answers || action.kind === 'rewrite')) {
         this.isUnsure = true;
