@@ -40,7 +40,14 @@ test('a log in the default format shows each group of differences with its share
     unknown: 1,
     otherLines: 1,
     groups: [
-      { verdict: 'blocked', kind: 'status', host: 'shop.test', before: '403', after: 'shop/web', example: 'GET /cart;…' },
+      {
+        verdict: 'blocked',
+        kind: 'status',
+        host: 'shop.test',
+        before: '403',
+        after: 'shop/web',
+        example: 'GET /cart;…',
+      },
       { kind: 'path', host: 'api.test', requests: 2, share: 0.2, example: 'GET /api/a%2Fb' },
       { kind: 'status', before: 'shop/admin', after: '403' },
     ],
@@ -49,16 +56,25 @@ test('a log in the default format shows each group of differences with its share
 });
 
 test('a log in JSON has hosts, and a file without requests is refused', async () => {
-  const json = (fields: object): string => JSON.stringify({ method: 'GET', status: 200, remote_addr: '10.0.0.1', ...fields });
+  const json = (fields: object): string =>
+    JSON.stringify({ method: 'GET', status: 200, remote_addr: '10.0.0.1', ...fields });
   const traffic = await compare([
     json({ vhost: 'shop.test', path: '/cart' }),
     json({ vhost: 'SECRET.test', path: '/', status: 404 }),
     json({ vhost: 'SECRET.test', path: '/' }),
-    json({ host: 'shop.test', request: 'GET /admin/x HTTP/2.0', proxy_upstream_name: 'shop-web-80', upstream_status: '200' }),
+    json({
+      host: 'shop.test',
+      request: 'GET /admin/x HTTP/2.0',
+      proxy_upstream_name: 'shop-web-80',
+      upstream_status: '200',
+    }),
   ]);
   expect(traffic).toMatchObject({
     same: 2,
-    groups: [{ kind: 'status', host: '', after: '404' }, { kind: 'service', before: 'shop/web', after: 'shop/admin' }],
+    groups: [
+      { kind: 'status', host: '', after: '404' },
+      { kind: 'service', before: 'shop/web', after: 'shop/admin' },
+    ],
   });
   await expect(compare(['nothing'])).rejects.toThrow('has no request');
 });
@@ -70,26 +86,60 @@ forEachVersion((haproxy) => {
       moreLibraries: ['annotations', 'annotations-ingress-nginx'],
       objects: {
         ingressclasses: [ingressClass],
-        ingresses: sites.map((one) => ({ ...one, spec: { ...(one['spec'] as object), ingressClassName: 'haptic' } })),
+        ingresses: sites.map((one) => ({
+          ...one,
+          spec: { ...(one['spec'] as object), ingressClassName: 'haptic' },
+        })),
         services: names.map((name) => service(name, inShop)),
         endpointslices: names.map((name) => slice(name, ['127.0.0.1'], pod.port, inShop)),
       },
       config: { settings: { trustedProxies: ['127.0.0.1'] } },
     });
-    const paths = ['/', '/cart', '/admin', '/admin/x', '/adminx', '/%61dmin', '/admin;x', '/api', '/API/v1', '/api/a%20b', '/old/x', '/.git/config'];
+    const paths = [
+      '/',
+      '/cart',
+      '/admin',
+      '/admin/x',
+      '/adminx',
+      '/%61dmin',
+      '/admin;x',
+      '/api',
+      '/API/v1',
+      '/api/a%20b',
+      '/old/x',
+      '/.git/config',
+    ];
     const lines: string[] = [];
     for (const host of ['shop.test', 'api.test', 'other.test']) {
-      for (const [path, client] of paths.flatMap((one) => [[one, '10.0.0.1'], [one, '203.0.113.1']] as const)) {
+      for (const [path, client] of paths.flatMap(
+        (one) =>
+          [
+            [one, '10.0.0.1'],
+            [one, '203.0.113.1'],
+          ] as const,
+      )) {
         const answer = await request(proxy.port, { host, path, headers: { 'x-forwarded-for': client } });
         const { status } = answer;
         // Such answers of nginx are the client's fault, and are not compared.
         if (status === 400) continue;
-        const upstream = status === 200 ? answer.header('x-backend')!.split('_').slice(0, 3).join('-') : undefined;
+        const upstream =
+          status === 200 ? answer.header('x-backend')!.split('_').slice(0, 3).join('-') : undefined;
         if (status === 200 && host === 'api.test') expect(seenBy(answer).path).toBe(path.slice(4) || '/');
-        lines.push(JSON.stringify({ host, request_uri: path, status, remote_addr: client, proxy_upstream_name: upstream, upstream_status: upstream ? '200' : '' }));
+        lines.push(
+          JSON.stringify({
+            host,
+            request_uri: path,
+            status,
+            remote_addr: client,
+            proxy_upstream_name: upstream,
+            upstream_status: upstream ? '200' : '',
+          }),
+        );
       }
     }
-    expect(new Set(lines.map((one) => /"status":(\d+)/.exec(one)![1]))).toEqual(new Set(['200', '301', '403', '404']));
+    expect(new Set(lines.map((one) => /"status":(\d+)/.exec(one)![1]))).toEqual(
+      new Set(['200', '301', '403', '404']),
+    );
     expect(await compare(lines)).toMatchObject({ same: lines.length, groups: [] });
   });
 }, versionsOfOwnLogic);

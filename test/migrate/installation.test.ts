@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { mergeJson, type JsonObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { reportText } from '../../cli/src/reports/migration.ts';
+import { toYaml } from '../../lib/migrate/src/files.ts';
 import { NGINX_KEYS } from '../../lib/migrate/src/installation/nginx-keys.ts';
 import { partsOf, verdictsOf, type Report } from '../../lib/migrate/src/report.ts';
 import { render } from '../chart/helm.ts';
@@ -23,10 +24,18 @@ const site = (name: string, annotations: object = {}, ingressClassName = 'nginx'
   ingress(name, { namespace: 'shop', service: 'web', annotations, spec: { ingressClassName, ...spec } });
 
 const release = (values: object, name = 'ingress-nginx') =>
-  kubeObject('helm.toolkit.fluxcd.io/v2', 'HelmRelease', name, { spec: { chart: { spec: { chart: 'ingress-nginx' } }, values } }, { namespace: 'edge' });
+  kubeObject(
+    'helm.toolkit.fluxcd.io/v2',
+    'HelmRelease',
+    name,
+    { spec: { chart: { spec: { chart: 'ingress-nginx' } }, values } },
+    { namespace: 'edge' },
+  );
 
-const verdicts = ({ ingresses }: Report) => Object.fromEntries(ingresses.map(({ name, verdict }) => [name, verdict]));
-const itemsOf = (report: Report) => Object.fromEntries(partsOf(report).flatMap(({ items }) => items.map((item) => [item.name, item])));
+const verdicts = ({ ingresses }: Report) =>
+  Object.fromEntries(ingresses.map(({ name, verdict }) => [name, verdict]));
+const itemsOf = (report: Report) =>
+  Object.fromEntries(partsOf(report).flatMap(({ items }) => items.map((item) => [item.name, item])));
 
 async function folder(files: Readonly<Record<string, string>>): Promise<string> {
   const dir = await tempDir();
@@ -51,7 +60,10 @@ const VALUES = {
       loadBalancerIP: '192.0.2.10',
       loadBalancerSourceRanges: ['10.0.0.0/8'],
       enableHttp: false,
-      annotations: { 'example.test/scheme': 'internal', 'external-dns.alpha.kubernetes.io/hostname': 'edge.test' },
+      annotations: {
+        'example.test/scheme': 'internal',
+        'external-dns.alpha.kubernetes.io/hostname': 'edge.test',
+      },
     },
     config: {
       'use-forwarded-headers': true,
@@ -74,20 +86,35 @@ forEachVersion((haproxy) => {
   test('the values render with Helm, and their configuration does what the old installation did', async () => {
     const sites = [
       site('shop', { [`${NGINX}proxy-buffer-size`]: '64k' }),
-      site('framed', { [`${NGINX}configuration-snippet`]: 'more_set_headers "X-Frame-Options: SAMEORIGIN";' }),
+      site('framed', {
+        [`${NGINX}configuration-snippet`]: 'more_set_headers "X-Frame-Options: SAMEORIGIN";',
+      }),
       site('limited', { [`${NGINX}limit-rpm`]: '1', [`${NGINX}limit-burst-multiplier`]: '1' }),
     ];
     const { report } = await plan([release(VALUES), ...sites]);
     // A Gateway for UDP would not have the source ranges.
-    expect(Object.values(itemsOf(report)).filter(({ verdict }) => verdict === 'incomplete' || verdict === 'blocked')).toMatchObject([{ name: '53' }]);
+    expect(
+      Object.values(itemsOf(report)).filter(
+        ({ verdict }) => verdict === 'incomplete' || verdict === 'blocked',
+      ),
+    ).toMatchObject([{ name: '53' }]);
 
-    const beside = await render({ values: report.values });
+    const out = await folder({
+      'values.yaml': toYaml(report.values),
+      'takeover.yaml': toYaml(report.takeover),
+    });
+    const flags = ['values', 'takeover'].map((name) => `--values=${join(out, name)}.yaml`);
+    const beside = await render({ args: flags.slice(0, 1) });
     const { metadata, spec } = beside.one('Service', 'haptic');
     expect(metadata.annotations).toEqual({ 'example.test/scheme': 'internal' });
-    expect(spec).toMatchObject({ externalTrafficPolicy: 'Local', loadBalancerSourceRanges: ['10.0.0.0/8'], ports: [{ port: 443 }, { port: 22, targetPort: 20_022 }] });
+    expect(spec).toMatchObject({
+      externalTrafficPolicy: 'Local',
+      loadBalancerSourceRanges: ['10.0.0.0/8'],
+      ports: [{ port: 443 }, { port: 22, targetPort: 20_022 }],
+    });
     expect(spec).not.toHaveProperty('loadBalancerIP');
     expect(beside.ofKind('ServiceMonitor')[0]?.metadata.labels).toHaveProperty('release', 'prometheus');
-    const alone = await render({ values: mergeJson(report.values as JsonObject, report.takeover as JsonObject) });
+    const alone = await render({ args: flags });
     expect(alone.one('Service', 'haptic').spec).toHaveProperty('loadBalancerIP', '192.0.2.10');
 
     const { settings } = beside.one('HAProxyTemplateConfig').spec as { settings: JsonObject };
@@ -106,17 +133,38 @@ forEachVersion((haproxy) => {
       moreLibraries: ['annotations', 'annotations-ingress-nginx'],
       objects: {
         ingressclasses: [ingressClass],
-        ingresses: [...sites.map((one) => mergeJson(one as JsonObject, { spec: { ingressClassName: 'haptic' } })), ...beside.ofKind('Ingress')] as never,
+        ingresses: [
+          ...sites.map((one) => mergeJson(one as JsonObject, { spec: { ingressClassName: 'haptic' } })),
+          ...beside.ofKind('Ingress'),
+        ] as never,
         services: [service('web', inShop), service('git', inShop)],
-        endpointslices: [slice('web', ['127.0.0.1'], web.port, inShop), slice('git', ['127.0.0.1'], git, inShop)],
+        endpointslices: [
+          slice('web', ['127.0.0.1'], web.port, inShop),
+          slice('git', ['127.0.0.1'], git, inShop),
+        ],
       },
       // With one thread, HAProxy drops no line of the log.
-      config: { templateSnippets: { 'global-threads': { template: 'nbthread 1\n' } }, settings: mergeJson({ ...settings, ssl: {}, metrics: {} }, { annotations: { tcpPorts: { 22: { bind: `127.0.0.1:${tcp}` } } } }) },
+      config: {
+        templateSnippets: { 'global-threads': { template: 'nbthread 1\n' } },
+        settings: mergeJson(
+          { ...settings, ssl: {}, metrics: {} },
+          { annotations: { tcpPorts: { 22: { bind: `127.0.0.1:${tcp}` } } } },
+        ),
+      },
     });
-    const ask = (headers: Record<string, string> = {}, path = '/', host = 'shop.test') => request(proxy.port, { host, path, headers });
+    const ask = (headers: Record<string, string> = {}, path = '/', host = 'shop.test') =>
+      request(proxy.port, { host, path, headers });
     const plain = await ask({ a_b: '1', origin: 'https://other.test', 'cf-connecting-ip': '198.51.100.1' });
-    expect(Object.fromEntries(seenBy(plain).headers)).toMatchObject({ a_b: '1', 'x-edge': 'shop.test', 'x-real-ip': '198.51.100.1' });
-    expect(['x-frame-options', 'x-powered-by', 'access-control-allow-origin'].map(plain.header)).toEqual(['DENY', undefined, undefined]);
+    expect(Object.fromEntries(seenBy(plain).headers)).toMatchObject({
+      a_b: '1',
+      'x-edge': 'shop.test',
+      'x-real-ip': '198.51.100.1',
+    });
+    expect(['x-frame-options', 'x-powered-by', 'access-control-allow-origin'].map(plain.header)).toEqual([
+      'DENY',
+      undefined,
+      undefined,
+    ]);
     expect((await ask({}, '/', 'framed.test')).header('x-frame-options')).toBe('SAMEORIGIN');
     const statuses = [
       await ask({ 'cf-connecting-ip': '203.0.113.9' }),
@@ -124,20 +172,29 @@ forEachVersion((haproxy) => {
       await ask({ 'user-agent': 'exact/1.0' }),
       await ask({}, '/metrics', 'framed.test'),
       await ask({ 'user-agent': 'Exact/1x0' }),
-      ...[await ask({}, '/', 'limited.test'), await ask({}, '/', 'limited.test'), await ask({}, '/', 'limited.test')].slice(2),
+      ...[
+        await ask({}, '/', 'limited.test'),
+        await ask({}, '/', 'limited.test'),
+        await ask({}, '/', 'limited.test'),
+      ].slice(2),
     ];
     expect(statuses.map(({ status }) => status)).toEqual([403, 403, 403, 403, 200, 429]);
     expect(await text(connect(tcp, '127.0.0.1'))).toBe('SSH');
     await until(() => proxy.haproxy.output().includes(' 429 '));
-    expect(proxy.haproxy.output()).toMatch(/^198\.51\.100\.1 - - \[.*\] "GET \/ HTTP\/1\.1" 200 .* \[shop-web-80\]/m);
+    expect(proxy.haproxy.output()).toMatch(
+      /^198\.51\.100\.1 - - \[.*\] "GET \/ HTTP\/1\.1" 200 .* \[shop-web-80\]/m,
+    );
   });
 }, versionsOfOwnLogic);
 
-test.each(['true', '0', 'a b"; $x', '10.0.0.0/8'])('every key with the value %j gives a report', async (value) => {
-  const data = Object.fromEntries(NGINX_KEYS.keys().map((key) => [key, value]));
-  const { report } = await plan([configMap('any-name', data), site('shop')]);
-  expect(report.configMaps[0]?.items).toHaveLength(NGINX_KEYS.size);
-});
+test.each(['true', '0', 'a b"; $x', '10.0.0.0/8'])(
+  'every key with the value %j gives a report',
+  async (value) => {
+    const data = Object.fromEntries(NGINX_KEYS.keys().map((key) => [key, value]));
+    const { report } = await plan([configMap('any-name', data), site('shop')]);
+    expect(report.configMaps[0]?.items).toHaveLength(NGINX_KEYS.size);
+  },
+);
 
 test.each([
   [{ 'location-snippet': 'access_by_lua_block { ngx.exit(403) }' }],
@@ -146,24 +203,46 @@ test.each([
   [{ 'location-snippet': 'rewrite ^/a/(.*) /$1 break;' }],
   [{ plugins: 'crowdsec' }],
 ])('the lost protection %j is blocked, stands first and closes the routes', async (config) => {
-  const { report } = await plan([release({ controller: { config: { 'enable-brotli': true, ...config } } }), site('shop')]);
+  const { report } = await plan([
+    release({ controller: { config: { 'enable-brotli': true, ...config } } }),
+    site('shop'),
+  ]);
   expect(verdictsOf(report)).toContain('blocked');
   expect(report.values).toHaveProperty('config.settings.features.enforced.rules.0.action.status', 503);
-  expect(reportText(report, (_, line) => line)).toMatch(new RegExp(`not needed\\n +blocked +${Object.keys(config)[0]}`));
+  expect(reportText(report, (_, line) => line)).toMatch(
+    new RegExp(`not needed\\n +blocked +${Object.keys(config)[0]}`),
+  );
 });
 
 test('source ranges are blocked for a Gateway, whose Service lacks them', async () => {
-  const { report } = await plan([release({ controller: { service: VALUES.controller.service } }), site('shop')], { to: 'gateway' });
+  const { report } = await plan(
+    [release({ controller: { service: VALUES.controller.service } }), site('shop')],
+    { to: 'gateway' },
+  );
   expect(itemsOf(report)['loadBalancerSourceRanges']?.verdict).toBe('blocked');
-  expect(report.values).toHaveProperty('config.settings.gateway.services.annotations', { 'example.test/scheme': 'internal' });
+  expect(report.values).toHaveProperty('config.settings.gateway.services.annotations', {
+    'example.test/scheme': 'internal',
+  });
 });
 
 test('an internal installation is never merged with the public one', async () => {
   const named = (name: string, config: object) =>
-    release({ controller: { ingressClassResource: { name, controllerValue: `k8s.io/${name}` }, config } }, name);
-  const objects = [named('public', {}), named('private', { 'whitelist-source-range': '10.0.0.0/8' }), site('a', {}, 'public'), site('b', {}, 'public'), site('c', {}, 'private')];
+    release(
+      { controller: { ingressClassResource: { name, controllerValue: `k8s.io/${name}` }, config } },
+      name,
+    );
+  const objects = [
+    named('public', {}),
+    named('private', { 'whitelist-source-range': '10.0.0.0/8' }),
+    site('a', {}, 'public'),
+    site('b', {}, 'public'),
+    site('c', {}, 'private'),
+  ];
   const { report } = await plan(objects);
-  expect(report).toMatchObject({ skipped: [{ name: 'c' }], values: { ingressClass: { shadow: ['public'] } } });
+  expect(report).toMatchObject({
+    skipped: [{ name: 'c' }],
+    values: { ingressClass: { shadow: ['public'] } },
+  });
   expect(JSON.stringify(report.values)).not.toContain('10.0.0.0/8');
   expect(JSON.stringify((await plan(objects, { class: 'private' })).report.values)).toContain('10.0.0.0/8');
 });
@@ -172,13 +251,27 @@ test.each([
   ['v1.11.5', [], { externalNames: true, annotations: { crossNamespace: true } }],
   ['v1.12.0', ['--disable-svc-external-name'], { externalNames: false }],
 ])('the values permit what %s with the flags %j permits, if it is in use', async (tag, flags, settings) => {
-  const containers = [{ image: `registry.test/ingress-nginx/controller:${tag}`, args: ['--default-backend-service', '$(POD_NAMESPACE)/errors', ...flags] }];
+  const containers = [
+    {
+      image: `registry.test/ingress-nginx/controller:${tag}`,
+      args: ['--default-backend-service', '$(POD_NAMESPACE)/errors', ...flags],
+    },
+  ];
   const { report } = await plan([
-    kubeObject('apps/v1', 'DaemonSet', 'edge', { spec: { template: { spec: { containers } } } }, { namespace: 'edge' }),
+    kubeObject(
+      'apps/v1',
+      'DaemonSet',
+      'edge',
+      { spec: { template: { spec: { containers } } } },
+      { namespace: 'edge' },
+    ),
     site('outside', { [`${NGINX}auth-url`]: 'https://sso.test/check' }),
     site('foreign', { [`${NGINX}auth-tls-secret`]: 'certs/ca' }),
   ]);
-  expect(report.values).toMatchObject({ haproxy: { kind: 'DaemonSet' }, config: { settings: { defaultBackend: 'edge/errors:80', ...settings } } });
+  expect(report.values).toMatchObject({
+    haproxy: { kind: 'DaemonSet' },
+    config: { settings: { defaultBackend: 'edge/errors:80', ...settings } },
+  });
   const verdict = flags.length === 0 ? 'differs' : 'blocked';
   expect(verdicts(report)).toEqual({ outside: verdict, foreign: verdict });
 });
@@ -198,12 +291,24 @@ test('a value that cannot differ, and a name that the original ignores, are equa
     [{ 'custom-http-errors': '404' }, 'differs'],
     [{ 'configuration-snippet': 'access_by_lua_block { ngx.exit(403) }' }, 'blocked'],
   ];
-  const { report, objects } = await plan([
-    ...rows.map(([own], index) => site(`n${index}`, Object.fromEntries(Object.entries(own).map(([name, value]) => [NGINX + name, value])))),
-    site('old-prefix', { 'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' }),
-    site('no-secret', {}, 'nginx', { tls: [{ hosts: ['no-secret.test'] }] }),
-  ], { from: 'ingress-nginx' });
-  expect(verdicts(report)).toEqual({ ...Object.fromEntries(rows.map(([, verdict], index) => [`n${index}`, verdict])), 'old-prefix': 'equal', 'no-secret': 'differs' });
+  const { report, objects } = await plan(
+    [
+      ...rows.map(([own], index) =>
+        site(
+          `n${index}`,
+          Object.fromEntries(Object.entries(own).map(([name, value]) => [NGINX + name, value])),
+        ),
+      ),
+      site('old-prefix', { 'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' }),
+      site('no-secret', {}, 'nginx', { tls: [{ hosts: ['no-secret.test'] }] }),
+    ],
+    { from: 'ingress-nginx' },
+  );
+  expect(verdicts(report)).toEqual({
+    ...Object.fromEntries(rows.map(([, verdict], index) => [`n${index}`, verdict])),
+    'old-prefix': 'equal',
+    'no-secret': 'differs',
+  });
   expect(JSON.stringify(objects)).not.toContain('192.0.2.0');
 });
 
@@ -211,7 +316,13 @@ test('a GitOps folder gives a report, and what cannot be read costs only itself'
   const application = {
     spec: {
       destination: { namespace: 'edge' },
-      source: { chart: 'ingress-nginx', helm: { values: 'controller:\n  config:\n    use-proxy-protocol: true\n    proxy-real-ip-cidr: ${BALANCERS}\n' } },
+      source: {
+        chart: 'ingress-nginx',
+        helm: {
+          values:
+            'controller:\n  config:\n    use-proxy-protocol: true\n    proxy-real-ip-cidr: ${BALANCERS}\n',
+        },
+      },
     },
   };
   const hook = `apiVersion: networking.k8s.io/v1
@@ -236,11 +347,19 @@ spec:
   });
   const { report, objects } = await plan(dir, { variable: { BALANCERS: '10.1.0.0/16' } });
   expect(verdicts(report)).toEqual({ a: 'differs', b: 'differs', hook: 'equal' });
-  expect(report.unread.map(({ file, matters }) => [/broken|templates/.exec(file)?.[0], matters])).toEqual([['broken', true], ['templates', true]]);
+  expect(report.unread.map(({ file, matters }) => [/broken|templates/.exec(file)?.[0], matters])).toEqual([
+    ['broken', true],
+    ['templates', true],
+  ]);
   expect(report.values).toHaveProperty('service.proxyProtocol', ['10.1.0.0/16']);
   expect(objects[0]).toMatchObject({
-    metadata: { namespace: 'apps', annotations: { 'haproxy-haptic.org/allow-list': expect.stringContaining('${LAN}') as string } },
+    metadata: {
+      namespace: 'apps',
+      annotations: { 'haproxy-haptic.org/allow-list': expect.stringContaining('${LAN}') as string },
+    },
     spec: { rules: [{ host: 'hook.${DOMAIN}' }] },
   });
-  expect(reportText(report, (_, line) => line).match(/.*proxy-body-size.*/g)).toEqual([`  differs     2 × ${NGINX}proxy-body-size`]);
+  expect(reportText(report, (_, line) => line).match(/.*proxy-body-size.*/g)).toEqual([
+    `  differs     2 × ${NGINX}proxy-body-size`,
+  ]);
 });

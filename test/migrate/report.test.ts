@@ -102,12 +102,15 @@ test("the controller's ConfigMap, conflicts and absent Secrets are reported", as
 
 test('authentication that would fail, cannot be checked or never worked is told apart', async () => {
   const inside = { [`${NGINX}auth-url`]: 'http://auth.sso.svc/check' };
-  const { report } = await plan([
-    ingress('outside', { [`${NGINX}auth-url`]: 'https://sso.test/check' }),
-    ingress('inside', inside),
-    ingress('dropped', { ...inside, [`${NGINX}auth-request-redirect`]: '$request_uri' }),
-    ingress('typeless', { [`${NGINX}auth-secret`]: 'users' }),
-  ], { set: { externalNames: false } });
+  const { report } = await plan(
+    [
+      ingress('outside', { [`${NGINX}auth-url`]: 'https://sso.test/check' }),
+      ingress('inside', inside),
+      ingress('dropped', { ...inside, [`${NGINX}auth-request-redirect`]: '$request_uri' }),
+      ingress('typeless', { [`${NGINX}auth-secret`]: 'users' }),
+    ],
+    { set: { externalNames: false } },
+  );
   expect(
     report.ingresses.map(({ name, verdict, items }) => [name, verdict, items[0]?.name === 'unprotected']),
   ).toEqual([
@@ -161,7 +164,13 @@ forEachVersion(
         expected: '308 http://ww1.test:80/foo',
         answer: '308 http://ww1.test/foo',
       });
-      expect(await readdir(out)).toEqual(['objects', 'report.html', 'report.json', 'takeover.yaml', 'values.yaml']);
+      expect(await readdir(out)).toEqual([
+        'objects',
+        'report.html',
+        'report.json',
+        'takeover.yaml',
+        'values.yaml',
+      ]);
       expect(await haptic([...args, '--no-requests', '--fail-on', 'differs'])).toMatchObject({ exitCode: 1 });
       expect(await haptic([...args, '--out', out])).toMatchObject({ exitCode: 2, stdout: '' });
       expect(await haptic([...args, '--class', 'other'])).toMatchObject({ exitCode: 2, stdout: '' });
@@ -182,7 +191,9 @@ test.each([
       metadata: { name: 'login', namespace },
     };
     const app = ingress('app', { [`${NGINX}auth-url`]: 'https://$host/oauth2/auth' });
-    const { report } = await plan([app, login], { set: { externalNames: false, features: { otherNamespaces: listed } } });
+    const { report } = await plan([app, login], {
+      set: { externalNames: false, features: { otherNamespaces: listed } },
+    });
     const found = report.ingresses.find(({ name }) => name === 'app');
     expect(found?.verdict).toBe(verdict);
     expect(JSON.stringify(found).includes('leads to the Service sso/oauth2')).toBe(verdict === 'blocked');

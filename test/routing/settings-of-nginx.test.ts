@@ -82,7 +82,12 @@ forEachVersion((haproxy) => {
     expect(await lines(1)).toEqual([{ ...Object.fromEntries(expected), text: "100% #'200th" }]);
 
     await request(site.port, { host: 'nobody.test' });
-    expect((await lines(2))[1]).toMatchObject({ status: '404', upstream_response_time: '-', namespace: '-', proxy_upstream_name: '-' });
+    expect((await lines(2))[1]).toMatchObject({
+      status: '404',
+      upstream_response_time: '-',
+      namespace: '-',
+      proxy_upstream_name: '-',
+    });
 
     const packed = await request(site.port, { host, headers: { 'accept-encoding': 'br, gzip' } });
     expect(JSON.parse(gunzipSync(packed.body).toString())).toHaveProperty('headers');

@@ -14,7 +14,8 @@ import type { Terminal } from '../terminal.ts';
 import { logLines } from '../up/log-lines.ts';
 
 const FORMATS = {
-  text: ({ report }: Migration, { style }: Terminal, isVerbose = false) => reportText(report, style, isVerbose),
+  text: ({ report }: Migration, { style }: Terminal, isVerbose = false) =>
+    reportText(report, style, isVerbose),
   json: ({ report }: Migration) => JSON.stringify(report),
   html: ({ report }: Migration) => reportPage(report),
   yaml: ({ objects }: Migration) => toYaml(...objects),
@@ -45,9 +46,16 @@ export function migrateCommand(terminal: Terminal): Command {
       ),
     )
     .option('--controller-config <ns/name>', 'its ConfigMap (default: by its flags, label or keys)')
-    .option('--controller-values <file>', 'Helm values of ingress-nginx; may be repeated', (file, earlier: string[] = []) => [...earlier, file])
+    .option(
+      '--controller-values <file>',
+      'Helm values of ingress-nginx; may be repeated',
+      (file, earlier: string[] = []) => [...earlier, file],
+    )
     .option('--variable <name=value>', 'the value of a ${NAME} in files; may be repeated', variable)
-    .option('--access-log <file>', 'a log of ingress-nginx, whose requests are compared; - for standard input')
+    .option(
+      '--access-log <file>',
+      'a log of ingress-nginx, whose requests are compared; - for standard input',
+    )
     .addOption(
       new Option('--to <api>', 'the objects to write').choices(['ingress', 'gateway']).default('ingress'),
     )

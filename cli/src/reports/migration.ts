@@ -41,9 +41,25 @@ export function reportText(report: Report, style: Style, isVerbose = false): str
     requestLines(report, style),
     trafficLines(report, style),
     [
-      ...byReason('Not read', report.unread.filter(({ matters }) => matters || isVerbose).map(({ file, reason }) => [file, reason])),
-      ...(isVerbose ? [] : byReason('Not read', report.unread.filter(({ matters }) => !matters).map(({ file }) => [file, 'templates and values of other charts, and the like; --verbose lists them']))),
-      ...byReason('Skipped', skipped.map((one) => [nameOf(one), one.reason])),
+      ...byReason(
+        'Not read',
+        report.unread.filter(({ matters }) => matters || isVerbose).map(({ file, reason }) => [file, reason]),
+      ),
+      ...(isVerbose
+        ? []
+        : byReason(
+            'Not read',
+            report.unread
+              .filter(({ matters }) => !matters)
+              .map(({ file }) => [
+                file,
+                'templates and values of other charts, and the like; --verbose lists them',
+              ]),
+          )),
+      ...byReason(
+        'Skipped',
+        skipped.map((one) => [nameOf(one), one.reason]),
+      ),
     ],
     [
       style('strong', `${ingresses.length} ${ingresses.length === 1 ? 'Ingress' : 'Ingresses'}`),
@@ -70,18 +86,32 @@ function byReason(title: string, entries: readonly (readonly [name: string, reas
   );
 }
 
-const shortened = (text: string, length: number): string => (text.length > length ? `${text.slice(0, length - 1)}…` : text);
+const shortened = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text;
 
 function installationLines(report: Report, style: Style): string[] {
-  const items = gravestFirst(partsOf(report).flatMap(({ kind, items }) => items.map((item) => ({ ...item, of: kind }))));
+  const items = gravestFirst(
+    partsOf(report).flatMap(({ kind, items }) => items.map((item) => ({ ...item, of: kind }))),
+  );
   if (items.length === 0) return [];
-  const open = [...Map.groupBy(items.filter(({ verdict }) => verdict !== 'equal'), ({ verdict, message }) => verdict + message).values()];
+  const open = [
+    ...Map.groupBy(
+      items.filter(({ verdict }) => verdict !== 'equal'),
+      ({ verdict, message }) => verdict + message,
+    ).values(),
+  ];
   const carried = items.filter(({ verdict }) => verdict === 'equal').length;
   return [
-    style('strong', `The installation: ${carried} of ${items.length} settings are carried over or not needed`),
+    style(
+      'strong',
+      `The installation: ${carried} of ${items.length} settings are carried over or not needed`,
+    ),
     ...open.flatMap((group) => {
       const { verdict, of, name, value, message } = group[0]!;
-      const what = group.length > 1 ? some(group.map((item) => item.name)) : shortened(plain(`${name}${value && `: ${value}`}`), 90);
+      const what =
+        group.length > 1
+          ? some(group.map((item) => item.name))
+          : shortened(plain(`${name}${value && `: ${value}`}`), 90);
       return [`  ${style(TONES[verdict], verdict.padEnd(12))}${what} (${of})`, INDENT + plain(message)];
     }),
   ];
@@ -104,11 +134,15 @@ function trafficLines({ traffic }: Report, style: Style): string[] {
   if (traffic === undefined) return [];
   return [
     style('strong', `Access log: ${trafficSummary(traffic)}`),
-    ...traffic.groups.slice(0, MOST_GROUPS).flatMap(({ verdict, kind, host, before, after, requests, share, example }) => [
-      `  ${style(TONES[verdict], verdict.padEnd(12))}${requests} (${percentOf(share)}) another ${kind}${host && ` on ${plain(host)}`}`,
-      `${INDENT}before ${plain(before)}, with HAPTIC ${plain(after)}; such as ${plain(example)}`,
-    ]),
-    ...(traffic.groups.length > MOST_GROUPS ? [`  and ${traffic.groups.length - MOST_GROUPS} more groups, which --output json and html have`] : []),
+    ...traffic.groups
+      .slice(0, MOST_GROUPS)
+      .flatMap(({ verdict, kind, host, before, after, requests, share, example }) => [
+        `  ${style(TONES[verdict], verdict.padEnd(12))}${requests} (${percentOf(share)}) another ${kind}${host && ` on ${plain(host)}`}`,
+        `${INDENT}before ${plain(before)}, with HAPTIC ${plain(after)}; such as ${plain(example)}`,
+      ]),
+    ...(traffic.groups.length > MOST_GROUPS
+      ? [`  and ${traffic.groups.length - MOST_GROUPS} more groups, which --output json and html have`]
+      : []),
   ];
 }
 

@@ -59,7 +59,12 @@ export interface Surroundings {
 }
 
 /** Assesses how migration affects one Ingress. @param events The Events that a trial render produced for it. */
-export function assess(ingress: Read, events: readonly PlannedEvent[], surroundings: Surroundings, ofHost: Item | undefined): IngressReport {
+export function assess(
+  ingress: Read,
+  events: readonly PlannedEvent[],
+  surroundings: Surroundings,
+  ofHost: Item | undefined,
+): IngressReport {
   const { namespace, name, controller, readings } = ingress;
   const { tables, isComplete } = surroundings;
   const items = [...readings].flatMap(([service, { outcomes }]) =>
@@ -100,13 +105,22 @@ export function assess(ingress: Read, events: readonly PlannedEvent[], surroundi
   };
 }
 
-function rate(outcome: Outcome, all: readonly Outcome[], controller: string, { tables, isComplete, headerBytes }: Surroundings): Pick<Item, 'kind' | 'verdict' | 'message'> {
+function rate(
+  outcome: Outcome,
+  all: readonly Outcome[],
+  controller: string,
+  { tables, isComplete, headerBytes }: Surroundings,
+): Pick<Item, 'kind' | 'verdict' | 'message'> {
   const { kind, message, value, declared = '' } = outcome;
   const verdict = verdictOf(outcome);
   // An annotation may name an object, such as a Secret, that was not among the input. Rate it `differs` if it could be translated anyway.
   if (kind === 'missing' && !isComplete) {
     const isTranslated = Object.keys(outcome.spelling).length > 0;
-    return { kind, verdict: isTranslated ? 'differs' : 'incomplete', message: `not checked: among the objects read, ${message}` };
+    return {
+      kind,
+      verdict: isTranslated ? 'differs' : 'incomplete',
+      message: `not checked: among the objects read, ${message}`,
+    };
   }
   if (kind === 'unknown' && verdict === 'incomplete' && tables.missingDialect(outcome.name))
     return { kind, verdict: 'equal', message: `${controller} ignores it, too` };
@@ -114,21 +128,33 @@ function rate(outcome: Outcome, all: readonly Outcome[], controller: string, { t
     const name = declared.replace(/[^/]*$/, short);
     return all.find((other) => other.declared === name)?.value ?? tables.settings.defaults[name] ?? '';
   };
-  if (verdict === 'differs' && cannotDiffer(declared, value, sibling, headerBytes)) return { kind: 'exact', verdict: 'equal', message: '' };
+  if (verdict === 'differs' && cannotDiffer(declared, value, sibling, headerBytes))
+    return { kind: 'exact', verdict: 'equal', message: '' };
   const { invalidThere, type = '' } = tables.rows.get(declared)?.content ?? {};
   // Of free text, the old controller may take what HAPTIC refuses.
-  if (kind !== 'invalid' || !invalidThere || type === 'string' || type === 'text') return { kind, verdict, message };
-  const isIgnored = invalidThere === 'default' && (type === 'int' ? !/^[+-]?\d+$/.test(value.trim()) : type === 'bool');
+  if (kind !== 'invalid' || !invalidThere || type === 'string' || type === 'text')
+    return { kind, verdict, message };
+  const isIgnored =
+    invalidThere === 'default' && (type === 'int' ? !/^[+-]?\d+$/.test(value.trim()) : type === 'bool');
   if (isIgnored && verdict === 'incomplete')
-    return { kind, verdict: 'differs', message: `${message}. ${controller} ignores it, too, but HAPTIC's webhook will deny changes of the Ingress` };
-  return { kind, verdict, message: `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[invalidThere]}` };
+    return {
+      kind,
+      verdict: 'differs',
+      message: `${message}. ${controller} ignores it, too, but HAPTIC's webhook will deny changes of the Ingress`,
+    };
+  return {
+    kind,
+    verdict,
+    message: `${message}. With a value that it refuses, ${controller} ${REFUSED_THERE[invalidThere]}`,
+  };
 }
 
 function ofEvent(event: PlannedEvent, isComplete: boolean): Item {
   const { reason, message } = event;
   if (isLostProtection(event)) return remark(reason, 'blocked', message);
   if (message.includes('is not inspected')) return remark(reason, 'differs', message);
-  if (reason === 'PathIsLiteral') return { ...remark(reason, 'differs', message), kind: 'exact', verdict: 'equal' };
+  if (reason === 'PathIsLiteral')
+    return { ...remark(reason, 'differs', message), kind: 'exact', verdict: 'equal' };
   if (!isComplete && (reason === 'ClientCaInvalid' || message.includes('there is no Service')))
     return {
       ...remark(reason, 'differs', `not checked: with only the objects read, ${message}`),
@@ -144,7 +170,11 @@ function ofOtherNginx({ object, isKnown }: Read): Item[] {
   return Object.keys(object.metadata.annotations ?? {})
     .filter((name) => /^nginx\.(?:org|com)\//.test(name))
     .map((name) =>
-      remark(name, /auth|jwt|polic|snippet|limit-req|protect/.test(name) ? 'blocked' : 'incomplete', 'it belongs to the NGINX controller of F5, and has no effect with HAPTIC'),
+      remark(
+        name,
+        /auth|jwt|polic|snippet|limit-req|protect/.test(name) ? 'blocked' : 'incomplete',
+        'it belongs to the NGINX controller of F5, and has no effect with HAPTIC',
+      ),
     );
 }
 
@@ -191,9 +221,12 @@ function ofCertificate({ spec }: Read, { lacksDefaultCertificate }: Surroundings
  * translated check whose Secret is missing needs no such rule: it answers 503 by itself.
  */
 function safeSpelling({ spelling, outcomes }: Reading, isOpened: boolean): Spelling {
-  const isLost = isOpened || outcomes.some(
-    ({ closes, weakens, kind, spelling: own }) => weakens === true || closes && (kind !== 'missing' || Object.keys(own).length === 0),
-  );
+  const isLost =
+    isOpened ||
+    outcomes.some(
+      ({ closes, weakens, kind, spelling: own }) =>
+        weakens === true || (closes && (kind !== 'missing' || Object.keys(own).length === 0)),
+    );
   return isLost
     ? { ...spelling, rules: `respond 503\n${spelling['rules']?.replace(/^respond 503$/, '') ?? ''}`.trim() }
     : spelling;

@@ -30,7 +30,8 @@ const CONTROLLERS = {
   haproxytech: /^haproxy\.org\//,
 };
 
-const byName = (className: string): string | undefined => (/nginx/.test(className) ? 'ingress-nginx' : undefined);
+const byName = (className: string): string | undefined =>
+  /nginx/.test(className) ? 'ingress-nginx' : undefined;
 
 /** Finds the controller of each Ingress: by `from`, by its IngressClass, by the flags of a controller, by its annotations, by the name of its class. */
 export function candidatesOf(
@@ -58,8 +59,11 @@ export function candidatesOf(
     const controller =
       selection.from ??
       (owner === undefined
-        ? (installed(className) ?? tables.dialectOf(Object.keys(annotations ?? {}), className)?.name ?? byName(className))
-        : (Object.entries(CONTROLLERS).find(([, pattern]) => pattern.test(owner))?.[0] ?? installed(className)));
+        ? (installed(className) ??
+          tables.dialectOf(Object.keys(annotations ?? {}), className)?.name ??
+          byName(className))
+        : (Object.entries(CONTROLLERS).find(([, pattern]) => pattern.test(owner))?.[0] ??
+          installed(className)));
     const { spec, problem } = object.apiVersion.endsWith('/v1')
       ? readIngress(object)
       : { problem: `Kubernetes has removed ${object.apiVersion}; convert it to networking.k8s.io/v1` };
@@ -69,7 +73,16 @@ export function candidatesOf(
         : `its class belongs to ${owner}`;
     if (spec === undefined || controller === undefined)
       skipped.push({ namespace, name, reason: problem ?? why });
-    else candidates.push({ namespace, name, object, spec, className, controller, isKnown: (owner ?? installed(className)) !== undefined });
+    else
+      candidates.push({
+        namespace,
+        name,
+        object,
+        spec,
+        className,
+        controller,
+        isKnown: (owner ?? installed(className)) !== undefined,
+      });
   }
   return { candidates, skipped };
 }

@@ -29,7 +29,12 @@ const SWITCHES =
  * Whether an annotation that differs in general behaves as in the old controller with this value.
  * @param sibling The value of another annotation, by its name without the prefix; empty if it is absent
  */
-export function cannotDiffer(name: string, value: string, sibling: (name: string) => string, headerBytes: number): boolean {
+export function cannotDiffer(
+  name: string,
+  value: string,
+  sibling: (name: string) => string,
+  headerBytes: number,
+): boolean {
   if (SWITCHES.test(name) && /^(?:false|f|0)$/i.test(value.trim())) return true;
   const short = /^nginx\.ingress\.kubernetes\.io\/(.*)/.exec(name)?.[1] ?? '';
   return Object.hasOwn(EQUAL, short) && EQUAL[short]!(value.trim(), sibling, headerBytes);

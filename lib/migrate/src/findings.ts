@@ -1,4 +1,12 @@
-import { gravestFirst, nameOf, verdictOf, type Item, type Report, type Traffic, type Verdict } from './report.ts';
+import {
+  gravestFirst,
+  nameOf,
+  verdictOf,
+  type Item,
+  type Report,
+  type Traffic,
+  type Verdict,
+} from './report.ts';
 
 /** One thing to decide, and the Ingresses that have it. */
 export interface Finding {
@@ -20,7 +28,9 @@ export function findingsOf({ ingresses }: Report): Finding[] {
   const all = ingresses.flatMap((ingress) =>
     ingress.items.flatMap(causesOf).map((cause) => ({ ...cause, ingress: nameOf(ingress) })),
   );
-  const groups = Map.groupBy(all, ({ verdict, subject, message }) => [verdict, subject, likeness(message)].join('\n'));
+  const groups = Map.groupBy(all, ({ verdict, subject, message }) =>
+    [verdict, subject, likeness(message)].join('\n'),
+  );
   const findings = [...groups.values()].map((group) => {
     const { verdict, subject, message } = group[0]!;
     return { verdict, subject, message, ingresses: [...new Set(group.map(({ ingress }) => ingress))] };
@@ -33,7 +43,11 @@ function causesOf({ name, verdict, message, kind, lines = [] }: Item): Omit<Find
   const subject = name.replace(/ \(Service .*/, '');
   const ofLines = lines
     .filter((line) => verdictOf(line) !== 'equal' && !line.message.startsWith('belongs to'))
-    .map((line) => ({ verdict: verdictOf(line), subject: `${subject}: ${line.text.split(/[\s;(]/)[0]}`, message: line.message }));
+    .map((line) => ({
+      verdict: verdictOf(line),
+      subject: `${subject}: ${line.text.split(/[\s;(]/)[0]}`,
+      message: line.message,
+    }));
   const isExplained = kind !== 'invalid' && ofLines.some((line) => line.verdict === verdict);
   return isExplained ? ofLines : [{ verdict, subject, message }];
 }

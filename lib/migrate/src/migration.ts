@@ -66,7 +66,9 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   const inventory = await readInventory(stack, plain.controller, variables, options);
   const found = candidatesOf(inventory, plain.tables, options);
   if (found.candidates.length === 0) throw nothingToMove(found.skipped, inventory);
-  const choice = await inventory.settle(() => chooseInstallations(found.candidates, inventory, options.controllerConfig));
+  const choice = await inventory.settle(() =>
+    chooseInstallations(found.candidates, inventory, options.controllerConfig),
+  );
   const { candidates } = choice;
   if (candidates.length === 0) throw nothingToMove(choice.skipped, inventory);
   if (!inventory.isComplete) assumeServices(candidates, inventory);
@@ -78,7 +80,11 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   );
 
   progress(`translating ${candidates.length} Ingresses`);
-  const { trial, parts, settings: tried } = await tryWithPermissions(stack, choice, carried, inventory, options);
+  const {
+    trial,
+    parts,
+    settings: tried,
+  } = await tryWithPermissions(stack, choice, carried, inventory, options);
   const { all, assessed, tables, rehearsal } = trial;
   const isClosed = parts.some(({ entries }) => entries.some(({ closes }) => closes));
   const settings = isClosed ? combined([{ features: { enforced: { rules: [CLOSING] } } }, tried]) : tried;
@@ -96,12 +102,16 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
 
   const { ingresses = written.ingresses, ...sent } = await sendRequests(options, async () =>
     to === 'gateway'
-      ? compareAnswers({ candidates, routes, inventory, settings: trial.settings, objects, reports: written.ingresses }, options)
+      ? compareAnswers(
+          { candidates, routes, inventory, settings: trial.settings, objects, reports: written.ingresses },
+          options,
+        )
       : { requests: await runCases(await casesFor(all, tables), options) },
   );
   const { accessLog } = options;
   const format = carried.map(({ old }) => old.text('log-format-upstream')).find(Boolean) ?? '';
-  const traffic = accessLog === undefined ? undefined : await compareTraffic(accessLog, format, trial, options);
+  const traffic =
+    accessLog === undefined ? undefined : await compareTraffic(accessLog, format, trial, options);
   const reports = parts.map(({ entries, ...part }) => ({ ...part, ...judged(entries.map(itemOf)) }));
   const { open } = variables;
   return variables.restore<Migration>({
@@ -123,27 +133,50 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
         ...(isClosed ? [CLOSED] : []),
         ...inventory.gaps,
         ...carried.flatMap(({ notes }) => notes),
-        ...(open.length > 0 ? [`${open.length} variables such as ${open[0]} have no value and stay in the results; --variable gives them one.`] : []),
+        ...(open.length > 0
+          ? [
+              `${open.length} variables such as ${open[0]} have no value and stay in the results; --variable gives them one.`,
+            ]
+          : []),
         ...sent.notes,
       ],
     },
   });
 }
 
-async function readInventory(stack: AsyncDisposableStack, controller: Controller, variables: Variables, options: MigrationOptions): Promise<Inventory> {
+async function readInventory(
+  stack: AsyncDisposableStack,
+  controller: Controller,
+  variables: Variables,
+  options: MigrationOptions,
+): Promise<Inventory> {
   const { resources, controllerValues = [], signal } = options;
   const readsValues = controllerValues.length === 0;
   const inventory = resources
     ? await readFolders(controller, resources, variables, { readsValues, signal })
-    : await readCluster(stack.adopt(connect(options), (api) => api.close()), options.namespace, signal);
+    : await readCluster(
+        stack.adopt(connect(options), (api) => api.close()),
+        options.namespace,
+        signal,
+      );
   if (!readsValues) await readValues(controllerValues, variables, inventory);
   return inventory;
 }
 
 /** Repeats the trial until the Ingresses ask for no further permission that the old controller gave them. */
-async function tryWithPermissions(stack: AsyncDisposableStack, choice: Choice, carried: readonly CarriedInstallation[], inventory: Inventory, options: MigrationOptions) {
+async function tryWithPermissions(
+  stack: AsyncDisposableStack,
+  choice: Choice,
+  carried: readonly CarriedInstallation[],
+  inventory: Inventory,
+  options: MigrationOptions,
+) {
   const parts = carried.flatMap((one) => one.parts);
-  const decided = [...carried.map(({ defaults }) => defaults), sumOf(parts, 'settings'), options.set ?? {}].reduce(mergeJson);
+  const decided = [
+    ...carried.map(({ defaults }) => defaults),
+    sumOf(parts, 'settings'),
+    options.set ?? {},
+  ].reduce(mergeJson);
   const olds = carried.map(({ old }) => old);
   const entries: Entry[] = [];
   for (;;) {
@@ -168,9 +201,14 @@ function connect({ kubeconfig: file, context }: MigrationOptions): KubeApi {
 function nothingToMove([first]: Report['skipped'], { unread }: Inventory): Refused {
   const reasons = [
     ...(first ? [`${nameOf(first)}: ${first.reason}`] : []),
-    ...unread.toSorted((a, b) => Number(b.matters) - Number(a.matters)).slice(0, 5).map(({ file, reason }) => `${file}: ${reason}`),
+    ...unread
+      .toSorted((a, b) => Number(b.matters) - Number(a.matters))
+      .slice(0, 5)
+      .map(({ file, reason }) => `${file}: ${reason}`),
   ];
-  return new Refused([`found no Ingress (networking.k8s.io/v1) of ${DIALECTS.join(', ')}`, ...reasons].join('\n  '));
+  return new Refused(
+    [`found no Ingress (networking.k8s.io/v1) of ${DIALECTS.join(', ')}`, ...reasons].join('\n  '),
+  );
 }
 
 type Sent = Pick<Report, 'requests'> & Partial<Pick<Report, 'ingresses'>>;

@@ -13,20 +13,33 @@ interface Listing {
 }
 
 /** Reads the objects of a cluster. Only permission to list Ingresses is required. @throws Refused */
-export async function readCluster(api: KubeApi, namespace: string | undefined, signal: AbortSignal): Promise<Inventory> {
+export async function readCluster(
+  api: KubeApi,
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<Inventory> {
   const forbidden =
     (kind: Kind, isOptional = false) =>
     (error: unknown): undefined => {
       if (isOptional && (isApiError(error, 403) || isApiError(error, 404))) return;
       if (!isApiError(error, 403)) throw error;
-      if (kind === 'Ingress') throw new Refused(`${(error as Error).message}; --namespace reads one namespace only`);
+      if (kind === 'Ingress')
+        throw new Refused(`${(error as Error).message}; --namespace reads one namespace only`);
       inventory.gaps.add(`No right to read some ${RESOURCES[kind].resource}; the report does without them.`);
     };
   const inventory = new Inventory((kind, namespace, name) =>
     getObject(api, { resource: RESOURCES[kind], namespace, name }, { signal }).catch(forbidden(kind)),
   );
-  const list = async (kind: Kind, { namespace, labelSelector, keep, isOptional }: Listing = {}): Promise<void> => {
-    const request = { path: collectionPath(RESOURCES[kind], namespace), labelSelector, pageSize: 500, timeout: 60_000 };
+  const list = async (
+    kind: Kind,
+    { namespace, labelSelector, keep, isOptional }: Listing = {},
+  ): Promise<void> => {
+    const request = {
+      path: collectionPath(RESOURCES[kind], namespace),
+      labelSelector,
+      pageSize: 500,
+      timeout: 60_000,
+    };
     const take = (raw: object): undefined => {
       const object = { apiVersion: RESOURCES[kind].apiVersion, kind, ...raw } as KubeObject;
       if (keep === undefined || keep(object)) inventory.add(object);
@@ -37,10 +50,13 @@ export async function readCluster(api: KubeApi, namespace: string | undefined, s
   await list('Service', { namespace });
   await list('IngressClass');
   await list('ConfigMap', { labelSelector: `${NAME_LABEL} in (${[...CHART_NAMES.keys()].join(',')})` });
-  for (const kind of ['Deployment', 'DaemonSet'] as const) await list(kind, { keep: controllerIn, isOptional: true });
+  for (const kind of ['Deployment', 'DaemonSet'] as const)
+    await list(kind, { keep: controllerIn, isOptional: true });
   if (installationsIn(inventory).length === 0) await list('ConfigMap', { keep: ownerOf, isOptional: true });
   const installations = await inventory.settle(() => installationsIn(inventory));
-  for (const home of new Set(installations.map(({ workload, configMap }) => (workload ?? configMap)?.metadata.namespace))) {
+  for (const home of new Set(
+    installations.map(({ workload, configMap }) => (workload ?? configMap)?.metadata.namespace),
+  )) {
     for (const kind of ['Service', 'HorizontalPodAutoscaler', 'ServiceMonitor'] as const)
       await list(kind, { namespace: home, isOptional: true });
   }

@@ -52,7 +52,11 @@ export async function rehearse(
   );
   return {
     served: () =>
-      new Served({ input, rendered, compiled: host.use(COMPILATIONS).of(host.use(PREVIEWS).asRendered(input)) }),
+      new Served({
+        input,
+        rendered,
+        compiled: host.use(COMPILATIONS).of(host.use(PREVIEWS).asRendered(input)),
+      }),
     getsTraffic: (route) =>
       !losers
         .get(nameOf(route.origin.object))

@@ -48,7 +48,8 @@ const OUTCOMES = {
 
 /** The report as one self-contained HTML file without scripts. */
 export function reportPage(report: Report): string {
-  const { ingresses, features, requests, skipped, unread, traffic, notes, summary, values, takeover } = report;
+  const { ingresses, features, requests, skipped, unread, traffic, notes, summary, values, takeover } =
+    report;
   const title = `Move to ${report.to === 'gateway' ? 'Gateway API' : 'HAPTIC'}`;
   const counts = features.map((one) => [
     one.feature,
@@ -68,7 +69,13 @@ export function reportPage(report: Report): string {
         ['Ingress', 'Why'],
         skipped.map((one) => [nameOf(one), one.reason]),
       ),
-    Unread: unread.length > 0 && table('', ['File', 'Why'], unread.map((one) => [one.file, one.reason])),
+    Unread:
+      unread.length > 0 &&
+      table(
+        '',
+        ['File', 'Why'],
+        unread.map((one) => [one.file, one.reason]),
+      ),
     Values: html`<p>Install the chart with these values.</p>
       <pre class="file">${toYaml(values)}</pre>
       <p>Add these when the old controller has given up its classes and addresses.</p>

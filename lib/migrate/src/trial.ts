@@ -31,7 +31,12 @@ export interface Trial {
 }
 
 /** Starts an in-process controller with the annotation libraries of these ingress controllers, and loads its configuration. */
-export async function configured(stack: AsyncDisposableStack, { config: folder, log, signal }: TrialOptions, annotations: readonly string[], more: JsonObject) {
+export async function configured(
+  stack: AsyncDisposableStack,
+  { config: folder, log, signal }: TrialOptions,
+  annotations: readonly string[],
+  more: JsonObject,
+) {
   // Declare a TLS listener so that the render includes TLS. No port is actually opened.
   const settings = mergeJson(more, {
     annotations: { assume: '' },
@@ -39,7 +44,9 @@ export async function configured(stack: AsyncDisposableStack, { config: folder, 
   });
   const preset = onceOnlyPreset({ haproxyOptional: true }, { config: folder, settings, annotations });
   const plugins = await enabledPlugins(preset, undefined);
-  const controller = stack.use(await startController({ plugins, log, foreignKeys: ownedKeys(clusterPreset({}, {})) }));
+  const controller = stack.use(
+    await startController({ plugins, log, foreignKeys: ownedKeys(clusterPreset({}, {})) }),
+  );
   const config = controller.pipeline.merge(await controller.pipeline.load({ signal, caller: 'validate' }));
   const tables = new AnnotationTables(config.annotations, config.settings);
   return { controller, config, tables };
@@ -48,7 +55,10 @@ export async function configured(stack: AsyncDisposableStack, { config: folder, 
 /** Reads and renders the Ingresses with the libraries and settings that the values will have. */
 export async function tryOut(
   stack: AsyncDisposableStack,
-  { candidates, installations }: { readonly candidates: readonly Candidate[]; readonly installations: readonly Installation[] },
+  {
+    candidates,
+    installations,
+  }: { readonly candidates: readonly Candidate[]; readonly installations: readonly Installation[] },
   inventory: Inventory,
   settings: JsonObject,
   options: TrialOptions,
@@ -59,7 +69,9 @@ export async function tryOut(
     stack,
     options,
     controllers,
-    mergeJson(mergeJson({ trustedProxies: [], annotations: { whenOff: 'close' } }, settings), { annotations: { dialects } }),
+    mergeJson(mergeJson({ trustedProxies: [], annotations: { whenOff: 'close' } }, settings), {
+      annotations: { dialects },
+    }),
   );
   const all = await inventory.settle(() => candidates.map((candidate) => read(candidate, tables, inventory)));
   if (!inventory.isComplete) assumePasswords(all, inventory);
@@ -69,8 +81,11 @@ export async function tryOut(
     tables,
     isComplete: inventory.isComplete,
     headerBytes: parseSize(at(config.settings, 'limits.headerBytes')),
-    lacksDefaultCertificate: !at(config.settings, 'ssl.defaultCertificate') && installations.some(({ workload }) => !workload),
+    lacksDefaultCertificate:
+      !at(config.settings, 'ssl.defaultCertificate') && installations.some(({ workload }) => !workload),
   };
-  const assessed = all.map((one) => assess(one, rehearsal.events.get(nameOf(one)) ?? [], surroundings, remarks.get(nameOf(one))));
+  const assessed = all.map((one) =>
+    assess(one, rehearsal.events.get(nameOf(one)) ?? [], surroundings, remarks.get(nameOf(one))),
+  );
   return { all, assessed, tables, settings: config.settings, rehearsal };
 }

@@ -41,7 +41,8 @@ export function chartObjects({ name: release, namespace: home, values, version }
     }),
     ...textsAt(controller, 'config'),
   };
-  const controllerClass = textAt(controller, 'ingressClassResource.controllerValue') || 'k8s.io/ingress-nginx';
+  const controllerClass =
+    textAt(controller, 'ingressClassResource.controllerValue') || 'k8s.io/ingress-nginx';
   const isScoped = at(controller, 'scope.enabled') === true;
   const backendPort = Number(textAt(values, 'defaultBackend.service.servicePort') || 80);
   const flags = {
@@ -153,7 +154,9 @@ function classesOf(values: JsonObject, controller: string, labels: Record<string
     metadata: {
       name,
       labels,
-      annotations: { 'ingressclass.kubernetes.io/is-default-class': String(index === 0 && own['default'] === true) },
+      annotations: {
+        'ingressclass.kubernetes.io/is-default-class': String(index === 0 && own['default'] === true),
+      },
     },
     spec: { controller },
   }));

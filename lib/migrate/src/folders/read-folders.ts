@@ -23,10 +23,14 @@ import type { Variables } from './variables.ts';
 
 const KINDS = Object.keys(RESOURCES);
 /** Parsing is slow, and most files of a repository have none of these words. */
-const MAY_MATTER = new RegExp(`kind["']?\\s*:\\s*["']?(?:${KINDS.join('|')}|List|Kustomization)|nginx|haproxy|^controller:`, 'm');
+const MAY_MATTER = new RegExp(
+  `kind["']?\\s*:\\s*["']?(?:${KINDS.join('|')}|List|Kustomization)|nginx|haproxy|^controller:`,
+  'm',
+);
 /** Text whose loss may cost an Ingress or a setting. */
 const MATTERS = /kind["']?\s*:\s*["']?Ingress\b|ingress-nginx|ingress\.kubernetes\.io\//;
-const OF_DIALECT = /(?:ingress\.kubernetes\.io|haproxy\.org|haproxy-ingress\.github\.io)\/(?!is-default-class)/;
+const OF_DIALECT =
+  /(?:ingress\.kubernetes\.io|haproxy\.org|haproxy-ingress\.github\.io)\/(?!is-default-class)/;
 const TEMPLATE = /^\s*\{\{|[:-] +["']?\{\{|\{\{-? *(?:\.|include |if |range )/m;
 
 interface File {
@@ -54,7 +58,8 @@ export async function readFolders(
   for (const file of files) {
     const placed = file.documents.map((one) => withNamespace(one, namespaceOf(file.path)));
     for (const one of placed)
-      if (!(one instanceof Refused) && !isWanted(one) && isJsonObject(one.value)) others.push([file, one.value]);
+      if (!(one instanceof Refused) && !isWanted(one) && isJsonObject(one.value))
+        others.push([file, one.value]);
     for (const object of objectsOf({ ...file, documents: placed }, (one) => checks.problems(one), inventory))
       origins.add(object, file.path);
   }
@@ -63,7 +68,11 @@ export async function readFolders(
       const release = releaseIn(document, path, valuesFrom(inventory));
       if (release && readsValues) addRelease(release, path, origins, inventory);
       else if (!release && OF_DIALECT.test(JSON.stringify(document)))
-        inventory.skip(path, 'it has annotations outside an Ingress; render it with helm or kustomize', false);
+        inventory.skip(
+          path,
+          'it has annotations outside an Ingress; render it with helm or kustomize',
+          false,
+        );
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       inventory.skip(path, `its Helm values cannot be read: ${error.problems[0]?.message}`, true);
@@ -73,7 +82,11 @@ export async function readFolders(
 }
 
 /** Adds the objects that the chart of ingress-nginx makes of these files; a later one wins. @throws Refused */
-export async function readValues(paths: readonly string[], variables: Variables, inventory: Inventory): Promise<void> {
+export async function readValues(
+  paths: readonly string[],
+  variables: Variables,
+  inventory: Inventory,
+): Promise<void> {
   const layers: JsonObject[] = [];
   for (const path of paths) {
     const text = await readFile(path, 'utf8').catch((error: Error) => {
@@ -93,7 +106,10 @@ async function readFiles(
   inventory: Inventory,
   signal: AbortSignal,
 ): Promise<File[]> {
-  const listing = await listFiles(folders.map((path) => ({ kind: 'folder', path })), () => undefined);
+  const listing = await listFiles(
+    folders.map((path) => ({ kind: 'folder', path })),
+    () => undefined,
+  );
   if (listing.broken.size > 0)
     throw new Refused([...listing.broken].map(([where, message]) => ({ where, message })));
   for (const [path, reason] of listing.ignored)
@@ -107,7 +123,8 @@ async function readFiles(
       inventory.skip(path, error.message, true);
       return '';
     });
-    if (MAY_MATTER.test(text)) files.push({ path, text, documents: [...readDocuments(path, variables.fill(text))] });
+    if (MAY_MATTER.test(text))
+      files.push({ path, text, documents: [...readDocuments(path, variables.fill(text))] });
   }
   return files;
 }
@@ -117,17 +134,30 @@ const isOverlay = (path: string): boolean => /values[-._]\w+\.ya?ml$|\/overlays\
 function isWanted({ value }: YamlDocument): boolean {
   const kind = textAt(value, 'kind').replace(/List$/, '');
   const group = textAt(value, 'apiVersion').replace(/\/?v\w+$/, '');
-  const isBuiltIn = ['', 'apps', 'autoscaling', 'extensions', 'networking.k8s.io', 'monitoring.coreos.com'].includes(group);
+  const isBuiltIn = [
+    '',
+    'apps',
+    'autoscaling',
+    'extensions',
+    'networking.k8s.io',
+    'monitoring.coreos.com',
+  ].includes(group);
   // The data of a Secret that SOPS has encrypted is of no use.
   const isEncrypted = kind === 'Secret' && isJsonObject(value) && 'sops' in value;
   return textAt(value, 'kind') === 'List' || (KINDS.includes(kind) && isBuiltIn && !isEncrypted);
 }
 
-function objectsOf({ path, text, documents }: File, admission: Admission, inventory: Inventory): KubeObject[] {
+function objectsOf(
+  { path, text, documents }: File,
+  admission: Admission,
+  inventory: Inventory,
+): KubeObject[] {
   const wanted = documents.filter((one) => one instanceof Refused || isWanted(one));
   const { value, problems } = readObjects(wanted, admission);
   const objects = value.map(({ object }) => object);
-  const templated = objects.filter(({ kind, metadata }) => kind === 'Ingress' && JSON.stringify(metadata).includes('{{'));
+  const templated = objects.filter(
+    ({ kind, metadata }) => kind === 'Ingress' && JSON.stringify(metadata).includes('{{'),
+  );
   if (TEMPLATE.test(text) && (problems.length > 0 || templated.length > 0))
     inventory.skip(path, 'it is a template; read the output of "helm template" instead', MATTERS.test(text));
   else if (problems.length > 0) inventory.skip(...described(problems[0]!, path), MATTERS.test(text));
@@ -150,7 +180,8 @@ function kustomizedNamespaces(files: readonly File[]): (path: string) => string 
 }
 
 function withNamespace(document: YamlDocument | Refused, namespace: string): YamlDocument | Refused {
-  if (namespace === '' || document instanceof Refused || !textAt(document.value, 'metadata.name')) return document;
+  if (namespace === '' || document instanceof Refused || !textAt(document.value, 'metadata.name'))
+    return document;
   return { ...document, value: mergeJson({ metadata: { namespace } }, document.value as JsonObject) };
 }
 
@@ -192,7 +223,11 @@ class Origins {
       this.#inventory.add(object);
     } else if (canonicalJson(first) !== canonicalJson(object)) {
       const matters = object.kind === 'Ingress' || /nginx|haproxy/.test(object.metadata.name);
-      this.#inventory.skip(path, `${nameOf(object)} is also in ${other}; read the output of "kustomize build" instead`, matters);
+      this.#inventory.skip(
+        path,
+        `${nameOf(object)} is also in ${other}; read the output of "kustomize build" instead`,
+        matters,
+      );
     }
   }
 }

@@ -13,7 +13,14 @@ export interface Release {
 }
 
 const CHART = /(?:^|\/|rke2-)ingress-nginx$/;
-const TYPICAL = ['config', 'ingressClassResource', 'extraArgs', 'admissionWebhooks', 'publishService', 'service'];
+const TYPICAL = [
+  'config',
+  'ingressClassResource',
+  'extraArgs',
+  'admissionWebhooks',
+  'publishService',
+  'service',
+];
 
 /** Finds a ConfigMap or Secret of Flux's `valuesFrom`, and returns the text of a key. */
 export type ValuesFrom = (kind: string, namespace: string, name: string, key: string) => string | undefined;
@@ -52,7 +59,9 @@ export function releaseOf(values: JsonObject): Release {
 }
 
 function ofFlux(release: JsonObject, from: ValuesFrom): Release | undefined {
-  const chart = ['chart.spec.chart', 'chart.name', 'chartRef.name'].map((path) => textAt(release, `spec.${path}`));
+  const chart = ['chart.spec.chart', 'chart.name', 'chartRef.name'].map((path) =>
+    textAt(release, `spec.${path}`),
+  );
   const isChart = chart.some((name) => CHART.test(name)) || /ingress-nginx/.test(chart[2]!);
   if (!isChart && !at(release, 'spec.values.controller.ingressClassResource')) return undefined;
   const [own, home] = [textAt(release, 'metadata.name'), textAt(release, 'metadata.namespace') || 'default'];
@@ -85,7 +94,11 @@ function ofArgo(application: JsonObject): Release | undefined {
       /^(?:true|false)$/.test(value) ? value === 'true' : value,
     ) as JsonObject;
   });
-  const layers = [parsed(textAt(source, 'helm.values')), objectAt(source, 'helm.valuesObject'), ...parameters];
+  const layers = [
+    parsed(textAt(source, 'helm.values')),
+    objectAt(source, 'helm.valuesObject'),
+    ...parameters,
+  ];
   return {
     name: textAt(source, 'helm.releaseName') || textAt(application, 'metadata.name'),
     namespace: textAt(application, 'spec.destination.namespace') || 'ingress-nginx',

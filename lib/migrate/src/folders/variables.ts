@@ -53,7 +53,10 @@ export class Variables {
     const form = OF_NETWORKS.test(before) ? 'network' : OF_NUMBERS.test(before) ? 'number' : 'name';
     const key = `${form} ${written}`;
     if (!this.#standIns.has(key)) {
-      const count = this.#standIns.keys().filter((other) => other.startsWith(form)).toArray().length;
+      const count = this.#standIns
+        .keys()
+        .filter((other) => other.startsWith(form))
+        .toArray().length;
       // Reserved addresses, and ports that hardly anyone uses.
       const standIn = {
         network: `240.${count >> 8}.${count & 255}.1`,

@@ -38,13 +38,25 @@ export function chartValue(path: string, value: Json, difference?: string): Carr
 }
 
 export function became(what: string, difference?: string): Carried {
-  return difference ? differs(`becomes ${what}; ${difference}`) : { kind: 'exact', message: `becomes ${what}` };
+  return difference
+    ? differs(`becomes ${what}; ${difference}`)
+    : { kind: 'exact', message: `becomes ${what}` };
 }
 
 export function itemOf({ name, value, kind, message, closes = false }: Entry): Item {
   // Hide values that hold passwords or private keys.
-  const shown = /(?:ticket|license|cookie)-key$|^stats-auth$|^authorization$|token$/i.test(name) ? '(hidden)' : value;
-  return { name, value: shown, feature: name, kind, message, verdict: verdictOf({ kind, closes }), spelling: {} };
+  const shown = /(?:ticket|license|cookie)-key$|^stats-auth$|^authorization$|token$/i.test(name)
+    ? '(hidden)'
+    : value;
+  return {
+    name,
+    value: shown,
+    feature: name,
+    kind,
+    message,
+    verdict: verdictOf({ kind, closes }),
+    spelling: {},
+  };
 }
 
 /** Merges objects in depth. Lists add up, without repetitions. */
@@ -54,8 +66,15 @@ export function combined(all: readonly (JsonObject | undefined)[]): JsonObject {
 
 function add(under: Json | undefined, over: Json): Json {
   if (Array.isArray(under) && Array.isArray(over))
-    return [...new Map([...(under as Json[]), ...(over as Json[])].map((item) => [canonicalJson(item), item])).values()];
+    return [
+      ...new Map(
+        [...(under as Json[]), ...(over as Json[])].map((item) => [canonicalJson(item), item]),
+      ).values(),
+    ];
   if (!isJsonObject(under) || !isJsonObject(over)) return over;
-  const merged = Object.entries(over).map(([key, value]) => [key, add(Object.hasOwn(under, key) ? under[key] : undefined, value!)]);
+  const merged = Object.entries(over).map(([key, value]) => [
+    key,
+    add(Object.hasOwn(under, key) ? under[key] : undefined, value!),
+  ]);
   return { ...under, ...(Object.fromEntries(merged) as JsonObject) };
 }

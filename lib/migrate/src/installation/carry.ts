@@ -34,7 +34,13 @@ export interface CarriedInstallation {
 const HEADER_BYTES = { usual: 33 * 1024, most: 128 * 1024 };
 
 /** Translates an installation. Its Ingresses decide on the settings that HAPTIC has only once. */
-export function carryInstallation(installation: Installation, ingresses: readonly Candidate[], tables: AnnotationTables, inventory: Inventory, to: Report['to']): CarriedInstallation {
+export function carryInstallation(
+  installation: Installation,
+  ingresses: readonly Candidate[],
+  tables: AnnotationTables,
+  inventory: Inventory,
+  to: Report['to'],
+): CarriedInstallation {
   const { controller, configMap, workload, flags } = installation;
   const old = new OldSettings(installation, tables, inventory);
   const isNginx = controller === 'ingress-nginx';
@@ -46,21 +52,60 @@ export function carryInstallation(installation: Installation, ingresses: readonl
   const ports = ['tcp', 'udp'].flatMap((protocol) => {
     const object = findNamed(inventory, 'ConfigMap', old.flag(`${protocol}-services-configmap`));
     const entries = Object.entries(textsAt(object, 'data'));
-    return part(object, entries.map(([name, value]) => ({ name, value, ...portService(protocol, name, value.trim(), old, services) })));
+    return part(
+      object,
+      entries.map(([name, value]) => ({
+        name,
+        value,
+        ...portService(protocol, name, value.trim(), old, services),
+      })),
+    );
   });
-  const keys = [...old.keys].map(([name, value]) => ({ name, value, ...(isNginx ? nginxKey : haproxyKey)(name, value, old) }));
-  const ofFlags = [...flags].map(([name, value]) => ({ name: `--${name}`, value, ...flag(name, value, old) }));
-  const general = [...classEntries(old, ingresses), ...(isNginx ? [...headerEntries(old, ingresses), ...snippetEntries(old, ingresses)] : [])];
+  const keys = [...old.keys].map(([name, value]) => ({
+    name,
+    value,
+    ...(isNginx ? nginxKey : haproxyKey)(name, value, old),
+  }));
+  const ofFlags = [...flags].map(([name, value]) => ({
+    name: `--${name}`,
+    value,
+    ...flag(name, value, old),
+  }));
+  const general = [
+    ...classEntries(old, ingresses),
+    ...(isNginx ? [...headerEntries(old, ingresses), ...snippetEntries(old, ingresses)] : []),
+  ];
   const parts = [
     ...part(configMap, keys),
     ...ports,
     ...part(workload, [...ofFlags, ...workloadEntries(old)]),
-    ...services.flatMap((service, position) => part(service, to === 'gateway' && position === 0 ? gatewayServiceEntries(service) : serviceEntries(service, position))),
-    ...(general.length > 0 ? [{ kind: 'Controller', namespace: namespaceOf(installation), name: controller, controller, entries: general }] : []),
+    ...services.flatMap((service, position) =>
+      part(
+        service,
+        to === 'gateway' && position === 0
+          ? gatewayServiceEntries(service)
+          : serviceEntries(service, position),
+      ),
+    ),
+    ...(general.length > 0
+      ? [
+          {
+            kind: 'Controller',
+            namespace: namespaceOf(installation),
+            name: controller,
+            controller,
+            entries: general,
+          },
+        ]
+      : []),
   ];
   const lacks = (what: string, why: string): string => `The ${what} of ${controller} was not found. ${why}.`;
   const notes = [
-    !configMap && lacks('ConfigMap', 'It may restrict access to all Ingresses; name it with --controller-config, or its Helm values with --controller-values'),
+    !configMap &&
+      lacks(
+        'ConfigMap',
+        'It may restrict access to all Ingresses; name it with --controller-config, or its Helm values with --controller-values',
+      ),
     !workload && lacks('Deployment', 'Its flags may name a default certificate and a default backend'),
     services.length === 0 && lacks('Service', 'It may keep the address private or admit only some networks'),
   ].filter((note) => note !== false);
@@ -75,7 +120,8 @@ export function sumOf(parts: readonly Part[], field: 'settings' | 'values' | 'ta
 function classEntries({ installation, inventory }: OldSettings, ingresses: readonly Candidate[]): Entry[] {
   const classes = [...new Set(ingresses.map(({ className }) => className))].filter(Boolean).toSorted();
   if (classes.length < 2 || classes.every((name) => claim(installation, name, inventory) > 0)) return [];
-  const message = 'HAPTIC serves these classes on one address. If one is internal, move each to a release of its own with --class';
+  const message =
+    'HAPTIC serves these classes on one address. If one is internal, move each to a release of its own with --class';
   return [{ name: 'classes', value: classes.join(', '), ...unsupported(message) }];
 }
 
@@ -87,22 +133,37 @@ function headerEntries(old: OldSettings, ingresses: readonly Candidate[]): Entry
   ].map(([name, value]) => `${name} ${value}`);
   const sizes = written
     .join('\n')
-    .matchAll(/(?:proxy.buffer.size|client.header.buffer.size|http2.max.(?:field|header).size|large.client.header.buffers +(\d+)) +(\d+[km]?)\b/gi)
+    .matchAll(
+      /(?:proxy.buffer.size|client.header.buffer.size|http2.max.(?:field|header).size|large.client.header.buffers +(\d+)) +(\d+[km]?)\b/gi,
+    )
     .map(([, count = 1, size = '']) => Number(count) * bytesOf(size));
   const wanted = sizes.reduce((a, b) => Math.max(a, b), Number(old.text('grpc-buffer-size-kb')) * 1024 || 0);
   if (wanted <= HEADER_BYTES.usual) return [];
   const size = `${Math.ceil(Math.min(wanted, HEADER_BYTES.most) / 1024)}k`;
-  const difference = wanted > HEADER_BYTES.most ? `it stops at ${size}, because it holds for every request of every route` : undefined;
-  return [{ name: 'largest buffer for headers', value: `${Math.ceil(wanted / 1024)}k`, ...setting('limits.headerBytes', size, difference) }];
+  const difference =
+    wanted > HEADER_BYTES.most
+      ? `it stops at ${size}, because it holds for every request of every route`
+      : undefined;
+  return [
+    {
+      name: 'largest buffer for headers',
+      value: `${Math.ceil(wanted / 1024)}k`,
+      ...setting('limits.headerBytes', size, difference),
+    },
+  ];
 }
 
 /** Since 1.9, snippets are off unless the ConfigMap allows them. Of an unknown version, Ingresses with snippets show that they are on. */
 function snippetEntries(old: OldSettings, ingresses: readonly Candidate[]): Entry[] {
   if (old.installation.configMap === undefined || old.text('allow-snippet-annotations') !== '') return [];
-  const areUsed = ingresses.some(({ object }) => SNIPPETS.some((name) => object.metadata.annotations?.[name]));
+  const areUsed = ingresses.some(({ object }) =>
+    SNIPPETS.some((name) => object.metadata.annotations?.[name]),
+  );
   if (old.minorVersion === undefined ? areUsed : old.minorVersion < 9) return [];
   const carried = areUsed
-    ? differs('the snippets of Ingresses are off today, and take effect with HAPTIC; settings.annotations.refused forbids them')
+    ? differs(
+        'the snippets of Ingresses are off today, and take effect with HAPTIC; settings.annotations.refused forbids them',
+      )
     : setting('annotations.refused', SNIPPETS);
   return [{ name: 'allow-snippet-annotations', value: 'false (default)', ...carried }];
 }

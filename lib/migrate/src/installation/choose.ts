@@ -18,7 +18,11 @@ export interface Choice {
  * @param named The ConfigMap of the installation to take
  * @throws Refused
  */
-export function chooseInstallations(all: readonly Candidate[], inventory: Inventory, named: string | undefined): Choice {
+export function chooseInstallations(
+  all: readonly Candidate[],
+  inventory: Inventory,
+  named: string | undefined,
+): Choice {
   const found = installationsIn(inventory);
   const byController = Map.groupBy(all, ({ controller }) => controller);
   if (named !== undefined && byController.size > 1)
@@ -27,17 +31,25 @@ export function chooseInstallations(all: readonly Candidate[], inventory: Invent
   const installations = [...byController].map(([controller, candidates]) => {
     const own = found.filter((one) => one.controller === controller);
     const owners = new Map(
-      [...new Set(candidates.map(({ className }) => className))].map((name) => [name, ownersOf(name, own, inventory)]),
+      [...new Set(candidates.map(({ className }) => className))].map((name) => [
+        name,
+        ownersOf(name, own, inventory),
+      ]),
     );
     const served = (one: Installation): number =>
       candidates.filter(({ className }) => owners.get(className)!.includes(one)).length;
     const chosen =
-      named === undefined ? most(own, served, controller) : namedInstallation(own, controller, named, inventory);
+      named === undefined
+        ? most(own, served, controller)
+        : namedInstallation(own, controller, named, inventory);
     for (const candidate of candidates) {
       const { className } = candidate;
       const [first, ...others] = owners.get(className)!;
       if (first && chosen && own.includes(chosen) && ![first, ...others].includes(chosen))
-        skipped.set(candidate, `${installationName(first)} serves its class; move it to a release of its own with --class '${className}'`);
+        skipped.set(
+          candidate,
+          `${installationName(first)} serves its class; move it to a release of its own with --class '${className}'`,
+        );
     }
     return chosen ?? { controller, flags: new Map() };
   });
@@ -48,7 +60,11 @@ export function chooseInstallations(all: readonly Candidate[], inventory: Invent
   };
 }
 
-function most(all: readonly Installation[], served: (one: Installation) => number, controller: string): Installation | undefined {
+function most(
+  all: readonly Installation[],
+  served: (one: Installation) => number,
+  controller: string,
+): Installation | undefined {
   const [first, second] = all.toSorted((a, b) => served(b) - served(a));
   const isTie = first && second && served(first) === served(second) && served(first) === 0;
   if (!isTie) return first;
@@ -61,4 +77,3 @@ function ownersOf(className: string, all: readonly Installation[], inventory: In
   const best = Math.max(1, ...all.map((one) => claim(one, className, inventory)));
   return all.filter((one) => claim(one, className, inventory) === best);
 }
-

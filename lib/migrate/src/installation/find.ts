@@ -12,12 +12,19 @@ export function installationsIn(inventory: Inventory): Installation[] {
     const found = controllerIn(workload);
     if (found === undefined) return [];
     const flags = flagsOf(found.container, workload.metadata.namespace ?? '');
-    return { ...found, workload, flags, configMap: findNamed(inventory, 'ConfigMap', flags.get('configmap')) };
+    return {
+      ...found,
+      workload,
+      flags,
+      configMap: findNamed(inventory, 'ConfigMap', flags.get('configmap')),
+    };
   });
   const others = inventory.list('ConfigMap').flatMap((configMap) => {
     const controller = ownerOf(configMap);
     const isKnown = running.some((one) => one.controller === controller && one.flags.has('configmap'));
-    return controller === undefined || isKnown ? [] : { controller, configMap, flags: siblings(configMap, inventory) };
+    return controller === undefined || isKnown
+      ? []
+      : { controller, configMap, flags: siblings(configMap, inventory) };
   });
   // A workload without the flag, such as an excerpt, takes the ConfigMap beside it.
   const beside = (one: Installation): Installation | undefined =>
@@ -27,11 +34,24 @@ export function installationsIn(inventory: Inventory): Installation[] {
 }
 
 /** The installation with the ConfigMap `namespace/name`. @throws Refused */
-export function namedInstallation(all: readonly Installation[], controller: string, reference: string, inventory: Inventory): Installation {
+export function namedInstallation(
+  all: readonly Installation[],
+  controller: string,
+  reference: string,
+  inventory: Inventory,
+): Installation {
   const configMap = findNamed(inventory, 'ConfigMap', reference);
   if (configMap === undefined)
-    throw new Refused(`--controller-config: cannot read the ConfigMap "${reference}"; expected namespace/name`);
-  return all.find((one) => one.configMap === configMap) ?? { controller, configMap, flags: siblings(configMap, inventory) };
+    throw new Refused(
+      `--controller-config: cannot read the ConfigMap "${reference}"; expected namespace/name`,
+    );
+  return (
+    all.find((one) => one.configMap === configMap) ?? {
+      controller,
+      configMap,
+      flags: siblings(configMap, inventory),
+    }
+  );
 }
 
 function flagsOf(container: JsonObject, namespace: string): Map<string, string> {
@@ -53,19 +73,24 @@ function flagsOf(container: JsonObject, namespace: string): Map<string, string> 
   return flags;
 }
 
-const holdsPorts = (keys: readonly string[]): boolean => keys.length > 0 && keys.every((key) => /^\d+$/.test(key));
+const holdsPorts = (keys: readonly string[]): boolean =>
+  keys.length > 0 && keys.every((key) => /^\d+$/.test(key));
 
 /** The controller whose settings a ConfigMap holds: by the label of its chart, or by its keys. */
 export function ownerOf(configMap: KubeObject): string | undefined {
   const { name, labels } = configMap.metadata;
   const keys = Object.keys(objectAt(configMap, 'data'));
-  if (holdsPorts(keys) || /(?:^|-)(?:tcp|udp|headers|leader)(?:-services|-nginx)?$/.test(name)) return undefined;
+  if (holdsPorts(keys) || /(?:^|-)(?:tcp|udp|headers|leader)(?:-services|-nginx)?$/.test(name))
+    return undefined;
   const real = keys.filter((key) => NGINX_KEYS.has(key)).length;
   const labelled = CHART_NAMES.get(labels?.[NAME_LABEL]);
-  if (labelled === 'ingress-nginx' && keys.length > 0 && keys.every((key) => /[.A-Z]|^\d+$/.test(key))) return undefined;
+  if (labelled === 'ingress-nginx' && keys.length > 0 && keys.every((key) => /[.A-Z]|^\d+$/.test(key)))
+    return undefined;
   if (labelled !== undefined) return labelled;
   if (/haproxy/.test(name)) return undefined;
-  return (real > 0 && /nginx/.test(name)) || (real >= 2 && 2 * real > keys.length) ? 'ingress-nginx' : undefined;
+  return (real > 0 && /nginx/.test(name)) || (real >= 2 && 2 * real > keys.length)
+    ? 'ingress-nginx'
+    : undefined;
 }
 
 /** The flags that would name the ConfigMaps with ports beside this one. */

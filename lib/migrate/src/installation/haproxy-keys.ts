@@ -16,7 +16,9 @@ export function haproxyDefaults(controller: string): JsonObject {
 const timeout =
   (name: string): Translator =>
   (value) =>
-    /^\d{1,9}(?:ms|[smhd])$/.test(value) ? setting(`timeouts.${name}`, value) : invalid('a duration such as 50s');
+    /^\d{1,9}(?:ms|[smhd])$/.test(value)
+      ? setting(`timeouts.${name}`, value)
+      : invalid('a duration such as 50s');
 
 /** The keys of both controllers that are no default of an annotation. */
 const KEYS = table({
@@ -30,7 +32,9 @@ const KEYS = table({
       ? chartValue('service.proxyProtocol', commas(value))
       : (annotationDefault('proxy-protocol', value, old) ?? invalid('a list of networks')),
   'syslog-server syslog-endpoint': setting('accessLog', true, 'HAProxy logs to its standard output'),
-  'nbthread cpu-map worker-max-reloads maxconn max-connections': unneeded('it concerns that controller itself'),
+  'nbthread cpu-map worker-max-reloads maxconn max-connections': unneeded(
+    'it concerns that controller itself',
+  ),
 });
 
 /** Keys that are not translated, each with advice for the operator. */
@@ -45,9 +49,13 @@ const BY_HAND: readonly (readonly [RegExp, string])[] = [
 export function haproxyKey(key: string, value: string, old: OldSettings): Carried {
   // Lines of HAProxy cannot become defaults: those of an Ingress would replace them.
   const isSnippet = /-snippet$|^config-/.test(key);
-  const carried = KEYS.get(key)?.(value, old, key) ?? (isSnippet ? undefined : annotationDefault(key, value, old));
+  const carried =
+    KEYS.get(key)?.(value, old, key) ?? (isSnippet ? undefined : annotationDefault(key, value, old));
   if (carried !== undefined) return carried;
-  const need = BY_HAND.find(([keys]) => keys.test(key))?.[1] ?? 'a setting or a template snippet, if it still matters';
-  const protects = isSnippet ? /\b(?:deny|reject|auth|tarpit|silent-drop|return|lua|del-header|filter)\b/.test(value) : /^client-(?:ca|strict-sni)/.test(key);
+  const need =
+    BY_HAND.find(([keys]) => keys.test(key))?.[1] ?? 'a setting or a template snippet, if it still matters';
+  const protects = isSnippet
+    ? /\b(?:deny|reject|auth|tarpit|silent-drop|return|lua|del-header|filter)\b/.test(value)
+    : /^client-(?:ca|strict-sni)/.test(key);
   return { kind: 'unsupported', message: `needs ${need}`, closes: protects };
 }

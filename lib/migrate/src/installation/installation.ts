@@ -22,18 +22,29 @@ export const installationName = ({ workload, configMap }: Installation): string 
   nameOf((workload ?? configMap)?.metadata ?? {});
 
 /** Finds an object by `namespace/name`. */
-export function findNamed({ find }: Inventory, kind: 'ConfigMap' | 'Service', reference = ''): KubeObject | undefined {
+export function findNamed(
+  { find }: Inventory,
+  kind: 'ConfigMap' | 'Service',
+  reference = '',
+): KubeObject | undefined {
   const [namespace = '', name] = reference.split('/');
   return name ? find(kind, namespace, name) : undefined;
 }
 
 /** How much speaks for an installation serving a class; 0 for nothing. The empty name stands for Ingresses without a class. */
-export function claim({ controller, flags, workload, configMap }: Installation, className: string, inventory: Inventory): number {
-  const usual = controller === 'ingress-nginx' ? { controller: 'k8s.io/ingress-nginx', className: 'nginx' } : undefined;
+export function claim(
+  { controller, flags, workload, configMap }: Installation,
+  className: string,
+  inventory: Inventory,
+): number {
+  const usual =
+    controller === 'ingress-nginx' ? { controller: 'k8s.io/ingress-nginx', className: 'nginx' } : undefined;
   const object = inventory
     .list('IngressClass')
     .find(({ metadata: { name, annotations } }) =>
-      className === '' ? annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true' : name === className,
+      className === ''
+        ? annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true'
+        : name === className,
     );
   const instance = (workload ?? configMap)?.metadata.labels?.[INSTANCE_LABEL];
   const signs = [

@@ -3,7 +3,18 @@ import { isNetwork, logFormat } from '@haptic/routing';
 import { listAt, nested, textAt } from '../fields.ts';
 import { USUAL_LOG } from '../traffic/log-lines.ts';
 import { annotationDefault } from './annotation-defaults.ts';
-import { became, chartValue, combined, differs, invalid, lost, setting, unneeded, unsupported, type Carried } from './carried.ts';
+import {
+  became,
+  chartValue,
+  combined,
+  differs,
+  invalid,
+  lost,
+  setting,
+  unneeded,
+  unsupported,
+  type Carried,
+} from './carried.ts';
 import { findNamed } from './installation.ts';
 import { blocksBy, features, headersFrom, hidesHeaders, snippet } from './nginx-rules.ts';
 import { commas, isBoolean, isTrue, table, type OldSettings, type Translator } from './old-settings.ts';
@@ -45,12 +56,17 @@ const seconds = (path: string, difference?: string): Translator =>
 const implied = (name: string, value: string): Carried =>
   setting(`annotations.dialects.ingress-nginx.implies.${name}`, value);
 
-const asDefault: Translator = (value, old, key) => annotationDefault(key.replace(/^global-/, ''), value, old)!;
+const asDefault: Translator = (value, old, key) =>
+  annotationDefault(key.replace(/^global-/, ''), value, old)!;
 
 const hsts: Translator = (_, old) => {
   const age = old.text('hsts-max-age', '31536000');
   if (!/^\d+$/.test(age)) return invalid('seconds in hsts-max-age');
-  const parts = [`max-age=${age}`, old.isOn('hsts-include-subdomains', true) && 'includeSubDomains', old.isOn('hsts-preload') && 'preload'];
+  const parts = [
+    `max-age=${age}`,
+    old.isOn('hsts-include-subdomains', true) && 'includeSubDomains',
+    old.isOn('hsts-preload') && 'preload',
+  ];
   return setting('ssl.hsts', old.isOn('hsts', true) ? parts.filter(Boolean).join('; ') : '');
 };
 
@@ -70,19 +86,33 @@ const clientAddress: Translator = (_, old) => {
     ...(byHeader ? [setting('trustedProxies', networks)] : []),
   ];
   return {
-    ...became([sendsProxy && 'service.proxyProtocol', byHeader && 'settings.trustedProxies'].filter(Boolean).join(' and '), doubt),
+    ...became(
+      [sendsProxy && 'service.proxyProtocol', byHeader && 'settings.trustedProxies']
+        .filter(Boolean)
+        .join(' and '),
+      doubt,
+    ),
     values: combined(parts.map(({ values }) => values)),
-    settings: combined([...parts.map(({ settings }) => settings), byHeader && !forwards ? nested('features.forwardedHost', false) : {}]),
+    settings: combined([
+      ...parts.map(({ settings }) => settings),
+      byHeader && !forwards ? nested('features.forwardedHost', false) : {},
+    ]),
   };
 };
 
 const accessLog: Translator = (_, old) => {
-  if (old.isOn('disable-access-log') || old.isOn('disable-http-access-log')) return setting('accessLog', false);
+  if (old.isOn('disable-access-log') || old.isOn('disable-http-access-log'))
+    return setting('accessLog', false);
   const written = old.text('log-format-upstream', USUAL_LOG).replaceAll(/\s*\n\s*/g, ' ');
   const { unknown } = logFormat(written);
-  const format = written.replaceAll(/\$\{?(\w+)\}?/g, (all, name: string) => (unknown.includes(name) ? '-' : all));
+  const format = written.replaceAll(/\$\{?(\w+)\}?/g, (all, name: string) =>
+    unknown.includes(name) ? '-' : all,
+  );
   return {
-    ...became('settings.accessLogFormat', unknown.length > 0 ? `"-" stands for $${unknown.join(', $')}` : undefined),
+    ...became(
+      'settings.accessLogFormat',
+      unknown.length > 0 ? `"-" stands for $${unknown.join(', $')}` : undefined,
+    ),
     settings: { accessLog: true, accessLogFormat: format },
   };
 };
@@ -96,7 +126,9 @@ const compression: Translator = (_, old, key) => {
 };
 
 const tlsVersions: Translator = (value) => {
-  const named = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'].filter((version) => value.split(/\s+/).includes(version));
+  const named = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'].filter((version) =>
+    value.split(/\s+/).includes(version),
+  );
   if (named.length === 0) return invalid('versions such as TLSv1.2');
   const lowest = named[0] === 'TLSv1' ? 'TLSv1.0' : named[0]!;
   const difference =
@@ -109,23 +141,42 @@ const tlsVersions: Translator = (value) => {
 };
 
 /** The Service of `--default-backend-service`, with its first port. */
-export function defaultBackendOf(old: OldSettings): { namespace: string; service: string; port: number } | undefined {
+export function defaultBackendOf(
+  old: OldSettings,
+): { namespace: string; service: string; port: number } | undefined {
   const reference = old.flag('default-backend-service');
   const [, namespace, service] = /^([a-z\d-]+)\/([a-z\d-]+)$/.exec(reference) ?? [];
-  const port = Number(textAt(listAt(findNamed(old.inventory, 'Service', reference), 'spec.ports')[0], 'port') || 80);
+  const port = Number(
+    textAt(listAt(findNamed(old.inventory, 'Service', reference), 'spec.ports')[0], 'port') || 80,
+  );
   return namespace && service ? { namespace, service, port } : undefined;
 }
 
 const errorPages: Translator = (value, old) => {
-  const statuses = commas(value).map(Number).filter((status) => status >= 400 && status < 600);
+  const statuses = commas(value)
+    .map(Number)
+    .filter((status) => status >= 400 && status < 600);
   const backend = defaultBackendOf(old);
   if (backend === undefined) {
     return old.installation.workload
-      ? differs('without a default backend, ingress-nginx replaces these answers by its stock page; HAPTIC passes them on')
-      : { kind: 'missing', message: 'it needs the flag --default-backend-service, and the flags were not read' };
+      ? differs(
+          'without a default backend, ingress-nginx replaces these answers by its stock page; HAPTIC passes them on',
+        )
+      : {
+          kind: 'missing',
+          message: 'it needs the flag --default-backend-service, and the flags were not read',
+        };
   }
-  const errorService = { backend, statuses, ...(old.isOn('disable-proxy-intercept-errors') && { ownOnly: true }) };
-  return features('defaults', { errorService }, 'the Service gets no X-Namespace, X-Ingress-Name and X-Service-Name');
+  const errorService = {
+    backend,
+    statuses,
+    ...(old.isOn('disable-proxy-intercept-errors') && { ownOnly: true }),
+  };
+  return features(
+    'defaults',
+    { errorService },
+    'the Service gets no X-Namespace, X-Ingress-Name and X-Service-Name',
+  );
 };
 
 const redirectCode: Translator = (value) => ({
@@ -150,19 +201,28 @@ export const NGINX_KEYS = table({
     limit-rate-after whitelist-source-range denylist-source-range enable-modsecurity global-auth-url global-auth-method global-auth-signin
     global-auth-signin-redirect-param global-auth-response-headers global-auth-request-redirect global-auth-snippet global-auth-cache-key
     global-auth-cache-duration global-auth-always-set-cookie`]: asDefault,
-  'enable-owasp-modsecurity-crs': under('enable-modsecurity', (value, old) => asDefault(value, old, 'enable-owasp-core-rules')),
+  'enable-owasp-modsecurity-crs': under('enable-modsecurity', (value, old) =>
+    asDefault(value, old, 'enable-owasp-core-rules'),
+  ),
   'modsecurity-snippet': under('enable-modsecurity', asDefault),
-  'app-root upstream-hash-by upstream-hash-by-subset upstream-hash-by-subset-size': unneeded('ingress-nginx reads it only as an annotation'),
+  'app-root upstream-hash-by upstream-hash-by-subset upstream-hash-by-subset-size': unneeded(
+    'ingress-nginx reads it only as an annotation',
+  ),
   'no-auth-locations': (value) => implied('auth-open-rules', commas(value).join(', ')),
   'no-tls-redirect-locations': (value) =>
     commas(value).every((path) => path.startsWith('/.well-known/acme-challenge'))
       ? SAME
-      : unsupported('only ACME challenges are exempt; give other paths an Ingress with ssl-redirect: "false"'),
+      : unsupported(
+          'only ACME challenges are exempt; give other paths an Ingress with ssl-redirect: "false"',
+        ),
   'http-redirect-code': matching(/^30[1278]$/, '301, 302, 307 or 308', redirectCode),
   'limit-req-status-code limit-conn-status-code': matching(/^[45]\d\d$/, 'a status', (value, old) => {
     const status = old.text('limit-req-status-code', value);
     return {
-      ...became('a default of haproxy-haptic.org/limit-status', status === value ? undefined : `all limits answer ${status}`),
+      ...became(
+        'a default of haproxy-haptic.org/limit-status',
+        status === value ? undefined : `all limits answer ${status}`,
+      ),
       settings: { annotations: { defaults: { 'haproxy-haptic.org/limit-status': status } } },
     };
   }),
@@ -170,12 +230,17 @@ export const NGINX_KEYS = table({
     /^\$(?:binary_)?remote_addr$/.test(value) ? SAME : differs('limits count by the address of the client'),
 
   // What Ingresses may do
-  'allow-snippet-annotations': either(became('translations of snippets'), setting('annotations.refused', SNIPPETS)),
+  'allow-snippet-annotations': either(
+    became('translations of snippets'),
+    setting('annotations.refused', SNIPPETS),
+  ),
   'allow-cross-namespace-resources': (value) => setting('annotations.crossNamespace', isTrue(value)),
   'annotations-risk-level': (value) =>
     /^(?:high|critical)$/i.test(value)
       ? unneeded('no annotation becomes text of the configuration')
-      : differs('HAPTIC has no levels; list annotations that Ingresses must not use in settings.annotations.refused'),
+      : differs(
+          'HAPTIC has no levels; list annotations that Ingresses must not use in settings.annotations.refused',
+        ),
   'annotation-value-word-blocklist strict-validate-path-type global-allowed-response-headers enable-snippet-directives':
     unneeded('no annotation becomes text of the configuration'),
 
@@ -190,41 +255,57 @@ export const NGINX_KEYS = table({
   ),
   'compute-full-forwarded-for': under(
     'use-forwarded-headers',
-    either(differs('pods get the client in X-Forwarded-For, and the whole list in X-Original-Forwarded-For'), SAME),
+    either(
+      differs('pods get the client in X-Forwarded-For, and the whole list in X-Original-Forwarded-For'),
+      SAME,
+    ),
   ),
-  'forwarded-host-header': (value) => (/^x-forwarded-host$/i.test(value) ? SAME : unsupported('HAPTIC reads X-Forwarded-Host')),
+  'forwarded-host-header': (value) =>
+    /^x-forwarded-host$/i.test(value) ? SAME : unsupported('HAPTIC reads X-Forwarded-Host'),
 
   // Refusals, headers and snippets
   'block-cidrs': (value) => features('enforced', { deny: commas(value) }),
   'block-user-agents': blocksBy('user-agent'),
   'block-referers': blocksBy('referer'),
   'hide-headers': (value) => hidesHeaders(commas(value)),
-  'server-tokens allow-backend-server-header': either(differs('clients get the header Server of the pods'), (_, old) =>
-    old.isOn('server-tokens') || old.isOn('allow-backend-server-header') ? OFF : hidesHeaders(['Server']),
+  'server-tokens allow-backend-server-header': either(
+    differs('clients get the header Server of the pods'),
+    (_, old) =>
+      old.isOn('server-tokens') || old.isOn('allow-backend-server-header') ? OFF : hidesHeaders(['Server']),
   ),
   'add-headers': headersFrom((name, value) => `more_set_headers ${JSON.stringify(`${name}: ${value}`)};`),
   'proxy-set-headers': headersFrom((name, value) => `proxy_set_header ${name} ${JSON.stringify(value)};`),
-  'proxy-add-original-uri-header': either(() => snippet('proxy_set_header X-Original-URI $request_uri;', 'location')),
+  'proxy-add-original-uri-header': either(() =>
+    snippet('proxy_set_header X-Original-URI $request_uri;', 'location'),
+  ),
   'enable-underscores-in-headers': either(setting('features.keepUnderscores', true), SAME),
-  'ignore-invalid-headers': either(SAME, setting('features.keepUnderscores', true, 'names with other signs are still removed')),
+  'ignore-invalid-headers': either(
+    SAME,
+    setting('features.keepUnderscores', true, 'names with other signs are still removed'),
+  ),
   'generate-request-id': either(SAME, differs('pods always get an X-Request-ID')),
   'http-snippet server-snippet': (value) => snippet(value, 'server'),
   'location-snippet': (value) => snippet(value, 'location'),
   'main-snippet': (value) =>
-    /^(?:\s*(?:(?:env|load_module|worker_\w+|pcre_jit|timer_resolution|thread_pool)\s[^;]*;|#.*))*\s*$/.test(value)
+    /^(?:\s*(?:(?:env|load_module|worker_\w+|pcre_jit|timer_resolution|thread_pool)\s[^;]*;|#.*))*\s*$/.test(
+      value,
+    )
       ? unneeded('it concerns the processes of nginx')
       : unsupported('it needs a template snippet'),
   'stream-snippet': unsupported('it needs a TCPRoute, a UDPRoute or a template snippet'),
   plugins: lost('plugins in Lua do not run, and may refuse requests'),
   'custom-http-errors': errorPages,
   'disable-proxy-intercept-errors': became('a part of the translation of custom-http-errors'),
-  'default-type': (value) => (value === 'text/html' ? SAME : differs('fixed answers have the type that their snippet names')),
+  'default-type': (value) =>
+    value === 'text/html' ? SAME : differs('fixed answers have the type that their snippet names'),
 
   // Time-outs, sizes and compression
   'client-header-timeout': seconds('timeouts.httpRequest'),
   'client-body-timeout': seconds('timeouts.client'),
   'keep-alive': (value, old, key) =>
-    value === '0' ? differs('HAProxy keeps connections of clients open') : seconds('timeouts.httpKeepAlive')(value, old, key),
+    value === '0'
+      ? differs('HAProxy keeps connections of clients open')
+      : seconds('timeouts.httpKeepAlive')(value, old, key),
   'proxy-connect-timeout': seconds('timeouts.connect'),
   'proxy-stream-timeout': matching(/^[1-9]\d{0,5}[smhd]$/, 'a duration such as 600s', (value) =>
     setting('timeouts.tunnel', value, 'it also holds for WebSockets of routes without a time-out'),
@@ -232,13 +313,18 @@ export const NGINX_KEYS = table({
   'proxy-buffer-size large-client-header-buffers client-header-buffer-size http2-max-field-size http2-max-header-size grpc-buffer-size-kb':
     BUFFERS,
   'retry-non-idempotent': either(
-    { ...became('a default of haproxy-haptic.org/retry-non-idempotent'), settings: implied('retry-non-idempotent', 'true').settings! },
+    {
+      ...became('a default of haproxy-haptic.org/retry-non-idempotent'),
+      settings: implied('retry-non-idempotent', 'true').settings!,
+    },
     SAME,
   ),
   'use-gzip enable-brotli': either(compression),
   'gzip-types': under('use-gzip', compression),
   'brotli-types': under('enable-brotli', compression),
-  'gzip-level gzip-min-length gzip-disable brotli-level brotli-min-length': unneeded('HAProxy has one way to compress'),
+  'gzip-level gzip-min-length gzip-disable brotli-level brotli-min-length': unneeded(
+    'HAProxy has one way to compress',
+  ),
 
   // TLS
   'hsts hsts-max-age hsts-include-subdomains hsts-preload': hsts,
@@ -246,12 +332,20 @@ export const NGINX_KEYS = table({
   'ssl-ciphers': matching(/^[\w:+!@=.-]+$/, 'a list of ciphers', (value) =>
     setting('ssl.ciphers', value, 'the order of the client decides'),
   ),
-  'ssl-ecdh-curve': matching(/^[\w:-]+$/, 'a list of curves', (value) => (value === 'auto' ? SAME : setting('ssl.curves', value))),
+  'ssl-ecdh-curve': matching(/^[\w:-]+$/, 'a list of curves', (value) =>
+    value === 'auto' ? SAME : setting('ssl.curves', value),
+  ),
   'ssl-session-tickets': (value) => setting('ssl.tickets', isTrue(value)),
   'enable-ocsp': (value) => setting('ssl.ocsp', isTrue(value) ? 'all' : 'none'),
   'use-http2': either(SAME, setting('ssl.alpn', 'http/1.1')),
-  'ssl-reject-handshake': either(differs('unknown server names get the default certificate, and then 404'), SAME),
-  'ssl-early-data': either(differs('HAProxy takes no early data, so resumed sessions need one round trip'), SAME),
+  'ssl-reject-handshake': either(
+    differs('unknown server names get the default certificate, and then 404'),
+    SAME,
+  ),
+  'ssl-early-data': either(
+    differs('HAProxy takes no early data, so resumed sessions need one round trip'),
+    SAME,
+  ),
   'ssl-dh-param': unneeded('HAProxy brings its own parameters'),
   'ssl-session-cache ssl-session-cache-size ssl-session-timeout ssl-session-ticket-key ssl-buffer-size':
     unneeded('HAPTIC manages sessions and their keys itself'),
@@ -261,9 +355,13 @@ export const NGINX_KEYS = table({
   'log-format-upstream disable-access-log disable-http-access-log': accessLog,
   'log-format-escape-json log-format-escape-none': became('the escapes of JSON, which every format has'),
   'access-log-path http-access-log-path': (value) =>
-    /^\/(?:dev\/stdout|var\/log\/nginx\/access\.log)$/.test(value) ? SAME : differs('HAProxy logs to its standard output'),
+    /^\/(?:dev\/stdout|var\/log\/nginx\/access\.log)$/.test(value)
+      ? SAME
+      : differs('HAProxy logs to its standard output'),
   'skip-access-log-urls': differs('these requests are logged; enable-access-log: "false" exempts an Ingress'),
-  'log-format-stream disable-stream-access-log stream-access-log-path': differs("TCP ports log in HAProxy's format"),
+  'log-format-stream disable-stream-access-log stream-access-log-path': differs(
+    "TCP ports log in HAProxy's format",
+  ),
   'enable-access-log-for-default-backend': either(SAME, differs('requests without a rule are logged')),
   'enable-auth-access-log': either(differs('questions to auth services are not logged'), SAME),
   'enable-syslog': either(unsupported('add "log HOST:PORT local0" in a snippet global-log')),
@@ -283,9 +381,12 @@ export const NGINX_KEYS = table({
     unneeded('it concerns nginx itself'),
   [`keep-alive-requests http2-max-requests http2-max-concurrent-streams upstream-keepalive-connections upstream-keepalive-time
     upstream-keepalive-timeout upstream-keepalive-requests proxy-protocol-header-timeout proxy-stream-next-upstream
-    proxy-stream-next-upstream-timeout proxy-stream-next-upstream-tries proxy-stream-responses`]:
-    unneeded('HAProxy manages connections itself'),
-  'bind-address': lost('HAProxy listens on all addresses of its pod; set settings.listeners and settings.ssl.listeners'),
+    proxy-stream-next-upstream-timeout proxy-stream-next-upstream-tries proxy-stream-responses`]: unneeded(
+    'HAProxy manages connections itself',
+  ),
+  'bind-address': lost(
+    'HAProxy listens on all addresses of its pod; set settings.listeners and settings.ssl.listeners',
+  ),
 });
 
 /** What ingress-nginx does without any key. */
@@ -300,7 +401,8 @@ export function nginxDefaults(old: OldSettings): JsonObject {
 export function nginxKey(key: string, value: string, old: OldSettings): Carried {
   const translate = NGINX_KEYS.get(key);
   if (translate === undefined) {
-    if (/^(?:opentracing|jaeger|zipkin|datadog)-/.test(key)) return tracing('enable-opentracing')(value, old, key);
+    if (/^(?:opentracing|jaeger|zipkin|datadog)-/.test(key))
+      return tracing('enable-opentracing')(value, old, key);
     return unneeded('ingress-nginx has no such key, so it has no effect today');
   }
   // An empty list of paths is a choice; any other empty value leaves the default.

@@ -49,7 +49,8 @@ export function hidesHeaders(names: readonly string[]): Carried {
 export function headersFrom(line: (name: string, value: string) => string): Translator {
   return (reference, { inventory }) => {
     const configMap = findNamed(inventory, 'ConfigMap', reference);
-    if (configMap === undefined) return { kind: 'missing', message: 'there is no such ConfigMap among the objects read' };
+    if (configMap === undefined)
+      return { kind: 'missing', message: 'there is no such ConfigMap among the objects read' };
     const lines = Object.entries(textsAt(configMap, 'data')).map(([name, value]) => line(name, value.trim()));
     return snippet(lines.join('\n'), 'location');
   };
@@ -60,17 +61,25 @@ export function snippet(text: string, place: 'server' | 'location'): Carried {
   const { spelling, lines, ...translated } = translateSnippet(text, place);
   const rules = translated.rules.map(({ inherited: _, ...rule }) => rule);
   if (rules.some(({ action }) => ['rewrite', 'reroute', 'skipAuth'].includes(action.kind)))
-    return lost('as a rule of all routes, it could skip the checks of an Ingress; move it into the Ingresses that need it');
-  const defaults = Object.fromEntries(Object.entries(spelling).map(([name, value]) => [OWN_PREFIX + name, value]));
+    return lost(
+      'as a rule of all routes, it could skip the checks of an Ingress; move it into the Ingresses that need it',
+    );
+  const defaults = Object.fromEntries(
+    Object.entries(spelling).map(([name, value]) => [OWN_PREFIX + name, value]),
+  );
   const own = rules.length > 0 ? features('defaults', { rules }) : undefined;
   if (own?.kind === 'invalid') return { ...own, closes: true };
-  const settings: JsonObject = combined([own?.settings, Object.keys(defaults).length > 0 ? { annotations: { defaults } } : {}]);
+  const settings: JsonObject = combined([
+    own?.settings,
+    Object.keys(defaults).length > 0 ? { annotations: { defaults } } : {},
+  ]);
   const told = (kind: string): string =>
     lines
       .filter((one) => one.kind === kind && !one.message.startsWith('belongs to'))
       .map((one) => `${one.text.slice(0, 60)} (${one.message})`)
       .join('; ');
   const closes = lines.some((one) => one.closes || one.weakens === true);
-  if (closes || told('unsupported')) return { ...unsupported(told('unsupported') || told('differs')), closes, settings };
+  if (closes || told('unsupported'))
+    return { ...unsupported(told('unsupported') || told('differs')), closes, settings };
   return { ...became('settings.features.defaults', told('differs')), settings };
 }

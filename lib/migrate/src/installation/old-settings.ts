@@ -8,7 +8,9 @@ import type { Installation } from './installation.ts';
 export type Translator = (value: string, old: OldSettings, key: string) => Carried;
 
 /** A table of translators. Each entry has one or more names, separated by blanks. */
-export function table(entries: Readonly<Record<string, Translator | Carried>>): ReadonlyMap<string, Translator> {
+export function table(
+  entries: Readonly<Record<string, Translator | Carried>>,
+): ReadonlyMap<string, Translator> {
   return new Map(
     Object.entries(entries).flatMap(([names, entry]) =>
       names.split(/\s+/).map((name) => [name, typeof entry === 'function' ? entry : () => entry] as const),

@@ -7,19 +7,45 @@ import type { OldSettings } from './old-settings.ts';
 // The ConfigMaps of TCP and UDP services: `PORT: NAMESPACE/SERVICE:PORT[:PROXY[:PROXY]]`.
 
 /** The pods cannot listen below 1024, and use these ports themselves. */
-const isTaken = (port: number): boolean => port < 1024 || [5555, 5556, 5557, 8080, 8404, 8405, 8443, 8444].includes(port);
+const isTaken = (port: number): boolean =>
+  port < 1024 || [5555, 5556, 5557, 8080, 8404, 8405, 8443, 8444].includes(port);
 
-export function portService(protocol: string, key: string, value: string, old: OldSettings, services: readonly KubeObject[]): Carried {
-  const [, namespace, service, target, reads = '', sends = ''] = /^([a-z\d-]+)\/([a-z\d-]+):([\w-]+)(?::(\w*))?(?::(\w*))?$/.exec(value) ?? [];
+export function portService(
+  protocol: string,
+  key: string,
+  value: string,
+  old: OldSettings,
+  services: readonly KubeObject[],
+): Carried {
+  const [, namespace, service, target, reads = '', sends = ''] =
+    /^([a-z\d-]+)\/([a-z\d-]+):([\w-]+)(?::(\w*))?(?::(\w*))?$/.exec(value) ?? [];
   const port = Number(key);
-  if (!namespace || !service || !target || !(Number.isInteger(port) && port > 0 && port < 65_536) || port === 80 || port === 443)
+  if (
+    !namespace ||
+    !service ||
+    !target ||
+    !(Number.isInteger(port) && port > 0 && port < 65_536) ||
+    port === 80 ||
+    port === 443
+  )
     return invalid('a port other than 80 and 443, with namespace/service:port');
-  if (protocol === 'tcp') return tcpPort(port, { namespace, service, target }, [reads, sends].map((word) => /^proxy$/i.test(word)), services.length > 1);
+  if (protocol === 'tcp')
+    return tcpPort(
+      port,
+      { namespace, service, target },
+      [reads, sends].map((word) => /^proxy$/i.test(word)),
+      services.length > 1,
+    );
   if (services.some(isPrivate))
-    return unsupported('a Gateway for this port would get a public address; write one with a UDPRoute, and keep it private');
-  const named = listAt(old.inventory.find('Service', namespace, service), 'spec.ports').find((one) => textAt(one, 'name') === target);
+    return unsupported(
+      'a Gateway for this port would get a public address; write one with a UDPRoute, and keep it private',
+    );
+  const named = listAt(old.inventory.find('Service', namespace, service), 'spec.ports').find(
+    (one) => textAt(one, 'name') === target,
+  );
   const number = Number(textAt(named, 'port') || target);
-  if (Number.isNaN(number)) return { kind: 'missing', message: `the number of the port ${target} is not known` };
+  if (Number.isNaN(number))
+    return { kind: 'missing', message: `the number of the port ${target} is not known` };
   return udpPort(port, { namespace, service, target: String(number) });
 }
 
@@ -27,7 +53,9 @@ function isPrivate(service: KubeObject): boolean {
   return (
     textAt(service, 'spec.type') !== 'LoadBalancer' ||
     listAt(service, 'spec.loadBalancerSourceRanges').length > 0 ||
-    /internal|private|source-ranges|security-groups/i.test(JSON.stringify(textsAt(service, 'metadata.annotations')))
+    /internal|private|source-ranges|security-groups/i.test(
+      JSON.stringify(textsAt(service, 'metadata.annotations')),
+    )
   );
 }
 
@@ -37,14 +65,21 @@ interface Target {
   readonly target: string;
 }
 
-function tcpPort(port: number, { namespace, service, target }: Target, [readsProxy, sendsProxy]: readonly boolean[], hasTwoServices: boolean): Carried {
+function tcpPort(
+  port: number,
+  { namespace, service, target }: Target,
+  [readsProxy, sendsProxy]: readonly boolean[],
+  hasTwoServices: boolean,
+): Carried {
   const inPod = isTaken(port) ? 20_000 + port : port;
   const annotations = present({
     [`${OWN_PREFIX}tcp-port`]: String(port),
     [`${OWN_PREFIX}tcp-accept-proxy`]: readsProxy && 'true',
     [`${OWN_PREFIX}proxy-protocol`]: sendsProxy && 'v1',
   });
-  const backend = { service: { name: service, port: /^\d+$/.test(target) ? { number: Number(target) } : { name: target } } };
+  const backend = {
+    service: { name: service, port: /^\d+$/.test(target) ? { number: Number(target) } : { name: target } },
+  };
   const ingress = {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
@@ -58,7 +93,11 @@ function tcpPort(port: number, { namespace, service, target }: Target, [readsPro
   return {
     ...became('a port of the Service, and an Ingress in extraManifests'),
     settings: { annotations: { tcpPorts: { [port]: { namespace, bind: `:${inPod}` } } } },
-    values: { service: { ports }, ...(hasTwoServices && { internalService: { ports } }), extraManifests: [ingress] },
+    values: {
+      service: { ports },
+      ...(hasTwoServices && { internalService: { ports } }),
+      extraManifests: [ingress],
+    },
   };
 }
 
@@ -71,10 +110,16 @@ function udpPort(port: number, { namespace, service, target }: Target): Carried 
   });
   const extraManifests = [
     object('Gateway', { gatewayClassName: 'haptic', listeners: [{ name: 'udp', protocol: 'UDP', port }] }),
-    object('UDPRoute', { parentRefs: [{ name: `udp-${port}` }], rules: [{ backendRefs: [{ name: service, port: Number(target) }] }] }),
+    object('UDPRoute', {
+      parentRefs: [{ name: `udp-${port}` }],
+      rules: [{ backendRefs: [{ name: service, port: Number(target) }] }],
+    }),
   ];
   return {
-    ...became('a Gateway and a UDPRoute in extraManifests', 'they need the definitions of Gateway API, and get an address of their own'),
+    ...became(
+      'a Gateway and a UDPRoute in extraManifests',
+      'they need the definitions of Gateway API, and get an address of their own',
+    ),
     values: { libraries: { gateway: true }, extraManifests },
   };
 }

@@ -54,9 +54,19 @@ export async function compareTraffic(
     }
   }
   if (counts.requests === 0)
-    throw new Refused([{ where: file, message: 'has no request in the default format of ingress-nginx, in that of its ConfigMap or in JSON' }]);
-  const sorted = [...groups.values()].toSorted((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict) || b.requests - a.requests);
-  return { ...counts, groups: sorted.map((group) => ({ ...group, share: group.requests / counts.requests })) };
+    throw new Refused([
+      {
+        where: file,
+        message: 'has no request in the default format of ingress-nginx, in that of its ConfigMap or in JSON',
+      },
+    ]);
+  const sorted = [...groups.values()].toSorted(
+    (a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict) || b.requests - a.requests,
+  );
+  return {
+    ...counts,
+    groups: sorted.map((group) => ({ ...group, share: group.requests / counts.requests })),
+  };
 }
 
 /** Leaves out parameters of segments, such as `;jsessionid=…`. The copy frees the piece of the file that the path is a part of. */
@@ -76,17 +86,28 @@ class Comparison {
   of(request: LoggedRequest): Result {
     const { host, upstream, status } = request;
     // The client was at fault or has left, or the line names the error page instead of the Service.
-    if (request.wasRedirected || (request.wasForwarded !== true && (status === 400 || status === 408 || status === 499))) return 'unknown';
+    if (
+      request.wasRedirected ||
+      (request.wasForwarded !== true && (status === 400 || status === 408 || status === 499))
+    )
+      return 'unknown';
     const path = nginxPath(request.path);
     const isFor = (location: Location): boolean => this.#old.matches(location, path);
     if (host !== undefined) {
       const locations = this.#old.ofHost(host);
-      if (request.isDerived && locations.some((one) => one.rewriteTarget ?? one.hasOwnRewrite)) return 'unknown';
+      if (request.isDerived && locations.some((one) => one.rewriteTarget ?? one.hasOwnRewrite))
+        return 'unknown';
       const named = upstream === undefined ? locations : locations.filter((one) => one.upstream === upstream);
-      return this.#judge(request, host, named.find(isFor) ?? (upstream ? (named[0] ?? this.#old.ofUpstream(upstream)[0]) : undefined));
+      return this.#judge(
+        request,
+        host,
+        named.find(isFor) ?? (upstream ? (named[0] ?? this.#old.ofUpstream(upstream)[0]) : undefined),
+      );
     }
     // The default format has no host. The Service tells which hosts it can have been, and the referer which is likely.
-    const possible = this.#old.ofUpstream(upstream ?? '').filter((one) => this.#old.ofHost(one.host).find(isFor) === one);
+    const possible = this.#old
+      .ofUpstream(upstream ?? '')
+      .filter((one) => this.#old.ofHost(one.host).find(isFor) === one);
     const referer = /\/\/([^/:]+)/.exec(request.header('referer') ?? '')?.[1];
     const likely = possible.length > 1 ? possible.filter((one) => one.host === referer) : [];
     let result: Result = 'unknown';
@@ -102,7 +123,12 @@ class Comparison {
     const { status, wasForwarded, upstream } = request;
     const here = this.#predictor.predict(request, host);
     if (here === undefined) return 'unknown';
-    const differ = (kind: Difference['kind'], before: string, after: string, isOpened = false): Difference => ({
+    const differ = (
+      kind: Difference['kind'],
+      before: string,
+      after: string,
+      isOpened = false,
+    ): Difference => ({
       kind,
       verdict: isOpened ? 'blocked' : status >= 400 ? 'differs' : 'incomplete',
       host: location?.host ?? here.host ?? '',
@@ -110,23 +136,37 @@ class Comparison {
       after,
     });
     const after = here.services?.join(' or ') ?? String(here.status);
-    if (upstream === DEFAULT_BACKEND || (upstream === undefined && location === undefined && status === 404)) {
+    if (
+      upstream === DEFAULT_BACKEND ||
+      (upstream === undefined && location === undefined && status === 404)
+    ) {
       if (here.host === undefined) return 'same';
-      return upstream && (status === 404 || this.#hasDefaultBackend) ? differ('service', 'no rule', after) : 'unknown';
+      return upstream && (status === 404 || this.#hasDefaultBackend)
+        ? differ('service', 'no rule', after)
+        : 'unknown';
     }
     const mayBeHttps = (status === 308 || status === 301) && here.needsHttps && request.scheme !== 'https';
     if (wasForwarded !== true && (here.status === status || mayBeHttps)) return 'same';
     if (wasForwarded === false) {
       // Limits, time-outs and missing pods are not in the rules.
       if (here.mayAnswer || status >= 500 || status === 413 || status === 429) return 'unknown';
-      return differ('status', String(status), after, (status === 401 || status === 403) && here.services !== undefined);
+      return differ(
+        'status',
+        String(status),
+        after,
+        (status === 401 || status === 403) && here.services !== undefined,
+      );
     }
     if (here.services === undefined) return differ('status', location?.service ?? String(status), after);
     if (location === undefined) return 'unknown';
     if (!here.services.includes(location.service)) return differ('service', location.service, after);
     if (this.#keepsPath(request, location, here)) return 'same';
     const [old, own] = [location.rewriteTarget, here.isRewritten];
-    return differ('path', `${location.path} ${old === undefined ? 'as sent' : `to ${old}`}`, own ? 'another path' : 'the path without dot segments');
+    return differ(
+      'path',
+      `${location.path} ${old === undefined ? 'as sent' : `to ${old}`}`,
+      own ? 'another path' : 'the path without dot segments',
+    );
   }
 
   #keepsPath({ path, isDerived }: LoggedRequest, location: Location, here: Prediction): boolean {

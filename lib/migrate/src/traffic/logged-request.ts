@@ -22,7 +22,8 @@ export interface LoggedRequest {
 }
 
 const plain = (value: string | undefined): string | undefined => (value === '-' ? '' : value);
-const percent = (text: string): string => `%${text.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
+const percent = (text: string): string =>
+  `%${text.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 
 /** Undefined if the line has no method, path and status. */
 export function requestOf(fields: Logged): LoggedRequest | undefined {
@@ -33,12 +34,17 @@ export function requestOf(fields: Logged): LoggedRequest | undefined {
   const status = Number(fields['status']);
   if (target === '' || !/^[A-Z-]{1,20}$/.test(method) || !(status >= 100 && status < 600)) return undefined;
   const mark = target.indexOf('?');
-  const [path, query] = mark === -1 ? [target, plain(fields['args']) ?? (sent && '')] : [target.slice(0, mark), target.slice(mark + 1)];
+  const [path, query] =
+    mark === -1
+      ? [target, plain(fields['args']) ?? (sent && '')]
+      : [target.slice(0, mark), target.slice(mark + 1)];
   const answers = plain(fields['upstream_status'] ?? fields['upstream_addr']);
   const client = fields['remote_addr'] ?? '';
   return {
     method,
-    path: (sent === undefined ? path.replaceAll('%', '%25') : path).replaceAll('\\x', '%').replaceAll(/[^!-~]/g, percent),
+    path: (sent === undefined ? path.replaceAll('%', '%25') : path)
+      .replaceAll('\\x', '%')
+      .replaceAll(/[^!-~]/g, percent),
     isDerived: sent === undefined,
     query,
     host: (plain(fields['host']) || authority || undefined)?.toLowerCase().replace(/\.?(?::\d+)?$/, ''),

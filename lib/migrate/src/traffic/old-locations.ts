@@ -38,14 +38,19 @@ export class OldLocations {
     const regexHosts = new Set(own.filter(({ isRegex }) => isRegex).map(({ host }) => host));
     const all = own
       .map((one) => ({ ...one, isRegex: regexHosts.has(one.host) }))
-      .toSorted((a, b) => b.path.length - a.path.length || Number(b.pathType === 'Exact') - Number(a.pathType === 'Exact'));
+      .toSorted(
+        (a, b) =>
+          b.path.length - a.path.length || Number(b.pathType === 'Exact') - Number(a.pathType === 'Exact'),
+      );
     this.#byHost = Map.groupBy(all, ({ host }) => host);
     this.#byUpstream = Map.groupBy(all, ({ upstream }) => upstream);
     this.#patterns = patterns;
   }
 
   ofHost(host: string): readonly Location[] {
-    return this.#byHost.get(host) ?? this.#byHost.get(host.replace(/^[^.]*/, '*')) ?? this.#byHost.get('') ?? [];
+    return (
+      this.#byHost.get(host) ?? this.#byHost.get(host.replace(/^[^.]*/, '*')) ?? this.#byHost.get('') ?? []
+    );
   }
 
   ofUpstream(name: string): readonly Location[] {
@@ -56,7 +61,10 @@ export class OldLocations {
   matches({ path: own, pathType, isRegex }: Location, path: string): boolean {
     if (isRegex) return Boolean(this.#patterns.match(`(?i)^${own}`, path));
     if (pathType === 'Exact') return path === own;
-    return path.startsWith(own) && (pathType !== 'Prefix' || own.endsWith('/') || (path[own.length] ?? '/') === '/');
+    return (
+      path.startsWith(own) &&
+      (pathType !== 'Prefix' || own.endsWith('/') || (path[own.length] ?? '/') === '/')
+    );
   }
 
   /** The path that the pod got, decoded if it is rewritten; undefined if that is not known. */
@@ -65,7 +73,9 @@ export class OldLocations {
     if (rewriteTarget === undefined) return sent;
     const groups = this.#patterns.match(`(?i)${own}`, nginxPath(sent));
     if (!groups || /\$\D/.test(rewriteTarget)) return undefined;
-    const path = rewriteTarget.split('?')[0]!.replaceAll(/\$(\d)/g, (_, index: string) => groups[Number(index)] ?? '');
+    const path = rewriteTarget
+      .split('?')[0]!
+      .replaceAll(/\$(\d)/g, (_, index: string) => groups[Number(index)] ?? '');
     return path.startsWith('/') ? path : undefined;
   }
 }
@@ -73,9 +83,14 @@ export class OldLocations {
 function locationsOf({ namespace, spec, readings }: Read): Location[] {
   const outcomes = [...readings.values()][0]?.outcomes ?? [];
   const written = (name: string): string | undefined =>
-    outcomes.find(({ declared }) => declared === `nginx.ingress.kubernetes.io/${name}`)?.value.trim() || undefined;
+    outcomes.find(({ declared }) => declared === `nginx.ingress.kubernetes.io/${name}`)?.value.trim() ||
+    undefined;
   if (written('canary') === 'true') return [];
-  const hasOwnRewrite = outcomes.some(({ lines }) => lines?.some(({ text }) => /^(?:rewrite(?!.* (?:permanent|redirect);?$)|proxy_pass|try_files)\b/.test(text)));
+  const hasOwnRewrite = outcomes.some(({ lines }) =>
+    lines?.some(({ text }) =>
+      /^(?:rewrite(?!.* (?:permanent|redirect);?$)|proxy_pass|try_files)\b/.test(text),
+    ),
+  );
   return (spec.rules ?? []).flatMap(({ host, http }) =>
     (http?.paths ?? []).flatMap(({ path, pathType, backend: { service } }) => {
       if (!service) return [];

@@ -8,7 +8,8 @@ export class Patterns {
 
   /** The match and its groups; null for no match, and undefined if only PCRE can tell. */
   match(pcre: string, text: string): ReturnType<Matcher> | undefined {
-    if (!this.#compiled.has(pcre)) this.#compiled.set(pcre, matcherOf(pcre.replace(/^\(\*LIMIT_MATCH=\d+\)/, '')));
+    if (!this.#compiled.has(pcre))
+      this.#compiled.set(pcre, matcherOf(pcre.replace(/^\(\*LIMIT_MATCH=\d+\)/, '')));
     return this.#compiled.get(pcre)?.(text);
   }
 }
@@ -40,6 +41,8 @@ function linear(pcre: string): Matcher {
   const regex = RE2JS.compile(pcre);
   return (text) => {
     const matcher = regex.matcher(text);
-    return matcher.find() ? Array.from({ length: matcher.groupCount() + 1 }, (_, index) => matcher.group(index)) : null;
+    return matcher.find()
+      ? Array.from({ length: matcher.groupCount() + 1 }, (_, index) => matcher.group(index))
+      : null;
   };
 }

@@ -30,8 +30,12 @@ const FOLLOWED = new Set(['allow', 'deny', 'rules', 'closed', 'httpsRedirect', '
 /** What is the same for all requests of a route. */
 const factsOf = perObject((route: Route) => {
   const own = featuresOf(route, route.targets[0]) ?? {};
-  const [status] = route.targets.flatMap(({ to }) => (to.kind === 'status' ? to.status : to.kind === 'redirect' ? to.redirect.code : []));
-  const services = route.targets.flatMap(({ to }) => (to.kind === 'backend' ? `${to.backend.namespace}/${to.backend.service}` : []));
+  const [status] = route.targets.flatMap(({ to }) =>
+    to.kind === 'status' ? to.status : to.kind === 'redirect' ? to.redirect.code : [],
+  );
+  const services = route.targets.flatMap(({ to }) =>
+    to.kind === 'backend' ? `${to.backend.namespace}/${to.backend.service}` : [],
+  );
   const scopes = [...(own.enforced ?? []), own];
   return {
     own,
@@ -48,7 +52,11 @@ const listOf = perObject((networks: Networks) => {
   for (const network of networks) {
     const [address = '', length] = network.replace('!', '').split('/');
     const family = address.includes(':') ? 'ipv6' : 'ipv4';
-    (network.startsWith('!') ? excluded : included).addSubnet(address, Number(length ?? (family === 'ipv6' ? 128 : 32)), family);
+    (network.startsWith('!') ? excluded : included).addSubnet(
+      address,
+      Number(length ?? (family === 'ipv6' ? 128 : 32)),
+      family,
+    );
   }
   const isAll = networks.every((network) => network.startsWith('!'));
   return (address: string): boolean => {
@@ -79,7 +87,8 @@ export class Predictor {
     const run = new Run(request, host, this.#patterns);
     const answer = run.answer(scopes);
     if (run.mayLeave) return undefined;
-    const mayAnswer = run.isUnsure || hasOtherGuards || (own.cors !== undefined && request.method === 'OPTIONS');
+    const mayAnswer =
+      run.isUnsure || hasOtherGuards || (own.cors !== undefined && request.method === 'OPTIONS');
     const needsHttps = own.httpsRedirect?.when !== 'never';
     if (answer !== undefined) return { host: ofRule, status: answer, mayAnswer: run.isUnsure, needsHttps };
     run.rewrite(own.rewrites ?? [], found);
@@ -123,7 +132,11 @@ class Run {
       if (rewrite.kind === 'prefix') {
         const below = path.split(/\/+/).slice(matched.value.split('/').filter(Boolean).length + 1);
         this.newPath = [rewrite.path.replace(/\/$/, ''), ...below].join('/') || '/';
-      } else if (rewrite.kind === 'full' || this.#matches(rewrite.regex, path) || this.#matches(rewrite.regex, canonicalPath(path)))
+      } else if (
+        rewrite.kind === 'full' ||
+        this.#matches(rewrite.regex, path) ||
+        this.#matches(rewrite.regex, canonicalPath(path))
+      )
         this.#rewriteTo(rewrite.path);
     }
   }
@@ -165,7 +178,12 @@ class Run {
   #test(test: Test): boolean | undefined {
     const value = 'source' in test ? this.#request.client : this.#expand(test.text);
     if (value === undefined) return undefined;
-    const result = 'source' in test ? listOf(test.source)(value) : 'equals' in test ? value === test.equals : this.#matches(test.regex, value);
+    const result =
+      'source' in test
+        ? listOf(test.source)(value)
+        : 'equals' in test
+          ? value === test.equals
+          : this.#matches(test.regex, value);
     return result === undefined ? undefined : result !== (test.not ?? false);
   }
 
@@ -187,7 +205,16 @@ class Run {
     if (variable.from === 'group') return this.#groups[variable.index] ?? '';
     if (variable.from === 'header') return variable.name === 'host' ? this.#host : header(variable.name);
     const search = query && `?${query}`;
-    const known = { method, query, search, scheme, source: client, host: this.#host, path: this.#path, uri: search === undefined ? undefined : path + search };
+    const known = {
+      method,
+      query,
+      search,
+      scheme,
+      source: client,
+      host: this.#host,
+      path: this.#path,
+      uri: search === undefined ? undefined : path + search,
+    };
     return (known as Readonly<Record<string, string | undefined>>)[variable.from];
   }
 }

@@ -85,7 +85,10 @@ const OF_REQUEST: Readonly<Record<string, string>> = {
 
 /** A letter or digit would lengthen the name of the field before it. */
 function literal(text: string): string {
-  return text.replaceAll('%', '%%').replaceAll(/\s/g, ' ').replace(/^[A-Za-z\d]/, '%[str($&)]');
+  return text
+    .replaceAll('%', '%%')
+    .replaceAll(/\s/g, ' ')
+    .replace(/^[A-Za-z\d]/, '%[str($&)]');
 }
 
 /** Translates a text with variables such as `$remote_addr` and `$http_user_agent`. */
