@@ -27,7 +27,7 @@ function ingress(
         {
           host,
           http: {
-            paths: [{ path, pathType: path.includes('(') ? 'ImplementationSpecific' : 'Prefix', backend }],
+            paths: [{ path, pathType: /\(|admin/.test(path) ? 'ImplementationSpecific' : 'Prefix', backend }],
           },
         },
       ],
@@ -59,6 +59,8 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
           'backend-protocol': 'HTTPS',
           'limit-rps': '100',
         }),
+        ingress('a/site', 'site.test', {}),
+        ingress('a/admin', 'site.test', { 'whitelist-source-range': '10.0.0.0/8' }, { path: '/admin' }),
         ingress('a/plain', 'plain.test', {}, { tls: false }),
         // In Gateway API, a request that its host has no rule for goes on to the wildcard of any namespace.
         ingress('a/narrow', 'x.wide.test', {}, { path: '/only', tls: false }),
@@ -86,6 +88,7 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
         'GET https://portal.test/ (from 10.0.0.0)': '200 from a/web:80 (GET /)',
         'GET https://login.test/ (not signed in)': expect.stringMatching(/^302 to https:..sso.test/),
         'GET https://login.test/ (signed in)': '200 from a/web:80 (GET /)',
+        'GET https://site.test/adminx (from outside)': '403',
         'GET https://password.test/ (not signed in)': '401',
         'GET https://api.test/api/x/?q=1': '200 from a/web:80 (GET /x/?q=1)',
         'GET http://api.test/api': '308 to https://api.test/api',

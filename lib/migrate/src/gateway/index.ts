@@ -66,6 +66,7 @@ function hostsOf(all: readonly Read[], routes: Routes, gateway: Named): Omit<Hos
   );
   return {
     listeners,
+    routes: byHost([...routes.values()].flat()),
     withClientCertificates: new Set(checking.flatMap(namesOf)),
   };
 }

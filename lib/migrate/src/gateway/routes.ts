@@ -8,9 +8,10 @@ import { backendRefsOf, httpsRuleOf, ruleOf } from './rules.ts';
 
 const MOST_RULES = 16;
 
-/** The listeners and client-certificate use of each host, collected from all Ingresses because several may share a host. */
+/** The listeners, routes and client-certificate use of each host, collected from all Ingresses because several may share a host. */
 export interface Hosts {
   readonly listeners: Listeners;
+  readonly routes: ReadonlyMap<string, readonly Route[]>;
   /** `settings.ssl.hsts` */
   readonly hsts: string;
   readonly withClientCertificates: ReadonlySet<string>;
@@ -21,6 +22,7 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
   if (own[0]!.listener.portKey.startsWith('tcp'))
     return draft.leaveOut('tcp', 'add a listener for TCP and a TCPRoute');
   const host = hostName(own[0]!.host);
+  const neighbours = hosts.routes.get(host)!;
   const { plain } = hosts.listeners;
   const [secure, passthrough] = [
     hosts.listeners.secure(host, 'terminate'),
@@ -42,11 +44,17 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     if (own.length > 1 || !root) draft.leaveOut('passthrough', 'only the path / of a host is passed through');
     if (root) writePassthrough(root, start(root), passthrough);
     draft.differs('passthrough', 'all plain requests are redirected to HTTPS');
-    return write(draft, 'HTTPRoute', host, [plain], own.map(httpsRuleOf));
+    return write(
+      draft,
+      'HTTPRoute',
+      host,
+      [plain],
+      own.map((route) => httpsRuleOf(route, neighbours)),
+    );
   }
   const isRedirected = (route: Route): boolean => secure !== undefined && hasPlainRedirect(route);
   const rules = own.map((route) =>
-    ruleOf(withTlsFeatures(route, secure !== undefined, hosts.hsts), start(route)),
+    ruleOf(withTlsFeatures(route, secure !== undefined, hosts.hsts), start(route), neighbours),
   );
   if (!secure || !own.some(isRedirected))
     return write(draft, 'HTTPRoute', host, secure ? [plain, secure] : [plain], rules);
@@ -56,7 +64,7 @@ export function writeRoutes(ingress: Read, own: readonly Route[], hosts: Hosts, 
     'HTTPRoute',
     host,
     [plain],
-    own.map((route, index) => (isRedirected(route) ? httpsRuleOf(route) : rules[index]!)),
+    own.map((route, index) => (isRedirected(route) ? httpsRuleOf(route, neighbours) : rules[index]!)),
   );
 }
 

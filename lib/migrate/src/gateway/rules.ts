@@ -3,7 +3,7 @@ import type { Route } from '@haptic/routing';
 import { derivedName } from '../respell.ts';
 import { GROUP, RuleDraft } from './draft.ts';
 import { translateBackend, translateFeatures } from './features.ts';
-import { isPathPrefix, matchOf } from './matches.ts';
+import { guardsWithinSegment, isPathPrefix, matchesOf } from './matches.ts';
 
 const ACRONYMS: Readonly<Record<string, string>> = { urlRewrite: 'URLRewrite' };
 
@@ -16,9 +16,11 @@ function filtersOf(filters: RuleDraft['filters']): object {
 }
 
 /** Translates one of HAPTIC's internal routes into an HTTPRoute rule. */
-export function ruleOf(route: Route, rule: RuleDraft): object {
-  const matches = [matchOf(route)];
-  rule.hasPrefix = isPathPrefix(route.path);
+export function ruleOf(route: Route, rule: RuleDraft, neighbours: readonly Route[]): object {
+  const matches = matchesOf(route, neighbours);
+  if (route.path.partial && !guardsWithinSegment(route))
+    rule.of.differs('path', `${route.path.value} matches whole segments only`);
+  rule.hasPrefix = isPathPrefix(route.path) && matches.length === 1;
   translateFeatures(rule, route.features ?? {});
   const backendRefs = backendRefsOf(route, rule);
   if (rule.isClosed) return { matches };
@@ -31,10 +33,10 @@ export function ruleOf(route: Route, rule: RuleDraft): object {
 }
 
 /** The HTTPRoute rule that redirects a route's plain HTTP requests to HTTPS. */
-export function httpsRuleOf(route: Route): object {
+export function httpsRuleOf(route: Route, neighbours: readonly Route[]): object {
   const { status = 308, port } = route.features?.httpsRedirect ?? {};
   const requestRedirect = { scheme: 'https', ...(typeof port === 'number' && { port }), statusCode: status };
-  return { matches: [matchOf(route)], ...filtersOf({ requestRedirect }) };
+  return { matches: matchesOf(route, neighbours), ...filtersOf({ requestRedirect }) };
 }
 
 /** Of several targets, each gets a policy of its own. */

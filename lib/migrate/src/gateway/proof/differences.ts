@@ -26,7 +26,7 @@ export function describeSeen({ status, headers, pod }: Seen): string {
 
 /** @param shares Whether two Services share the requests of a route by weight, so that either may get one. */
 export function differenceOf(
-  { route, tls, host, isBeside }: Sample,
+  { route, tls, host, path, isBeside }: Sample,
   before: Seen,
   after: Seen,
   shares: (one: string, other: string) => boolean,
@@ -45,6 +45,8 @@ export function differenceOf(
     return undefined;
   if (!tls && after.status === 404 && before.headers.location?.startsWith(`https://${host}/`) && isBeside)
     return { kind: 'details', details: ['a path without a rule gets 404 and no redirect to https'] };
+  if (route.path.partial && path === `${route.path.value}x` && describeSeen(before) !== describeSeen(after))
+    return { kind: 'details', details: ['the rule matches whole segments only'] };
   if (describeSeen(before) !== describeSeen(after)) return { kind: 'answer', details: [] };
   const details = [
     ...changedHeaders('the pod', before.pod?.headers, after.pod?.headers),

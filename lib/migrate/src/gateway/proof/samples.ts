@@ -60,10 +60,12 @@ function variantsOf({ features = {}, conditions }: Route, paths: readonly string
   ];
   const welcome = { headers, ...(inside && { from: inside }), remark: remark.filter(Boolean).join(', ') };
   const origin = cors?.origins[0]?.replace(/^\*$/, 'https://a.test').replace(/\*+/, 'a') ?? 'https://a.test';
+  const everywhere = (variant: Variant): Variant[] =>
+    paths.map((path, index) => ({ ...variant, path, isBeside: index > 0 }));
   return [
-    ...paths.map((path, index) => ({ ...welcome, path, isBeside: index > 0 })),
-    ...(signsIn ? [{ ...welcome, headers: {}, remark: 'not signed in' }] : []),
-    ...(allow ? [{ headers, remark: 'from outside' }] : []),
+    ...everywhere(welcome),
+    ...(signsIn ? everywhere({ ...welcome, headers: {}, remark: 'not signed in' }) : []),
+    ...(allow ? everywhere({ headers, remark: 'from outside' }) : []),
     ...(denied ? [{ headers, from: denied, remark: `from ${denied}` }] : []),
     ...(cors ? [{ method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'PUT' } }] : []),
     ...(cors ? [{ ...welcome, headers: { ...headers, origin }, remark: `for ${origin}` }] : []),
