@@ -21,9 +21,7 @@ const pods = {
   web: await echoPort('web'),
   // Returns the first bytes of a connection.
   raw: await listening(
-    tcpServer(
-      (socket) => void socket.on('error', () => {}).once('data', (data) => socket.end(data)),
-    ) as never,
+    tcpServer((socket) => void socket.on('error', () => {}).once('data', (data) => socket.end(data))),
   ),
   hop: await listening(
     createServer(

@@ -49,7 +49,7 @@ export function migrateCommand(terminal: Terminal): Command {
     .option(
       '--controller-values <file>',
       'Helm values of ingress-nginx; may be repeated',
-      (file, earlier: string[] = []) => [...earlier, file],
+      (file, earlier?: string[]) => [...(earlier ?? []), file],
     )
     .option('--variable <name=value>', 'the value of a ${NAME} in files; may be repeated', variable)
     .option(

@@ -20,7 +20,9 @@ export function listAt(value: unknown, path: string): readonly Json[] {
 }
 
 export function textOf(value: unknown): string {
-  return typeof value === 'object' || value === undefined ? '' : String(value as string | number | boolean);
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+    ? `${value}`
+    : '';
 }
 
 export const textAt = (value: unknown, path: string): string => textOf(at(value, path));
@@ -34,7 +36,9 @@ export function textsAt(value: unknown, path: string): Record<string, string> {
 export function present(fields: Readonly<Record<string, Json | undefined>>): JsonObject {
   const hasValue = (value: Json | undefined): boolean =>
     typeof value === 'object' && value !== null ? Object.keys(value).length > 0 : Boolean(value);
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => hasValue(value))) as JsonObject;
+  return Object.fromEntries(
+    Object.entries(fields).filter((entry): entry is [string, Json] => hasValue(entry[1])),
+  );
 }
 
 export function pick(value: JsonObject, keys: readonly string[]): JsonObject {

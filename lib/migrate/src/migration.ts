@@ -121,7 +121,9 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
       summary: countsOf(ingresses),
       features: byFeature(ingresses),
       ingresses: gravestFirst(ingresses),
-      configMaps: reports.filter(({ kind }) => kind === 'ConfigMap').map(({ kind: _, ...report }) => report),
+      configMaps: reports
+        .filter(({ kind }) => kind === 'ConfigMap')
+        .map(({ kind: _kind, ...report }) => report),
       installation: reports.filter(({ kind }) => kind !== 'ConfigMap'),
       unread: inventory.unread,
       skipped: [...found.skipped, ...choice.skipped],

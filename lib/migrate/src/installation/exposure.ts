@@ -113,7 +113,7 @@ export function gatewayServiceEntries(service: KubeObject): Entry[] {
 
 function annotation(path: string, name: string, value: string): Carried {
   if (OF_TOOLS.test(name)) return unneeded('it describes the old Service');
-  if (/^prometheus\.io\//.test(name))
+  if (name.startsWith('prometheus.io/'))
     return differs('it names a port of the old pods; see monitoring.monitor');
   if (/health-?(?:probe|check)-(?:request-)?(?:path|port)$/.test(name))
     return differs(

@@ -30,7 +30,9 @@ export function blocksBy(header: string): Translator {
     if (wrong !== undefined) return lost(`${wrong} is no regular expression`);
     const packed = patterns.reduce<string[]>((all, pattern) => {
       const joined = `${all.at(-1)}|${pattern}`;
-      return all.length > 0 && joined.length <= LONGEST_REGEX ? all.with(-1, joined) : [...all, pattern];
+      return all.length > 0 && joined.length <= LONGEST_REGEX
+        ? all.with(all.length - 1, joined)
+        : [...all, pattern];
     }, []);
     const rules = packed.map((regex) => ({
       when: [{ text: [{ from: 'header', name: header } as const], regex }],
@@ -59,7 +61,7 @@ export function headersFrom(line: (name: string, value: string) => string): Tran
 /** Lines of nginx for all servers or locations. */
 export function snippet(text: string, place: 'server' | 'location'): Carried {
   const { spelling, lines, ...translated } = translateSnippet(text, place);
-  const rules = translated.rules.map(({ inherited: _, ...rule }) => rule);
+  const rules = translated.rules.map(({ inherited: _inherited, ...rule }) => rule);
   if (rules.some(({ action }) => ['rewrite', 'reroute', 'skipAuth'].includes(action.kind)))
     return lost(
       'as a rule of all routes, it could skip the checks of an Ingress; move it into the Ingresses that need it',
