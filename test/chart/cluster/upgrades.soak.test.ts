@@ -27,6 +27,13 @@ function allPairs(names: readonly string[]): readonly string[] {
   return walk;
 }
 
+/** Where the values leave a node port to the cluster, it keeps the one that the Service had. */
+function withAnyChosenPort(objects: object): object {
+  return JSON.parse(JSON.stringify(objects), (key, value: unknown) =>
+    key === 'nodePort' && value === 'chosen' ? expect.anything() : value,
+  ) as object;
+}
+
 async function prepare({ api }: ClusterAccess): Promise<void> {
   await sharedDefinitions(api);
   for (const file of await foreignDefinitions()) {
@@ -48,7 +55,7 @@ withOwnClusters((start) => {
       for (const name of names.toReversed()) {
         await release.helm('uninstall', '--ignore-not-found');
         await release.apply([profile(name)]);
-        installed.set(name, await release.objects(FOREIGN));
+        installed.set(name, withAnyChosenPort(await release.objects(FOREIGN)));
       }
 
       const walk = allPairs(names);
@@ -69,6 +76,6 @@ withOwnClusters((start) => {
           .toEqual(installed.get(name));
       }
       console.log(`${walk.length - 1} upgrades, ${replaced} of them after the deletion of a load balancer`);
-    });
+    }, 7_200_000);
   });
 });
