@@ -67,6 +67,20 @@ describe('a path', () => {
     expect(() => parseJsonPath(text)).toThrow(`is not understood ${why}: `);
   });
 
+  it.each(['0.5', '-0.5', '0.0', '-0.0', '0.125', '0.05e1', '10.5', '0', '"0.5"'])(
+    'compares with %s',
+    (literal) => {
+      const n: unknown = JSON.parse(literal);
+      const path = parseJsonPath(`$[?@.n == ${literal}].name`);
+      expect(
+        readJsonPath(path, [
+          { n: n as number, name: 'it' },
+          { n: 7, name: 'other' },
+        ]),
+      ).toEqual(['it']);
+    },
+  );
+
   it('may have hyphens in names', () => {
     const path = parseJsonPath('$.a-b[?@.c-d == "e.f-g"].h');
     expect(readJsonPath(path, { 'a-b': [{ 'c-d': 'e.f-g', h: 1 }, { h: 2 }] })).toEqual([1]);

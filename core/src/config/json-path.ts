@@ -25,11 +25,18 @@ const LIMITS: readonly (readonly [RegExp, string])[] = [
   [/\[[^\]]*\[/, 'nested brackets'],
 ];
 
-const PADDED_INDEX = new RegExp(String.raw`${QUOTED.source}|\[(-?0\d{0,8})\]`, 'g');
+const LEADING_ZERO = new RegExp(
+  String.raw`${QUOTED.source}|\[(-?0\d{0,8})\]|(?<=[=<>?(&|\s]-?)(0\.\d+(?:[eE][+-]?\d+)?)`,
+  'g',
+);
 
-/** Beyond the RFC, an index may have leading zeros. */
+/** json-p3 refuses numbers that begin with a zero: a padded index, which we accept beyond the RFC, and a fraction such as `0.5`. */
 function standard(text: string): string {
-  return text.replaceAll(PADDED_INDEX, (found, index?: string) => (index ? `[${Number(index)}]` : found));
+  return text.replaceAll(LEADING_ZERO, (found, index?: string, fraction?: string) => {
+    if (index !== undefined) return `[${Number(index)}]`;
+    if (fraction === undefined) return found;
+    return Number(fraction) === 0 ? '0' : Number(fraction).toExponential();
+  });
 }
 
 /** @throws Refused for an invalid path, or one beyond the limits. */
