@@ -4,7 +4,7 @@ import { definePlugin, refOf, z } from 'haptic/contract';
 export default definePlugin({
   name: 'no-wildcard-hosts',
   apiVersion: 1,
-  judge: 'custom',
+  validator: 'custom',
   options: z.strictObject({ allow: z.array(z.string()).default([]) }),
   setup({ name, hooks }, { allow }) {
     hooks.validate.tap(name, (candidate, findings) => {

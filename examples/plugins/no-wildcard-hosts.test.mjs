@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { askJudge, candidateOf, pluginContract } from 'haptic/testing';
+import { askValidator, candidateOf, pluginContract } from 'haptic/testing';
 import plugin from './no-wildcard-hosts.mjs';
 
 for (const { name, run } of pluginContract(plugin, { options: {} })) test(name, run);
@@ -14,13 +14,13 @@ const ingress = (host) => ({
 
 test('refuses a wildcard host', async () => {
   const candidate = candidateOf({ objects: { ingresses: [ingress('*.example')] } });
-  const { kind, findings } = await askJudge(plugin, candidate);
+  const { kind, findings } = await askValidator(plugin, candidate);
   assert.equal(kind, 'refused');
   assert.equal(findings[0].message, 'Ingress shop/web: the host *.example is not allowed');
 });
 
 test('passes a wildcard host that is allowed', async () => {
   const candidate = candidateOf({ objects: { ingresses: [ingress('*.example')] } });
-  const { kind } = await askJudge(plugin, candidate, { options: { allow: ['*.example'] } });
+  const { kind } = await askValidator(plugin, candidate, { options: { allow: ['*.example'] } });
   assert.equal(kind, 'passed');
 });
