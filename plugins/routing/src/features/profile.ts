@@ -2,6 +2,7 @@ import type { Server } from '@haptic/core/contract';
 import { digest } from '../model/digest.ts';
 import type { BackendFeatures } from './backend-model.ts';
 import type { RequestPart, Text, Variable } from './model.ts';
+import { probesNames } from './server-keywords.ts';
 
 /** `backend.features` in templates: without private keys, and with precomputed strings that a template cannot build. */
 export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
@@ -9,7 +10,7 @@ export interface ProfileFeatures extends Omit<BackendFeatures, 'tls'> {
   readonly hashFormat?: string;
   /** The accepted subjectAltNames of the server, as the argument of the converter `lua.has-name`. */
   readonly serverNames?: string;
-  /** True with subjectAltNames. HAProxy verifies only the SNI name, and takes a common name for it, so Lua must probe the server. */
+  /** Whether Lua probes each server for the names before it gets a request. */
   readonly probesNames?: boolean;
   readonly application?: FastcgiApplication;
 }
@@ -31,7 +32,7 @@ export function profileFeatures({ tls, ...features }: BackendFeatures): ProfileF
     ...(typeof balance === 'object' && { hashFormat: logFormat(balance.hash) }),
     ...(names.length > 0 && {
       serverNames: `:${names.join(':')}:`,
-      probesNames: true,
+      probesNames: probesNames({ ...features, ...(tls && { tls }) }),
     }),
     ...(protocol === 'fastcgi' && { application: applicationOf(fastcgi) }),
   };

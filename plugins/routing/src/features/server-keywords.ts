@@ -40,15 +40,25 @@ export function proxyKeyword(version: BackendFeatures['proxyProtocol']): Words {
   return version === undefined ? [] : [version === 'v1' ? 'send-proxy' : `send-proxy-${version}`];
 }
 
-/** Whether a certificate may lack the SNI name, so that HAProxy's own checks would fail. The probes for the names replace them. */
-function acceptsOtherNames({ subjectAltNames = [], sni }: BackendTls = {}): boolean {
-  return (
-    typeof sni === 'string' && subjectAltNames.some(({ kind, value }) => kind !== 'dns' || value !== sni)
-  );
+/**
+ * Whether each server gets a probe for its subjectAltNames. HAProxy verifies only the SNI name, and takes a common name for it. A server of
+ * gRPC may reset the probe, so it gets none if HAProxy's own check finds one of the names.
+ */
+export function probesNames({ protocol, tls: { subjectAltNames = [], sni } = {} }: BackendFeatures): boolean {
+  const hasSni = subjectAltNames.some(({ kind, value }) => kind === 'dns' && value === sni);
+  return subjectAltNames.length > 0 && !(protocol === 'http2' && hasSni);
 }
 
-function checkKeywords({ healthCheck, tls }: BackendFeatures, common: Words): Words {
-  if (healthCheck === undefined && !acceptsOtherNames(tls)) return common;
+/** Whether a certificate may lack the SNI name, so that HAProxy's own checks would fail. The probes for the names replace them. */
+function acceptsOtherNames(features: BackendFeatures): boolean {
+  const { subjectAltNames = [], sni } = features.tls ?? {};
+  const hasOthers = subjectAltNames.some(({ kind, value }) => kind !== 'dns' || value !== sni);
+  return typeof sni === 'string' && hasOthers && probesNames(features);
+}
+
+function checkKeywords(features: BackendFeatures, common: Words): Words {
+  const { healthCheck } = features;
+  if (healthCheck === undefined && !acceptsOtherNames(features)) return common;
   if (!healthCheck) {
     return common.filter(
       (word, at) => word !== 'check' && word !== 'observe' && common[at - 1] !== 'observe',
