@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { mergeJson, type Json, type JsonObject } from '@haptic/core/contract';
@@ -94,6 +95,9 @@ async function migrate(flags: MigrateFlags, terminal: Terminal): Promise<void> {
   using stop = stopSignal();
   const { out, output } = flags;
   if (out !== undefined) await assertUnused(out);
+  // A log makes only garbage, and V8 would answer that with an ever larger heap.
+  if (flags.accessLog !== undefined)
+    setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
   const log = createLogger({ level: flags.logLevel, destination: logLines(terminal) });
   const progress = (text?: string): void => terminal.progress?.(text);
   const migration = await planMigration({ ...flags, log, signal: stop.signal, progress }).finally(progress);

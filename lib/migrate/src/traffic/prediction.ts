@@ -1,4 +1,4 @@
-import { BlockList } from 'node:net';
+import { BlockList, SocketAddress } from 'node:net';
 import { perObject } from '@haptic/collections';
 import { Router, type Served } from '@haptic/inspect/answers';
 import { hostName } from '@haptic/ingress';
@@ -47,6 +47,9 @@ const factsOf = perObject((route: Route) => {
   };
 });
 
+/** A check of a list is slow, so each list remembers this many clients. */
+const MOST_CLIENTS = 256;
+
 const listOf = perObject((networks: Networks) => {
   const [included, excluded] = [new BlockList(), new BlockList()];
   for (const network of networks) {
@@ -59,9 +62,16 @@ const listOf = perObject((networks: Networks) => {
     );
   }
   const isAll = networks.every((network) => network.startsWith('!'));
+  const known = new Map<string, boolean>();
   return (address: string): boolean => {
-    const family = address.includes(':') ? 'ipv6' : 'ipv4';
-    return (isAll || included.check(address, family)) && !excluded.check(address, family);
+    if (!known.has(address)) {
+      if (known.size >= MOST_CLIENTS) known.clear();
+      const client = new SocketAddress({ address, family: address.includes(':') ? 'ipv6' : 'ipv4' });
+      // The key is a copy: the address is a part of a piece of the file, and would keep all of it.
+      known.set(client.address, (isAll || included.check(client)) && !excluded.check(client));
+      return known.get(client.address)!;
+    }
+    return known.get(address)!;
   };
 });
 
