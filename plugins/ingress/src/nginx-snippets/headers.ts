@@ -1,5 +1,6 @@
 import type { HeaderEdit } from '@haptic/routing';
 import { Untranslatable, type Remark } from './needs.ts';
+import type { Directive } from './parse.ts';
 import {
   argumentsOf,
   isServerLevel,
@@ -46,6 +47,14 @@ function edit(
   headers: readonly (readonly string[])[],
   { inherited, ...flags }: Flags = {},
 ): Remark | void {
+  if (
+    flags.early &&
+    headers.some(([name = '', value = '']) => /^upgrade$/i.test(name) && value.trim() === '')
+  )
+    throw new Untranslatable(
+      'needs the rule "respond 403 if $http_upgrade ~ ." to forbid WebSockets',
+      headers.length > 1 ? 'closes' : 'weakens',
+    );
   const wanted = headers.filter(([name = '']) => !FRAMING.test(name));
   if (wanted.length === 0) return { unneeded: 'HAProxy frames messages and passes WebSockets by itself' };
   try {
@@ -119,6 +128,15 @@ const hide: Translator = (directive, scope) => {
   scope.phases.headers.unshift(...hidden.headers);
   return remark;
 };
+
+const PROTECTING_HEADERS =
+  /content-security-policy|x-frame-options|strict-transport-security|x-content-type-options|cross-origin-/i;
+
+/** Whether a directive hides a header of responses, or sets one that protects browsers. */
+export function protectsResponse({ name, text }: Directive): boolean {
+  if (!Object.hasOwn(responseHeaderTranslators, name)) return false;
+  return /clear|hide/.test(name) || PROTECTING_HEADERS.test(text);
+}
 
 export const requestHeaderTranslators: Readonly<Record<string, Translator>> = {
   more_set_input_headers: moreSet('request'),

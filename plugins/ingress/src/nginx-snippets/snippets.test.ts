@@ -76,6 +76,10 @@ test.each([
   ['set_real_ip_from 10.1.0.0/16; deny 10.0.0.1;', false],
   ['if ($geoip_country_code = XX) { add_header A b; }', false],
   ['map $a $b { default 1; }', false],
+  ['more_set_headers -t text/html "X-Frame-Options: DENY";', true],
+  ['if ($geoip_country_code = XX) { add_header Content-Security-Policy b; }', true],
+  ['more_clear_headers X-Debug-*;', true],
+  ['more_clear_input_headers Upgrade;', true],
   [
     'access_by_lua_block { if ngx.var.a ~= "" then ngx.header["Set-Cookie"] = "s_1=" .. ngx.var.a .. ngx.var.auth_cookie:match("(; .*)") end }',
     false,

@@ -3,7 +3,7 @@ import type { HostRule } from '../annotations/model.ts';
 import { accessTranslators } from './access.ts';
 import { effectOf, leftOut } from './directives.ts';
 import { flowTranslators, isChainedRewrite, respond } from './flow.ts';
-import { requestHeaderTranslators, responseHeaderTranslators } from './headers.ts';
+import { protectsResponse, requestHeaderTranslators, responseHeaderTranslators } from './headers.ts';
 import type { SnippetLine } from './line.ts';
 import { byPrecedence, hidesRegexes, locationTest, longerPrefixes } from './locations.ts';
 import { Untranslatable, type Loss, type Remark } from './needs.ts';
@@ -139,7 +139,8 @@ export class Walk {
       else this.#set(directive, 'unneeded', remark.unneeded);
     } catch (error) {
       if (!(error instanceof Untranslatable)) throw error;
-      this.#set(directive, 'unsupported', error.message, error.loss);
+      const weakens = error.loss === 'harmless' && flattened([directive]).some(protectsResponse);
+      this.#set(directive, 'unsupported', error.message, weakens ? 'weakens' : error.loss);
       for (const inner of flattened(directive.block ?? []))
         this.#set(inner, 'unsupported', `belongs to line ${directive.line}`);
     }
