@@ -169,7 +169,13 @@ spec:
                         - v2-ssl
                         - v2-ssl-cn
                     balance:
-                      x-kubernetes-preserve-unknown-fields: true
+                      type: string
+                      description: How a server is chosen.
+                      enum:
+                        - roundrobin
+                        - leastconn
+                        - random
+                        - first
                     cookie:
                       type: object
                       properties:
@@ -364,6 +370,8 @@ spec:
                       type: string
                       maxLength: 12000
                       pattern: ^[^\p{Cs}]*$
+                    balanceBy:
+                      x-kubernetes-preserve-unknown-fields: true
                 clients:
                   type: object
                   description: How a Gateway treats connections of clients.

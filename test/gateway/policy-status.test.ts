@@ -33,6 +33,7 @@ interface Ancestor {
 
 test.each<[string, object, string, KubeObject[]?]>([
   ['a rule', { ...on('HTTPRoute', 'app', 'first'), hsts: 'a' }, 'Gateway'],
+  ['a balance by hash', { ...app, backend: { balanceBy: { hash: [{ from: 'path' }] } } }, 'Gateway'],
   ['a missing route', { ...on('HTTPRoute', 'gone'), hsts: 'a' }, 'HTTPRoute TargetNotFound'],
   ['a missing rule', { ...on('HTTPRoute', 'app', 'frist'), hsts: 'a' }, 'HTTPRoute TargetNotFound'],
   ['a missing listener', { ...on('Gateway', 'main', 'l9'), hsts: 'a' }, 'Gateway TargetNotFound'],

@@ -78,8 +78,14 @@ export function translateBackend(rule: RuleDraft, backend: BackendRef): void {
     ([name, value]) =>
       value !== undefined && !OF_BACKENDS[name as keyof BackendFeatures]?.(rule, value as never, backend),
   );
-  if (rest.length > 0)
-    rule.policy['backend'] = asWritten(backendFeaturesSchema, Object.fromEntries(rest), backend.namespace);
+  if (rest.length === 0) return;
+  const { balance, ...written } = asWritten(
+    backendFeaturesSchema,
+    Object.fromEntries(rest),
+    backend.namespace,
+  ) as BackendFeatures;
+  const isByName = typeof balance === 'string' && !balance.startsWith('uri');
+  rule.policy['backend'] = { ...written, ...(balance && { [isByName ? 'balance' : 'balanceBy']: balance }) };
 }
 
 function backendTls(rule: RuleDraft, tls: BackendTls, { namespace, service }: BackendRef): boolean {

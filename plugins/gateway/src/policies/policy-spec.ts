@@ -61,6 +61,9 @@ const basicAuth = z.strictObject({
 
 /** Without what the operator grants to single Ingresses, and without keys, which belong into the Gateway's `tls.backend`. */
 const backend = backendFeaturesSchema.omit({ tcp: true, fastcgiSection: true }).extend({
+  // Two fields, so that an API server can check the names of algorithms.
+  balance: optional(z.enum(['roundrobin', 'leastconn', 'random', 'first']), 'How a server is chosen.'),
+  balanceBy: backendFeaturesSchema.shape.balance,
   tls: backendFeaturesSchema.shape.tls.unwrap().omit({ clientCertificate: true }).optional(),
 });
 

@@ -50,7 +50,8 @@ export function resolvePolicy(object: KubeObject, services: Services, lookups: L
     backend: ofBackend = {},
     ...own
   } = spec;
-  const backend = ofBackend as BackendFeatures;
+  const { balanceBy, ...others } = ofBackend as { readonly balanceBy?: BackendFeatures['balance'] };
+  const backend: BackendFeatures = { ...others, ...(balanceBy && { balance: balanceBy }) };
   const isShared = targetRefs.some(({ kind }) => isForListeners(kind));
   const features: Record<string, unknown> = { ...extensions };
   const missing: (readonly [string, Fault])[] = [];
