@@ -452,6 +452,7 @@ validationTests:
   gateway-guards:
     description: The guards of policies for a listener and for a rule refuse requests.
     requires: [gateways, httproutes, haproxyroutepolicies]
+    buildsOn: gateway-routes
     needs: { frontend: frontend-bind- }
     settings:
       gateway: { controllerName: example.test/controller, addresses: [''], services: { enabled: false } }
@@ -501,6 +502,7 @@ validationTests:
           ports: [{ port: 8080 }]
           endpoints: [{ addresses: [10.0.0.1] }]
     assertions:
+      - { type: haproxy_valid }
       - { type: routes, request: { bind: ':64080', host: office.test, path: / }, expect: { served: false } }
       - { type: routes, request: { bind: ':64080', host: shop.test, path: /admin }, expect: { served: false } }
       - { type: routes, request: { bind: ':64080', host: office.test, path: /admin, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: false } }
