@@ -75,6 +75,7 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
     );
     expect(found.toSorted()).toEqual([
       'api: GET http://api.test/apix: a path without a rule gets 404 and no redirect to https',
+      'api: GET https://api.test/apix: the client gets no strict-transport-security',
       'narrow: GET http://x.wide.test/onlyx got 404, and gets 200 from b/web:80 (GET /onlyx)',
       'narrow: in Gateway API: x.wide.test has no certificate, so https is not served',
       'plain: in Gateway API: plain.test has no certificate, so https is not served',
