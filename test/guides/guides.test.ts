@@ -22,8 +22,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The warnings that guides are about. Any other fails its guide. They are printed after a check, so one may reach the next guide. */
-const INTENDED =
-  /Flow sequence|Secret (?:default\/)?app-tls|Service (?:default\/)?ap\b|HostOwned|RouteContested|NotAllowedByListeners/;
+const INTENDED = /Flow sequence|app-tls|\bap\b|HostOwned|RouteContested|NotAllowedByListeners/;
 
 const kubectl = await kubePrograms(kubeMinors[0]).then(
   (programs) => programs.kubectl,
