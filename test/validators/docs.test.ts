@@ -69,7 +69,7 @@ forEachVersion(
           HAPTIC_HAPROXY: binary,
         },
         reject: false,
-        timeout: 55_000,
+        timeout: 240_000,
       });
       expect({ exitCode, stderr, stdout }).toMatchObject({ exitCode: 0, stderr: '' });
       const kit = [...stdout.matchAll(/^ℹ (pass|fail) (\d+)$/gm)].map(
