@@ -31,7 +31,7 @@ async function rowOf(haproxy: string): Promise<readonly string[]> {
   const results = profiles.flatMap(({ core, extended }) => [core, extended]);
   const named = (list: 'failedTests' | 'skippedTests'): string =>
     [...new Set(results.flatMap((result) => result[list] ?? []))].join(', ') || '0';
-  return [`[${haproxy}](${link(haproxy)})`, ...passed, named('failedTests'), named('skippedTests')];
+  return [`[${haproxy}](../${link(haproxy)})`, ...passed, named('failedTests'), named('skippedTests')];
 }
 
 /** docs/reference/gateway.md with the table of the stored reports. */
