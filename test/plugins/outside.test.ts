@@ -19,7 +19,7 @@ async function authorsFolder(): Promise<string> {
 }
 
 beforeAll(async () => {
-  await execa(join(modules, '.bin/tsc'), ['-b', 'core/tsconfig.released.json'], {
+  await execa(join(modules, '.bin/tsc'), ['-b', 'cli'], {
     cwd: root,
     timeout: BUILD_MS,
   });
