@@ -26,7 +26,14 @@ test('has the sources of the package and nothing else, the same each time', asyn
     'tsconfig.base.json',
     'tsconfig.json',
   ]);
-  expect(await readdir(join(folder, 'tools'))).toEqual(['cache', 'debian', 'haproxy', 'kube', 'package']);
+  expect(await readdir(join(folder, 'tools'))).toEqual([
+    'cache',
+    'debian',
+    'haproxy',
+    'kube',
+    'package',
+    'site',
+  ]);
   const files = await readdir(folder, { recursive: true });
   expect(files.filter((path) => /node_modules|\.test\.ts$/.test(path))).toEqual([]);
   expect((await stat(join(folder, 'package.json'))).mtimeMs).toBe(0);
