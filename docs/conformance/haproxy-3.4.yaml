@@ -1,5 +1,5 @@
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-25T07:06:39Z"
+date: "2026-12-26T07:31:01Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
@@ -8,7 +8,7 @@ implementation:
   organization: haproxy-haptic
   project: haptic
   url: https://github.com/haproxy-haptic/haptic
-  version: v0.3.0
+  version: v0.4.0
 kind: ConformanceReport
 mode: default
 profiles:
