@@ -145,7 +145,7 @@ describe('where the live state is refused as well', () => {
   });
 });
 
-it('a deletion is judged for its warnings and takes effect whatever they are', async () => {
+it('a deletion gets its warnings and is always allowed', async () => {
   await using harness = await start();
   harness.judge = refusing;
   const deletion = { watch: 'ingresses', delete: { namespace: 'ns', name: 'one' } };

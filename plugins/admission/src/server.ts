@@ -30,7 +30,7 @@ const DURATION: MetricDefinition = {
 /** Room for the old and the new object, each up to etcd's size limit, plus the rest of the AdmissionReview. */
 const BODY_LIMIT = 8 * 1024 * 1024;
 
-/** Time limit for receiving a request. An API server gives up after the webhook's ten seconds, so a slower client is not one. */
+/** Time limit for receiving a request. An API server sends its request at once, so a slower client is not one. */
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /** `POST /validate` for API servers, over TLS. */
