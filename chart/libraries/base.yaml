@@ -457,8 +457,8 @@ templateSnippets:
       {# Headers with this prefix steer HAPTIC's own frontends. #}
           http-request del-header x-haptic- -m beg
           {# A further proxy would remove the headers that Connection names, also those that HAProxy sets. #}
-          http-request set-header Connection upgrade if { req.hdr(connection) -m str -i upgrade }
-          http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
+          http-request set-header Connection upgrade if { req.hdr(connection),set-var(txn.hop_name) -m str -i upgrade }
+          http-request del-header Connection if { var(txn.hop_name) -m found } !{ req.hdr(connection) -m str upgrade }
 
   # Addresses in X-Forwarded-For are read from the last one on. HAProxy adds the client's address again when it forwards the request.
   # txn.arrived keeps the headers of a request with forwarding headers, because later rules replace these.

@@ -487,7 +487,21 @@ files:
         end
       end
 
-      local HEADER_LINE = "([^:]*):[^\n]*\n"
+      -- Header lines without those whose names are keys of `dropped`. A pattern would take time for each byte of a session's cookie.
+      local find, sub = string.find, string.sub
+      local function without_lines(text, dropped)
+        local kept, from, at, colon = "", 1, 1, find(text, ":", 1, true)
+        while colon do
+          local after = find(text, "\n", colon, true) + 1
+          if dropped[sub(text, at, colon - 1)] then
+            kept, from = kept .. sub(text, from, at - 1), after
+          end
+          at, colon = after, find(text, ":", after, true)
+        end
+        return kept .. sub(text, from, at - 1)
+      end
+
+      local STEERING = setmetatable({}, { __index = function(_, name) return F.starts(name, "x-haptic-") end })
 
       -- A function that takes the headers of a request as HAProxy prints them, and returns the lines that a call may pass on, without those
       -- of `names`. That is far cheaper than an edit for each header.
@@ -499,10 +513,9 @@ files:
         for _, name in ipairs(names) do
           dropped[name] = ""
         end
-        local function without_steering(name) return F.starts(name, "x-haptic-") and "" end
         return function(text)
-          local lines = text:sub(1, -3):gsub(HEADER_LINE, dropped)
-          return lines:find("x-haptic-", 1, true) and lines:gsub(HEADER_LINE, without_steering) or lines
+          local lines = without_lines(text, dropped)
+          return find(lines, "x-haptic-", 1, true) and without_lines(lines, STEERING) or lines
         end
       end
 
@@ -535,7 +548,7 @@ files:
         body = body or ""
         if body ~= "" or method ~= "GET" then headers["content-length"] = "content-length: " .. #body .. "\r\n" end
         local lines = { method, " ", F.uri(F.expand(r, to.uri)), " HTTP/1.1\r\nhost: ", F.header_value(host or F.expand(r, to.host)), "\r\n" }
-        lines[#lines + 1] = given and next(replaced) and given:gsub(HEADER_LINE, replaced) or given
+        lines[#lines + 1] = given and next(replaced) and without_lines(given, replaced) or given
         for _, text in pairs(headers) do
           lines[#lines + 1] = text
         end

@@ -10,6 +10,7 @@ import { until } from '../../test/haproxy/until.ts';
 import { rsaPair } from '../../test/routing/tls-secrets.ts';
 import { haproxyBinary } from '../haproxy/index.ts';
 import { middleOf, type BenchResult } from './bench.ts';
+import { startFloor } from './requests/floor.ts';
 import { startHaptic } from './requests/haptic.ts';
 import { startHandWritten, startNginx, startSameWork, startTraefik } from './requests/peers.ts';
 import { browserHeaders, shapes, type Proxy, type Shape } from './requests/shapes.ts';
@@ -24,6 +25,7 @@ const proxies = {
   HAPTIC: startHaptic,
   [BY_HAND]: startHandWritten,
   [SAME_WORK]: startSameWork,
+  ...(VERSION === '3.4' && { 'HAProxy, values in maps': startFloor }),
   nginx: startNginx,
   Traefik: startTraefik,
 };

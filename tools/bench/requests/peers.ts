@@ -11,7 +11,7 @@ import { shapes, type Proxy, type Setup } from './shapes.ts';
 type Ports = Proxy['ports'];
 
 /** Starts a proxy in a folder with its files and `site.pem`, which has the certificate and its key. */
-async function startPeer(
+export async function startPeer(
   { certificate }: Setup,
   configure: (dir: string, ports: Ports) => { files: Record<string, string>; command: [string, ...string[]] },
 ): Promise<Proxy> {
@@ -26,8 +26,17 @@ async function startPeer(
   return { ports, pids: async () => [pid, ...processesWhere(isChild).map((line) => Number.parseInt(line))] };
 }
 
+/** The headers of nginx's CORS, beyond the two that the plainest rules send. */
+export const CORS_HEADERS = {
+  Vary: 'Origin',
+  'Access-Control-Allow-Methods': 'GET, PUT, POST, DELETE, PATCH, OPTIONS',
+  'Access-Control-Allow-Headers':
+    'DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization',
+  'Access-Control-Max-Age': '1728000',
+};
+
 /** What HAPTIC does beyond the plainest rules, each in the cheapest form for one known route. */
-const SAME_WORK = {
+export const SAME_WORK = {
   global: 'global\n  expose-experimental-directives',
   frontend: `http-request del-header x-haptic- -m beg
   http-request del-header Connection if !{ req.hdr(connection) -m str upgrade }
@@ -42,13 +51,12 @@ const SAME_WORK = {
   http-request set-header X-Scheme %[ssl_fc,iif(https,http)]
   http-request set-header X-Forwarded-Host %[req.fhdr(host)]
   http-request set-header X-Forwarded-Port %[ssl_fc,iif(443,80)]`,
-  cors: `http-response add-header Vary Origin
-  http-response set-header Access-Control-Allow-Methods "GET, PUT, POST, DELETE, PATCH, OPTIONS"
-  http-response set-header Access-Control-Allow-Headers DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization
-  http-response set-header Access-Control-Max-Age 1728000`,
+  cors: Object.entries(CORS_HEADERS)
+    .map(([name, value]) => `http-response set-header ${name} "${value}"`)
+    .join('\n'),
 };
 
-/** Hand-written rules that also normalise the target and set the same headers as HAPTIC: the floor for its cost. */
+/** Hand-written rules that also normalise the target and set the same headers as HAPTIC. */
 export function startSameWork(setup: Setup): Promise<Proxy> {
   return startHandWritten(setup, SAME_WORK);
 }
