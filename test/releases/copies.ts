@@ -8,6 +8,7 @@ import { releases } from './index.ts';
 export interface Entry {
   readonly template?: string;
   readonly internal?: boolean;
+  readonly formerly?: readonly string[];
 }
 
 type Entries = Readonly<Record<string, Entry>>;
@@ -53,8 +54,14 @@ export interface Copy {
   readonly hasFrontend: boolean;
 }
 
+/** The entries that an operator may copy without naming their digest. */
+function openEntriesOf(libraries: Libraries, kind: string): Entries {
+  return Object.fromEntries(Object.entries(entriesOf(libraries, kind)).filter(([, one]) => !one.internal));
+}
+
 function together(release: string, libraries: Libraries): readonly Copy[] {
-  const [templateSnippets, files] = [entriesOf(libraries, 'templateSnippets'), entriesOf(libraries, 'files')];
+  const templateSnippets = openEntriesOf(libraries, 'templateSnippets');
+  const files = openEntriesOf(libraries, 'files');
   const haproxyConfig = libraries['base']!.haproxyConfig!;
   const libraryRefs = Object.keys(libraries)
     .filter((name) => !name.startsWith('annotations-haproxy'))
@@ -91,7 +98,7 @@ export const singleCopies: readonly Copy[] = (() => {
   const singles = (release: string, libraries: Libraries): Copy[] => {
     const haproxyConfig = libraries['base']!.haproxyConfig!;
     const named = ['templateSnippets', 'files'].flatMap((kind) =>
-      Object.entries(entriesOf(libraries, kind)).map(
+      Object.entries(openEntriesOf(libraries, kind)).map(
         ([name, entry]) => [name, entry, { [kind]: { [name]: entry } }] as const,
       ),
     );
