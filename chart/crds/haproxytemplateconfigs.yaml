@@ -72,6 +72,13 @@ spec:
                       internal:
                         type: boolean
                         description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      formerly:
+                        type: array
+                        description: "In a library: the digests of an internal entry's texts in earlier releases. An unchanged copy of such a text gives way to the present one."
+                        maxItems: 256
+                        items:
+                          type: string
+                          minLength: 1
                       replaces:
                         type: string
                         description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."
@@ -124,6 +131,13 @@ spec:
                       internal:
                         type: boolean
                         description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      formerly:
+                        type: array
+                        description: "In a library: the digests of an internal entry's texts in earlier releases. An unchanged copy of such a text gives way to the present one."
+                        maxItems: 256
+                        items:
+                          type: string
+                          minLength: 1
                       replaces:
                         type: string
                         description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."
@@ -149,6 +163,13 @@ spec:
                       internal:
                         type: boolean
                         description: "In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`."
+                      formerly:
+                        type: array
+                        description: "In a library: the digests of an internal entry's texts in earlier releases. An unchanged copy of such a text gives way to the present one."
+                        maxItems: 256
+                        items:
+                          type: string
+                          minLength: 1
                       replaces:
                         type: string
                         description: "In the config: the digest of the library's entry that this one replaces. The configuration is refused when that entry changes."

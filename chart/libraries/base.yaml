@@ -453,6 +453,7 @@ templateSnippets:
 
   base-client-headers:
     internal: true
+    formerly: ['708686a7e258']
     template: |
       {# Headers with this prefix steer HAPTIC's own frontends. #}
           http-request del-header x-haptic- -m beg

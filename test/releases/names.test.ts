@@ -1,10 +1,14 @@
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { mapContent } from '../../core/src/config/content-schema.ts';
+import { entryDigest } from '../../core/src/config/replacing.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { entriesOf, present, releasedLibraries } from './copies.ts';
+import { entriesOf, present, releasedLibraries, type Entry } from './copies.ts';
 import { ALL_PARTS, rightAnswers, Trial } from './trial.ts';
 
+const sha256 = (text: string): string => hash('sha256', text);
 const KINDS = ['templateSnippets', 'files', 'maps'];
 const [first, last] = [releasedLibraries.get('first')!, [...releasedLibraries.values()].at(-1)!];
 const manual = readFileSync(join(import.meta.dirname, '../../docs/extend/overrides.md'), 'utf8');
@@ -28,6 +32,19 @@ test.for(KINDS)('each released name of %s is there, and is not internal', (kind)
     ([name, { internal }]) => !internal && (now[name] === undefined || now[name].internal),
   );
   expect(lost.map(([name]) => name)).toEqual([]);
+});
+
+test.for(KINDS)('each internal entry of %s lists the texts that it had in releases', (kind) => {
+  const digestOf = (entry: Entry): string =>
+    entryDigest(kind === 'maps' ? mapContent.parse(entry) : entry, sha256);
+  const missing = Object.entries(entriesOf(present, kind)).flatMap(([name, entry]) =>
+    [...releasedLibraries.values()]
+      .flatMap((libraries) => entriesOf(libraries, kind)[name] ?? [])
+      .map(digestOf)
+      .filter((digest) => entry.internal && ![digestOf(entry), ...(entry.formerly ?? [])].includes(digest))
+      .map((digest) => `${name} needs formerly: ['${digest}']`),
+  );
+  expect(missing).toEqual([]);
 });
 
 test('the libraries reserve the names of the first release, and no others', () => {
@@ -82,7 +99,7 @@ forEachVersion((haproxy) => {
   });
 
   test('a config with a main template of its own loads if it leaves out the released tests', async () => {
-    const { _global, ...tests } = entriesOf(last, 'validationTests');
+    const { _global, ...tests } = entriesOf(releasedLibraries.get('0.3.2')!, 'validationTests');
     const template = '{% section "global" %}\nglobal\n{% endsection %}\n';
     const config = { haproxyConfig: { template }, controller: { skipTests: Object.keys(tests) } };
     const { failures } = await trial.validate({ config });

@@ -19,6 +19,13 @@ const internal = z
     'In a library: true if later releases may change or remove the entry. An entry of the config replaces it only with `replaces`.',
   );
 
+const formerly = z
+  .array(z.string().min(1))
+  .exactOptional()
+  .describe(
+    "In a library: the digests of an internal entry's texts in earlier releases. An unchanged copy of such a text gives way to the present one.",
+  );
+
 const replaces = z
   .string()
   .min(1)
@@ -29,7 +36,7 @@ const replaces = z
 
 export const haproxyConfig = z.strictObject({ template });
 export const templateContent = z.strictObject({ template, requires });
-export const snippetContent = z.strictObject({ template, requires, internal, replaces });
+export const snippetContent = z.strictObject({ template, requires, internal, formerly, replaces });
 export const fileContent = z.strictObject({
   ...snippetContent.shape,
   reloadOnChange: z
@@ -52,5 +59,6 @@ export const mapContent = z.strictObject({
   secret: z.boolean().default(false).describe('True if the entries are never shown, logged or published.'),
   requires,
   internal,
+  formerly,
   replaces,
 });

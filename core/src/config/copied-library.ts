@@ -3,7 +3,7 @@ import { mergeJson } from '../contract/merge-json.ts';
 import type { Hash } from './digest.ts';
 import { overrideOf, type MergeReport } from './merge-named.ts';
 import type { ParsedSource } from './parse-source.ts';
-import { checkReplacing, hasSameText, REPLACEABLE, type Entry } from './replacing.ts';
+import { checkReplacing, hasSameText, REPLACEABLE, withoutFormerTexts, type Entry } from './replacing.ts';
 import type { ParsedContent } from './source-schema.ts';
 
 // An operator's copy of a whole library keeps the text of its release, while the other libraries move on and rely on what
@@ -54,14 +54,15 @@ function reportOverrides(copy: ParsedSource, original: ParsedSource, { overrides
  * the name stays as it is.
  */
 export function completeCopy(
-  copy: ParsedSource,
+  written: ParsedSource,
   original: ParsedSource,
   hash: Hash,
   report: MergeReport,
 ): ParsedSource {
-  const [known, own] = [new Set(namesOf(original)), new Set(namesOf(copy))];
+  const [known, own] = [new Set(namesOf(original)), new Set(namesOf(written))];
   if (!mostOf([...own], (name) => known.has(name)) && !mostOf([...known], (name) => own.has(name)))
-    return copy;
+    return written;
+  const copy = withoutFormerTexts(written, [original], hash);
   checkReplacing(copy, [original], { hash }, report.problems);
   reportOverrides(copy, original, report);
   const gained = new Map(REPLACEABLE.map((kind) => [kind as unknown, gainedBy(original, copy, kind)]));

@@ -14,7 +14,7 @@ import { checkReferences, checkSkippedTests } from './check-references.ts';
 import { deepFreeze } from '../tools/deep-freeze.ts';
 import { digestOf, type Hash } from './digest.ts';
 import { completeCopy } from './copied-library.ts';
-import { checkReplacing } from './replacing.ts';
+import { checkReplacing, withoutFormerTexts } from './replacing.ts';
 import { givesWay, yieldNames } from './yield-names.ts';
 import { mergeNamed, overrideOf, type MergeReport, twice, nullRecord } from './merge-named.ts';
 import { mergeTests, withoutBaselessTests } from './merge-tests.ts';
@@ -69,14 +69,16 @@ function mergedSource({ source: { kind, name }, content }: ParsedSource): Merged
 export function mergeSources(set: ConfigSet, owned: readonly OwnedKey[], hash: Hash): MergedConfig {
   checkOrder(set.sources);
   const report: MergeReport = { problems: [], overrides: [] };
-  const written = parseAll(set.sources, owned).map((parsed) => {
+  const completed = parseAll(set.sources, owned).map((parsed) => {
     const { original } = parsed.source;
     return original === undefined ? parsed : completeCopy(parsed, parseSource(original, owned), hash, report);
   });
+  const libraries = completed.slice(0, -1);
+  const written = [...libraries, withoutFormerTexts(completed.at(-1)!, libraries, hash)];
   const { sources, yielded } = yieldNames(withoutBaselessTests(written), hash);
   const config = sources.at(-1)!;
   const isOwn = (kind: string, name: string) => yielded.some((one) => one.kind === kind && one.name === name);
-  checkReplacing(config, written.slice(0, -1), { hash, isOwn }, report.problems);
+  checkReplacing(config, libraries, { hash, isOwn }, report.problems);
   const haproxyConfig = mergeMainTemplate(sources, report);
   const controller = config.controller!;
   const watchedResources = mergeWatches(sources, controller.debounce, report);

@@ -16,7 +16,7 @@ const shipped = {
     first: { template: 'load {{ path("file", "a.lua") }} {% include "later" %}' },
     later: { template: 'later' },
     'section-a': { template: 'a' },
-    step: { template: STEP, internal: true },
+    step: { template: STEP, internal: true, formerly: [digest('released')] },
   },
   files: { 'a.lua': { template: 'Map.new("maps/marks.map") register("marks")' } },
   maps: { marks: { match: 'str', internal: true } },
@@ -52,6 +52,11 @@ describe('an override of an internal entry', () => {
     expect(refused).toThrow(reason);
     expect(refused).toThrow(`replaces: "${digest(STEP)}"`);
     expect(refused).toThrow(/-http-request deny if three\n *\+http-request deny if two/);
+  });
+
+  it('gives way to the present text if it is an unchanged copy of an earlier one', () => {
+    const config = merge([base], snippet('step', 'released'));
+    expect([config.templateSnippets['step']!.template, config.overrides]).toEqual([STEP, []]);
   });
 
   it('is refused if the library has removed the entry', () => {
@@ -156,6 +161,11 @@ describe('a copy of a whole library', () => {
     expect(() => merge([copyWith({ ...shipped, ...snippet('step', 'older') })])).toThrow(
       'this entry is internal',
     );
+  });
+
+  it('gets the present text of an internal entry that it has not changed', () => {
+    const config = merge([copyWith({ ...older, ...snippet('step', 'released', { internal: true }) })]);
+    expect(config.templateSnippets['step']!.template).toBe(STEP);
   });
 
   it('stays as it is if it only shares the name', () => {

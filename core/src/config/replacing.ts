@@ -15,7 +15,8 @@ export interface Entry extends Replaceable {
 const DIGEST_LENGTH = 12;
 const MOST_LINES = 80;
 
-function textOf({ template, internal: _internal, replaces: _replaces, ...rest }: Entry): string {
+function textOf(entry: Entry): string {
+  const { template, internal: _internal, formerly: _formerly, replaces: _replaces, ...rest } = entry;
   return template ?? canonicalJson(rest);
 }
 
@@ -57,6 +58,22 @@ function problemOf(own: Entry, original: Entry, library: string, hash: Hash): st
       ? `this entry is internal to ${library}, so a release may change it. To replace it, set`
       : `${library} has changed the text that this entry replaces. Take over the change and set`;
   return `${what} \`replaces: "${digest}"\`, or remove the entry; ${difference(own, original)}`;
+}
+
+/** Removes the entries that are unchanged copies of an earlier text of an internal entry. Their author has never meant to replace it. */
+export function withoutFormerTexts(
+  own: ParsedSource,
+  libraries: readonly ParsedSource[],
+  hash: Hash,
+): ParsedSource {
+  const kinds = REPLACEABLE.map((kind) => {
+    const isFormer = (name: string, entry: Entry): boolean =>
+      entry.replaces === undefined &&
+      libraries.some(({ content }) => content[kind][name]?.formerly?.includes(entryDigest(entry, hash)));
+    const kept = Object.entries<Entry>(own.content[kind]).filter(([name, entry]) => !isFormer(name, entry));
+    return [kind, Object.fromEntries(kept)];
+  });
+  return { ...own, content: { ...own.content, ...(Object.fromEntries(kinds) as object) } };
 }
 
 /** Checks that the entries of `own` name the present text of the internal entries that they replace. `isOwn` ones replace nothing. */

@@ -51,6 +51,8 @@ export interface Origin {
 export interface Replaceable {
   /** True if later releases of its library may change or remove the entry. */
   readonly internal?: boolean;
+  /** The digests of an internal entry's texts in earlier releases. */
+  readonly formerly?: readonly string[];
   /** The digest of the library's entry that this one replaces. */
   readonly replaces?: string;
 }
