@@ -19,6 +19,7 @@ import { seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { script } from './start-validator.ts';
+import { serverIngress, type ServerOptions } from './server-ingress.ts';
 
 /** Ports and sockets are each pod's own; a check needs any. */
 const TEMPLATE = `{% section "global" %}
@@ -54,23 +55,9 @@ frontend http from base
 {% endfor %}
 `;
 
-interface IngressOptions {
-  /** Of its server. */
-  readonly keywords?: readonly string[];
-  /** A header of every answer, whose place in the files names no object; HAProxy takes no `refuse`, the template no `fail`. */
-  readonly note?: string;
-}
-
 /** One whose name is also the host that it serves. */
-export function ingress(
-  name: string,
-  port: number,
-  { keywords = [], note }: IngressOptions = {},
-): KubeObject {
-  const server = { name: 's', address: '127.0.0.1', port, state: 'ready', keywords, guid: `srv:${name}:s` };
-  const metadata = { namespace: 'shop', name, uid: name };
-  const spec = { servers: [server], ...(note !== undefined && { note }) };
-  return { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec };
+export function ingress(name: string, port: number, options: ServerOptions = {}): KubeObject {
+  return serverIngress(name, { ...options, port });
 }
 
 export interface Gate {

@@ -44,18 +44,7 @@ frontend http from base
 {% endfor %}
 `;
 
-export function ingress(
-  name: string,
-  {
-    namespace = 'shop',
-    port = 8080,
-    keywords = [],
-  }: { readonly namespace?: string; readonly port?: number; readonly keywords?: readonly string[] } = {},
-): KubeObject {
-  const server = { name: 's', address: '127.0.0.1', port, state: 'ready', keywords, guid: `srv:${name}:s` };
-  const metadata = { namespace, name, uid: name };
-  return { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: { servers: [server] } };
-}
+export { serverIngress as ingress } from './server-ingress.ts';
 
 /** Pods that take everything at once, and report so. */
 export interface TakingFleet {

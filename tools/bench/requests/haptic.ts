@@ -5,6 +5,7 @@ import { freePort } from '../../../test/haproxy/free-port.ts';
 import { tempDir } from '../../../test/haproxy/temp-dir.ts';
 import { serviceObject, sliceObject } from '../../../test/routing/rules.ts';
 import { tlsSecret } from '../../../test/routing/tls-secrets.ts';
+import { ingress as ingressObject } from '../../../test/support/objects.ts';
 import type { Proxy, Setup } from './shapes.ts';
 
 const namespace = 'default';
@@ -21,14 +22,13 @@ function ingress(host: string, { path = '/', annotations = {}, spec }: IngressOp
     `nginx.ingress.kubernetes.io/${key}`,
     value,
   ]);
-  const backend = { service: { name: 'web', port: { number: 80 } } };
-  const pathType = path === '/' ? 'Prefix' : 'ImplementationSpecific';
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { name: host.replace('*.', ''), annotations: Object.fromEntries(named) as object },
-    spec: { ...spec, rules: [{ host, http: { paths: [{ path, pathType, backend }] } }] },
-  };
+  return ingressObject(host.replace('*.', ''), {
+    host,
+    paths: { [path]: 'web' },
+    pathType: path === '/' ? 'Prefix' : 'ImplementationSpecific',
+    annotations: Object.fromEntries(named) as object,
+    spec,
+  });
 }
 
 function gateway(port: number): readonly object[] {
