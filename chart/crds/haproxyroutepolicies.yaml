@@ -931,6 +931,123 @@ spec:
                   enum:
                     - all
                     - any
+                apiKey:
+                  type: object
+                  description: Requests without a known key get 401.
+                  properties:
+                    secretName:
+                      type: string
+                      description: A Secret of this namespace with lines `KEY[:CONSUMER]` or `sha256=DIGEST[:CONSUMER]` in the key `keys`.
+                      minLength: 1
+                    header:
+                      type: string
+                      pattern: ^[A-Za-z0-9-]{1,128}$
+                    query:
+                      type: string
+                      pattern: ^[\w.-]{1,128}$
+                    consumerHeader:
+                      type: string
+                      pattern: ^[A-Za-z0-9-]{1,128}$
+                    forward:
+                      type: boolean
+                  required:
+                    - secretName
+                jwt:
+                  type: object
+                  description: Requests need a signed token. Others get 401, and tokens without the rights 403.
+                  properties:
+                    secretName:
+                      type: string
+                      description: A Secret of this namespace with public keys in the key `jwks.json` or `pubkey.pem`.
+                      minLength: 1
+                    jwksUrl:
+                      type: string
+                      description: Where the controller fetches the keys.
+                      maxLength: 1024
+                    issuer:
+                      type: string
+                      description: The claim `iss`. Without other keys, its discovery document names them.
+                      minLength: 1
+                      maxLength: 1024
+                      pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                    audiences:
+                      type: array
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                        pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                    algorithms:
+                      type: array
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        enum:
+                          - RS256
+                          - RS384
+                          - RS512
+                          - PS256
+                          - PS384
+                          - PS512
+                          - ES256
+                          - ES384
+                          - ES512
+                    scopes:
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: string
+                        pattern: ^[!#-[\]-~]{1,256}$
+                    leeway:
+                      type: string
+                      pattern: ^([0-9]+(\.[0-9]+)?(us|ms(ecs?)?|s(ecs?|econds?)?|m(ins?|inutes?)?|h(ours?)?|d(ays?)?))+$
+                    header:
+                      type: string
+                      description: "The header with the token. Default: Authorization, after `Bearer`."
+                      pattern: ^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}$
+                    claims:
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: A claim, or a path such as `realm_access.roles`.
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                          values:
+                            type: array
+                            minItems: 1
+                            maxItems: 1000
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 1024
+                              pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                        required:
+                          - name
+                    forwardClaims:
+                      type: array
+                      maxItems: 32
+                      items:
+                        type: object
+                        properties:
+                          claim:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                          header:
+                            type: string
+                            pattern: ^[A-Za-z0-9-]{1,128}$
+                        required:
+                          - claim
+                          - header
                 proxyHeaders:
                   type: boolean
                   description: Sets the headers that applications behind nginx expect.

@@ -168,6 +168,25 @@ annotations:
   haproxy-haptic.org/auth-forward: { feature: route.basicAuth.forward, type: bool, appliesTo: [ingress, service], needs: [auth-secret], doc: Passes the header Authorization on to the application. }
   haproxy-haptic.org/auth-open-rules: { feature: rules.openRules, type: path, list: commas, doc: Rules of the Ingress whose path begins with one of these need no authentication. }
 
+  # Tokens and API keys
+  haproxy-haptic.org/jwt-issuer: { feature: route.jwt.issuer, type: string, security: true, doc: 'Requests need a signed token with this `iss`. Without `jwt-secret` and `jwt-jwks-url`, the discovery document of this URL names the keys.' }
+  haproxy-haptic.org/jwt-jwks-url: { feature: route.jwt.jwksUrl, type: url, security: true, doc: 'Requests need a token that a key of this JWKS has signed. The operator must allow the host.' }
+  haproxy-haptic.org/jwt-secret: { feature: route.jwt, type: secret-ref, syntax: token-keys, security: true, doc: 'Requests need a token that a key of this Secret has signed. The public keys are in the key `jwks.json` or `pubkey.pem`.' }
+  haproxy-haptic.org/jwt-audience: { feature: route.jwt.audiences, type: string, list: commas, security: true, doc: 'The claim `aud` has one of these; `*` is any. Without it, tokens that name an audience get 401.' }
+  haproxy-haptic.org/jwt-algorithm: { feature: route.jwt.algorithms, type: enum, enum: [RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512], list: commas, security: true, doc: 'The only algorithms of signatures. By default all that fit the key.' }
+  haproxy-haptic.org/jwt-required-scopes: { feature: route.jwt.scopes, type: string, list: commas, security: true, doc: 'The claim `scope` or `scp` has all of these. Other tokens get 403.' }
+  haproxy-haptic.org/jwt-required-claims: { feature: route.jwt.claims, type: string, list: commas, pattern: '[^=]+(=.+)?', accepts: 'NAME or NAME=VALUE|VALUE', syntax: required-claims, security: true, doc: 'Claims that a token needs. Without one it gets 401, without one of the listed values 403.' }
+  haproxy-haptic.org/jwt-allowed-groups: { feature: route.jwt.claims, type: string, list: commas, syntax: jwt-groups, security: true, doc: 'The token has one of these groups. Others get 403.' }
+  haproxy-haptic.org/jwt-groups-claim: { feature: route.jwt, type: string, syntax: none, security: true, doc: 'The claim for `jwt-allowed-groups`, such as `realm_access.roles`; `groups` by default.' }
+  haproxy-haptic.org/jwt-forward-claims: { feature: route.jwt.forwardClaims, type: string, list: commas, pattern: '.+: *[A-Za-z0-9-]+', accepts: 'CLAIM:HEADER', syntax: forwarded-claims, security: true, doc: 'Claims that the application gets as headers. Those of the client with these names are removed.' }
+  haproxy-haptic.org/jwt-header: { feature: route.jwt.header, type: header-name, security: true, doc: 'The header with the token; by default Authorization, after `Bearer`.' }
+  haproxy-haptic.org/jwt-leeway: { feature: route.jwt.leeway, type: duration, max: 600000, security: true, doc: 'How far clocks may differ for `exp` and `nbf`; 30s by default.' }
+  haproxy-haptic.org/api-key-secret: { feature: route.apiKey, type: secret-ref, syntax: api-keys, security: true, doc: 'Requests need a key of this Secret. Its key `keys` has lines `KEY[:CONSUMER]` or `sha256=DIGEST[:CONSUMER]`.' }
+  haproxy-haptic.org/api-key-header: { feature: route.apiKey.header, type: header-name, security: true, doc: 'The header with the key; X-API-Key by default. In Authorization, `Bearer` may precede it.' }
+  haproxy-haptic.org/api-key-query: { feature: route.apiKey.query, type: string, security: true, doc: 'The parameter with the key, in place of a header. Logs and the application see it.' }
+  haproxy-haptic.org/api-key-consumer-header: { feature: route.apiKey.consumerHeader, type: header-name, security: true, doc: 'Tells the application whose key it was; X-Consumer by default. That of the client is removed.' }
+  haproxy-haptic.org/api-key-forward: { feature: route.apiKey.forward, type: bool, needs: [api-key-secret], doc: Passes the header with the key on to the application. }
+
   # External authentication
   haproxy-haptic.org/auth-url: { feature: route.externalAuth, type: string, pattern: 'off|(https?|\$scheme)://[!-~]+', accepts: an http or https URL or "off", syntax: auth-url, security: true, doc: 'Asks this URL before each request; 2xx lets it pass. The host is `NAME.NAMESPACE.svc`, or one with a route of this namespace or to a Service in `settings.features.otherNamespaces`. Others need `settings.externalNames`.' }
   haproxy-haptic.org/auth-rule: { feature: rules.authRule, type: path, security: true, needs: [auth-url], doc: 'Asks the Service of the rule with this path, on the same host and in the same namespace, instead of the host of `auth-url`.' }
@@ -393,6 +412,8 @@ validationTests:
           ports: [{ port: 8080 }]
           endpoints: [{ addresses: [10.0.0.1] }]
       annotationSecrets:
+        # The API key of ann is "open".
+        - { apiVersion: v1, kind: Secret, metadata: { name: clients, namespace: shop }, data: { keys: b3Blbjphbm4=, pubkey.pem: LS0tLS1CRUdJTiBQVUJMSUMgS0VZLS0tLS0KTUZrd0V3WUhLb1pJemowQ0FRWUlLb1pJemowREFRY0RRZ0FFV0dWMHpXQ093VC92aGhDS09RUzNSL3Q4WHE3aQo5TSt3QmJzdjFidEppb0dMVHBqU2tNUnR5djhsY1I3dkEwNnI5QVhSWVRETmZNdG9QYVZGSXBnbVFnPT0KLS0tLS1FTkQgUFVCTElDIEtFWS0tLS0tCg== } }
         # The password of ann is "open".
         - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { auth: YW5uOntTSEF9WDhmamkvL2dES1JxM1lrVVZHU2k2dmRaMWNJPQ== } }
         - { apiVersion: v1, kind: Secret, metadata: { name: authority, namespace: shop }, data: { ca.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJvekNDQVVpZ0F3SUJBZ0lVRW1tSEdYZ0tmczZoUm5uRllHT3B5Y0ZYNjRvd0NnWUlLb1pJemowRUF3SXcKRkRFU01CQUdBMVVFQXd3SmMyaHZjQzUwWlhOME1DQVhEVEkyTVRJeU5ESXdNall6TkZvWUR6azVOall4TVRJNQpNakF5TmpNMFdqQVVNUkl3RUFZRFZRUUREQWx6YUc5d0xuUmxjM1F3V1RBVEJnY3Foa2pPUFFJQkJnZ3Foa2pPClBRTUJCd05DQUFSbU5JZTBUVnBCb0s5V2Y4MDJ5WFQxM00vRXlnWWExcmhETVhzU2JsTWVpU25ZNnNFb2s4NFYKOFgvSjAzV0ZCNlZ3Wjd4Nk95VzJlV1FoK3RLQW5waFBvM1l3ZERBZEJnTlZIUTRFRmdRVURVZXROOG9QQjhHSQpGVkN6WDZ0akZ2R2t0TVl3SHdZRFZSMGpCQmd3Rm9BVURVZXROOG9QQjhHSUZWQ3pYNnRqRnZHa3RNWXdEd1lEClZSMFRBUUgvQkFVd0F3RUIvekFoQmdOVkhSRUVHakFZZ2dsemFHOXdMblJsYzNTQ0N5b3VjMmh2Y0M1MFpYTjAKTUFvR0NDcUdTTTQ5QkFNQ0Ewa0FNRVlDSVFDZ3FGWWU5L0hwSk1zZ0ZiS2pFVUo2cnVNaUszY0hkNjhnWGtGKwo0UG5Mc0FJaEFMeDBaN2FkRitVTXNOZy9rQnYyN1pManNWRW5ybFAyQ2NrQnVlM2FKc1NPCi0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K } }
@@ -407,6 +428,10 @@ validationTests:
             metadata: { name: invalid, namespace: shop, annotations: { haproxy-haptic.org/allow-list: 'nobody' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: password.test, http: *web }] },
             metadata: { name: password, namespace: shop, annotations: { haproxy-haptic.org/auth-secret: 'users' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: key.test, http: *web }] },
+            metadata: { name: key, namespace: shop, annotations: { haproxy-haptic.org/api-key-secret: 'clients' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: token.test, http: *web }] },
+            metadata: { name: token, namespace: shop, annotations: { haproxy-haptic.org/jwt-secret: 'clients', haproxy-haptic.org/jwt-audience: 'app' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: asked.test, http: *web }] },
             metadata: { name: asked, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://web.shop.svc/' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: unanswered.test, http: *web }] },
@@ -441,6 +466,14 @@ validationTests:
       - { type: routes, request: { host: password.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOmd1ZXNz } }, expect: { served: false } }
       - { type: routes, request: { host: password.test, path: /, headers: { authorization: Basic YW5uOm9wZW4= } }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: key.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: key.test, path: /, headers: { x-api-key: guess } }, expect: { served: false } }
+      - { type: routes, request: { host: key.test, path: /, headers: { x-api-key: open } }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: token.test, path: / }, expect: { served: false } }
+      # With the algorithm "none", expired, and valid until 2100.
+      - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJub25lIn0.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjo0MTAyNDQ0ODAwfQ. } }, expect: { served: false } }
+      - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjoxfQ.lWf7nCicc_5J1YUNIwW-VIm40RGKhWROrrLwm5K3ksN4Rm9t1s1XnjmWq2-OkEKUWk9GpB6NyPSuEX41w8USqQ } }, expect: { served: false } }
+      - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjo0MTAyNDQ0ODAwfQ.l-7tL6gjdouOsABZEN3L6DqXSrwrxlyOEig43UsnLDV1k43M0VVonLKibz90td949iUcUaSqUK6T5tSQnvvX_Q } }, expect: { served: true }, needs: *features }
       - { type: routes, request: { host: asked.test, path: / }, expect: { served: true }, needs: *features }
       - { type: routes, request: { host: unanswered.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: rate.test, path: / }, expect: { served: true }, needs: *features }

@@ -4,6 +4,11 @@
 reservedNames:
   []
 
+settings:
+  features:
+    # How often the controller fetches the keys and discovery documents of issuers. Tokens with a newer key get 401 until then.
+    issuerRefresh: 1m
+
 maps:
   # <route id>|<list>|<user> -> hash of the password, or @<digest> for bcrypt and DES
   # @<digest> -> the bcrypt cost of a hash in the userlist, else the hash
@@ -65,6 +70,37 @@ templateSnippets:
       {% section "backend _waf" %}
       backend _waf from waf
         server agent {{ settings.features.waf.agent }} init-addr libc,none{% if settings.externalNames %} resolvers system{% endif %}
+      {% endsection %}
+      {% endif %}
+
+  # Sorts before global-features-steps, which needs the steps.
+  global-features-identity:
+    internal: true
+    template: |
+      {# A file of its own, so that it is there beside copies of the others. #}
+          lua-load-per-thread {{ path("file", "features-identity.lua") }}
+
+  section-features-token-keys:
+    internal: true
+    template: |
+      {% set publicKeys = routing.features.tokenKeys %}
+      {% if length(publicKeys) > 0 && routing.features.addsTokenKeys %}
+      {# The planner knows this name: runtime commands follow the files, so a change of the section needs no reload. #}
+      {% section "token keys" %}
+      crt-store
+          {% for file in publicKeys %}
+          {% do files.put("token-key", file.key, file.value) %}
+          load crt {{ path("token-key", file.key) }} jwt on
+          {% endfor %}
+      {% endsection %}
+      {% elif length(publicKeys) > 0 %}
+      {# HAProxy loads only the keys that a rule names. No request meets these. #}
+      {% section "backend _token_keys" %}
+      backend _token_keys from base
+          {% for file in publicKeys %}
+          {% do files.put("file", file.key, file.value) %}
+          http-request deny if { str(-),jwt_verify(RS256,{{ path("file", file.key) }}) -m int 1 }
+          {% endfor %}
       {% endsection %}
       {% endif %}
 
@@ -1002,6 +1038,311 @@ files:
           args method=method path=path query=query version=req.ver headers=req.hdrs body=var(txn.waf_body)
       spoe-group request
           messages coraza-req
+
+  features-identity.lua:
+    internal: true
+    template: |
+      {% verbatim %}
+      do -- json.lua
+      -- Reads the JSON of tokens. An object with a name twice is invalid, since applications may read the other value.
+      local F = features
+      local DEEPEST = 16
+      local LIST, NULL = {}, {}
+      local WORDS = { ["true"] = true, ["false"] = false, null = NULL }
+      local ESCAPES = { ['"'] = '"', ["\\"] = "\\", ["/"] = "/", b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
+
+      function F.is_list(value) return getmetatable(value) == LIST end
+
+      -- Each function takes a position, and returns the value there and the position after it, or nil.
+      local function escape(text, at)
+        local simple = ESCAPES[text:sub(at + 1, at + 1)]
+        if simple then return simple, at + 2 end
+        local high, low = text:match("^\\u([Dd][89ABab]%x%x)\\u([Dd][C-Fc-f]%x%x)", at)
+        if high then return utf8.char(0x10000 + (tonumber(high, 16) - 0xD800 << 10) + tonumber(low, 16) - 0xDC00), at + 12 end
+        local code = text:match("^\\u(%x%x%x%x)", at)
+        return code and utf8.char(tonumber(code, 16)), at + 6
+      end
+
+      local function quoted(text, at)
+        local plain, after = text:match('^"([^"\\\0-\31]*)"()', at)
+        if plain or text:byte(at) ~= 34 then return plain, after end
+        local parts = {}
+        after = at + 1
+        while true do
+          parts[#parts + 1], after = text:match('^([^"\\\0-\31]*)()', after)
+          if text:byte(after) == 34 then return table.concat(parts), after + 1 end
+          if text:byte(after) ~= 92 then return nil end
+          plain, after = escape(text, after)
+          if not plain then return nil end
+          parts[#parts + 1] = plain
+        end
+      end
+
+      local function scalar(text, at)
+        local word, after = text:match("^([%w.+-]+)()", at)
+        if WORDS[word] ~= nil then return WORDS[word], after end
+        return word and word:find("^%-?%d[%d.eE+-]*$") and tonumber(word) or nil, after
+      end
+
+      local value
+
+      local function members(text, at, depth, last)
+        local all, sign = last == "]" and setmetatable({}, LIST) or {}, ","
+        at = text:match("^[ \t\r\n]*()", at + 1)
+        if text:sub(at, at) == last then return all, at + 1 end
+        while sign == "," do
+          local key = #all + 1
+          if last == "}" then
+            key, at = quoted(text, at)
+            at = key and all[key] == nil and text:match("^[ \t\r\n]*:[ \t\r\n]*()", at)
+            if not at then return nil end
+          end
+          all[key], at = value(text, at, depth + 1)
+          if all[key] == nil then return nil end
+          sign, at = text:match("^[ \t\r\n]*(.?)[ \t\r\n]*()", at)
+        end
+        return sign == last and all or nil, at
+      end
+
+      function value(text, at, depth)
+        local first = text:byte(at)
+        if first == 34 then return quoted(text, at) end
+        if first ~= 123 and first ~= 91 then return scalar(text, at) end
+        if depth > DEEPEST then return nil end
+        return members(text, at, depth, first == 123 and "}" or "]")
+      end
+
+      -- The object that the whole text is, or nil.
+      function F.json_object(text)
+        local start = text and text:match("^[ \t\r\n]*(){")
+        if not start then return nil end
+        local object, after = value(text, start, 1)
+        return object and text:find("^[ \t\r\n]*$", after) and object or nil
+      end
+
+      -- The member of an object, or nil if it is missing or null.
+      function F.member(object, name)
+        if type(object) ~= "table" or object[name] == NULL then return nil end
+        return object[name]
+      end
+      end
+      do -- identity.lua
+      -- What the features share that establish who a client is: rules for claims, and headers that servers trust.
+      local F = features
+      local each = F.each
+
+      -- The value of a header that the request has exactly once. Of several, the server might read another one.
+      function F.only_header(r, name)
+        local fetch = r.txn.f
+        return fetch:req_fhdr_cnt(name) == 1 and fetch:req_fhdr(name) or nil
+      end
+
+      -- A claim by its name, or else by a path such as realm_access.roles.
+      local function claim(claims, name)
+        if claims[name] ~= nil or not name:find(".", 1, true) then return F.member(claims, name) end
+        for part in name:gmatch("[^.]+") do
+          claims = F.member(claims, part)
+        end
+        return claims
+      end
+
+      local function items(value) return F.is_list(value) and value or { value } end
+
+      local function has_one(value, wanted)
+        for _, item in ipairs(items(value)) do
+          if type(item) ~= "table" and wanted[tostring(item)] then return true end
+        end
+      end
+
+      -- The first rule that the claims do not meet, or nil.
+      function F.unmet_rule(claims, rules)
+        for _, rule in each(rules) do
+          local value = claim(claims, rule.name)
+          if value == nil or rule.values and not has_one(value, rule.values) then return rule end
+        end
+      end
+
+      local function percent(text)
+        return (text:gsub(".", function(c) return ("%%%02X"):format(c:byte()) end))
+      end
+
+      -- Servers drop blanks around a value, and split lists at commas. So " admin" and "a,admin" must not arrive as they are.
+      local function as_header(value)
+        local texts, unsafe = {}, F.is_list(value) and "[%c,]" or "%c"
+        for _, item in ipairs(items(value)) do
+          if type(item) ~= "table" then texts[#texts + 1] = tostring(item):gsub(unsafe, percent):gsub("^ ", percent):gsub(" $", percent) end
+        end
+        return table.concat(texts, ",")
+      end
+
+      -- Replaces the client's headers by claims, at once, so that all later steps see the true values. Returns an answer if they do not fit.
+      function F.forward_claims(r, claims, forwarded)
+        if not forwarded then return nil end
+        local http, fetch = r.txn.http, r.txn.f
+        local names = fetch:req_hdr_names()
+        -- CGI and its heirs read "_", "." and other signs in a name as "-".
+        for name in (names:find("[^%w,-]") and names or ""):gmatch("[^,]+") do
+          for _, one in ipairs(forwarded) do
+            if name:lower():gsub("%W", "-") == one.header then http:req_del_header(name) end
+          end
+        end
+        r.headers = nil
+        for _, one in ipairs(forwarded) do
+          local value = as_header(claim(claims, one.claim))
+          http:req_del_header(one.header)
+          if value ~= "" then
+            http:req_add_header(one.header, value)
+            if not fetch:req_fhdr(one.header) then return F.refusal(431) end
+          end
+        end
+      end
+
+      -- The answer of a guard that cannot decide.
+      function F.closed(why)
+        local answer = F.refusal(503, { F.set("haptic-reason", "closed") })
+        answer.text = "closed: " .. why .. "\n"
+        return answer
+      end
+      end
+      do -- jwt/step.lua
+      local F = features
+      local set = F.set
+      local key_sets = Map.new("maps/features.map", Map._str)
+
+      local LONGEST_HEADER, MOST_ATTEMPTS = 8192, 4
+      -- The characters of an ECDSA signature. HAProxy would also take one whose numbers have further zeros.
+      local LENGTHS = { ES256 = 86, ES384 = 128, ES512 = 176 }
+
+      local function invalid(why)
+        return F.refusal(401, { set("www-authenticate", 'Bearer error="invalid_token", error_description="' .. why .. '"') })
+      end
+      local function forbidden(more) return F.refusal(403, { set("www-authenticate", 'Bearer error="insufficient_scope"' .. more) }) end
+
+      local function token_of(r, jwt)
+        local value = F.only_header(r, jwt.header or "authorization")
+        if not value then return nil end
+        local start = value:match("^[Bb][Ee][Aa][Rr][Ee][Rr] +()")
+        return start and value:sub(start) or jwt.header and value
+      end
+
+      -- RFC 8725, 3.11: the issuer's tokens for other purposes, such as logout+jwt, give no access.
+      local function is_for_access(kind)
+        if kind == nil then return true end
+        kind = type(kind) == "string" and kind:lower():gsub("^application/", "")
+        return kind and (kind == "at+jwt" or not kind:find("+", 1, true))
+      end
+
+      -- A key counts only with the algorithms that the controller has listed for it. With "none" or HS256, HAProxy would accept a token
+      -- that anybody can make.
+      local function is_signed(txn, token, header, keys)
+        local kid, attempts = header.kid and F.escape(header.kid), 0
+        for id, algorithms, file in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
+          if (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true) then
+            -- With a file's name in place of a variable, the converter would try to load the file.
+            txn:set_var("txn.jwt_algorithm", header.alg)
+            txn:set_var("txn.jwt_key", file)
+            local verify = F.starts(file, "files/") and txn.c.jwt_verify or txn.c.jwt_verify_cert
+            if verify(txn.c, token, "txn.jwt_algorithm", "txn.jwt_key") == 1 then return true end
+            attempts = attempts + 1
+            if attempts == MOST_ATTEMPTS then return false end
+          end
+        end
+      end
+
+      -- Tokens with a right signature. An entry holds only for the keys that it was checked with; all claims are judged for each request.
+      local signed = F.cache(8 << 20)
+
+      -- -> { algorithm, claims }; or nil, and why not
+      local function read(txn, token, keys)
+        local known = signed.values[token]
+        if known and known.keys == keys then return known end
+        local head, payload, signature = token:match("^([%w_-]+)%.([%w_-]+)%.([%w_-]+)$")
+        local header = head and #head <= LONGEST_HEADER and F.json_object(txn.c:ub64dec(head))
+        if not header or type(header.alg) ~= "string" or type(header.kid or "") ~= "string" then return nil, "malformed" end
+        if header.crit ~= nil or not is_for_access(header.typ) then return nil, "unsupported kind" end
+        local is_plausible = header.alg:find("^[EPR]S%d%d%d$") and #signature == (LENGTHS[header.alg] or #signature)
+        if not is_plausible or not is_signed(txn, token, header, keys) then return nil, "wrong signature or unknown key" end
+        local claims = F.json_object(txn.c:ub64dec(payload))
+        if not claims then return nil, "malformed" end
+        return signed.put(token, { keys = keys, algorithm = header.alg, claims = claims }, 500 + 4 * #token + #keys)
+      end
+
+      -- RFC 7519, 4.1.3: a token that names its audience is valid only there.
+      local function is_for(audience, accepted)
+        if not accepted then return audience == nil end
+        if accepted["*"] or accepted[audience] then return true end
+        for _, one in F.each(F.is_list(audience) and audience or nil) do
+          if accepted[one] then return true end
+        end
+      end
+
+      local function why_invalid(claims, jwt, now)
+        if type(claims.exp) ~= "number" then return "no expiry" end
+        if now >= claims.exp + jwt.leeway then return "expired" end
+        if claims.nbf ~= nil and (type(claims.nbf) ~= "number" or now < claims.nbf - jwt.leeway) then return "not valid yet" end
+        if jwt.issuer and claims.iss ~= jwt.issuer then return "wrong issuer" end
+        if not is_for(claims.aud, jwt.audiences) then return "wrong audience" end
+      end
+
+      local function has_scope(granted, scope)
+        if type(granted) == "string" then return (" " .. granted .. " "):find(" " .. scope .. " ", 1, true) end
+        for _, one in F.each(F.is_list(granted) and granted or nil) do
+          if one == scope then return true end
+        end
+      end
+
+      function F.check_jwt(r, jwt)
+        local keys = key_sets:lookup(jwt.keys)
+        if not keys then return F.closed("the keys for the tokens of this route are missing") end
+        local token = token_of(r, jwt)
+        if not token then return F.refusal(401, { set("www-authenticate", "Bearer") }) end
+        local known, why = read(r.txn, token, keys)
+        if not known then return invalid(why) end
+        if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
+        local claims = known.claims
+        why = why_invalid(claims, jwt, r.txn.f:date())
+        if why then return invalid(why) end
+        local unmet = F.unmet_rule(claims, jwt.claims)
+        if unmet then return unmet.values and forbidden("") or invalid("a claim is missing") end
+        for _, scope in F.each(jwt.scopes) do
+          if not has_scope(claims.scope or claims.scp, scope) then return forbidden(', scope="' .. table.concat(jwt.scopes, " ") .. '"') end
+        end
+        return F.forward_claims(r, claims, jwt.forwardClaims)
+      end
+      end
+      do -- api-key/step.lua
+      local F = features
+      local consumers = Map.new("maps/features-users.map", Map._str)
+
+      -- The value of a parameter that the query has exactly once.
+      local function only_parameter(query, wanted)
+        local found
+        for name, value in query:gmatch("([^&=]*)=?([^&]*)") do
+          if F.unescape(name) == wanted then
+            if found then return nil end
+            found = F.unescape(value)
+          end
+        end
+        return found
+      end
+
+      local function key_of(r, check)
+        if check.query then return only_parameter(r.query, check.query) end
+        local value = F.only_header(r, check.header)
+        if check.header ~= "authorization" or not value then return value end
+        return value:match("^[Bb][Ee][Aa][Rr][Ee][Rr] +(.*)") or value
+      end
+
+      function F.check_api_key(r, check)
+        local key, convert = key_of(r, check) or "", r.txn.c
+        -- The time of a search for a digest tells nothing about the keys.
+        local consumer = key ~= "" and consumers:lookup(check.keys .. "|" .. convert:hex(convert:digest(key, "sha256")):lower())
+        if not consumer then return F.refusal(401, { F.set("www-authenticate", check.header == "authorization" and "Bearer" or "ApiKey") }) end
+        if check.header and not check.forward then table.insert(r.request_edits, 1, F.set(check.header, nil)) end
+        return F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+      end
+      end
+      {% endverbatim %}
 
 validationTests:
   # Routes come from later libraries, so the library annotations sends the requests.

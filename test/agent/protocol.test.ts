@@ -93,7 +93,8 @@ describe.each(RECORDED)('$version', (recorded) => {
     }
     const names = new Set([...ops, ...inPlaceOps].map(({ op }) => op));
     // Controllers send a later operation only to agents that list it.
-    const later = ['protocol 1', '0.1.0'].includes(recorded.version) ? ['tickets.set'] : [];
+    const isFirst = ['protocol 1', '0.1.0'].includes(recorded.version);
+    const later = ['jwt.add', 'jwt.del', ...(isFirst ? ['tickets.set'] : [])];
     expect([...new Set([...names, ...later])].toSorted()).toEqual([...OPERATION_NAMES].toSorted());
   });
 

@@ -54,10 +54,18 @@ test('an invalid value is reported for every annotation, and closes the routes i
 test('the loss of an annotation that lets more clients in closes the routes', () => {
   const protections = (example: (typeof examples)[number]): number => {
     const { route = {}, tls, backend } = readExample(example).model;
-    const { allow, deny, basicAuth, externalAuth, limits } = route;
-    return [allow, deny, basicAuth, externalAuth, limits, tls?.clientCertificates, backend?.tls?.ca].filter(
-      Boolean,
-    ).length;
+    const { allow, deny, basicAuth, externalAuth, limits, jwt, apiKey } = route;
+    return [
+      allow,
+      deny,
+      basicAuth,
+      externalAuth,
+      limits,
+      jwt,
+      apiKey,
+      tls?.clientCertificates,
+      backend?.tls?.ca,
+    ].filter(Boolean).length;
   };
   const opening = bothSpellings.flatMap((example) =>
     Object.keys(example.given).flatMap((name) =>

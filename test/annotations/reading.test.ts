@@ -37,7 +37,7 @@ test.each<[Annotations, string, RegExp, boolean]>([
 });
 
 test.each(
-  `allowlist-source-range denylist-source-range sso-auth oauth jwt-secret jwt-jwks-url api-key-secret hmac-secret auth-tls-secret
+  `allowlist-source-range denylist-source-range sso-auth oauth jwt-resource-metadata-path hmac-secret auth-tls-secret
   auth-tls-match-subject allowed-consumer-groups allowed-methods require-headers require-content-type request-schema-configmap fixed-response
   mock-response waf-policy rate-limit-rps rate-limit-connections backend-verify config-backend
   max-request-body-size auth-headers-request`.split(/\s+/),
@@ -52,7 +52,7 @@ test.each([
   ['fixed-response', 'false', false],
   ['mock-response', 'false', true],
   ['mock-response', ' ', false],
-  ['jwt-secret', 'off', true],
+  ['hmac-secret', 'off', true],
   ['max-request-body-size', '0', false],
   ['backend-protocol', 'h2-ssl', true],
   ['backend-protocol', 'https', true],

@@ -13,6 +13,7 @@ import { registerFeature } from '../../plugins/routing/src/features/registry.ts'
 import { forEachVersion } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { isSoak } from '../support/soak.ts';
+import { signingKey } from './issuer.ts';
 import { backend, echoPort, featureSite, route, siteOptions, type FeatureSite, type Seen } from './site.ts';
 
 // No request reaches `/admin` of the server past a guard. Each way around is tried with each registered guard.
@@ -44,6 +45,8 @@ const REFUSING: Readonly<Record<string, unknown>> = {
   allow: ['10.0.0.0/8'],
   externalAuth: { to: { backend: backend('auth'), uri: '/?status=401' } },
   basicAuth: { realm: 'staff', users: [{ name: 'jane', hash: '{PLAIN}secret' }] },
+  apiKey: { keys: [{ sha256: 'a'.repeat(64) }] },
+  jwt: { keys: signingKey('one').pem },
   ofPlugin: 401,
 };
 

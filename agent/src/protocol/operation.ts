@@ -57,4 +57,6 @@ export const operationSchema = z.discriminatedUnion('op', [
   z.object({ op: z.literal('crtlist.add'), ...line }),
   z.object({ op: z.literal('crtlist.del'), ...line }),
   z.object({ op: z.literal('tickets.set'), ...file }),
+  z.object({ op: z.literal('jwt.add'), ...file }),
+  z.object({ op: z.literal('jwt.del'), ...file }),
 ]) satisfies z.ZodType<Operation>;

@@ -22,9 +22,11 @@ import { renewAtOnce } from './renew-at-once.ts';
 import { runCommands, type WorkerAccess } from './run-commands.ts';
 import {
   addCrtLine,
+  addTokenKey,
   deleteCaFile,
   deleteCertificate,
   deleteCrtLine,
+  deleteTokenKey,
   ifLoaded,
   newCaFile,
   newCertificate,
@@ -175,6 +177,10 @@ class OperationRun {
         return [deleteCaFile(operation.path)];
       case 'tickets.set':
         return setTicketKeys(operation.path, this.#text(operation.path));
+      case 'jwt.add':
+        return addTokenKey(operation.path, this.#text(operation.path));
+      case 'jwt.del':
+        return deleteTokenKey(operation.path);
       case 'crtlist.add':
         this.#crtLists.delete(operation.list);
         return [addCrtLine(operation.list, operation.line)];

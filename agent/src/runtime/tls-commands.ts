@@ -25,6 +25,14 @@ export function deleteCertificate(path: string): Command {
   return command(['del', 'ssl', 'cert', path], /^Certificate '.*' deleted!$/);
 }
 
+export function addTokenKey(path: string, pem: string): Command[] {
+  return [newCertificate(path), ...setCertificate(path, pem), command(['add', 'ssl', 'jwt', path])];
+}
+
+export function deleteTokenKey(path: string): Command[] {
+  return [command(['del', 'ssl', 'jwt', path]), deleteCertificate(path)];
+}
+
 export function newCaFile(path: string): Command {
   return command(['new', 'ssl', 'ca-file', path], /^New CA file created '.*'!$/);
 }

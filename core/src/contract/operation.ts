@@ -126,6 +126,10 @@ export type TlsOperation =
   | { readonly op: 'ca.del'; readonly path: string }
   /** Replaces the keys of session tickets: `set ssl tls-key` for each line of the file. */
   | { readonly op: 'tickets.set'; readonly path: string }
+  /** For HAProxy 3.4 and later. Adds a certificate whose key verifies tokens: `new`, `set`, `commit ssl cert`, `add ssl jwt`. */
+  | { readonly op: 'jwt.add'; readonly path: string }
+  /** `del ssl jwt`, `del ssl cert`. */
+  | { readonly op: 'jwt.del'; readonly path: string }
   /** Appends a line. */
   | { readonly op: 'crtlist.add'; readonly list: string; readonly line: CrtListLine }
   /** Removes a line by its number (`show ssl crt-list -n`), because other lines may name the same certificate. */
@@ -153,6 +157,8 @@ export const OPERATION_NAMES: readonly OperationName[] = [
   'crtlist.add',
   'crtlist.del',
   'tickets.set',
+  'jwt.add',
+  'jwt.del',
 ];
 
 /**
@@ -168,6 +174,8 @@ type Release = readonly [major: number, minor: number, patch: number];
  */
 const OPERATION_SINCE: Readonly<Partial<Record<OperationName, readonly [Release, ...Release[]]>>> = {
   'backend.add': [[3, 4, 0]],
+  'jwt.add': [[3, 4, 0]],
+  'jwt.del': [[3, 4, 0]],
   // Earlier HAProxy releases crash when the first backend in their list is deleted, according to the release notes.
   'backend.del': [[3, 4, 4]],
   // After a runtime update of a CA file, HAProxy releases older than these ignore certificate updates, and read freed memory at

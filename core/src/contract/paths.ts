@@ -1,5 +1,5 @@
 /** Kinds of files that templates name by `path(kind, name)`. */
-export type NamedFileKind = 'map' | 'file' | 'certificate' | 'crt-list' | 'ca' | 'ticket-keys';
+export type NamedFileKind = 'map' | 'file' | 'certificate' | 'crt-list' | 'ca' | 'ticket-keys' | 'token-key';
 
 const folders: Readonly<Record<NamedFileKind, readonly [folder: string, suffix: string]>> = {
   map: ['maps/', '.map'],
@@ -8,6 +8,7 @@ const folders: Readonly<Record<NamedFileKind, readonly [folder: string, suffix: 
   'crt-list': ['crt-lists/', '.txt'],
   ca: ['ca/', '.pem'],
   'ticket-keys': ['ticket-keys/', ''],
+  'token-key': ['token-keys/', '.pem'],
 };
 
 /**

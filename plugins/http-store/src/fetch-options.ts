@@ -42,6 +42,8 @@ export const howSchema = z.strictObject({
   timeoutMs: z.number(),
   maxSize: z.number(),
   critical: z.boolean(),
+  /** Only an object of JSON with this member is a valid answer, so that a server's error page does not replace it. */
+  member: z.string().exactOptional(),
 });
 /** How to fetch one URL. All calls for a URL in one render must agree on this. */
 export type How = z.output<typeof howSchema>;

@@ -34,6 +34,8 @@ export type * from './features/backend-model.ts';
 export type { FastRules } from './features/fast/contract.ts';
 export { backendFeaturesProblem, backendFeaturesSchema } from './features/backend-schema.ts';
 export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
+export { fieldsFromSecret } from './features/from-secret.ts';
+export { keyHeaderOf } from './features/shipped/api-key/index.ts';
 export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
 export { isKnownHash } from './features/passwords.ts';
 export { describeFeatures, explainFeatures } from './features/describe.ts';

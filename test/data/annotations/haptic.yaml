@@ -12,3 +12,33 @@
   model: { backend: { sourceAddress: 127.0.0.1, compress: [text/html, application/json], healthCheck: { http: { uri: /up, host: up.test } } } }
 - given: { ambiguous-paths: allow }
   model: { route: { ambiguousPaths: allow } }
+- given:
+    jwt-secret: clients
+    jwt-issuer: login
+    jwt-audience: a, b
+    jwt-algorithm: RS256
+    jwt-required-scopes: read, write
+    jwt-required-claims: sub, tier=gold | a=b
+    jwt-allowed-groups: admins, staff
+    jwt-groups-claim: realm.roles
+    jwt-forward-claims: 'sub:X-User, cognito:groups: X-Groups'
+    jwt-header: X-Token
+    jwt-leeway: 1m
+  model:
+    route:
+      jwt:
+        keys: <pem>
+        audiences: [a, b]
+        claims: [{ name: realm.roles, values: [admins, staff] }, { name: sub }, { name: tier, values: [gold, a=b] }]
+        forwardClaims: [{ claim: sub, header: X-User }, { claim: 'cognito:groups', header: X-Groups }]
+        leeway: 60000
+- given: { jwt-jwks-url: 'https://login.test/keys' }
+  model: { route: { jwt: { jwksUrl: 'https://login.test/keys' } } }
+- given: { api-key-secret: clients, api-key-header: X-Key, api-key-consumer-header: X-Client, api-key-forward: 'true' }
+  model:
+    route:
+      apiKey:
+        keys: [{ sha256: 2348f998744212575d85959674f9607ab26f67708a917157472832386337c904, consumer: ann }, { sha256: abababababababababababababababababababababababababababababababab }]
+        header: X-Key
+- given: { api-key-secret: clients, api-key-query: key }
+  model: { route: { apiKey: { query: key } } }

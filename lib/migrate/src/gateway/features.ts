@@ -51,7 +51,24 @@ const OF_ROUTES: Special<Features> = {
     rule.policy['basicAuth'] = { secretName, realm, ...(forward && { forward }) };
     return true;
   },
+  jwt: namingSecret('jwt', 'jwt-secret'),
+  apiKey: namingSecret('apiKey', 'api-key-secret'),
 };
+
+/** For a feature with `fromSecret`: the policy names the Secret of the annotation, and has none of its content. */
+function namingSecret(name: string, annotation: string): (rule: RuleDraft, value: object) => boolean {
+  return (rule, value) => {
+    const { schema, fromSecret } = registeredFeatures().get(name)!;
+    const { namespace: own } = rule.of.ingress;
+    const [secretName, namespace = own] = (rule.spelling[annotation] ?? '').split('/').toReversed();
+    const written = Object.entries(value).filter(([field]) => !fromSecret!.fields.includes(field));
+    if (written.length === Object.keys(value).length) return false;
+    if (!secretName || namespace !== own)
+      return rule.close(name, 'a HAProxyRoutePolicy needs a Secret of its namespace');
+    rule.policy[name] = { secretName, ...(asWritten(schema, Object.fromEntries(written), own) as object) };
+    return true;
+  };
+}
 
 const OF_BACKENDS: Special<BackendFeatures, BackendRef> = {
   tls: backendTls,

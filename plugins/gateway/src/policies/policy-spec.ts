@@ -6,7 +6,13 @@ import {
   type KubeObject,
   type ObjectInterest,
 } from '@haptic/core/contract';
-import { backendFeaturesSchema, isFromPlugin, registeredFeatures, writtenForm } from '@haptic/routing';
+import {
+  backendFeaturesSchema,
+  isFromPlugin,
+  registeredFeatures,
+  writtenForm,
+  type FeatureDefinition,
+} from '@haptic/routing';
 import { z } from 'zod';
 import { GROUP, isFault, namespaceOf, specReader } from '../api/common.ts';
 import { ROUTE_WATCHES } from '../api/route.ts';
@@ -84,6 +90,23 @@ const shipped = registeredFeatures().all.filter(({ name }) => !isFromPlugin(name
 /** Features whose values have defaults or name a Secret. All others come from their definitions. */
 const OWN_FORMS: Readonly<Record<string, z.ZodType>> = { basicAuth, limits };
 
+/** The form of a feature with `fromSecret`. */
+function withSecretName({ schema, fromSecret }: FeatureDefinition): z.ZodType | undefined {
+  if (fromSecret === undefined) return undefined;
+  const own = Object.entries((schema as z.ZodObject).shape).filter(
+    ([name]) => !fromSecret.fields.includes(name),
+  );
+  const name = z.string().min(1).describe(fromSecret.doc);
+  const secretName = fromSecret.isRequired ? name : optional(name, fromSecret.doc);
+  return writtenForm(z.strictObject({ secretName, ...Object.fromEntries(own) }));
+}
+
+/** The Secret that a feature of a valid policy names. */
+export function secretNameOf(feature: string, written: unknown): string | undefined {
+  const namesOne = feature === 'basicAuth' || registeredFeatures().get(feature)?.fromSecret;
+  return namesOne ? (written as { readonly secretName?: string }).secretName : undefined;
+}
+
 const frame = z.strictObject({
   targetRefs: optional(
     z.array(targetRef).min(1).max(16),
@@ -105,8 +128,9 @@ const frame = z.strictObject({
 /** The spec of a HAProxyRoutePolicy: where it holds, and each shipped feature by its name in `Features`. */
 export const routePolicySpec = frame.extend(
   Object.fromEntries(
-    shipped.map(({ name, schema, doc }) => {
-      const form = OWN_FORMS[name] ?? writtenForm(schema);
+    shipped.map((feature) => {
+      const { name, schema, doc } = feature;
+      const form = OWN_FORMS[name] ?? withSecretName(feature) ?? writtenForm(schema);
       return [name, optional(form instanceof z.ZodOptional ? (form.unwrap() as z.ZodType) : form, doc)];
     }),
   ),
@@ -149,9 +173,9 @@ export const policyInterest: ObjectInterest = {
   resources: POLICY_KIND.plural,
   secrets(object) {
     const spec = readPolicy(object);
-    return isFault(spec) || !spec.basicAuth
-      ? []
-      : [{ namespace: namespaceOf(object), name: spec.basicAuth.secretName }];
+    return Object.entries(isFault(spec) ? {} : spec)
+      .flatMap(([feature, written]) => secretNameOf(feature, written) ?? [])
+      .map((name) => ({ namespace: namespaceOf(object), name }));
   },
 };
 

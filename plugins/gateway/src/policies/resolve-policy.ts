@@ -2,6 +2,7 @@ import { didYouMean, isJsonObject, type KubeObject } from '@haptic/core/contract
 import {
   backendFeaturesProblem,
   featuresProblem,
+  fieldsFromSecret,
   handshakeProblem,
   isFromPlugin,
   mayGuard,
@@ -16,7 +17,14 @@ import { Fault, isFault, namespaceOf } from '../api/common.ts';
 import { dataOf } from '../reading/certificates.ts';
 import { find, type Lookups } from '../reading/lookups.ts';
 import type { Settings } from '../settings.ts';
-import { readPolicy, routePolicySpec, targetsOf, type Clients, type PolicySpec } from './policy-spec.ts';
+import {
+  readPolicy,
+  routePolicySpec,
+  secretNameOf,
+  targetsOf,
+  type Clients,
+  type PolicySpec,
+} from './policy-spec.ts';
 
 /** A HAProxyRoutePolicy with its references resolved. One that should guard and cannot has the feature `closed`. */
 export interface Policy {
@@ -59,7 +67,9 @@ export function resolvePolicy(object: KubeObject, services: Services, lookups: L
     const value =
       name === 'basicAuth'
         ? basicAuthOf(spec.basicAuth!, namespaceOf(object), lookups)
-        : withServices(written, services, isShared);
+        : secretNameOf(name, written) === undefined
+          ? withServices(written, services, isShared)
+          : withSecret(name, written, namespaceOf(object), lookups);
     if (isFault(value)) missing.push([name, new Fault(value.reason, `${name}: ${value.message}`)]);
     else features[name] = value;
   }
@@ -165,6 +175,15 @@ function nearestExtension(name: string): string {
       .all.map((feature) => feature.name)
       .filter(isFromPlugin),
   );
+}
+
+function withSecret(feature: string, written: unknown, namespace: string, lookups: Lookups): object | Fault {
+  const { secretName, ...own } = written as { readonly secretName: string };
+  const secret = find(lookups, 'gatewaySecrets', namespace, secretName);
+  if (secret === undefined) return new Fault('SecretNotFound', `there is no Secret ${secretName}`);
+  const fields = fieldsFromSecret(feature, secret);
+  if (typeof fields !== 'string') return { ...own, ...fields };
+  return new Fault('SecretNotFound', `the Secret ${secretName} cannot be used: ${fields}`);
 }
 
 function basicAuthOf(

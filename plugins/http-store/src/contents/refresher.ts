@@ -91,11 +91,12 @@ export class Refresher {
   async #attempt(): Promise<number> {
     const { clock, random } = this.#options;
     const { signal } = this.#stop;
-    const { intervalMs, timeoutMs, maxSize } = this.how;
+    const { intervalMs, timeoutMs, maxSize, member } = this.how;
     const limits = { timeoutMs, maxSize };
     const start = clock.now();
     try {
       const fetched = await this.#options.fetcher.fetch(this.#url, limits, this.#validators, signal);
+      if (fetched.kind === 'content' && member !== undefined) requireMember(fetched.text, member);
       if (fetched.kind === 'content') this.#validators = fetched.validators;
       const changed = fetched.kind === 'content' && this.state.fetched(fetched.text);
       this.#measure(changed ? 'changed' : 'unchanged', start);
@@ -136,6 +137,15 @@ export class Refresher {
     else log.warn(fields, 'a content could not be fetched');
     this.#problem = message;
   }
+}
+
+function requireMember(text: string, member: string): void {
+  try {
+    if (Object.hasOwn(JSON.parse(text) as object, member)) return;
+  } catch {
+    // The same failure as for other JSON.
+  }
+  throw new FetchFailure(`expected an object of JSON with "${member}"`);
 }
 
 const FIRST_RETRY_MS = 1_000;

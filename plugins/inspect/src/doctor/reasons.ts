@@ -145,6 +145,12 @@ const FEATURES: Reasons = {
       'A feature lacks its Service, its library, or the setting that allows it. A guard then answers 503.',
     advice: 'add the Service or setting that the message names, or remove the feature',
   },
+  IssuerUnavailable: {
+    meaning:
+      'The keys or the discovery document of an issuer are not fetched yet, or unusable. Its routes answer 503.',
+    advice:
+      "allow the host in allowHosts of the plugin http-store; the controller's log says why a fetch fails",
+  },
   CallContested: {
     meaning:
       'Another namespace has a route at the URL of an auth service or mirror. The call does not go there.',

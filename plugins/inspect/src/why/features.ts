@@ -2,6 +2,7 @@ import { redactText } from '@haptic/core/contract';
 import {
   describeFeatures,
   forwardedPath,
+  keyHeaderOf,
   type Features,
   type Route,
   type Target,
@@ -53,11 +54,16 @@ export function earlyAnswer(
   return redirect && redirected(trace, redirect.status, redirect.location);
 }
 
-/** The response to a request without basic auth credentials. Passwords are never checked, which would allow guessing them. */
-export function missingPassword(trace: Trace, { basicAuth, satisfy }: Features): Ending | undefined {
-  if (basicAuth === undefined) return undefined;
-  if (trace.header('authorization') === undefined && satisfy !== 'any')
+/** The response to a request without credentials. Passwords, keys and tokens are never checked, which would allow guessing them. */
+export function missingPassword(
+  trace: Trace,
+  { basicAuth, satisfy, apiKey, jwt }: Features,
+): Ending | undefined {
+  const lacks = (header: string | undefined) => header && trace.header(header.toLowerCase()) === undefined;
+  if (basicAuth && lacks('authorization') && satisfy !== 'any')
     return answer(401, 'the route needs a password');
+  if (apiKey && lacks(keyHeaderOf(apiKey))) return answer(401, 'the route needs an API key');
+  if (jwt && lacks(jwt.header ?? 'authorization')) return answer(401, 'the route needs a token');
   return undefined;
 }
 

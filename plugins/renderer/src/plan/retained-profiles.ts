@@ -26,6 +26,11 @@ const KEPT_MS = 24 * 60 * 60 * 1_000;
 /** Maximum number of unused `defaults` profiles. The most recently used stay. */
 const KEPT_UNUSED = 256;
 
+/** Whether the section only lists the files of the kind `token-key`. Operations add and remove those, so it may change without a reload. */
+export function followsFiles({ kind, name }: Section): boolean {
+  return kind === 'core' && name === 'token keys';
+}
+
 /**
  * Digest of all `{% section %}` blocks. A profile may refer to their userlists, caches or error pages, so an unused profile stays in
  * haproxy.cfg only while this digest is unchanged.
@@ -33,7 +38,7 @@ const KEPT_UNUSED = 256;
 export function coreDigest(sections: readonly Section[]): Digest {
   return sha256(
     sections
-      .filter(({ kind }) => kind === 'core')
+      .filter((section) => section.kind === 'core' && !followsFiles(section))
       .map(({ digest }) => digest)
       .join('\n'),
   );

@@ -277,7 +277,7 @@ describe('certificates, lines, binds, statuses, events and files', () => {
     ['{% status data.service, 5 %}', 'expected a list'],
     ['{% do warn(data.service, "not a reason", "m") %}', 'the reason of a warning is one word'],
     ['{% do warn(5, "R", "m") %}', 'expected a Kubernetes object'],
-    ['{% do files.put("map", "a", "b") %}', 'of kind "file", "ca" or "ticket-keys"'],
+    ['{% do files.put("map", "a", "b") %}', 'of kind "file", "ca", "ticket-keys" or "token-key"'],
     ['{% do files.put("file", "a/b", "b") %}', 'the name of a file is "a/b"'],
     ['{% do files.put("file", ".a", "b") %}', 'the name of a file is ".a"'],
     ['{% do files.put("file", "a") %}', 'expected files.put(kind, name, text), found 2 arguments'],

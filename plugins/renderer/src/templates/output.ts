@@ -66,7 +66,7 @@ export interface EntryDeclaration {
 
 /** A configured file, or `files.put(kind, name, text)`. `name` is without folder; see `filePath`. */
 export interface FileDeclaration {
-  readonly kind: 'file' | 'ca' | 'ticket-keys';
+  readonly kind: 'file' | 'ca' | 'ticket-keys' | 'token-key';
   readonly name: string;
   readonly text: string;
   readonly reloadOnChange: boolean;

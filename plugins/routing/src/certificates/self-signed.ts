@@ -1,4 +1,4 @@
-import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { generateKeyPairSync, randomBytes, sign, type KeyObject } from 'node:crypto';
 
 const YEAR = 365 * 86_400_000;
 
@@ -21,25 +21,42 @@ const SET = 0x31;
  */
 export function selfSignedCertificate(name: string, now: number): string {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  // A first byte of 1 keeps the serial number positive and free of leading zeros, as DER requires.
+  const serial = Buffer.concat([Buffer.from([1]), randomBytes(15)]);
+  const fields = { name, serial, from: now - YEAR / 365, until: now + 10 * YEAR };
+  const pem = certificate(publicKey, fields, (content) => sign('sha256', content, privateKey));
+  return pem + String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+}
+
+/** A public key in the form that HAProxy takes at run time. Nothing checks its signature or dates, and equal keys give equal texts. */
+export function unsignedCertificate(publicKey: KeyObject): string {
+  return certificate(publicKey, { name: 'key', serial: Buffer.from([1]), from: 0, until: 0 }, () =>
+    Buffer.from([0]),
+  );
+}
+
+function certificate(
+  publicKey: KeyObject,
+  { name, serial, from, until }: { name: string; serial: Buffer; from: number; until: number },
+  signatureOf: (content: Buffer) => Buffer,
+): string {
   const algorithm = der(SEQUENCE, der(OID, Buffer.from(ECDSA_SHA256, 'hex')));
   const commonName = [der(OID, Buffer.from(COMMON_NAME, 'hex')), der(UTF8_STRING, Buffer.from(name))];
   const subject = der(SEQUENCE, der(SET, der(SEQUENCE, ...commonName)));
   const content = der(
     SEQUENCE,
-    // The serial number. A first byte of 1 keeps it positive and free of leading zeros, as DER requires.
-    der(INTEGER, Buffer.from([1]), randomBytes(15)),
+    der(INTEGER, serial),
     algorithm,
     subject,
-    der(SEQUENCE, time(now - YEAR / 365), time(now + 10 * YEAR)),
+    der(SEQUENCE, time(from), time(until)),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
   );
-  const signature = der(BIT_STRING, Buffer.from([0]), sign('sha256', content, privateKey));
+  const signature = der(BIT_STRING, Buffer.from([0]), signatureOf(content));
   const lines = der(SEQUENCE, content, algorithm, signature)
     .toString('base64')
     .replace(/.{64}(?=.)/g, '$&\n');
-  const certificate = `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`;
-  return certificate + String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`;
 }
 
 function der(tag: number, ...contents: readonly Uint8Array[]): Buffer {

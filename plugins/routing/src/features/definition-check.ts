@@ -25,6 +25,7 @@ const schema = z
     ),
     encode: method,
     secrets: z.array(z.string()),
+    trustedHeaders: method,
     calls: method,
     doubt: z.string(),
     enforce: method,

@@ -43,6 +43,16 @@ export interface FeatureDefinition<Value = unknown> {
   readonly encode?: (value: Value) => unknown;
   /** Fields of the value whose texts are secret. Lua reads them with `features.secret`; no other output has them. */
   readonly secrets?: readonly string[];
+  /** Headers by which the feature tells servers who the client is. Rules of an Ingress that need no login remove them, too. */
+  readonly trustedHeaders?: (value: Value) => readonly string[];
+  /** Only for shipped features: fields that come from a Secret, which a policy names as `secretName`. */
+  readonly fromSecret?: {
+    readonly fields: readonly string[];
+    readonly isRequired?: boolean;
+    readonly doc: string;
+    /** The fields, or why the Secret `namespace/name` cannot be used. The reason must not quote it. */
+    read(data: ReadonlyMap<string, string>, secret: string): Partial<Value> | string;
+  };
   /** Servers that the feature sends requests to. */
   readonly calls?: (value: Value) => readonly { readonly role: string; readonly to: Callee }[];
   /** What the feature does to a request, for `haptic why`, `haptic diff` and the page. Secret fields arrive as `…`. */

@@ -1,6 +1,8 @@
 import type { BackendRef } from '../model/backend-ref.ts';
+import type { ApiKey, Jwt } from './identity-model.ts';
 import type { Text } from './text.ts';
 
+export type * from './identity-model.ts';
 export type * from './text.ts';
 
 /**
@@ -48,6 +50,8 @@ export interface Features {
   readonly basicAuth?: BasicAuth;
   /** `any`: one of `allow`, `externalAuth` and `basicAuth` is enough. `deny` always holds. The default is `all`. */
   readonly satisfy?: 'all' | 'any';
+  readonly apiKey?: ApiKey;
+  readonly jwt?: Jwt;
   /**
    * Sets X-Real-IP, X-Request-ID, X-Forwarded-Host, -Port and -Scheme, moves the client's X-Forwarded-For to
    * X-Original-Forwarded-For, and removes Proxy and headers whose names have more than letters, digits and `-`.

@@ -10,6 +10,7 @@ import {
   type List,
 } from '@haptic/collections';
 import {
+  isSupportedBy,
   positiveDuration,
   Refused,
   type GlobalInput,
@@ -31,17 +32,24 @@ import {
 } from '../templates/replaced-snippets.ts';
 import type { RouteWarning } from '../service.ts';
 import { routeOfCall, type CalledRoute, type CallPolicy } from './called-routes.ts';
+import { fetcher } from './discovery.ts';
 import { rankedHashes, withinHashBudget, type HashBudget } from './hash-budget.ts';
 import { featureCode } from './order.ts';
 import type { FastcgiApplication } from './profile.ts';
 import { registeredFeatures } from './registry.ts';
 import { credentialEntries, mayHaveCredentials, type CredentialEntries } from './route-entries.ts';
+import { apiKeyEntries } from './shipped/api-key/entries.ts';
+import { KeySets } from './shipped/jwt/key-sets.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
 /** `routing.features` in templates. */
 export interface RoutingFeatures extends CredentialEntries {
   readonly programs: readonly MapEntry[];
   readonly applications: readonly FastcgiApplication[];
+  /** The files of the public keys that verify tokens, by name. */
+  readonly tokenKeys: readonly MapEntry[];
+  /** Whether HAProxy takes such a key at run time. The files are then certificates. */
+  readonly addsTokenKeys: boolean;
   /** `settings.features.callTimeout` in milliseconds. */
   readonly callTimeout: number;
   /** `settings.features.otherNamespaces`, if that is a list. */
@@ -71,6 +79,7 @@ const settingsSchema = z.object({
       // The libraries of release 0.3 lack it.
       passwordHashes: z.strictObject({ namespace: z.number().min(0), total: z.number().min(0) }).optional(),
       callTimeout: positiveDuration,
+      issuerRefresh: positiveDuration.refine((time) => time >= 1000, 'expected at least 1s').optional(),
       waf: z
         .object({ agent: z.string().regex(/^(?:[\w.:[\]-]+:\d+)?$/, 'expected HOST:PORT') })
         .transform(({ agent }) => agent !== ''),
@@ -102,6 +111,7 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
   );
   return {
     callPolicy: callsRoutes ? { listedServices, externalNames } : undefined,
+    issuerRefresh: data.features?.issuerRefresh ?? 60_000,
     hashBudget: hashBudgetOf(config, passwordHashes),
     permissions: data.features && { ...data.features, externalNames, watchesPods },
     lacksRules: hasLibrary && !isIncluded(config, 'frontend-routed-'),
@@ -150,6 +160,10 @@ export class FeatureResolver {
   readonly #demanding = this.#routes.filter((route) => mayHaveCredentials(route) || mayWarn(route));
   readonly #calledRoutes = this.#called.map(routeOfCall).unique((route) => route);
   readonly #entries = this.#demanding.concat(this.#calledRoutes).map(credentialEntries);
+  readonly #identifying = this.#routes
+    .concat(this.#calledRoutes)
+    .filter(({ features }) => features?.protects === true);
+  readonly #keySets = new KeySets(this.#identifying);
   readonly #programs = this.#routes
     .concat(this.#calledRoutes)
     .flatMap(({ features }) => features?.compiled ?? NONE)
@@ -157,9 +171,9 @@ export class FeatureResolver {
     .flatMap((one) => [one, ...(one?.enforced ?? NONE)])
     .unique((one) => one?.program.id)
     .flatMap((one) => one?.program.entries ?? NONE)
-    .concat(this.#called.map(entryOfCall));
+    .concat(this.#called.map(entryOfCall), this.#keySets.entries);
   readonly #calledByKey = this.#called.groupBy(({ key }) => key);
-  readonly #users = this.#entriesOf('users').concat(this.#ofHashes);
+  readonly #users = this.#entriesOf('users').concat(this.#ofHashes, apiKeyEntries(this.#identifying));
   readonly #hashes = this.#entries
     .flatMap(({ userlist }) => userlist)
     .groupBy(({ objects }) => objects[0]?.namespace)
@@ -183,7 +197,7 @@ export class FeatureResolver {
     .when(() => !this.#permissions.value)
     .concat(this.#demanding.filter(mayWarn).when(() => !!this.#permissions.value))
     .flatMap((route) => warningsOf(route, this.#permissions.value, this.#services, this.#calledByKey))
-    .concat(this.#hashWarnings)
+    .concat(this.#hashWarnings, this.#keySets.fetched.warnings)
     .concat(this.#routes.when(() => this.#lacksRules.value).flatMap(notIncludedWarning));
   #features: RoutingFeatures | undefined;
 
@@ -203,7 +217,7 @@ export class FeatureResolver {
     input: GlobalInput,
   ): ResolvedFeatures {
     const { view } = input;
-    const { permissions, lacksRules, hashBudget, members } = this.#optionsFor(input);
+    const { permissions, lacksRules, hashBudget, issuerRefresh, members } = this.#optionsFor(input);
     this.#called.set(called);
     this.#routes.set(routes);
     this.#backends.set(routes.length === 0 ? [] : backends);
@@ -214,6 +228,8 @@ export class FeatureResolver {
     const hashes = this.#budgeted(this.#hashes.toArray(), hashBudget);
     this.#ofHashes.set(hashes.entries);
     this.#hashWarnings.set(hashes.warnings);
+    const addsTokenKeys = isSupportedBy(input.fleet.haproxyVersion, 'jwt.add');
+    this.#keySets.update(fetcher(input.contents, issuerRefresh), addsTokenKeys);
     const features = {
       programs: this.#programs.toArray(),
       users: this.#users.toArray(),
@@ -221,6 +237,8 @@ export class FeatureResolver {
       authorities: this.#authorities.toArray(),
       certificates: this.#certificates.toArray(),
       applications: this.#applications.toArray(),
+      tokenKeys: this.#keySets.files.toArray(),
+      addsTokenKeys,
       ...members,
     };
     if (!this.#features || !sameItems(Object.values(features), Object.values(this.#features)))

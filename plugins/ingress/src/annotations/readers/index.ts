@@ -3,6 +3,7 @@ import type { Callee, Condition, ErrorPage, HeaderEdit, Rewrite } from '@haptic/
 import type { Context } from '../context.ts';
 import { BadValue } from '../outcome.ts';
 import { headersOf, itemsOf, parseAs } from '../value.ts';
+import { claimReaders } from './claims.ts';
 import { objectReaders } from './objects.ts';
 import { permittedReaders } from './permitted.ts';
 import type { Reader } from './reader.ts';
@@ -45,6 +46,7 @@ function page(text: string): ErrorPage {
 
 /** Parsers of HAPTIC's own annotations, by the `syntax` of their declaration. The value's type is already checked. */
 export const readers: Readonly<Record<string, Reader>> = {
+  ...claimReaders,
   ...objectReaders,
   ...permittedReaders,
   rules: readRules,

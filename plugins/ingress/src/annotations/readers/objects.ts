@@ -1,5 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import {
+  fieldsFromSecret,
   isExternalName,
   readAuthorities,
   readKeyPair,
@@ -47,6 +48,15 @@ const authorities = oncePerSecret((secret): string => {
   return read.pem;
 });
 
+function secretOf(feature: string): Reader {
+  return ({ text }, { context }) => {
+    const secret = context.named('Secret', text);
+    const fields = fieldsFromSecret(feature, secret);
+    if (typeof fields === 'string') throw unusable(secret, fields);
+    return fields;
+  };
+}
+
 /** Readers of annotations that name Secrets and Services. */
 export const objectReaders: Readonly<Record<string, Reader>> = {
   users({ text }, { context, sibling }) {
@@ -63,6 +73,8 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
     if (data.size === 0) throw unusable(secret, 'it has no keys');
     return Object.fromEntries(data);
   },
+  'token-keys': secretOf('jwt'),
+  'api-keys': secretOf('apiKey'),
   authorities: ({ text }, { context }) => authorities(context.named('Secret', text)),
   'server-authorities'({ text }, { context }): BackendTls {
     const secret = context.named('Secret', text);

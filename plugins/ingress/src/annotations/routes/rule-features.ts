@@ -2,6 +2,7 @@ import { lastResult, perObject } from '@haptic/collections';
 import {
   guardsOf,
   quoted,
+  registeredFeatures,
   type BackendFeatures,
   type Features,
   type PathPattern,
@@ -27,7 +28,15 @@ export function featuresOf(rule: ReadRule, path: PathPattern, work: Work): Featu
 function withoutLogins(features: Features): Features {
   const logins = guardsOf(features).flatMap(({ name, kind }) => (kind === 'identity' ? name : []));
   if (logins.length === 0) return features;
-  return Object.fromEntries(Object.entries(features).filter(([name]) => !logins.includes(name)));
+  const rest = Object.fromEntries(Object.entries(features).filter(([name]) => !logins.includes(name)));
+  // The application trusts these headers on all its paths.
+  const removals = registeredFeatures()
+    .entriesOf(features)
+    .flatMap(([{ trustedHeaders }, value]) => trustedHeaders?.(value) ?? [])
+    .flatMap((name) => [...new Set([name, name.replaceAll('-', '_')])])
+    .map((name) => ({ kind: 'remove', name }) as const);
+  if (removals.length === 0) return rest;
+  return { ...rest, requestHeaders: [...removals, ...(features.requestHeaders ?? [])] };
 }
 
 /** Caches `withRewrite`, so that rules with equal annotations and path share one features object, which is validated only once. */

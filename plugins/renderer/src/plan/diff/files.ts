@@ -9,6 +9,7 @@ import { TlsFiles } from './tls-files.ts';
 import { isUnordered } from '../map-file.ts';
 
 const TICKET_KEYS = filePath('ticket-keys', '');
+const TOKEN_KEYS = filePath('token-key', '').replace(/[^/]*$/, '');
 
 /** Whether two files have the same digest. Always false for haproxy.cfg, to avoid the cost of hashing it. */
 function sameContent(a: FileEntry, b: FileEntry | undefined): boolean {
@@ -69,6 +70,10 @@ export function compareFiles(
       else if (kind === 'ca') tls.ca(path, now, old);
       else if (now && old && path.startsWith(TICKET_KEYS))
         steps.run('tls', `file_changed:${path}`, { op: 'tickets.set', path });
+      else if (!old && path.startsWith(TOKEN_KEYS))
+        steps.run('tls', `file_added:${path}`, { op: 'jwt.add', path });
+      else if (!now && path.startsWith(TOKEN_KEYS))
+        steps.run('tls-gone', `file_removed:${path}`, { op: 'jwt.del', path });
       else compareWhole(now, old, steps);
     },
   );

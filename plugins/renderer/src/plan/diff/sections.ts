@@ -1,6 +1,7 @@
 import { backendOf, type Backend, type RenderPlan, type Section } from '@haptic/core/contract';
 import { changesIn, splices, type Equality } from '@haptic/collections';
 import { listOf } from '../lazy-arrays.ts';
+import { followsFiles } from '../retained-profiles.ts';
 import { changeOf, type Change } from './changes.ts';
 import { compareServers, runtimeServer } from './servers.ts';
 import type { Steps } from './steps.ts';
@@ -14,7 +15,7 @@ const SECTIONS: Equality<Section> = {
 function byName(sections: readonly Section[], kind: Section['kind']): ReadonlyMap<string, Section> {
   const found = new Map<string, Section>();
   for (const section of sections) {
-    if (section.kind !== kind) continue;
+    if (section.kind !== kind || followsFiles(section)) continue;
     let key = section.name;
     while (found.has(key)) key += '\0';
     found.set(key, section);

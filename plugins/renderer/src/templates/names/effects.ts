@@ -17,7 +17,7 @@ export const effectHelpers: readonly EffectHelper[] = [
   effect(
     'path',
     'path(kind, name) → text',
-    'The path of a named file; kind is map, file, certificate, crt-list, ca or ticket-keys. The only way to name a file.',
+    'The path of a named file; kind is map, file, certificate, crt-list, ca, ticket-keys or token-key. The only way to name a file.',
   ),
   effect(
     'matches',

@@ -89,7 +89,7 @@ const current: KnownGlobal = {
 
 const files: KnownGlobal = {
   name: 'files',
-  doc: 'Makes files: files.put(kind, name, text) → path; kind is "file", "ca" or "ticket-keys".',
+  doc: 'Makes files: files.put(kind, name, text) → path; kind is "file", "ca", "ticket-keys" or "token-key".',
   members: () => [{ name: 'put', doc: 'put(kind, name, text) → path of the file that is made' }],
   build: () => Object.freeze({}),
 };

@@ -156,8 +156,8 @@ export class Declarations {
 
   /** Implements `files.put(kind, name, text)`. Returns the file's path. */
   put(kind: unknown, name: unknown, content: unknown, provenance: Provenance, site: number): string {
-    if (kind !== 'file' && kind !== 'ca' && kind !== 'ticket-keys')
-      throw new SiteError(site, 'files.put makes files of kind "file", "ca" or "ticket-keys"');
+    if (kind !== 'file' && kind !== 'ca' && kind !== 'ticket-keys' && kind !== 'token-key')
+      throw new SiteError(site, 'files.put makes files of kind "file", "ca", "ticket-keys" or "token-key"');
     if (typeof content !== 'string' || content.includes('\0')) {
       throw new SiteError(site, `the content of a file is a text without NUL, not ${kindOf(content)}`);
     }

@@ -5,7 +5,15 @@ import { kindOf } from './values.ts';
 import { fileKeywords } from '../text/directives.ts';
 
 const fileName = /^[\w][\w.-]*$/;
-const fileKinds: readonly string[] = ['map', 'file', 'certificate', 'crt-list', 'ca', 'ticket-keys'];
+const fileKinds: readonly string[] = [
+  'map',
+  'file',
+  'certificate',
+  'crt-list',
+  'ca',
+  'ticket-keys',
+  'token-key',
+];
 
 export function checkFileName(name: unknown, site: number): string {
   if (typeof name === 'string' && fileName.test(name) && name.length <= 200) return name;

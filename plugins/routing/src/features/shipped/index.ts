@@ -2,6 +2,7 @@ import type { FeatureDefinition } from '../definition.ts';
 import { accessLogFeature } from './access-log/index.ts';
 import { allowFeature } from './allow/index.ts';
 import { ambiguousPathsFeature } from './ambiguous-paths/index.ts';
+import { apiKeyFeature } from './api-key/index.ts';
 import { appRootFeature } from './app-root/index.ts';
 import { backoffFeature } from './backoff/index.ts';
 import { bandwidthFeature } from './bandwidth/index.ts';
@@ -20,6 +21,7 @@ import { fallbackFeature } from './fallback/index.ts';
 import { fallbackHeadersFeature } from './fallback-headers/index.ts';
 import { hstsFeature } from './hsts/index.ts';
 import { httpsRedirectFeature } from './https-redirect/index.ts';
+import { jwtFeature } from './jwt/index.ts';
 import { limitsFeature } from './limits/index.ts';
 import { locationRewriteFeature } from './location-rewrite/index.ts';
 import { maxBodyFeature } from './max-body/index.ts';
@@ -63,6 +65,8 @@ export const shippedFeatures: readonly FeatureDefinition[] = [
   externalAuthFeature,
   basicAuthFeature,
   satisfyFeature,
+  apiKeyFeature,
+  jwtFeature,
   proxyHeadersFeature,
   rewritesFeature,
   requestHeadersFeature,

@@ -1,0 +1,86 @@
+import { compareText, ListInput, NONE, orEqual, type List } from '@haptic/collections';
+import type { PreparedRoute } from '../match/prepared-route.ts';
+import { describeRoute } from '../match/shadow.ts';
+import type { RouteWarning } from '../service.ts';
+import type { Fetch, Problem } from './discovery.ts';
+import type { Features } from './model.ts';
+
+/** How many issuers and URLs the routes of a namespace can make the controller fetch. */
+const MOST_OF_NAMESPACE = 32;
+
+/** A value of a feature on a route. Values with the same `id` need the same data. */
+export interface Use<Value> {
+  readonly route: PreparedRoute;
+  readonly id: string;
+  readonly value: Value;
+}
+
+/** The values of a feature on all targets of a route, enforced ones included. */
+export function usesOf<Value>(
+  route: PreparedRoute,
+  valueOf: (features: Features) => Value | undefined,
+  idOf: (value: Value) => string,
+): readonly Use<Value>[] {
+  const uses: Use<Value>[] = [];
+  for (const own of route.features?.compiled ?? NONE) {
+    for (const { features } of own ? [own, ...own.enforced] : NONE) {
+      const value = valueOf(features);
+      if (value !== undefined && !uses.some(({ id }) => id === idOf(value)))
+        uses.push({ route, id: idOf(value), value });
+    }
+  }
+  return uses;
+}
+
+type Reader<Result> = (fetch: Fetch) => Result | Problem;
+
+const namespaceOf = ({ route }: Use<unknown>): string => route.route.origin.object.namespace;
+
+/** What guards need from URLs. A source that is missing or broken closes only its own routes, with a warning. */
+export class FetchedSources<Value, Result extends object> {
+  readonly warnings: List<RouteWarning>;
+  readonly #wanted: List<Use<Value>>;
+  readonly #readerOf: (value: Value) => Reader<Result>;
+  readonly #problems = new ListInput<Problem & { readonly id: string }>();
+  #known: readonly (Problem & { readonly id: string })[] = NONE;
+  #readers = new Map<string, Reader<Result>>();
+
+  /** @param readerOf The reader of a source lives as long as routes use it, so it can remember what it has parsed. */
+  constructor(uses: List<Use<Value>>, readerOf: (value: Value) => Reader<Result>) {
+    this.#readerOf = readerOf;
+    this.#wanted = uses
+      .unique((use) => `${namespaceOf(use)} ${use.id}`)
+      .toSorted((a, b) => compareText(a.id, b.id));
+    const problems = this.#problems.groupBy(({ id }) => id);
+    this.warnings = uses.flatMap(({ id, route: { route } }) =>
+      problems.get(id).map(({ problem }) => ({
+        object: route.origin.object,
+        reason: 'IssuerUnavailable',
+        message: `${describeRoute(route)} answers 503: ${problem}`,
+      })),
+    );
+  }
+
+  /** Each render must call it, since only the URLs that a render asks for are kept up to date. */
+  read(fetch: Fetch): readonly Result[] {
+    const wanted = this.#wanted.toArray();
+    const [counts, readers] = [new Map<string, number>(), new Map<string, Reader<Result>>()];
+    for (const use of wanted) {
+      const count = (counts.get(namespaceOf(use)) ?? 0) + 1;
+      counts.set(namespaceOf(use), count);
+      if (count <= MOST_OF_NAMESPACE)
+        readers.set(use.id, this.#readers.get(use.id) ?? this.#readerOf(use.value));
+    }
+    this.#readers = readers;
+    const [results, problems] = [[] as Result[], [] as (Problem & { readonly id: string })[]];
+    for (const id of new Set(wanted.map((use) => use.id))) {
+      const result = readers.get(id)?.(fetch) ?? {
+        problem: `its namespace has more than ${MOST_OF_NAMESPACE} issuers`,
+      };
+      if ('problem' in result) problems.push({ id, problem: result.problem });
+      else results.push(result);
+    }
+    this.#problems.set((this.#known = orEqual(problems, this.#known)));
+    return results;
+  }
+}

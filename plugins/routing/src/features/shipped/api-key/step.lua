@@ -1,0 +1,30 @@
+local F = features
+local consumers = Map.new("maps/features-users.map", Map._str)
+
+-- The value of a parameter that the query has exactly once.
+local function only_parameter(query, wanted)
+  local found
+  for name, value in query:gmatch("([^&=]*)=?([^&]*)") do
+    if F.unescape(name) == wanted then
+      if found then return nil end
+      found = F.unescape(value)
+    end
+  end
+  return found
+end
+
+local function key_of(r, check)
+  if check.query then return only_parameter(r.query, check.query) end
+  local value = F.only_header(r, check.header)
+  if check.header ~= "authorization" or not value then return value end
+  return value:match("^[Bb][Ee][Aa][Rr][Ee][Rr] +(.*)") or value
+end
+
+function F.check_api_key(r, check)
+  local key, convert = key_of(r, check) or "", r.txn.c
+  -- The time of a search for a digest tells nothing about the keys.
+  local consumer = key ~= "" and consumers:lookup(check.keys .. "|" .. convert:hex(convert:digest(key, "sha256")):lower())
+  if not consumer then return F.refusal(401, { F.set("www-authenticate", check.header == "authorization" and "Bearer" or "ApiKey") }) end
+  if check.header and not check.forward then table.insert(r.request_edits, 1, F.set(check.header, nil)) end
+  return F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+end

@@ -1,0 +1,92 @@
+import { perObject } from '@haptic/collections';
+import { z } from 'zod';
+import { digest } from '../../../model/digest.ts';
+import { claimHeaders, claimRules, encodedClaims, shownClaims } from '../../claims.ts';
+import { defineFeature } from '../../definition.ts';
+import { fetchedUrl } from '../../discovery.ts';
+import type { Jwt } from '../../model.ts';
+import { line, list, milliseconds, token, without } from '../../value-schemas.ts';
+import { shown, some } from '../../wording.ts';
+import { ALGORITHMS, readKeys } from './keys.ts';
+
+const LONGEST_LEEWAY = 600_000;
+
+const schema = z
+  .strictObject({
+    keys: z.string().max(256 * 1024),
+    jwksUrl: fetchedUrl.describe('Where the controller fetches the keys.'),
+    issuer: line
+      .min(1)
+      .max(1024)
+      .describe('The claim `iss`. Without other keys, its discovery document names them.'),
+    audiences: list(line.min(1).max(1024))
+      .min(1)
+      .describe('The claim `aud` has one of these; `*` is any. Default: tokens must not have the claim.'),
+    algorithms: list(z.enum(ALGORITHMS)).min(1).describe('Default: all that fit the key.'),
+    scopes: list(
+      z.string().regex(/^[!#-[\]-~]{1,256}$/, 'expected a scope without blanks and quotes'),
+    ).describe('The claim `scope` or `scp` has all of these.'),
+    leeway: milliseconds.describe('How far clocks may differ. Default: `30s`.'),
+    header: token.describe('The header with the token. Default: Authorization, after `Bearer`.'),
+    ...claimRules,
+  })
+  .partial()
+  .superRefine(without(problemOf));
+
+function problemOf({ keys, jwksUrl, issuer, leeway = 0 }: Jwt): string | undefined {
+  if (leeway > LONGEST_LEEWAY) return 'expected a leeway of at most 10m';
+  if (keys !== undefined && jwksUrl !== undefined) return 'expected a Secret or a JWKS URL, not both';
+  if (keys !== undefined) return keysProblem(keys);
+  if (jwksUrl !== undefined || (z.validate(fetchedUrl, issuer) && !issuer.includes('?'))) return undefined;
+  return 'expected a Secret with keys, a JWKS URL, or the URL of an issuer';
+}
+
+function keysProblem(text: string): string | undefined {
+  const read = readKeys(text);
+  return 'problem' in read ? read.problem : undefined;
+}
+
+/** The key in `features.map` of the keys that verify a route's tokens. It stays while a URL serves other keys. */
+export const keySetId = perObject(({ keys, jwksUrl, issuer }: Jwt): string => {
+  const source = keys === undefined ? (jwksUrl === undefined ? { issuer } : { jwksUrl }) : { keys };
+  return `jwt-${digest(JSON.stringify(source))}`;
+});
+
+export const jwtFeature = defineFeature({
+  name: 'jwt',
+  doc: 'Requests need a signed token. Others get 401, and tokens without the rights 403.',
+  schema,
+  guards: 'identity',
+  stage: 'access',
+  step: 'check_jwt',
+  trustedHeaders: claimHeaders,
+  fromSecret: {
+    fields: ['keys'],
+    doc: 'A Secret of this namespace with public keys in the key `jwks.json` or `pubkey.pem`.',
+    read(data) {
+      const keys = data.get('jwks.json') ?? data.get('pubkey.pem');
+      if (keys === undefined) return 'it has neither "jwks.json" nor "pubkey.pem"';
+      return keysProblem(keys) ?? { keys };
+    },
+  },
+  encode: (jwt) => ({
+    keys: keySetId(jwt),
+    issuer: jwt.issuer,
+    audiences: jwt.audiences && new Set(jwt.audiences),
+    algorithms: jwt.algorithms && new Set(jwt.algorithms),
+    scopes: jwt.scopes,
+    leeway: (jwt.leeway ?? 30_000) / 1000,
+    header: jwt.header?.toLowerCase(),
+    ...encodedClaims(jwt),
+  }),
+  explain(jwt) {
+    const { issuer, jwksUrl, audiences, scopes = [] } = jwt;
+    return [
+      `asks for a token${issuer ? ` of ${issuer}` : ''}${audiences ? ` for ${some(audiences)}` : ''}`,
+      ...(jwksUrl ? [`keys from ${shown(jwksUrl)}`] : []),
+      ...(scopes.length > 0 ? [`needs the scopes ${some(scopes)}`] : []),
+      ...shownClaims(jwt),
+    ].join('; ');
+  },
+  doubt: 'an invalid token gets 401, and all requests get 503 while the keys are missing',
+});

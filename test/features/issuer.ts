@@ -1,0 +1,39 @@
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { SignJWT } from 'jose';
+
+export interface SigningKey {
+  readonly kid: string;
+  readonly alg: string;
+  readonly privateKey: KeyObject;
+  readonly jwk: object;
+  readonly pem: string;
+}
+
+const CURVES: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
+
+export function signingKey(kid: string, alg = 'ES256', modulusLength = 2048): SigningKey {
+  const namedCurve = CURVES[alg];
+  const { publicKey, privateKey } = namedCurve
+    ? generateKeyPairSync('ec', { namedCurve })
+    : generateKeyPairSync('rsa', { modulusLength });
+  const pem = String(publicKey.export({ type: 'spki', format: 'pem' }));
+  return { kid, alg, privateKey, pem, jwk: { ...publicKey.export({ format: 'jwk' }), kid } };
+}
+
+export const jwks = (...keys: readonly Pick<SigningKey, 'jwk'>[]): string =>
+  JSON.stringify({ keys: keys.map(({ jwk }) => jwk) });
+
+export const seconds = (fromNow = 0): number => Math.floor(Date.now() / 1000) + fromNow;
+
+/** A token that `jose` has made. It expires in an hour. */
+export function signed(
+  { kid, alg, privateKey }: SigningKey,
+  claims: object = {},
+  header: Readonly<Record<string, unknown>> = {},
+): Promise<string> {
+  return new SignJWT({ exp: seconds(3600), ...claims })
+    .setProtectedHeader({ alg, kid, ...header })
+    .sign(privateKey);
+}
+
+export const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });

@@ -1,0 +1,128 @@
+import { createServer } from 'node:http';
+import { expect, test } from 'vitest';
+import { up } from '../e2e/haptic-process.ts';
+import { renameIntoPlace } from '../e2e/site.ts';
+import { freePort } from '../haproxy/free-port.ts';
+import { tempDir } from '../haproxy/temp-dir.ts';
+import { forEachVersion } from '../haproxy/versions.ts';
+import { backend, gateway, object, route, to } from '../support/gateway-objects.ts';
+import { asYaml, ingress, secret } from '../support/objects.ts';
+import { bearer, jwks, signed, signingKey, type SigningKey } from './issuer.ts';
+import { ask, echoPort, listening, type Question } from './site.ts';
+
+const own = (annotations: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(annotations).map(([name, text]) => [`haproxy-haptic.org/${name}`, text]));
+const app = (name: string, annotations = {}, paths: Record<string, string> = { '/': 'app' }) =>
+  ingress(name, { paths, annotations: own(annotations) });
+
+forEachVersion(({ binary, minor }) => {
+  test('keys are fetched and rotate, and an issuer that fails harms only its own routes', async () => {
+    const [first, second, third] = ['1', '2', '3'].map((kid) => signingKey(kid)) as [
+      SigningKey,
+      SigningKey,
+      SigningKey,
+    ];
+    const pages = new Map([['/keys', jwks(first)]]);
+    const asked: string[] = [];
+    const port = await listening(
+      createServer(({ url = '' }, response) => {
+        asked.push(url);
+        if (url !== '/silent') response.writeHead(pages.has(url) ? 200 : 500).end(pages.get(url));
+      }),
+    );
+    const issuer = `http://127.0.0.1:${port}`;
+    const document = JSON.stringify({ issuer, jwks_uri: `${issuer}/keys` });
+    for (const path of ['', '/other']) pages.set(`${path}/.well-known/openid-configuration`, document);
+
+    const [dir, config, host, gatewayPort] = [
+      await tempDir(),
+      await tempDir(),
+      await tempDir(),
+      await freePort(),
+    ];
+    const write = (name: string, objects: readonly object[]) =>
+      renameIntoPlace(dir, `${name}.yaml`, asYaml(objects));
+    const options = { allowHosts: ['127.0.0.1'], allowAddresses: ['127.0.0.1'] };
+    await renameIntoPlace(
+      host,
+      'host.yaml',
+      JSON.stringify({ plugins: [{ use: '@haptic/http-store', options }] }),
+    );
+    await renameIntoPlace(config, 'config.yaml', 'settings: { features: { issuerRefresh: 1s } }');
+    const secrets = (key: SigningKey, lines: string) =>
+      write('secrets', [secret('keys', { 'pubkey.pem': key.pem, keys: lines })]);
+    await secrets(first, 'one:ann');
+    await write('sites', [
+      ...backend('app', await echoPort('app')),
+      app('plain'),
+      gateway('main', [{ port: gatewayPort }]),
+    ]);
+    const args = [`--config=${config}`, `--host-config=${host}/host.yaml`];
+    const run = await up({ haproxy: binary, resources: [dir], args });
+    const answer = (name: string, question: Question) =>
+      ask(name === 'policy' ? gatewayPort : run.port, name, question);
+    const status = (name: string, question: Question) =>
+      expect.poll(async () => (await answer(name, question)).status, { timeout: 60_000, message: name });
+    const reloads = () =>
+      run.events().filter(({ event, result }) => event === 'applied' && /reload/.test(String(result))).length;
+    const [one, two, three] = await Promise.all(
+      [first, second, third].map(async (key) => bearer(await signed(key, { iss: issuer, sub: 'ann' }))),
+    );
+    const fetchedAgain = async () => {
+      asked.length = 0;
+      await expect
+        .poll(() => asked.filter((url) => url === '/keys').length, { timeout: 60_000 })
+        .toBeGreaterThan(1);
+    };
+
+    await write('guarded', [
+      app('url', { 'jwt-jwks-url': `${issuer}/keys` }),
+      app(
+        'secret',
+        { 'jwt-secret': 'keys', 'jwt-forward-claims': 'sub:X-User', 'auth-open-rules': '/open' },
+        { '/': 'app', '/open': 'app' },
+      ),
+      app('key', { 'api-key-secret': 'keys' }),
+      app('silent', { 'jwt-jwks-url': `${issuer}/silent` }),
+      app('forbidden', { 'jwt-jwks-url': `http://localhost:${port}/forbidden` }),
+      app('impostor', { 'jwt-issuer': `${issuer}/other` }),
+      object('HAProxyRoutePolicy', 'policy', {
+        targetRefs: [{ kind: 'HTTPRoute', name: 'policy' }],
+        jwt: { issuer },
+      }),
+      route('policy', [to('app')], { hostnames: ['policy.test'] }),
+    ]);
+    for (const name of ['url', 'secret', 'policy']) await status(name, one!).toBe(200);
+    for (const name of ['silent', 'forbidden', 'impostor']) await status(name, one!).toBe(503);
+    await status('url', two!).toBe(401);
+    expect(asked).not.toContain('/forbidden');
+    const forged = await answer('secret', { path: '/open', headers: { 'x-user': 'root', x_user: 'root' } });
+    expect([forged.status, JSON.stringify(forged.seen).includes('root')]).toEqual([200, false]);
+
+    // The former key serves all the time while a new one arrives.
+    pages.set('/keys', jwks(second, first));
+    const meanwhile = new Set<number>();
+    const isRotated = async () =>
+      meanwhile.add((await answer('url', one!)).status) && (await answer('url', two!)).status;
+    await expect.poll(isRotated, { timeout: 60_000, interval: 5 }).toBe(200);
+    expect([...meanwhile]).toEqual([200]);
+    pages.set('/keys', jwks(second));
+    for (const name of ['url', 'policy']) await status(name, one!).toBe(401);
+
+    for (const broken of ['<html>Maintenance</html>', '{"error":"later"}']) {
+      pages.set('/keys', broken);
+      await fetchedAgain();
+      expect((await answer('url', two!)).status).toBe(200);
+    }
+    await secrets(third, 'two:bob');
+    await status('secret', three!).toBe(200);
+    await status('secret', one!).toBe(401);
+    await status('key', { headers: { 'x-api-key': 'two' } }).toBe(200);
+    await status('key', { headers: { 'x-api-key': 'one' } }).toBe(401);
+
+    // The issuer withdraws all keys.
+    pages.set('/keys', jwks());
+    await status('url', two!).toBe(503);
+    expect([run.errors(), reloads() > 0]).toEqual([[], minor !== '3.4']);
+  }, 240_000);
+});
