@@ -110,6 +110,10 @@ export class TlsResolver {
   readonly #selfSignedWarnings = this.#claims.map((claim) =>
     claim.secret ? undefined : isSelfSigned(claim),
   );
+  readonly #withTickets = lastResult((ticketKeys: string | undefined) => ({
+    ...NOTHING.members,
+    tls: { ...NOTHING.members.tls, ticketKeys },
+  }));
   #own: { readonly tls: Tls['tls']; readonly warnings: readonly RouteWarning[] } | undefined;
 
   constructor(shared: StandIns) {
@@ -120,7 +124,15 @@ export class TlsResolver {
     if (!view.watches.includes(WATCH)) return NOTHING;
     const options = this.#settings(settings);
     this.#claims.set(claims);
-    if (!options.isOn) return { ...NOTHING, warnings: this.#offWarnings.toArray() };
+    const sharedSecrets = () => view.watch(view.watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH);
+    if (!options.isOn) {
+      // The listeners of Gateways have tickets, too.
+      const { ticketKeys } =
+        options.tickets && options.sharedSecret
+          ? sharedSecret(options.sharedSecret, sharedSecrets(), [])
+          : {};
+      return { ...NOTHING, members: this.#withTickets(ticketKeys), warnings: this.#offWarnings.toArray() };
+    }
     this.#ruleHosts.tables.set(tables);
     this.#policyHosts.set([...policies.keys()]);
     const { selfSigned } = this.#standIns;
@@ -140,11 +152,7 @@ export class TlsResolver {
       now: Date.now(),
     });
     const warnings: RouteWarning[] = [];
-    const shared = sharedSecret(
-      options.sharedSecret,
-      view.watch(view.watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH),
-      warnings,
-    );
+    const shared = sharedSecret(options.sharedSecret, sharedSecrets(), warnings);
     const chosen = defaultSecret(options.defaultCertificate, secrets, lastGood, warnings);
     const pair = chosen && readKeyPair(chosen);
     const ocsp = pair !== undefined && 'responder' in pair && isStapled(pair.responder, options.ocsp);
