@@ -103,6 +103,11 @@ plugins:
         verbs: [patch]
       - { apiGroups: [haproxy-haptic.org], resources: [haproxyroutepolicies], verbs: [get] }
       - { apiGroups: [haproxy-haptic.org], resources: [haproxyroutepolicies/status], verbs: [patch] }
+      # For the condition SupportedVersion of a GatewayClass.
+      - apiGroups: [apiextensions.k8s.io]
+        resources: [customresourcedefinitions]
+        resourceNames: [gateways.gateway.networking.k8s.io]
+        verbs: [list, watch]
       # Each Gateway has a Service in its own namespace.
       - { apiGroups: [''], resources: [services], verbs: [get, create, patch, delete] }
       - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, create, patch, delete] }

@@ -11,6 +11,12 @@ settings:
       lastPort: 22622
       {{- end }}
 watchedResources:
+  # For the condition SupportedVersion. The definitions of one release are installed together, so one stands for all.
+  gatewayDefinitions:
+    apiVersion: apiextensions.k8s.io/v1
+    resources: customresourcedefinitions
+    fieldSelector: metadata.name=gateways.gateway.networking.k8s.io
+    ignoreFields: [spec, status]
   gatewayPods:
     apiVersion: discovery.k8s.io/v1
     resources: endpointslices

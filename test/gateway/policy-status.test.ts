@@ -1,5 +1,7 @@
+import { readFile } from 'node:fs/promises';
 import type { KubeObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { backend, gateway, object, route, to } from '../support/gateway-objects.ts';
 import { gatewayHarness } from './harness.ts';
 
@@ -104,6 +106,23 @@ test.each<[string, object, string, KubeObject[]?]>([
     ...conditions.flatMap(({ type, reason }) => (type === reason ? [] : reason)),
   ]);
   expect(words.join(' ')).toBe(expected);
+});
+
+test.each([
+  ['client-address', 'base', { trustedProxies: [] }],
+  ['frontend-bind-gateway', 'gateway', { tls: { minVersion: 'TLSv1.3' } }],
+])('the status names a copy of the snippet %s that ignores a field', async (name, library, clients) => {
+  const objects = [gateway('main', [{ port: 8000 }]), policy('own', { ...on('Gateway', 'main'), clients })];
+  const statusIn = (loaded: typeof load) =>
+    loaded(objects)
+      .statuses()
+      .find(({ object }) => object.metadata.name === 'own')!.content;
+  expect(statusIn(load)).not.toContain('PartiallyProgrammed');
+  const { templateSnippets } = parse(
+    await readFile(new URL(`../releases/0.3.2/chart/libraries/${library}.yaml`, import.meta.url), 'utf8'),
+  ) as { templateSnippets: Record<string, object> };
+  const copied = await gatewayHarness({ templateSnippets: { [name]: templateSnippets[name] } });
+  expect(statusIn(copied)).toMatch(new RegExp(`PartiallyProgrammed.*${name}`));
 });
 
 test('a policy takes effect when it comes, changes and goes', async () => {

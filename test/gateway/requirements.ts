@@ -45,7 +45,7 @@ const ROWS: readonly Row[] = [
   ['GatewayClassStatus.SupportedFeatures', 'features are sorted', tested(status('features of a class are sorted'))],
   ['GatewayClass', 'it is documented that changes reach existing Gateways', whyNot('docs/reference/gateway.md says so')],
   ['GatewayClass', 'a class in use should get a finalizer', whyNot('not done: the chart owns the class, and after an uninstall no controller would remove the finalizer')],
-  ['GatewayClassConditionReason.GatewayClassConditionStatusSupportedVersion GatewayClassConditionReason.GatewayClassReasonUnsupportedVersion', 'a class tells whether the installed definitions are known', whyNot('not done: the condition is experimental, and the controller has no right to read CustomResourceDefinitions')],
+  ['GatewayClassConditionReason.GatewayClassConditionStatusSupportedVersion GatewayClassConditionReason.GatewayClassReasonUnsupportedVersion', 'a class tells whether the installed definitions are known', tested('plugins/gateway/src/status/supported-version.test.ts: are supported')],
   // Gateways and listeners
   ['GatewaySpec.Listeners', 'listeners that are not distinct are all Conflicted, and the Gateway says ListenersNotValid', tested(CONFLICTS, status('that conflict are all refused'))],
   ['GatewaySpec.Listeners', 'only the most specific listener serves a host; without one the request is refused', suite('GatewayHTTPListenerIsolation', MATCHER, traffic('listeners keep their hosts'))],

@@ -69,7 +69,7 @@ two are for the namespaces of watched objects.
 
 {{/* Kinds without a namespace, which a Role cannot grant. */}}
 {{- define "haptic.clusterScoped" }}
-  {{- list "ingressclasses" "gatewayclasses" "gatewayclasses/status" "namespaces" "validatingwebhookconfigurations" | toJson }}
+  {{- list "ingressclasses" "gatewayclasses" "gatewayclasses/status" "customresourcedefinitions" "namespaces" "validatingwebhookconfigurations" | toJson }}
 {{- end }}
 
 {{/* Rules for the kinds with or without a namespace: (rules, "namespaced" | "cluster"). As {"rules": […]}. */}}

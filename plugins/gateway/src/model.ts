@@ -1,4 +1,4 @@
-import type { RenderInput, StoreView } from '@haptic/core/contract';
+import type { KubeObject, RenderInput, StoreView } from '@haptic/core/contract';
 import { joined, lastResult, perObject, perStore, sameItems } from '@haptic/collections';
 import type { LastGood, Listener, RouteSet, RouteWarning } from '@haptic/routing';
 import { ToleratedViolations } from './api/checks.ts';
@@ -8,10 +8,15 @@ import type { Gateway, Parent } from './gateways/gateway.ts';
 import type { RouteParents } from './gateways/route-parents.ts';
 import type { Sockets } from './gateways/sockets.ts';
 import { TopologyReader, type Topology } from './gateways/topology.ts';
-import { clientOptions, NO_CLIENT_OPTIONS, type ClientOptions } from './policies/clients.ts';
+import {
+  clientOptions,
+  ignoringSnippets,
+  NO_CLIENT_OPTIONS,
+  type ClientOptions,
+} from './policies/clients.ts';
 import { policyOutcomes, type PolicyOutcome } from './policies/outcomes.ts';
 import type { Policy } from './policies/resolve-policy.ts';
-import type { Cluster } from './reading/cluster.ts';
+import { watchOf, type Cluster } from './reading/cluster.ts';
 import { routeListener } from './routes/http-rule.ts';
 import { RouteLists, type TranslatedRoutes } from './routes/route-lists.ts';
 import { warningsOf } from './routes/translate.ts';
@@ -23,6 +28,8 @@ export interface Model extends RouteSet, TranslatedRoutes {
   readonly policies: readonly PolicyOutcome[];
   readonly clients: ClientOptions;
   readonly reachability: ReadonlyMap<Gateway, Reachability>;
+  /** The installed definitions of Gateway API; empty if they are not watched. */
+  readonly definitions: readonly KubeObject[];
 }
 
 type Input = Pick<RenderInput, 'view' | 'config'>;
@@ -67,7 +74,7 @@ export class ModelReader {
 /** Undefined without the template library "gateway". Its watch `gatewayNamespaces` tells, since operators may have one named `gateways`. */
 function clusterOf({ view, config }: Input, lastGood: LastGood | undefined): Cluster | undefined {
   return view.watches.includes('gatewayNamespaces')
-    ? { view, settings: readSettings(config.settings), lastGood }
+    ? { view, settings: readSettings(config.settings), lastGood, ignoringSnippets: ignoringSnippets(config) }
     : undefined;
 }
 
@@ -122,6 +129,7 @@ class StoreModel {
       topology,
       warnings,
       reachability,
+      definitions: watchOf(topology, 'gatewayDefinitions').list(),
       listeners: this.#listeners(parents),
     };
   }

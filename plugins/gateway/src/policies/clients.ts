@@ -1,3 +1,5 @@
+import { perObject } from '@haptic/collections';
+import { textInForce, type MergedConfig } from '@haptic/core/contract';
 import { handshakeWords, type PortProxies } from '@haptic/routing';
 import { isFault } from '../api/common.ts';
 import type { GatewayListener } from '../gateways/listener.ts';
@@ -18,6 +20,21 @@ export interface ClientOptions {
 }
 
 export const NO_CLIENT_OPTIONS: ClientOptions = { proxies: [], handshakes: new Map() };
+
+/** By a field of `clients`, the snippets that apply it, and what such a snippet has. */
+const READERS = {
+  trustedProxies: { 'client-address': /portProxies/ },
+  tls: {
+    'frontend-bind-gateway': /gateway-crt-lines|\.options/,
+    'section-gateway-ports': /gateway-crt-lines|\.options/,
+  },
+};
+
+export const ignoringSnippets = perObject((config: MergedConfig) => {
+  const lacking = (readers: Readonly<Record<string, RegExp>>): string | undefined =>
+    Object.keys(readers).find((name) => !readers[name]!.test(textInForce(config, name) ?? ''));
+  return { trustedProxies: lacking(READERS.trustedProxies), tls: lacking(READERS.tls) };
+});
 
 export function clientOptions(topology: Topology): ClientOptions {
   const lookups: Lookups<Topology> = { ask: (question) => question(topology) };

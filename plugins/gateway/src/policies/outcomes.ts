@@ -182,11 +182,28 @@ function shortfallOf(
       ...(policy.clients.trustedProxies && reaches.some(({ sharesPort }) => sharesPort)
         ? ['clients.trustedProxies: no effect on the port of the Ingresses']
         : []),
+      ...ignoredClients(policy, lookups),
     ]),
   ];
   if (messages.length === 0) return undefined;
   const isOverridden = losses.every((lost) => lost.size === fields.length);
   return new Fault(isOverridden ? 'Overridden' : 'PartiallyProgrammed', some(messages, '; '));
+}
+
+function ignoredClients(
+  { clients: { trustedProxies, ...tls } }: Policy,
+  lookups: Lookups,
+): readonly string[] {
+  const fields = [
+    ...(trustedProxies ? (['trustedProxies'] as const) : []),
+    ...(Object.keys(tls).length > 0 ? (['tls'] as const) : []),
+  ];
+  return fields.flatMap((field) => {
+    const snippet = lookups.ask(({ ignoringSnippets }) => ignoringSnippets?.[field]);
+    return snippet
+      ? `clients.${field}: the operator's copy of the snippet "${snippet}" does not read it`
+      : [];
+  });
 }
 
 /** The fields that other policies take from this one at a target, each with the winner. */

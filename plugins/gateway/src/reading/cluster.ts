@@ -9,6 +9,8 @@ export interface Cluster {
   readonly view: StoreView;
   readonly settings: Settings;
   readonly lastGood?: LastGood | undefined;
+  /** By a field of a policy's `clients`, the operator's copy of a snippet that does not read it. */
+  readonly ignoringSnippets?: Readonly<Record<'trustedProxies' | 'tls', string | undefined>>;
 }
 
 const NONE: readonly KubeObject[] = [];

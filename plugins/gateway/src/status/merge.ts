@@ -20,6 +20,7 @@ const OCCASIONAL = new Set([
   'InsecureFrontendValidationMode',
   'OverlappingTLSConfig',
   'Programmed',
+  'SupportedVersion',
 ]);
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value : []);

@@ -14,6 +14,7 @@ import { GatewayStatus } from './gateway-status.ts';
 import { ownStatus, sharedStatus } from './merge.ts';
 import { routePolicyStatuses } from './route-policy-status.ts';
 import { SUPPORTED_FEATURES } from './supported-features.ts';
+import { supportedVersion } from './supported-version.ts';
 
 /**
  * The statuses of all Gateway API objects. Routes and policies that use none of this controller's Gateways are included, so that the status
@@ -44,7 +45,10 @@ export class Statuses {
     const supportedFeatures = SUPPORTED_FEATURES.toSorted().map((name) => ({ name }));
     return joined([
       Array.from(classes, ([object, refusal]) =>
-        ownStatus(object, { conditions: [condition('Accepted', refusal)], supportedFeatures }),
+        ownStatus(object, {
+          conditions: [condition('Accepted', refusal), ...supportedVersion(model.definitions)],
+          supportedFeatures,
+        }),
       ),
       gateways.flatMap((gateway) => new GatewayStatus(gateway, model, attached).all()),
       this.#ofRoutes.toArray(),
