@@ -13,6 +13,8 @@ export interface ObjectCheck {
   readonly kind: string;
   /** Must be pure. The object is unvalidated: only its apiVersion, kind and name are known to exist. */
   problems(object: KubeObject): readonly ObjectProblem[];
+  /** An object of the same name that is served in place of one with problems, if that has no previous version. Must be pure. */
+  standIn?(object: KubeObject): KubeObject;
 }
 
 /**

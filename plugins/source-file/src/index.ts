@@ -108,7 +108,8 @@ async function provideResources(
   const tree = new FileTree<readonly LocatedObject[]>({
     roots: resources.map(folder),
     watch,
-    parse: async (path, text, before) => readObjects(await readFileDocuments(path, text), admission, before),
+    parse: async (path, text, before) =>
+      readObjects(await readFileDocuments(path, text), admission, before, checks.standIn),
     log: strict ? withoutErrors(log) : log,
     clock,
   });

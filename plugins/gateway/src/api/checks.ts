@@ -8,6 +8,7 @@ import { watchOf, type Cluster } from '../reading/cluster.ts';
 import { GROUP, withoutNulls } from './common.ts';
 import { violationsOf } from './definitions/index.ts';
 import { classSpec, gatewaySpec, grantSpec, listenerSetSpec } from './gateway.ts';
+import { backendTlsOutline, listenerSetOutline, routeOutline } from './outlines.ts';
 import { ROUTE_WATCHES, routeSpec } from './route.ts';
 
 export const API_VERSIONS = ['v1', 'v1beta1', 'v1alpha3', 'v1alpha2'].map((version) => `${GROUP}/${version}`);
@@ -20,6 +21,21 @@ const specs = {
   BackendTLSPolicy: backendTlsSpec,
   ...Object.fromEntries(Object.keys(ROUTE_WATCHES).map((kind) => [kind, routeSpec])),
 };
+
+const outlines: Readonly<Record<string, (object: KubeObject) => object>> = {
+  ListenerSet: listenerSetOutline,
+  BackendTLSPolicy: backendTlsOutline,
+  ...Object.fromEntries(Object.keys(ROUTE_WATCHES).map((kind) => [kind, routeOutline])),
+};
+
+const STAND_IN = 'haproxy-haptic.org/stand-in';
+
+function standIn(object: KubeObject): KubeObject {
+  const { apiVersion, kind, metadata } = object;
+  const { namespace = '', name } = metadata;
+  const spec: unknown = JSON.parse(JSON.stringify(outlines[kind]!(object)));
+  return { apiVersion, kind, metadata: { namespace, name, annotations: { [STAND_IN]: 'true' } }, spec };
+}
 
 /** Schema checks for Gateway API objects read from files, where no API server validates them. */
 export const objectChecks = [
@@ -34,6 +50,7 @@ export const objectChecks = [
 function asApiServer(readable: ObjectCheck): ObjectCheck {
   return {
     ...readable,
+    ...(readable.kind in outlines && { standIn }),
     problems(object) {
       const violations = violationsOf(object).filter(({ isTolerated }) => !isTolerated);
       return violations.length > 0 ? violations : readable.problems(object);
@@ -50,16 +67,21 @@ const WATCHES = [
   ...Object.values(ROUTE_WATCHES),
 ];
 
+function reasonsOf(object: KubeObject): readonly string[] {
+  if (object.metadata.annotations?.[STAND_IN]) return ['its requests get an error until its file is mended'];
+  return violationsOf(object).map(({ path, message }) => `${path.join('.')}: ${message}`);
+}
+
 /** Warns of the objects that a folder serves although an API server would refuse them. */
 export class ToleratedViolations {
   readonly #objects = WATCHES.map((watch) => [watch, new ListInput<KubeObject>()] as const);
   readonly #warnings = new ListInput<KubeObject>()
     .concat(...this.#objects.map(([, list]) => list))
     .flatMap((object) =>
-      violationsOf(object).map(({ path, message }) => ({
+      reasonsOf(object).map((reason) => ({
         object: objectRef(object),
         reason: 'NotStorable',
-        message: `an API server would refuse this: ${path.join('.')}: ${message}`,
+        message: `an API server would refuse this: ${reason}`,
       })),
     );
 

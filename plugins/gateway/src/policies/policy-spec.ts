@@ -1,3 +1,4 @@
+import { perObject } from '@haptic/collections';
 import {
   didYouMean,
   duration,
@@ -15,6 +16,7 @@ import {
 } from '@haptic/routing';
 import { z } from 'zod';
 import { GROUP, isFault, namespaceOf, specReader } from '../api/common.ts';
+import { itemsOf, meant, textsOf } from '../api/outlines.ts';
 import { ROUTE_WATCHES } from '../api/route.ts';
 
 export const POLICY_GROUP = 'haproxy-haptic.org';
@@ -159,14 +161,14 @@ export const checkedPolicySpec = z
   .pipe(routePolicySpec) as unknown as z.ZodType<PolicySpec>;
 export const readPolicy = specReader(checkedPolicySpec);
 
-/** Reads only the targets, and forgives unknown fields, so that an invalid policy still closes what it should guard. */
-const targets = z.object({ targetRefs: z.array(z.object(targetRef.shape).optional().catch(undefined)) });
-const readTargets = specReader(targets.transform(({ targetRefs }) => targetRefs.flatMap((one) => one ?? [])));
-
-export function targetsOf(policy: KubeObject): readonly TargetRef[] {
-  const refs = readTargets(policy);
-  return isFault(refs) ? [] : refs;
-}
+/** Reads only the targets, and forgives mistakes, so that an invalid policy still closes what it should guard. */
+export const targetsOf = perObject(({ spec }: KubeObject): readonly TargetRef[] =>
+  itemsOf(spec, 'targetRefs').flatMap((ref) => {
+    const { kind: written, name, sectionName } = textsOf(ref, 'kind', 'name', 'sectionName');
+    const kind = meant(written, Object.keys(TARGET_WATCHES));
+    return kind && name ? [{ kind, name, ...(sectionName && { sectionName }) }] : [];
+  }),
+);
 
 export const policyInterest: ObjectInterest = {
   apiVersion: POLICY_KIND.apiVersion,

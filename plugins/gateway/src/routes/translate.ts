@@ -2,7 +2,8 @@ import type { KubeObject } from '@haptic/core/contract';
 import { joined, NONE, orBefore } from '@haptic/collections';
 import { objectRef, type Route, type RouteWarning } from '@haptic/routing';
 import { Fault, GROUP, hostProblem, isFault, namespaceOf, withoutFaults } from '../api/common.ts';
-import { readParents, readRoute, type ParentRef, type RouteSpec } from '../api/route.ts';
+import { routeOutline } from '../api/outlines.ts';
+import { readParents, readRoute, routeSpec, type ParentRef, type RouteSpec } from '../api/route.ts';
 import { parentKey, type ParentListener } from '../gateways/route-parents.ts';
 import type { Topology } from '../gateways/topology.ts';
 import type { TlsPolicy } from '../policies/backend-tls.ts';
@@ -55,12 +56,17 @@ const TOO_LARGE = new Fault(
   `its matches, hostnames and listeners give more than ${MOST_COMBINATIONS} combinations; split the route, or set sectionName`,
 );
 
+/** What an API server gives to an HTTPRoute without rules. */
+const USUAL_RULES = routeSpec.parse({ rules: [{}] }).rules;
+
 export function translateRoute(object: KubeObject, lookups: Lookups<Topology>): TranslatedRoute {
   const byGateway = Map.groupBy(ownParents(object, lookups), ({ gateway }) => gateway);
   let room = MOST_COMBINATIONS;
   const parts = Array.from(byGateway.values(), (parents) => {
     const spec = readRoute(object);
-    const part = isFault(spec) ? refused(parents, spec) : onGateway({ object, spec, room }, parents, lookups);
+    const part = isFault(spec)
+      ? { ...inOutline(object, room, parents, lookups), attachments: refused(parents, spec).attachments }
+      : onGateway({ object, spec, room }, parents, lookups);
     room -= part.routes.length + part.streams.length;
     return part;
   });
@@ -133,6 +139,18 @@ function refused(parents: readonly Omit<OwnParent, 'key'>[], { message }: Fault)
   return { attachments, routes: [], streams: [] };
 }
 
+/** A route that cannot be read, as with a value of newer definitions, keeps its hosts and paths. */
+function inOutline(
+  object: KubeObject,
+  room: number,
+  parents: readonly OwnParent[],
+  lookups: Lookups<Topology>,
+): Part {
+  const spec = routeSpec.parse(routeOutline(object));
+  if (spec.parentRefs.length === 0) return { attachments: [], routes: [], streams: [] };
+  return onGateway({ object, spec, room }, parents, lookups);
+}
+
 function onGateway(
   { object, spec, room }: { readonly object: KubeObject; readonly spec: RouteSpec; readonly room: number },
   parents: readonly OwnParent[],
@@ -146,9 +164,8 @@ function onGateway(
   if (places.length * spec.rules.flatMap(({ matches }) => matches).length > room)
     return refused(parents, TOO_LARGE);
   const references = new References(object, gateway, lookups);
-  const rules = isHttp(object)
-    ? spec.rules.map((rule, index) => httpRule(rule, index, places, references))
-    : [];
+  const written = spec.rules.length === 0 && object.kind === 'HTTPRoute' ? USUAL_RULES : spec.rules;
+  const rules = isHttp(object) ? written.map((rule, index) => httpRule(rule, index, places, references)) : [];
   const streams = isHttp(object) ? [] : streamsOf(spec, places, references);
   const problems = rules.flatMap(({ problem }, index) =>
     problem === undefined ? [] : [`Dropped Rule ${index}: ${problem}`],

@@ -203,10 +203,11 @@ interface United {
 type Files = ReadonlyMap<string, FileValue<readonly LocatedObject[]>>;
 
 /**
- * Whether definition `a` of an object wins over `b`. A file that still exists wins first, then the file that provided the object before
+ * Whether definition `a` of an object wins over `b`. A valid object wins over a stand-in, then a file that still exists, then the file that provided the object before
  * (`owner`), then the path that sorts first.
  */
 function precedes(a: OwnedObject, b: OwnedObject, files: Files, owner: string | undefined): boolean {
+  if (a.isStandIn !== b.isStandIn) return b.isStandIn === true;
   const [aGone, bGone] = [files.get(a.path)!.missing, files.get(b.path)!.missing];
   if (aGone !== bGone) return bGone;
   if (a.path === owner || b.path === owner) return a.path === owner;

@@ -23,10 +23,14 @@ export interface LocatedObject {
   /** Group, kind, namespace and name: equal for all API versions of an object. */
   readonly identity: string;
   readonly position: Position;
+  /** True if the written object was refused, and this one takes its place. */
+  readonly isStandIn?: boolean;
 }
 
 /** The problems that an API server would report for an object. */
 export type Admission = (object: KubeObject) => readonly ObjectProblem[];
+
+export type StandIns = (object: KubeObject) => KubeObject | undefined;
 
 type Path = readonly (string | number)[];
 
@@ -35,6 +39,7 @@ interface Reading {
   readonly admission: Admission;
   readonly problems: Problem[];
   readonly objects: Map<string, LocatedObject>;
+  readonly refused: LocatedObject[];
 }
 
 function refuse({ document, problems }: Reading, path: Path, message: string): void {
@@ -115,8 +120,8 @@ function readObject(reading: Reading, value: JsonObject, path: Path): void {
       `${object.kind} ${object.metadata.name}: ${field}: ${problem.message}`,
     );
   }
-  if (found.length > 0) return;
   const located = { object, identity: identityOf(object), position: document.locate(path) };
+  if (found.length > 0) return void reading.refused.push(located);
   const first = objects.get(located.identity);
   if (first === undefined) objects.set(located.identity, located);
   else problems.push(twiceProblem(first, located));
@@ -156,16 +161,23 @@ export function readObjects(
   documents: readonly (YamlDocument | Refused)[],
   admission: Admission,
   before: readonly LocatedObject[] = [],
+  standInFor: StandIns = () => undefined,
 ): Parsed<readonly LocatedObject[]> {
   const problems: Problem[] = [];
   const objects = new Map<string, LocatedObject>();
+  const refused: LocatedObject[] = [];
   for (const document of documents) {
     if (document instanceof Refused) problems.push(...document.problems);
-    else readValue({ document, admission, problems, objects }, document.value, []);
+    else readValue({ document, admission, problems, objects, refused }, document.value, []);
   }
   const missing = before.filter(({ identity }) => !objects.has(identity));
-  const kept = problems.length > 0 ? missing : [];
-  return { value: [...objects.values(), ...kept], problems, isSmaller: missing.length > 0 };
+  if (problems.length > 0) for (const kept of missing) objects.set(kept.identity, kept);
+  for (const located of refused) {
+    const isServed = objects.has(located.identity) && !objects.get(located.identity)!.isStandIn;
+    const object = isServed ? undefined : standInFor(located.object);
+    if (object) objects.set(located.identity, { ...located, object, isStandIn: true });
+  }
+  return { value: [...objects.values()], problems, isSmaller: missing.length > 0 };
 }
 
 export class CheckRegistry implements ObjectChecks {
@@ -176,8 +188,17 @@ export class CheckRegistry implements ObjectChecks {
   }
 
   problems(object: KubeObject): readonly ObjectProblem[] {
-    return this.#checks
-      .filter(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind)
-      .flatMap((check) => check.problems(object));
+    return this.#of(object).flatMap((check) => check.problems(object));
+  }
+
+  readonly standIn: StandIns = (object) =>
+    this.#of(object)
+      .find((check) => check.standIn !== undefined)
+      ?.standIn?.(object);
+
+  #of(object: KubeObject): readonly ObjectCheck[] {
+    return this.#checks.filter(
+      ({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind,
+    );
   }
 }
