@@ -115,7 +115,7 @@ settings:
 maps:
   # "<name of a bind>/<server name>" -> "<backend>=<weight>,…"
   gateway-streams: { match: str, value: str, layer: host, requires: [gateways] }
-  # The key of a port with GRPCRoutes -> the milliseconds for which a call may be silent
+  # The key of a port with GRPCRoutes -> the milliseconds for which a call may be silent; a status of HTTP -> "<status of gRPC>|<message>"
   gateway-grpc: { match: str, value: str, layer: host, requires: [grpcroutes], internal: true }
   # "<list>" -> the number of its ranges, "<list>/<n>" -> the first and the last address of one
   gateway-sources: { match: str, value: str, layer: leaf, requires: [gateways], internal: true }
@@ -193,6 +193,9 @@ templateSnippets:
           acl gateway-checked var(txn.p) -m str {{ port.key | word }}
           {% endfor %}
           http-request del-header ^(x[-_.])?ssl[-_.]client[-_.] -m reg if gateway-identity
+          {% for key in $gateway.sharedIdentityPorts %}
+          http-request del-header ^(x[-_.])?ssl[-_.]client[-_.] -m reg if { var(txn.p) -m str {{ key | word }} } !{ ssl_fc }
+          {% endfor %}
           http-request set-header ssl-client-verify %[ssl_c_used,iif(FAILED,NONE)] if gateway-checked { ssl_fc }
           http-request set-header ssl-client-verify SUCCESS if gateway-checked { ssl_c_used } { ssl_c_verify 0 } { ssl_c_err 0 } { ssl_c_ca_err 0 } !{ ssl_fc_is_resumed }
           http-request set-header ssl-client-subject-dn %[ssl_c_s_dn(,0,rfc2253)] if gateway-checked { ssl_c_used }
@@ -204,12 +207,37 @@ templateSnippets:
       {% endif %}
 
   # Calls of gRPC have deadlines of their own, and a stream may be silent in both directions. The time-outs of a route replace this one.
+  # The error page of a call is empty, because a client reads grpc-status only in headers that end the stream.
   frontend-before-gateway-grpc:
     internal: true
     requires: [grpcroutes]
     template: |
       {% entries "gateway-grpc", $gateway.grpcPorts %}
-          http-request set-timeout client var(txn.p),map_str({{ path("map", "gateway-grpc") }}),set-var(txn.server_timeout) if { fc_http_major ge 2 } { req.fhdr(content-type,1) -m beg application/grpc }
+      {% if length($gateway.grpcPorts) > 0 %}
+      {% entry "error-pages", "grpc", "-" %}
+      {% set statuses = {
+        "400": "13|bad request",
+        "401": "16|unauthenticated",
+        "403": "7|forbidden",
+        "404": "12|no route",
+        "408": "4|the request took too long",
+        "413": "8|the request is too large",
+        "429": "8|too many requests",
+        "431": "8|the headers are too large",
+        "500": "13|internal error",
+        "502": "14|invalid answer of the server",
+        "503": "14|no backend",
+        "504": "4|the server did not answer in time"
+      } %}
+      {% for status, own in statuses %}
+      {% entry "gateway-grpc", status, own %}
+      {% endfor %}
+      {% endif %}
+          http-request set-timeout client var(txn.server_timeout) if { fc_http_major ge 2 } { req.fhdr(content-type,1) -m beg application/grpc } { var(txn.p),map_str({{ path("map", "gateway-grpc") }}),set-var(txn.server_timeout) -m found } { str(grpc),set-var(txn.own_page) -m found }
+      {# The status of HTTP stays, for logs and metrics, and for clients that read nothing else. #}
+          http-after-response set-header grpc-status %[status,map_str({{ path("map", "gateway-grpc") }},2|error),set-var(txn.grpc_error),field(1,|)] if { var(txn.own_page) -m found } { status ge 400 } { res.hdr(content-length) -m str 0 } !{ res.hdr(grpc-status) -m found }
+          http-after-response set-header grpc-message "%[var(txn.grpc_error),field(2,|)] (HTTP %[status])" if { var(txn.grpc_error) -m found }
+          http-after-response set-header content-type application/grpc if { var(txn.grpc_error) -m found }
 
   # A socket between two frontends. Its path has a limit of about 100 characters.
   gateway-loop:

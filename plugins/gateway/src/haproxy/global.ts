@@ -1,6 +1,7 @@
 import type { TemplateGlobal } from '@haptic/core/contract';
 import { lastResult, NONE, perStore } from '@haptic/collections';
 import type { MapEntry } from '@haptic/routing';
+import { withoutFaults } from '../api/common.ts';
 import type { Gateway, Port } from '../gateways/gateway.ts';
 import { http3Ports } from '../gateways/http3.ts';
 import type { Sockets } from '../gateways/sockets.ts';
@@ -22,6 +23,10 @@ const members = [
     doc: 'Ports with HTTP/3: `{key, binds, number}` each, with the number that clients use.',
   },
   { name: 'identityPorts', doc: 'The keys of all ports of Gateways that check client certificates.' },
+  {
+    name: 'sharedIdentityPorts',
+    doc: 'The keys of the HTTP ports that these Gateways share with Ingresses.',
+  },
   { name: 'certificates', doc: 'The certificates of all ports: `{name, secret}` each.' },
   { name: 'grpcPorts', doc: 'Entries of gateway-grpc.map.' },
   { name: 'streams', doc: 'Entries of gateway-streams.map.' },
@@ -103,5 +108,9 @@ function portMembers(
     identityPorts: gateways
       .filter((gateway) => gateway.ports.some(checks))
       .flatMap((gateway) => gateway.ports.flatMap((port) => own.get(port)?.key ?? [])),
+    sharedIdentityPorts: gateways
+      .filter((gateway) => gateway.ports.some(checks))
+      .flatMap((gateway) => withoutFaults(gateway.ports.map((port) => sockets.get(port)!)))
+      .flatMap(({ key, isShared }) => (isShared ? key : [])),
   };
 }

@@ -23,7 +23,9 @@ function timeoutsOf({ timeouts: { request, backendRequest } = {} }: RuleSpec): E
   const server = backendRequest || (request ?? backendRequest);
   if (server === undefined) return {};
   return {
-    features: { timeouts: { server: capped(server), ...(request ? { request: capped(request) } : {}) } },
+    features: {
+      timeouts: { server: capped(server), ...(request !== undefined && { request: capped(request) }) },
+    },
   };
 }
 

@@ -1,5 +1,6 @@
 templateSnippets:
-  # A map holds the pages. Errors always read it, so that their first page needs no reload either.
+  # A map holds the pages. Errors always read it, so that their first page needs no reload either. txn.own_page may name another entry
+  # than that of the status.
   base-error-pages:
     template: |
       {% set stock = {
@@ -28,7 +29,7 @@ templateSnippets:
       {% set cause = stock[status][1] %}
       {% memo status, title, cause %}
       {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
-          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache{% if status === "503" %} hdr haptic-reason %[be_name,nbsrv,bool,iif(,no-endpoints)]{% endif %} lf-string %[str({{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
+          http-error status {{ status | word }} content-type text/html hdr cache-control no-cache{% if status === "503" %} hdr haptic-reason %[be_name,nbsrv,bool,iif(,no-endpoints)]{% endif %} lf-string %[var(txn.own_page,{{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endmemo %}
       {% endfor %}
       {% for status, page in settings.errorPages %}
@@ -46,7 +47,7 @@ templateSnippets:
   own-answer:
     template: |
       {# The error page of the status, or a line of text. #}
-          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { str({{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %} if { var(txn.own_page,{{ status | word }}),map_str({{ path("map", "error-pages") }}) -m found }
           http-request return status {{ status | word }} content-type text/plain string "{{ text }}\n"
 
   # Tells the kind of a 503, but names no object. A route with features gets here unfinished if one of its steps has failed.
@@ -63,7 +64,7 @@ templateSnippets:
           http-request set-var(txn.cause,ifnotset) str(no-endpoints)
           http-after-response set-header haptic-reason %[var(txn.cause)] if { var(txn.cause) -m found }
           {% for cause, text in texts %}
-          http-request return status 503 content-type text/plain string "{{ text }}\n" if { var(txn.cause) -m str {{ cause | word }} } !{ str(503),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status 503 content-type text/plain string "{{ text }}\n" if { var(txn.cause) -m str {{ cause | word }} } !{ var(txn.own_page,503),map_str({{ path("map", "error-pages") }}) -m found }
           {% endfor %}
           {% include "own-answer" with {status: "503", text: "no backend"} %}
 
@@ -72,12 +73,12 @@ templateSnippets:
     internal: true
     template: |
       {# The stock page of "deny" would speak of endpoints. #}
-          http-request return status 503 hdr haptic-reason closed content-type text/html lf-string {% include "error-page" with {status: "503"} %} if {{ when | raw }} { str(503),map_str({{ path("map", "error-pages") }}) -m found }
+          http-request return status 503 hdr haptic-reason closed content-type text/html lf-string {% include "error-page" with {status: "503"} %} if {{ when | raw }} { var(txn.own_page,503),map_str({{ path("map", "error-pages") }}) -m found }
           http-request return status 503 hdr haptic-reason closed content-type text/plain string "closed: a guard of this route is invalid or cannot run\n" if {{ when | raw }}
 
   error-page:
     template: |-
-      "%[str({{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
+      "%[var(txn.own_page,{{ status | word }}),map_str({{ path("map", "error-pages") }}),b64dec]"
 
   builtin-backends:
     template: |

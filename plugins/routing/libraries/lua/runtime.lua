@@ -203,6 +203,8 @@ function F.send(r, answer)
   local status, body = replaced.status or answer.status, replaced.body or answer.body
   local page = answer.stock and not body and pages:lookup(tostring(status))
   if answer.stock and not body then body = page and txn.c:b64dec(page) or answer.text or "error " .. status .. "\n" end
+  -- A call of gRPC has no use for a page.
+  if status >= 400 and txn:get_var("txn.own_page") == "grpc" then body = "" end
   reply:set_status(status)
   if body and r.method ~= "HEAD" then reply:set_body(body) end
   if body then reply:add_header("content-type", page and "text/html" or "text/plain") end
