@@ -221,6 +221,8 @@ haproxy:
       limits: { memory: 512Mi }
     # More arguments of `haptic agent`, such as [--reload-interval-min=5s].
     args: []
+    # Environment variables of the agent, such as OTEL_EXPORTER_OTLP_ENDPOINT for spans (docs/guides/tracing.md).
+    env: []
     # Plugins of the agent (docs/extend/agent-plugins.md): [{ use: ./audit.mjs }].
     plugins: []
     # Files of these plugins by name. `--set-file` reads them from disk.

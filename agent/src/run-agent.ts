@@ -8,6 +8,7 @@ import type { ServerTls } from './api/tls-options.ts';
 import type { TokenSource } from './api/token.ts';
 import type { AgentHooks } from './hooks.ts';
 import { startAgent } from './start-agent.ts';
+import traffic from './traffic/plugin.ts';
 import udp from './udp/plugin.ts';
 
 export interface RunAgentOptions extends Omit<AgentOptions, 'plugins'> {
@@ -35,6 +36,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     // The metrics plugin comes first, so that no measurement is lost.
     ...(probes === undefined ? [] : [{ plugin: metrics, options: { version: rest.version } }]),
     { plugin: udp, options: { baseDir: rest.baseDir } },
+    { plugin: traffic, options: { socketDir: rest.socketDir } },
     // Before the API, so that no apply misses their taps.
     ...plugins,
     { plugin: api, options: { listen, token, tls, onListening } },

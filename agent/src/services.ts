@@ -1,4 +1,5 @@
 import { serviceKey, type ServiceKey, type WorkerQuery, type WorkerReading } from '@haptic/core/contract';
+import type { RecordReader } from './haproxy/record-reader.ts';
 import type {
   AgentState,
   AnswerWithState,
@@ -7,6 +8,7 @@ import type {
   ErrorAnswer,
   Prelude,
   StateQuery,
+  Traffic,
 } from './protocol/index.ts';
 
 /** The answer to an apply, with its HTTP status. */
@@ -34,3 +36,21 @@ export interface Scrape {
   text(): Promise<string>;
 }
 export const SCRAPE: ServiceKey<Scrape> = serviceKey('scrape');
+
+/** What the agent's own plugins need beyond `POD`. */
+export interface PodInternals {
+  readonly records: Pick<RecordReader, 'listen' | 'flush'>;
+  /** The plan whose files are in place. */
+  readonly planId: () => string | undefined;
+}
+export const POD_INTERNALS: ServiceKey<PodInternals> = serviceKey('pod-internals');
+
+/** The counts by route. Provided by the `traffic` plugin. */
+export interface TrafficService {
+  /** Undefined while the plan asks for no metrics. */
+  report(since: string | undefined): Traffic | undefined;
+  /** Pieces of text for Prometheus, which are made while they are read. */
+  series(isOpenMetrics: boolean): Promise<readonly Iterable<string>[]>;
+  hasExemplars(): boolean;
+}
+export const TRAFFIC: ServiceKey<TrafficService> = serviceKey('traffic');

@@ -9,7 +9,7 @@ import { CONFLICTS, DEFERRED_DELETES, GENERATION, INVARIANT_VIOLATIONS } from '.
 import { POD } from './plugins/contract.ts';
 import { LIMITS, type StateQuery } from './protocol/index.ts';
 import { readWorker } from './runtime/read-worker.ts';
-import { AGENT, type AgentService } from './services.ts';
+import { AGENT, POD_INTERNALS, type AgentService } from './services.ts';
 
 export interface RunningAgent extends AsyncDisposable {
   readonly service: AgentService;
@@ -59,7 +59,12 @@ async function startLocked(options: AgentOptions): Promise<Started> {
   };
   const service = agentService(options.version, modules);
   try {
-    const services = [offer(AGENT, service), offer(POD, modules.pod)];
+    const { pod, trees } = modules;
+    const internals = {
+      records: pod.records,
+      planId: () => trees.pointer('current')?.record.planId ?? undefined,
+    };
+    const services = [offer(AGENT, service), offer(POD, pod), offer(POD_INTERNALS, internals)];
     const host = await Host.start({ hooks, observers: ['applied'], plugins, services, log, clock, meter });
     meter.gauge(GENERATION, fence.generation);
     meter.gauge(DEFERRED_DELETES, deferred.names.length);

@@ -439,6 +439,11 @@ spec:
                 accessLog:
                   type: boolean
                   description: False keeps the requests out of the access log.
+                tracePercent:
+                  type: number
+                  description: The share of requests that start a trace, in place of `settings.tracing.percent`. With 0 the route has no spans.
+                  minimum: 0
+                  maximum: 100
                 appRoot:
                   x-kubernetes-preserve-unknown-fields: true
                   description: Redirects the path `/` with 302.

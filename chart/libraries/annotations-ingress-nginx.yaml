@@ -173,9 +173,9 @@ annotations:
   nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: { type: bool, values: {'true': {error-service-own-only: 'true'}}, invalidThere: default, doc: Leaves the pods' error answers alone although codes are listed. }
   nginx.ingress.kubernetes.io/enable-access-log: { type: bool, means: {access-log: $(value)}, invalidThere: default, doc: 'false: no access log for the route.' }
   nginx.ingress.kubernetes.io/enable-rewrite-log: { type: bool, invalidThere: default, doc: Logs rewrites at notice level., differs: 'HAProxy does not log rewrites; haptic why shows them.' }
-  nginx.ingress.kubernetes.io/enable-opentelemetry: { type: bool, invalidThere: default, doc: Spans for the route., differs: 'HAProxy exports no spans. It passes the trace context on, and the JSON log has it.' }
-  nginx.ingress.kubernetes.io/opentelemetry-trust-incoming-span: { type: bool, values: {'false': {request-headers-remove: 'traceparent, tracestate'}}, invalidThere: default, doc: Continues the client's trace., differs: HAProxy exports no spans. False removes the client's trace context. }
-  nginx.ingress.kubernetes.io/opentelemetry-operation-name: { type: string, invalidThere: ingress-ignored, doc: Name of the span., unsupported: HAProxy exports no spans }
+  nginx.ingress.kubernetes.io/enable-opentelemetry: { type: bool, values: {'false': {trace-percent: '0'}}, invalidThere: default, doc: Spans for the route., differs: 'True alone starts no traces; that takes `settings.tracing`.' }
+  nginx.ingress.kubernetes.io/opentelemetry-trust-incoming-span: { type: bool, values: {'false': {request-headers-remove: 'traceparent, tracestate'}}, invalidThere: default, doc: Continues the client's trace., differs: 'False removes the trace context from the request to the pod, also that of a span of HAProxy.' }
+  nginx.ingress.kubernetes.io/opentelemetry-operation-name: { type: string, invalidThere: ingress-ignored, doc: Name of the span., unsupported: spans are named by method and path of the rule }
 
   # Snippets and ModSecurity
   nginx.ingress.kubernetes.io/configuration-snippet: { type: text, syntax: nginx-location-snippet, security: true, invalidThere: ingress-ignored, doc: nginx lines in the location block., differs: Common lines are translated; others are reported and may close the routes (docs/move/nginx-snippets.md). }

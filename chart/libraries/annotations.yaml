@@ -95,6 +95,7 @@ templateSnippets:
           {% endif %}
           {% include "annotations-tcp-sources" with {name: "allowed", networks: tcp.allow} %}
           {% include "annotations-tcp-sources" with {name: "denied", networks: tcp.deny} %}
+          {% include "base-connection-records" with {key: "str(tcp" + port + ":)", isLogged: settings.accessLog} %}
           {% for line in lines(tcp.snippet ?? "") %}
           {{ line | raw }}
           {% endfor %}
@@ -359,6 +360,7 @@ annotations:
 
   # Errors and logs
   haproxy-haptic.org/access-log: { feature: route.accessLog, type: bool, doc: False keeps the requests out of the access log. }
+  haproxy-haptic.org/trace-percent: { feature: route.tracePercent, type: percent, doc: 'The share of requests that start a trace, while `settings.tracing.enabled` is set. With 0 the route has no spans.' }
   haproxy-haptic.org/log-capture: { feature: route.capture.texts, type: string, list: lines, syntax: lines-with-variables, doc: 'Texts for the field `capture` of the JSON log, such as `$http_user_agent`.' }
   haproxy-haptic.org/log-capture-length: { feature: route.capture.length, type: int, min: 1, max: 1024, needs: [log-capture], doc: The most bytes of each text of `log-capture`; 128 by default. }
   haproxy-haptic.org/fallback-service: { feature: route.fallback, type: service-ref, syntax: service, doc: Gets the requests while the Service of a rule has no endpoints. }

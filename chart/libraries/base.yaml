@@ -71,6 +71,8 @@ settings:
   accessLog: false
   # A line of your own for `accessLog`, with variables of nginx: '$remote_addr "$request" $status "$http_user_agent"'. Empty: the usual one.
   accessLogFormat: ''
+  # The fields of a JSON line, such as [time, client, route, status, user_agent, referer, plan, answered_by]. Empty: the usual ones.
+  accessLogFields: []
   # The share of requests that is logged. Answers from 500 on and requests of a sampled trace always are.
   accessLogPercent: 100
   # A header, such as X-Request-ID, that carries the id of each request to the server and back to the client. Empty: none.
@@ -99,6 +101,24 @@ settings:
   # Whether common routes and features run as rules of HAProxy. False runs them in Lua, with the same answers at a higher cost.
   fastTier: true
 
+  traffic:
+    # Whether the agents count requests and connections by route.
+    metrics: true
+    # The most routes that an agent counts one by one. A route with two Services counts twice, and one without traffic not at all.
+    maxRoutes: 5000
+    # Whether the agents also export the series of ingress-nginx, for its dashboards and alerts, and for Flagger.
+    nginxMetrics: false
+    # The label `controller_class` of these series.
+    nginxClass: k8s.io/ingress-nginx
+
+  tracing:
+    # Whether sampled requests get a span. The agent's variables OTEL_EXPORTER_OTLP_* name the collector.
+    enabled: false
+    # The share of requests without a trace that start one. With 0, only routes with a share of their own have spans.
+    percent: 100
+    # Whether a request with the header traceparent continues that trace, and is sampled if the header says so.
+    continueTraces: true
+
 maps:
   hosts: { match: str, value: str, layer: host }
   paths: { match: beg, value: str, layer: path }
@@ -119,6 +139,12 @@ maps:
   wildcards: { match: str, value: str, layer: host, internal: true }
   # "?<list>|" -> rules; the digest in a rule -> its route value
   fast-lists: { match: str, value: str, layer: list, internal: true }
+
+  # "<checksum of the route value>:<table><path>" -> "<id>,<labels>"
+  route-labels: { match: beg, value: str, layer: leaf, internal: true }
+
+  # "default", or the value of a route with a share of its own -> millionths
+  trace-shares: { match: str, value: int, layer: leaf, internal: true }
 
 haproxyConfig:
   template: |
@@ -144,7 +170,7 @@ templateSnippets:
           stats socket {{ haproxy.paths.workerSocket | word }} mode 600 level admin
           {% if settings.accessLog %}
           {# A line that is cut off is no JSON. #}
-          log stdout {% if settings.accessLog === "json" || settings.accessLogFormat %}len 65535 {% endif %}format raw local0
+          log stdout {% if settings.accessLog === "json" || settings.accessLogFormat %}len 65535 {% endif %}format raw local0 info
           {% endif %}
           {% if haproxy.supports.boolSampleConversion %}
           tune.lua.bool-sample-conversion normal
@@ -554,7 +580,7 @@ templateSnippets:
           {% do fail("settings.accessLogPercent must be between 0 and 100") %}
           {% elif percent < 100 %}
           http-request set-var(txn.sampled) bool(true) if { req.hdr(traceparent) -m reg ^..-.{32}-.{16}-.[13579bdf] }
-          http-after-response set-log-level silent if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found } { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
+          http-after-response set-log-level {{ routing.records.quietLevel | word }} if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found }{% if routing.records.traces %} !{ var(txn.span) -m found }{% endif %} { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
           {% endif %}
       {% endif %}
 
@@ -578,6 +604,123 @@ templateSnippets:
       {# HAProxy writes a value that is missing as null. 3.0 does not escape control characters, so "json" does. #}
           http-request set-var(txn.trace) req.hdr(traceparent)
           log-format "%{+json}o %(time)tr %(client)ci %(method)HM %(host)[var(txn.host),json] %(path)HPO %(version)HV %(status:sint)ST %(bytes:sint)B %(route)[str(),concat(,txn.rid),concat(,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "ids") }},-)] %(backend)b %(server)s %(tls)sslv %(cipher)sslc %(sni)[ssl_fc_sni,json] %(id)[var(txn.request_id)] %(trace)[var(txn.trace),json] %(capture)[var(txn.capture),json] %(end)ts %(request_ms:sint)TR %(queue_ms:sint)Tw %(connect_ms:sint)Tc %(response_ms:sint)Tr %(total_ms:sint)Ta"
+
+  global-base-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+          {# Process ids repeat in containers, and "rand" has no seed yet. #}
+          set-var proc.worker date(0,us),mod(100000000)
+      {% endif %}
+
+  frontend-before-000-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+      {% entries "route-labels", routing.routeLabels %}
+          {% include "base-records" with {name: "requests", hasFormat: settings.accessLog || routing.records.hasFormat.requests} %}
+          http-response set-var(txn.grpc_status) res.hdr_val(grpc-status)
+      {% endif %}
+
+  # For a frontend in mode tcp. `key` is the expression that finds its route in the map.
+  base-connection-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+          {% include "base-records" with {name: "connections", hasFormat: isLogged || routing.records.hasFormat.connections} %}
+          tcp-request content set-var(txn.labels) {{ key | raw }},map_beg({{ path("map", "route-labels") }}),bytes(0,11)
+      {% endif %}
+
+  # Only `haptic haproxy` sets the variable. With the level "emerg", a HAProxy that was started without the FIFO writes nothing.
+  # HAProxy ignores the quotes in the keywords. Copies of this library have a test that allows no "log-format" without an access log.
+  base-records:
+    internal: true
+    template: |
+      {% set format = routing.records.format %}
+      {% set options = {own: "len 3072 format raw", profile: "len 3072 format raw profile haptic-" + name, data: "len " + (routing.records.traces ? 2048 : 256) + " format rfc5424"} %}
+          log fd@3 {{ options[format] | raw }} local7 "${HAPTIC_RECORDS-emerg}"
+      {% if format === "own" %}
+          log-'format' {% include "base-record-format" with {name} %}
+          {# A failed handshake takes a number, too. #}
+          error-log-'format' {% include "base-record-format" with {name} %}
+      {% else %}
+          {# HAProxy logs nothing without a format of the frontend, and keeps method and bytes only if one of its formats has them. #}
+          {% if !hasFormat %}
+          log-'format' %B
+          {% endif %}
+          {% if format === "data" %}
+          log-'format'-sd {% include "base-record-format" with {name} %}
+          {% elif !routing.records.usesStructuredData %}
+          log-'format'-sd %B{% if name === "requests" %}%HM{% endif %}
+          {% endif %}
+      {% endif %}
+
+  base-record-format:
+    internal: true
+    template: |-
+      {% set late = routing.records.format === "profile" ? 1 : 0 %}
+      {% if name === "requests" -%}
+      "~@1 r{{ late }} %[var(proc.worker)] %lc %[var(txn.r),crc32,concat(:,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "route-labels") }}),bytes(0,11)] %ST %[capture.req.method,bytes(0,8)] %ts %Tw %Tc %Tr %Ta %U %B %[var(txn.cause)] %[var(txn.grpc_status)] {% if routing.records.traces %}%[var(txn.span)]{% else %}-{% endif %}"
+      {%- else -%}
+      "~@1 c{{ late }} %[var(proc.worker)].%[fe_id] %lc %[var(txn.labels)] - - %ts %Tw %Tc - %Tt %U %B - - -"
+      {%- endif %}
+
+  section-base-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn && routing.records.format === "profile" %}
+      {% section "log profiles" %}
+      {% for name in ["requests", "connections"] %}
+      log-profile haptic-{{ name | word }}
+          on any format {% include "base-record-format" with {name} %}
+      {% endfor %}
+      {% endsection %}
+      {% endif %}
+
+  frontend-before-000-traces:
+    internal: true
+    template: |
+      {% if routing.records.traces %}
+      {% entry "trace-shares", "default", routing.records.share %}
+      {% entries "trace-shares", routing.traceShares %}
+          # --- traces
+          {% if settings.tracing.continueTraces %}
+          acl trace-context req.fhdr(traceparent) -m reg ^(?!ff)(?!00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-|$)
+          http-request set-var(txn.trace_parent) req.fhdr(traceparent) if trace-context { req.fhdr_cnt(traceparent) eq 1 }
+          {% endif %}
+          acl traced var(txn.span_id) -m found
+          http-request set-var(txn.trace_share) str(default),map_str_int({{ path("map", "trace-shares") }},0)
+          {% include "base-trace-decision" with {when: ""} %}
+      {% endif %}
+
+  # Plain routes leave the frontend with their decision, so all requests are sampled before it. A route with a share takes that back.
+  frontend-routed-010-traces:
+    internal: true
+    template: |
+      {% if routing.records.traces %}
+          acl own-share var(txn.route_share) -m found
+          acl traced var(txn.span_id) -m found
+          http-request set-var(txn.route_share) var(txn.r),map_str_int({{ path("map", "trace-shares") }}),set-var(txn.trace_share)
+          http-request del-header traceparent if own-share traced
+          http-request set-header traceparent %[var(txn.trace_parent)] if own-share traced { var(txn.trace_parent) -m found }
+          {% for name in ["trace", "trace_id", "span", "span_id"] %}
+          http-request unset-var(txn.{{ name | raw }}) if own-share traced
+          {% endfor %}
+          {% include "base-trace-decision" with {when: " own-share"} %}
+      {% endif %}
+
+  # agent/src/tracing/span.ts reads the fields of txn.span. A request that is not sampled keeps its headers.
+  base-trace-decision:
+    internal: true
+    template: |
+      {# The last digit of the flags is odd if the caller has sampled the request. #}
+          http-request set-var(txn.trace_id) var(txn.trace_parent),field(2,-) if{{ when | raw }} { var(txn.trace_share) -m int gt 0 } { var(txn.trace_parent),bytes(54,1) -m str 1 3 5 7 9 b d f }
+          http-request set-var(txn.trace_id) uuid,regsub(-,,g) if{{ when | raw }} !{ var(txn.trace_parent) -m found } { rand(1000000),sub(txn.trace_share) lt 0 }
+          http-request set-var(txn.span_id) uuid,sha1,bytes(0,8),hex,lower if{{ when | raw }} { var(txn.trace_id) -m found }
+          http-request set-var-fmt(txn.span) "%[var(txn.trace_id)],%[var(txn.span_id)],%[var(txn.trace_parent),field(3,-)],%[request_date(us)],%[src],%[ssl_fc],%[req.ver],%[var(txn.host),bytes(0,100),url_enc],%[var(txn.path),bytes(0,200),url_enc],%[req.fhdr(user-agent),bytes(0,160),url_enc]" if{{ when | raw }} traced
+          http-request set-var-fmt(txn.trace) 00-%[var(txn.trace_id)]-%[var(txn.span_id)]-01 if{{ when | raw }} traced
+          http-request set-header traceparent %[var(txn.trace)] if{{ when | raw }} traced
+          http-request del-header tracestate if{{ when | raw }} traced !{ var(txn.trace_parent) -m found }
 
   frontend-before-base-compression:
     internal: true
@@ -1201,6 +1344,19 @@ files:
       end)
       end
       {% endverbatim %}
+
+  route-metrics.json:
+    internal: true
+    reloadOnChange: false
+    template: |
+      {{ json({
+        metrics: routing.records.isOn && settings.traffic.metrics,
+        maxRoutes: number(text(settings.traffic.maxRoutes)),
+        nginxMetrics: settings.traffic.nginxMetrics,
+        nginxClass: settings.traffic.nginxClass,
+        tracing: routing.records.traces,
+        logsPlan: (routing.logFormat?.format ?? "").includes("proc.plan")
+      }) }}
 
   first-router.lua:
     internal: true

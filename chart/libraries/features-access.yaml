@@ -48,6 +48,7 @@ templateSnippets:
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
           http-request send-spoe-group waf request if inspected
           {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
+          http-request set-var(txn.cause) str(waf) if waf-denies { var(txn.waf.action) -m str deny drop redirect }
           http-request deny status 403 if waf-denies { var(txn.waf.action) -m str deny drop redirect }
       {% else %}
           {% include "base-closed" with {when: "waf-denies"} %}
@@ -360,6 +361,10 @@ files:
             edits[#edits + 1] = set(name, values[index])
           end
           edits[#edits + 1] = set("x-forwarded-for", nil)
+          -- The span of the auth service belongs to the trace, whichever headers the route sends it.
+          for _, name in each(r.txn:get_var("txn.span") and { "traceparent", "tracestate" } or nil) do
+            edits[#edits + 1] = set(name, F.header(r, name))
+          end
         end
         local method = auth.method == "*" and r.method or auth.method or "GET"
         return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body, lines)
@@ -535,18 +540,23 @@ files:
           F.apply_edits(r.early_edits, http, http.req_del_header, http.req_add_header)
           r.headers = nil
         end
-        if program.deny and F.is_from(r, program.deny) then return F.refusal(403) end
+        if program.deny and F.is_from(r, program.deny) then
+          r.txn:set_var("txn.cause", "deny")
+          return F.refusal(403)
+        end
         if program.externalAuth then F.remove_forged(r, program.externalAuth) end
         if program.basicAuth and not program.basicAuth.forward then table.insert(r.request_edits, 1, set("authorization", nil)) end
-        local any, refusal = program.satisfy == "any", nil
+        local any, refusal, cause = program.satisfy == "any", nil, nil
         for _, check in ipairs(checks) do
           if program[check[1]] then
             local answer = check[2](r, program[check[1]])
             -- A redirect to sign in wins over the password prompt.
             refusal = answer and refusal and refusal.status == 302 and refusal or answer
+            if refusal == answer then cause = check[1] end
             if any and not refusal or refusal and not any then break end
           end
         end
+        if refusal then r.txn:set_var("txn.cause", cause) end
         return refusal
       end
       end

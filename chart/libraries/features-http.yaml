@@ -310,6 +310,7 @@ files:
       local F = features
       local NO_ENDPOINTS = F.refusal(503, { F.set("haptic-reason", "no-endpoints") })
       NO_ENDPOINTS.text = "no backend: the route has no endpoints\n"
+      NO_ENDPOINTS.cause = "no-endpoints"
 
       function F.check_servers(r, program)
         local target = r.txn:get_var("txn.target")
@@ -415,6 +416,7 @@ files:
 
   features-steps.lua:
     internal: true
+    formerly: ['70450ee0c2cb']
     template: |
 
       {% set code = routing.featureCode %}
@@ -461,7 +463,7 @@ files:
         step.action = run or function() error("a replaced file lacks the function features." .. step.run) end
         if not has_own_order or not IN_OWN_ORDER:find(" " .. step.feature .. " ", 1, true) then
           F.stages[step.call], added[step.call] = F.stages[step.call] or {}, (added[step.call] or 0) + 1
-          table.insert(F.stages[step.call], added[step.call], { step.always or step.feature, step.action })
+          table.insert(F.stages[step.call], added[step.call], { step.always or step.feature, step.action, step.feature })
         end
       end
       end
@@ -494,7 +496,9 @@ files:
 
       local function run(step, scope)
         local value = step.always and scope.program or scope.program[step.feature]
-        return value and step.action(scope, value)
+        local answer = value and step.action(scope, value)
+        if answer then scope.txn:set_var("txn.cause", scope.txn:get_var("txn.cause") or step.feature) end
+        return answer
       end
 
       local function run_first(call)

@@ -94,10 +94,12 @@ templateSnippets:
 
   features-fast-lines:
     internal: true
+    formerly: ['82d828664694']
     template: |
-      {% memo rules %}
+      {% set quiet = "set-log-level " + routing.records.quietLevel %}
+      {% memo rules, quiet %}
       {% for line in rules %}
-          {{ line | raw }}
+          {{ line.replaceAll("set-log-level silent", quiet) | raw }}
       {% endfor %}
       {% endmemo %}
 
@@ -132,7 +134,7 @@ templateSnippets:
           acl came-by-https req.hdr(X-Forwarded-Proto) -m str https
           http-request set-var(txn.t) str(_404) if plain-only tls
           http-request allow if plain-only tls
-          http-request set-log-level silent if quiet
+          http-request set-log-level {{ routing.records.quietLevel | word }} if quiet
           http-request set-var(txn.target) var(txn.r),field(4,|)
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),field(6,|)
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),field(7,|),url_dec if tls
@@ -502,7 +504,7 @@ files:
         txn:done(reply)
       end
 
-      -- A stage is a list of { field of the program or true, step }. A step may return an answer.
+      -- A stage is a list of { field of the program or true, step, name of the feature }. A step may return an answer.
       core.register_action("features", { "http-req" }, function(txn)
         local r = txn:get_priv()
         if getmetatable(r) ~= Request then
@@ -516,7 +518,11 @@ files:
         for _, step in ipairs(F.stages[stage]) do
           local feature = step[1] == true and program or program[step[1]]
           local answer = feature and step[2](r, feature)
-          if answer then return F.send(r, answer) end
+          if answer then
+            -- For metrics and logs. A step that runs other features has named the one that answered.
+            txn:set_var("txn.cause", answer.cause or txn:get_var("txn.cause") or step[3] or "other")
+            return F.send(r, answer)
+          end
           -- A rule has chosen another route, whose steps have run.
           if r.program ~= program then break end
         end

@@ -300,6 +300,9 @@ templateSnippets:
     requires: [gateways]
     template: |
       {% entries "gateway-streams", $gateway.streams %}
+      {% if routing.records.isOn %}
+      {% entries "route-labels", $gateway.streamLabels %}
+      {% endif %}
       {% if routing.defaultBackend %}
       {% for port in $gateway.plainPorts.concat($gateway.ports) %}
       {% entry "default-backend", port.key, "_404" %}
@@ -353,6 +356,7 @@ templateSnippets:
       {% endif %}
           tcp-request content set-var(txn.t) rand,concat(/{{ name | word }}/,txn.sni),lua.stream
           tcp-request content set-var(txn.t) src,hex,concat(,txn.t),lua.stream-source if { var(txn.t) -m beg @ }
+          {% include "base-connection-records" with {key: "str(" + name + ":),concat(,txn.t,:),concat(,txn.sni,:)", isLogged: settings.accessLog} %}
       {% if !haproxy.supports.runtimeBackends %}
           use_backend %[var(txn.t),map_str({{ path("map", "spares") }})] if { var(txn.t),map_str({{ path("map", "spares") }}) -m found }
       {% endif %}

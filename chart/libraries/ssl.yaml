@@ -316,6 +316,10 @@ templateSnippets:
           tcp-request content set-var(txn.p) so_name,field(1,-)
           {% include "ssl-host-lookup" with {rule: "tcp-request content"} %}
           tcp-request content set-var(txn.t) var(txn.tls),field(2,|) if { var(txn.tls) -m beg passthrough| }
+          {% if routing.records.isOn && routing.tls.passesThrough %}
+          {% entries "route-labels", routing.passthroughLabels %}
+          {% include "base-connection-records" with {key: "str(tls:),concat(,txn.t,:),concat(,txn.host,:)", isLogged: false} %}
+          {% endif %}
           {% include "ssl-passthrough-*" %}
           {% if routing.tls.separatesChecks %}
           use_backend _tls.checked_%[so_name] if { var(txn.tls) -m beg required| optional| any| closed| }

@@ -13,6 +13,10 @@ import { FORMS, guides, patternOf } from './steps.ts';
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm ci && npm start$/, 'test/e2e/quickstart.test.ts'],
   [/^npm install node@24 git\+URL$|^npx haptic get-haproxy$/, 'test/e2e/package.test.ts'],
+  [
+    /^(?:OTEL_\S+ )?npm start -- --agent-health /,
+    'the playground is such a run; test/traffic/tracing.test.ts has a collector',
+  ],
   [/^npx haptic up --resources site$/, 'the playground is such a run'],
   [/^docker build |^helm install |^kubectl --namespace haptic rollout /, 'test/install/install.test.ts'],
   [
@@ -22,7 +26,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The warnings that guides are about. Any other fails its guide. They are printed after a check, so one may reach the next guide. */
-const INTENDED = /Flow sequence|app-tls|\bap\b|HostOwned|RouteContested|NotAllowedByListeners/;
+const INTENDED = /no spans are exported|Flow sequence|app-tls|\bap\b|HostOwned|RouteContested|NotAllowedByListeners/;
 
 const kubectl = await kubePrograms(kubeMinors[0]).then(
   (programs) => programs.kubectl,

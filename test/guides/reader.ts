@@ -16,7 +16,7 @@ import { asYaml, ingress } from '../support/objects.ts';
 import { patternOf, type Step } from './steps.ts';
 
 /** The ports on which HAProxy listens in the guides. The test takes free ones instead. */
-const PORTS = [8080, 8443, 10_443, 8405, 5433, 5300];
+const PORTS = [8080, 8443, 10_443, 8405, 5557, 5433, 5300];
 const SETTINGS = 'playground/config/settings.yaml';
 const POLL = { timeout: 60_000, interval: 200 };
 
@@ -49,7 +49,11 @@ export class Reader {
     onCleanup(() => playground.stop());
     const ports: Record<number, number> = { ...programs };
     for (const port of PORTS) ports[port] = await freePort();
-    const args = [`--config=${playground.config}`, `--https-port=${ports[8443]}`];
+    const args = [
+      `--config=${playground.config}`,
+      `--https-port=${ports[8443]}`,
+      `--agent-health=127.0.0.1:${ports[5557]}`,
+    ];
     const run = await up({ haproxy, resources: playground.resources, port: ports[8080]!, args });
 
     const program = (name: string, line: string) =>

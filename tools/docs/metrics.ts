@@ -1,3 +1,5 @@
+import { OWN_ANSWERS } from '../../agent/src/protocol/index.ts';
+import { BUCKETS, ROUTE } from '../../agent/src/traffic/definitions.ts';
 import { code, table } from '../../cli/src/docs/table.ts';
 import { productSources } from './declarations.ts';
 import { page, plain, unaligned } from './page.ts';
@@ -9,7 +11,7 @@ export interface Metric {
 }
 
 const DEFINITION =
-  /name: '(?<name>haptic_\w+)',\s*help: (?<help>'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"),(?:\s*labels: \[(?<labels>[^\]]*)\])?/g;
+  /name: '(?<name>haptic_\w+)',\s*help: (?<help>'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"),(?:\s*labels: (?<labels>\[[^\]]*\]|ROUTE))?/g;
 
 /** The metrics that the source files with such a path define, by the form in which all of them do. */
 export function definedIn(path: RegExp): readonly Metric[] {
@@ -19,16 +21,24 @@ export function definedIn(path: RegExp): readonly Metric[] {
     .map(({ groups }) => ({
       name: groups!['name']!,
       help: groups!['help']!.slice(1, -1),
-      labels: [...(groups!['labels'] ?? '').matchAll(/'(\w+)'/g)].map(([, label]) => label!),
+      labels: [...(groups!['labels'] ?? '').matchAll(/'(\w+)'|ROUTE/g)].flatMap(
+        ([, label]) => label ?? ROUTE,
+      ),
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 const INTRODUCTION = `Controllers serve \`/metrics\` on port 9090, agents on port 5557. \`haptic up\` takes a free port, which \`--log-level info\` prints.
-[Prometheus and Grafana](../guides/prometheus.md) shows the setup and HAProxy's own metrics of traffic, and [Alerts](../operate/alerts.md) what to watch.
+[Prometheus and Grafana](../guides/prometheus.md) shows the setup, and [Alerts](../operate/alerts.md) what to watch.
 
-Labels never contain objects, hosts or paths, so the number of series does not grow with the routes. The series of a deleted pod are removed.
-All histograms have the same buckets, from a millisecond to a minute.`;
+Only the [metrics by route](#traffic) have objects, hosts or paths as labels, so the number of all other series does not grow with the routes. The series of a deleted pod are removed.
+The other histograms have the same buckets, from a millisecond to a minute.`;
+
+const HISTOGRAMS = {
+  'the request': BUCKETS.total,
+  'the first byte': BUCKETS.firstByte,
+  connecting: BUCKETS.connect,
+};
 
 function tableOf(path: RegExp): string {
   const rows = definedIn(path).map(({ name, labels, help }) => [
@@ -49,6 +59,19 @@ export function metricsPage(): string {
     'Each appears with its first value. Agents export the two metrics `haptic_plugin_*` too.',
     tableOf(/^(?!plugins\/metrics\/|agent\/)/),
     '## The agent',
-    tableOf(/^agent\//),
+    tableOf(/^agent\/(?!src\/traffic\/)/),
+    '## Traffic',
+    'The agents export these. [Prometheus and Grafana](../guides/prometheus.md#metrics-by-route) explains the labels.',
+    tableOf(/^agent\/src\/traffic\//),
+    `The buckets end at these seconds: ${Object.entries(HISTOGRAMS)
+      .map(([name, { bounds, scale }]) => `${bounds.map((bound) => bound / scale).join(', ')} for ${name}`)
+      .join('; ')}.`,
+    'A `reason` is the name of the [feature](feature-reference.md) that answered, such as `basicAuth` or `limits`, or one of these:',
+    unaligned(
+      table(
+        ['reason', 'meaning'],
+        Object.entries(OWN_ANSWERS).map(([reason, text]) => [code(reason), text]),
+      ),
+    ),
   ]);
 }

@@ -1,9 +1,11 @@
+import { Readable } from 'node:stream';
 import fastify from 'fastify';
 import { z } from 'zod';
 import { API_VERSION, type PluginDefinition } from '@haptic/core/contract';
 import type { AgentHooks } from '../hooks.ts';
-import { AGENT, SCRAPE } from '../services.ts';
+import { AGENT, SCRAPE, TRAFFIC } from '../services.ts';
 import { listen, type ListenAddress } from './listen.ts';
+import { OPEN_METRICS, scrapeText } from './scrape-text.ts';
 
 const options = z.strictObject({
   host: z.string().min(1).default('127.0.0.1'),
@@ -30,9 +32,14 @@ const health: PluginDefinition<typeof options, AgentHooks> = {
     });
     const scrape = context.tryUse(SCRAPE);
     if (scrape !== undefined) {
-      server.get('/metrics', async (_request, reply) =>
-        reply.type(scrape.contentType).send(await scrape.text()),
-      );
+      const traffic = context.tryUse(TRAFFIC);
+      server.get('/metrics', async ({ headers }, reply) => {
+        // Only OpenMetrics has exemplars.
+        const isOpen = traffic?.hasExemplars() === true && headers.accept?.includes(OPEN_METRICS) === true;
+        return reply
+          .type(isOpen ? `${OPEN_METRICS}; version=1.0.0; charset=utf-8` : scrape.contentType)
+          .send(Readable.from(scrapeText(scrape, traffic, isOpen), { highWaterMark: 1 }));
+      });
     }
     context.onDispose(() => server.close());
     const bound = await listen(server, { host, port });

@@ -21,7 +21,7 @@ import {
   type AgentState,
   type ErrorAnswer,
 } from '../protocol/index.ts';
-import type { AgentService } from '../services.ts';
+import type { AgentService, TrafficService } from '../services.ts';
 import { ControllerConnections, type ConnectionOptions } from './controller-connections.ts';
 import { readAfterPrelude } from './prelude-body.ts';
 import { contextOptions } from './tls-options.ts';
@@ -31,6 +31,7 @@ const METHODS: Readonly<Record<string, string>> = {
   '/v1/state': 'GET',
   '/v1/apply': 'POST',
   '/v1/read': 'POST',
+  '/v1/traffic': 'GET',
 };
 
 const DRAIN_MS = 5_000;
@@ -39,6 +40,7 @@ const GONE = new Cancelled('the caller has gone');
 
 export interface ApiOptions {
   readonly agent: Pick<AgentService, 'state' | 'begin' | 'apply' | 'read'>;
+  readonly traffic?: Pick<TrafficService, 'report'> | undefined;
   readonly log: Log;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
@@ -98,6 +100,10 @@ export function createApi(options: ApiOptions): FastifyInstance {
       if (!(error instanceof SocketFailure)) throw error;
       return fail(reply, 503, { error: `HAProxy does not answer: ${error.message}` });
     });
+  });
+  server.get<{ Querystring: { since?: unknown } }>('/v1/traffic', async ({ query: { since } }, reply) => {
+    const report = options.traffic?.report(typeof since === 'string' ? since : undefined);
+    return report ?? fail(reply, 404, { error: 'the plan of this agent has no metrics by route' });
   });
   server.setNotFoundHandler((request, reply) => {
     const known = Object.entries(METHODS).map(([path, method]) => `${method} ${path}`);

@@ -6,7 +6,7 @@ import type { AgentHooks } from '../hooks.ts';
 export interface PodService {
   /** Serves HAProxy on `plugin-NAME.sock` in the folder `haproxy.paths.socketDir` of templates. Returns the path. */
   listen(name: string, server: Server): Promise<string>;
-  /** Calls the listener with the lines that HAProxy wrote by `log fd@3`, in batches. */
+  /** Calls the listener with the lines that HAProxy wrote by `log fd@3`, in batches. The records of the metrics by route are left out. */
   onRecords(listener: (lines: readonly string[]) => void): void;
   /**
    * Calls the listener with a file of the applied plan, such as `files/keys.json`: at once, and after each apply or rollback that changes it.

@@ -1,21 +1,16 @@
 import { once } from 'node:events';
-import { chmodSync, closeSync, readFileSync, readSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import { dirname, join } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import type { Log } from '@haptic/core/contract';
 import { checkAddress, prepareSocket } from '../api/listen.ts';
-import { makeFolder } from '../files/make-folder.ts';
 import type { TreeStore } from '../files/tree-store.ts';
 import { exchange } from '../haproxy/exchange.ts';
-import { openRecords } from '../haproxy/records.ts';
+import { RecordReader } from '../haproxy/record-reader.ts';
 import type { Layout } from '../protocol/index.ts';
+import { recordText } from '../traffic/record.ts';
 import type { PodService } from './contract.ts';
 
-/** Waking up costs more than parsing, so records gather this long. Milliseconds. */
-const READ_EVERY_MS = 20;
-/** The size of a FIFO on Linux. */
-const FIFO_BYTES = 65_536;
 const COMMAND_LIMITS = { timeoutMs: 10_000, maxBytes: 16 * 1024 * 1024 };
 /** A listener that fails for each batch of records is logged only this often. Milliseconds. */
 const LOG_EVERY_MS = 60_000;
@@ -31,10 +26,11 @@ interface PodOptions {
 export class Pod implements PodService {
   readonly #options: PodOptions;
   readonly #fileChecks: (() => void)[] = [];
-  readonly #recordListeners: ((lines: readonly string[]) => void)[] = [];
+  readonly records: RecordReader;
 
   constructor(options: PodOptions) {
     this.#options = options;
+    this.records = new RecordReader(options.layout, options.signal);
   }
 
   async listen(name: string, server: Server): Promise<string> {
@@ -61,8 +57,11 @@ export class Pod implements PodService {
   }
 
   onRecords(listener: (lines: readonly string[]) => void): void {
-    if (this.#recordListeners.length === 0) this.#readRecords();
-    this.#recordListeners.push(this.#guarded('records', listener, LOG_EVERY_MS));
+    const tell = this.#guarded('records', listener, LOG_EVERY_MS);
+    this.records.listen((lines) => {
+      const others = lines.filter((line) => recordText(line) === undefined);
+      if (others.length > 0) tell(others);
+    });
   }
 
   onFile(path: string, listener: (content: Buffer | undefined) => void): void {
@@ -91,25 +90,6 @@ export class Pod implements PodService {
     for (const check of this.#fileChecks) check();
   }
 
-  #readRecords(): void {
-    const { layout } = this.#options;
-    makeFolder(dirname(layout.workerSocket), 0o777);
-    const descriptor = openRecords(layout);
-    const [buffer, decoder] = [Buffer.alloc(FIFO_BYTES), new StringDecoder()];
-    let rest = '';
-    const timer = setInterval(() => {
-      const size = readIfAny(descriptor, buffer);
-      if (size === 0) return;
-      const lines = (rest + decoder.write(buffer.subarray(0, size))).split('\n');
-      rest = lines.pop()!.slice(-FIFO_BYTES);
-      if (lines.length > 0) for (const listener of this.#recordListeners) listener(lines);
-    }, READ_EVERY_MS);
-    this.#atEnd(() => {
-      clearInterval(timer);
-      closeSync(descriptor);
-    });
-  }
-
   #atEnd(close: () => void): void {
     const { signal } = this.#options;
     if (signal.aborted) close();
@@ -125,14 +105,5 @@ export class Pod implements PodService {
       this.#options.log.error({ err: error, of }, 'a listener of a plugin failed');
     };
     return (value) => void new Promise((resolve) => resolve(listener(value))).catch(failed);
-  }
-}
-
-function readIfAny(descriptor: number, buffer: Buffer): number {
-  try {
-    return readSync(descriptor, buffer);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return 0;
-    throw error;
   }
 }

@@ -8,3 +8,4 @@ export * from './operation.ts';
 export * from './prelude.ts';
 export * from './read.ts';
 export * from './state.ts';
+export * from './traffic.ts';

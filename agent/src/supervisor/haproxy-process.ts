@@ -29,7 +29,8 @@ export function startHaproxy(
     detached: true,
     // Inherit the output, so that HAProxy can still log after the supervisor was killed.
     stdio: ['ignore', 'inherit', 'inherit', records],
-    env: haproxyEnvironment(),
+    // The level of the records for the agent. Without this variable the libraries write none, since descriptor 3 could be any.
+    env: { ...haproxyEnvironment(), HAPTIC_RECORDS: 'debug' },
   });
   closeSync(records);
   const exited = new Promise<string>((resolve) => {
@@ -76,6 +77,8 @@ export function killGroup(pid: number): void {
 /** Hides the environment variables of this program from HAProxy: they may contain tokens. Templates read the zone. */
 export function haproxyEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => name === 'HAPTIC_ZONE' || !name.startsWith('HAPTIC_')),
+    Object.entries(process.env).filter(
+      ([name]) => name === 'HAPTIC_ZONE' || !/^(?:HAPTIC|OTEL_EXPORTER)_/.test(name),
+    ),
   );
 }

@@ -55,6 +55,12 @@ spec:
             {{- range $values.agent.args }}
             - {{ . | quote }}
             {{- end }}
+          env:
+            - { name: HAPTIC_POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: HAPTIC_POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            {{- with $values.agent.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - { name: agent, containerPort: 5555 }
             - { name: health, containerPort: 5557 }

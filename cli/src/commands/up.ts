@@ -4,6 +4,7 @@ import { Refused } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
 import { compose } from '@haptic/presets/compose';
 import { localPreset } from '@haptic/presets';
+import { healthAddress } from '../agent-flags.ts';
 import { examples, mandatory, portNumber, shared } from '../flags.ts';
 import { runController } from '../run-controller.ts';
 import type { Terminal } from '../terminal.ts';
@@ -22,6 +23,7 @@ interface UpFlags {
   readonly httpsPort?: number;
   readonly hostConfig?: string;
   readonly agentConfig?: string;
+  readonly agentHealth?: { readonly host: string; readonly port: number };
   readonly haproxy?: string;
   readonly output: 'text' | 'json';
   readonly logLevel: LogLevel;
@@ -64,6 +66,11 @@ export function upCommand(terminal: Terminal): Command {
         'HAPTIC_AGENT_HOST_CONFIG',
       ),
     )
+    .addOption(
+      new Option('--agent-health <host:port>', 'where the agent serves /metrics, with the metrics by route')
+        .argParser(healthAddress)
+        .env('HAPTIC_AGENT_HEALTH'),
+    )
     .addOption(shared.output())
     .addOption(shared.logLevel('warn'))
     .addHelpText(
@@ -87,6 +94,8 @@ async function up(flags: UpFlags, terminal: Terminal): Promise<void> {
     pretty: false,
   });
   await assertPortFree(flags.httpAddress, flags.httpPort, '--http-port or HAPTIC_HTTP_PORT');
+  if (flags.agentHealth)
+    await assertPortFree(flags.agentHealth.host, flags.agentHealth.port, '--agent-health');
   const httpsPort = await httpsPortOf(flags);
   reporter.starting();
   const host = isIP(flags.httpAddress) === 6 ? `[${flags.httpAddress}]` : flags.httpAddress;
@@ -98,7 +107,12 @@ async function up(flags: UpFlags, terminal: Terminal): Promise<void> {
       redirect: { port: httpsPort ?? 443 },
     },
   };
-  const preset = localPreset(flags, { ...flags, settings, watch: true }, flags.agentConfig);
+  const preset = localPreset(
+    flags,
+    { ...flags, settings, watch: true },
+    flags.agentConfig,
+    flags.agentHealth,
+  );
   const reporting = reporterPlugin(reporter, `http://localhost:${flags.httpPort}`, httpsPort);
   const controller = await compose({
     preset,

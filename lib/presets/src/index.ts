@@ -199,6 +199,7 @@ export function localPreset(
   validator: ValidatorChoice,
   choice: FolderChoice,
   agentConfig?: string,
+  agentHealth?: { readonly host: string; readonly port: number },
 ): Preset<Hooks> {
   const haproxy = validator.haproxy === undefined ? {} : { haproxy: validator.haproxy };
   return {
@@ -215,6 +216,7 @@ export function localPreset(
           spawn: ownCommand(),
           ...haproxy,
           ...(agentConfig !== undefined && { agentConfig }),
+          ...(agentHealth !== undefined && { agentHealth }),
         },
       },
       // Must follow `deploy-agent`, which provides the persistent folder if there is one.

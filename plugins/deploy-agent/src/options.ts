@@ -83,6 +83,8 @@ const localSchema = z.strictObject({
   spawn: z.strictObject({ command: z.string().min(1), args: z.array(z.string()).default([]) }),
   /** The host configuration of the agent. */
   agentConfig: z.string().min(1).optional(),
+  /** Where the agent serves its probes and metrics. */
+  agentHealth: z.strictObject({ host: z.string().min(1), port: z.int().min(0).max(65_535) }).optional(),
   /** The shortest time between two reloads. */
   reloadIntervalMin: milliseconds.default(0),
   /** How long running requests may take to finish at shutdown. */

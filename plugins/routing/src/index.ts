@@ -50,6 +50,7 @@ export { proxyKeyword, tlsKeywords } from './features/server-keywords.ts';
 export { tlsFiles } from './features/tls-files.ts';
 export { featuresOf } from './features/route-features.ts';
 export { isNetwork } from './features/networks.ts';
+export { connectionEntry, trafficLabels, type TrafficLabels } from './traffic/labels.ts';
 export { logFormat } from './templates/log-format.ts';
 export type { Routing } from './templates/routing.ts';
 export { objectRef, readEndpointSlice, readService } from './model/kube-objects.ts';

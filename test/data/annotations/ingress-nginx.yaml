@@ -94,13 +94,14 @@
 - given: { ssl-ciphers: HIGH, auth-tls-secret: shop/pair, auth-tls-verify-client: optional_no_ca, auth-tls-match-cn: CN=a, auth-tls-error-page: 'https://help.test/', auth-tls-pass-certificate-to-upstream: 'true' }
   inert: { auth-tls-verify-depth: '2', ssl-prefer-server-ciphers: 'true' }
   model: { tls: { ciphers: HIGH, clientCertificates: { ca: <pem>, verify: any, subject: CN=a, errorPage: 'https://help.test/', forward: true } } }
-- given: { default-backend: app, custom-http-errors: '404,503', enable-access-log: 'false', opentelemetry-trust-incoming-span: 'false' }
-  inert: { disable-proxy-intercept-errors: 'false', enable-opentelemetry: 'true' }
+- given: { default-backend: app, custom-http-errors: '404,503', enable-access-log: 'false', opentelemetry-trust-incoming-span: 'false', enable-opentelemetry: 'false' }
+  inert: { disable-proxy-intercept-errors: 'false' }
   model:
     route:
       fallback: { namespace: shop, service: app, port: 80 }
       errorService: { backend: { service: app }, statuses: [404, 503] }
       accessLog: false
+      tracePercent: 0
       requestHeaders: [{ kind: remove, name: traceparent }, { kind: remove, name: tracestate }]
 - given: { configuration-snippet: 'add_header X-A "a b"; deny 10.0.0.0/8;', server-snippet: 'location = /a { return 200 "text"; }' }
   model:

@@ -1,4 +1,4 @@
-import { chartValue, differs, invalid, lost, setting, unneeded, type Carried } from './carried.ts';
+import { became, chartValue, differs, invalid, lost, setting, unneeded, type Carried } from './carried.ts';
 import { defaultBackendOf } from './nginx-keys.ts';
 import { isTrue, table, type OldSettings } from './old-settings.ts';
 
@@ -43,12 +43,17 @@ const FLAGS = table({
     isTrue(value)
       ? differs('HAProxy sends the certificates of the Secret, so it needs the intermediate ones')
       : OFF,
-  'enable-metrics': (value) =>
-    isTrue(value)
-      ? differs(
-          "HAPTIC has HAProxy's series and its own, no nginx_ingress_controller_*; adapt alerts and dashboards",
-        )
-      : OFF,
+  'enable-metrics': (value, old) => {
+    if (!isTrue(value)) return OFF;
+    const nginxClass = old.flag('controller-class');
+    return {
+      ...became(
+        'settings.traffic.nginxMetrics',
+        "the series of nginx's processes and of admission are missing",
+      ),
+      settings: { traffic: { nginxMetrics: true, ...(nginxClass && { nginxClass }) } },
+    };
+  },
   'publish-status-address': differs("Ingresses get the address of HAPTIC's Service"),
   [`configmap tcp-services-configmap udp-services-configmap ingress-class ingress.class controller-class watch-ingress-without-class
     ingress-class-by-name`]: { kind: 'exact', message: 'it tells which objects are read' },

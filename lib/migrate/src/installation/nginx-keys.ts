@@ -17,6 +17,7 @@ import {
 } from './carried.ts';
 import { findNamed } from './installation.ts';
 import { blocksBy, features, headersFrom, hidesHeaders, snippet } from './nginx-rules.ts';
+import { TRACING_KEYS, tracingOf } from './nginx-tracing.ts';
 import { commas, isBoolean, isTrue, table, type OldSettings, type Translator } from './old-settings.ts';
 
 const COMPRESSED =
@@ -188,7 +189,7 @@ const redirectCode: Translator = (value) => ({
 });
 
 const BUFFERS = became('settings.limits.headerBytes, where that is too small');
-const TRACES = 'HAProxy exports no spans; it passes the trace context on';
+const TRACES = 'HAPTIC exports spans by OpenTelemetry only; see settings.tracing';
 const tracing = (switches: string): Translator => under(switches, () => unsupported(TRACES));
 
 /** The keys of the ConfigMap of ingress-nginx 1.15, and those of earlier releases. Any other key has no effect there. */
@@ -364,12 +365,13 @@ export const NGINX_KEYS = table({
   ),
   'enable-access-log-for-default-backend': either(SAME, differs('requests without a rule are logged')),
   'enable-auth-access-log': either(differs('questions to auth services are not logged'), SAME),
-  'enable-syslog': either(unsupported('add "log HOST:PORT local0" in a snippet global-log')),
+  'enable-syslog': either(unsupported('add "log HOST:PORT local0 info" in a snippet global-log')),
   'syslog-host syslog-port': under('enable-syslog', () => unsupported('see enable-syslog')),
-  'enable-opentelemetry enable-opentracing': either(unsupported(TRACES)),
-  [`opentelemetry-config opentelemetry-operation-name opentelemetry-trust-incoming-span otlp-collector-host otlp-collector-port
-    otel-service-name otel-sampler otel-sampler-ratio otel-sampler-parent-based otel-max-queuesize otel-schedule-delay-millis
-    otel-max-export-batch-size`]: tracing('enable-opentelemetry'),
+  'enable-opentracing': either(unsupported(TRACES)),
+  'enable-opentelemetry': either((_, old) => tracingOf(old)),
+  ...Object.fromEntries(
+    Object.entries(TRACING_KEYS).map(([keys, translate]) => [keys, under('enable-opentelemetry', translate)]),
+  ),
   'use-geoip use-geoip2': either(differs('HAPTIC has no variables $geoip…; each use of one is reported')),
 
   // The processes and connections of nginx

@@ -1,4 +1,5 @@
 import { mkdirSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { serviceKey, type Clock, type FleetFacts, type Log } from '@haptic/core/contract';
 import type { LocalOptions } from '../options.ts';
@@ -65,6 +66,7 @@ export async function startLocalPod(
 }
 
 function agentArguments(options: LocalOptions, folder: PrivateFolder): string[] {
+  const health = options.agentHealth;
   return [
     ...shared(folder),
     `--listen=unix:${folder.apiSocket}`,
@@ -72,6 +74,7 @@ function agentArguments(options: LocalOptions, folder: PrivateFolder): string[] 
     `--reload-interval-min=${options.reloadIntervalMin}ms`,
     `--reload-timeout=${options.applyTimeout}ms`,
     ...(options.agentConfig === undefined ? [] : [`--host-config=${options.agentConfig}`]),
+    ...(health ? [`--health=${isIPv6(health.host) ? `[${health.host}]` : health.host}:${health.port}`] : []),
   ];
 }
 

@@ -30,6 +30,7 @@ const members = [
   { name: 'certificates', doc: 'The certificates of all ports: `{name, secret}` each.' },
   { name: 'grpcPorts', doc: 'Entries of gateway-grpc.map.' },
   { name: 'streams', doc: 'Entries of gateway-streams.map.' },
+  { name: 'streamLabels', doc: 'Entries of route-labels.map.' },
   { name: 'sources', doc: 'Entries of gateway-sources.map.' },
   {
     name: 'backends',

@@ -2,6 +2,8 @@ import type { KubeObject, ObjectRef, Server } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 import { Input, lastResult, ListInput, perObject, WatchInput } from '@haptic/collections';
 import {
+  connectionEntry,
+  hostKey,
   objectRef,
   proxyKeyword,
   readEndpointSlice,
@@ -35,6 +37,7 @@ export interface StreamConfig {
    * a less specific listener.
    */
   readonly streams: readonly MapEntry[];
+  readonly streamLabels: readonly MapEntry[];
   readonly sources: readonly MapEntry[];
   readonly backends: readonly StreamBackend[];
   /** The content of udp.json, which configures the agent's UDP forwarder. */
@@ -58,6 +61,7 @@ export class StreamLists {
     .map(streamEntry)
     .concat(this.#ofListeners)
     .unique(({ key }) => key);
+  readonly #labels = this.#tcp.flatMap(labelEntries).unique(({ key }) => key);
   readonly #sources = this.#tcp
     .filter(({ clients }) => clients !== undefined)
     .unique(({ clients }) => clients)
@@ -88,6 +92,7 @@ export class StreamLists {
     this.#slices.set(watchOf(topology, 'endpointslices'));
     return {
       streams: this.#entries.toArray(),
+      streamLabels: this.#labels.toArray(),
       sources: this.#sources.toArray(),
       backends: this.#backends.toArray(),
       udp: this.#udp.toArray(),
@@ -155,6 +160,18 @@ function streamEntry(stream: Stream): MapEntry {
     value: shares.join() || NOWHERE,
     objects: [stream.origin.object],
   });
+}
+
+function labelEntries(stream: Stream): readonly MapEntry[] {
+  const [place, host] = [streamKey(stream).split('/')[0]!, hostKey(stream.host)];
+  return stream.targets.flatMap(({ backend }) =>
+    backend
+      ? connectionEntry(
+          { place, backend: nameOf(backend), host, service: backend.service },
+          stream.origin.object,
+        )
+      : [],
+  );
 }
 
 const listId = (ranges: string): string => sha256(ranges).slice(0, 24);

@@ -65,6 +65,8 @@ settings:
   accessLog: false
   # A line of your own for `accessLog`, with variables of nginx: '$remote_addr "$request" $status "$http_user_agent"'. Empty: the usual one.
   accessLogFormat: ''
+  # The fields of a JSON line, such as [time, client, route, status, user_agent, referer, plan, answered_by]. Empty: the usual ones.
+  accessLogFields: []
   # The share of requests that is logged. Answers from 500 on and requests of a sampled trace always are.
   accessLogPercent: 100
   # A header, such as X-Request-ID, that carries the id of each request to the server and back to the client. Empty: none.

@@ -11,7 +11,7 @@ templateSnippets:
           stats socket {{ haproxy.paths.workerSocket | word }} mode 600 level admin
           {% if settings.accessLog %}
           {# A line that is cut off is no JSON. #}
-          log stdout {% if settings.accessLog === "json" || settings.accessLogFormat %}len 65535 {% endif %}format raw local0
+          log stdout {% if settings.accessLog === "json" || settings.accessLogFormat %}len 65535 {% endif %}format raw local0 info
           {% endif %}
           {% if haproxy.supports.boolSampleConversion %}
           tune.lua.bool-sample-conversion normal

@@ -15,7 +15,7 @@ templateSnippets:
           {% do fail("settings.accessLogPercent must be between 0 and 100") %}
           {% elif percent < 100 %}
           http-request set-var(txn.sampled) bool(true) if { req.hdr(traceparent) -m reg ^..-.{32}-.{16}-.[13579bdf] }
-          http-after-response set-log-level silent if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found } { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
+          http-after-response set-log-level {{ routing.records.quietLevel | word }} if { status ge 200 } { status lt 500 } !{ var(txn.sampled) -m found }{% if routing.records.traces %} !{ var(txn.span) -m found }{% endif %} { rand(1000000) ge {{ (percent * 10000).toFixed(0) }} }
           {% endif %}
       {% endif %}
 

@@ -10,6 +10,7 @@ templateSnippets:
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if inspected
           http-request send-spoe-group waf request if inspected
           {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
+          http-request set-var(txn.cause) str(waf) if waf-denies { var(txn.waf.action) -m str deny drop redirect }
           http-request deny status 403 if waf-denies { var(txn.waf.action) -m str deny drop redirect }
       {% else %}
           {% include "base-closed" with {when: "waf-denies"} %}

@@ -64,6 +64,9 @@ templateSnippets:
           {% include "base-sent-target" %}
           http-response set-bandwidth-limit bandwidth limit var(txn.bandwidth) if { var(txn.bandwidth) -m found }
           http-response set-var(txn.own_error) res.hdr(x-haptic-error)
+          {% for status, cause in {"502": "bad-response", "503": "connect-failed", "504": "timeout"} %}
+          http-response set-var(txn.cause) str({{ cause | word }}) if { var(txn.own_error) -m found } { status {{ status | word }} }
+          {% endfor %}
           http-response del-header x-haptic-error
           use-server http2 if { req.hdr(content-type) -m beg application/grpc }
         {# Indented less, so that validation tests which count the servers of Services do not count these. #}

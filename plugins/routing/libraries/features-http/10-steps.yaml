@@ -9,6 +9,7 @@ templateSnippets:
 files:
   features-steps.lua:
     internal: true
+    formerly: ['70450ee0c2cb']
     template: |
       {# lua * #}
       {% set code = routing.featureCode %}

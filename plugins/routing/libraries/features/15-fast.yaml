@@ -42,9 +42,11 @@ templateSnippets:
 
   features-fast-lines:
     internal: true
+    formerly: ['82d828664694']
     template: |
-      {% memo rules %}
+      {% set quiet = "set-log-level " + routing.records.quietLevel %}
+      {% memo rules, quiet %}
       {% for line in rules %}
-          {{ line | raw }}
+          {{ line.replaceAll("set-log-level silent", quiet) | raw }}
       {% endfor %}
       {% endmemo %}

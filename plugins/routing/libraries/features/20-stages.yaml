@@ -14,7 +14,7 @@ templateSnippets:
           acl came-by-https req.hdr(X-Forwarded-Proto) -m str https
           http-request set-var(txn.t) str(_404) if plain-only tls
           http-request allow if plain-only tls
-          http-request set-log-level silent if quiet
+          http-request set-log-level {{ routing.records.quietLevel | word }} if quiet
           http-request set-var(txn.target) var(txn.r),{# field backend #}
           http-request set-var(txn.max_body,ifnotempty) var(txn.r),{# field maxBody #}
           http-request set-var(txn.hsts,ifnotempty) var(txn.r),{# field hsts #},url_dec if tls

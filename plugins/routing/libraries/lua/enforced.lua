@@ -26,7 +26,9 @@ end
 
 local function run(step, scope)
   local value = step.always and scope.program or scope.program[step.feature]
-  return value and step.action(scope, value)
+  local answer = value and step.action(scope, value)
+  if answer then scope.txn:set_var("txn.cause", scope.txn:get_var("txn.cause") or step.feature) end
+  return answer
 end
 
 local function run_first(call)

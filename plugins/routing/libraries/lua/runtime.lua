@@ -216,7 +216,7 @@ function F.send(r, answer)
   txn:done(reply)
 end
 
--- A stage is a list of { field of the program or true, step }. A step may return an answer.
+-- A stage is a list of { field of the program or true, step, name of the feature }. A step may return an answer.
 core.register_action("features", { "http-req" }, function(txn)
   local r = txn:get_priv()
   if getmetatable(r) ~= Request then
@@ -230,7 +230,11 @@ core.register_action("features", { "http-req" }, function(txn)
   for _, step in ipairs(F.stages[stage]) do
     local feature = step[1] == true and program or program[step[1]]
     local answer = feature and step[2](r, feature)
-    if answer then return F.send(r, answer) end
+    if answer then
+      -- For metrics and logs. A step that runs other features has named the one that answered.
+      txn:set_var("txn.cause", answer.cause or txn:get_var("txn.cause") or step[3] or "other")
+      return F.send(r, answer)
+    end
     -- A rule has chosen another route, whose steps have run.
     if r.program ~= program then break end
   end

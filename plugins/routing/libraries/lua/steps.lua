@@ -24,6 +24,6 @@ for _, step in ipairs(STEPS) do
   step.action = run or function() error("a replaced file lacks the function features." .. step.run) end
   if not has_own_order or not IN_OWN_ORDER:find(" " .. step.feature .. " ", 1, true) then
     F.stages[step.call], added[step.call] = F.stages[step.call] or {}, (added[step.call] or 0) + 1
-    table.insert(F.stages[step.call], added[step.call], { step.always or step.feature, step.action })
+    table.insert(F.stages[step.call], added[step.call], { step.always or step.feature, step.action, step.feature })
   end
 end

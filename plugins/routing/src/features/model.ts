@@ -83,6 +83,8 @@ export interface Features {
   readonly bandwidth?: number;
   /** False keeps the requests out of the access log. */
   readonly accessLog?: boolean;
+  /** The share of requests that start a trace, from 0 to 100. With 0 the route has no spans. */
+  readonly tracePercent?: number;
   /** The field `capture` of the JSON access log: these texts, each cut to `length` bytes (128), joined by `|`. */
   readonly capture?: { readonly texts: readonly Text[]; readonly length?: number };
 }

@@ -80,6 +80,8 @@ function prepare(route: Route): PreparedRoute | { readonly problem: string } {
   const features = routeFeatures(route);
   // The id is also part of the keys of the auth cache, and a verdict for one path of a rule must not open another.
   if (features?.compiled.some(cachesVerdicts)) identity.push(path, conditions);
+  // Metrics tell routes apart by their ids and paths, and no key of a map holds a regex.
+  else if (path.kind === 'regex') identity.push(path.value);
   const id = flatText('=', digest(JSON.stringify(identity)));
   const target = targetValue(route, id, features);
   const result: PreparedRoute = {

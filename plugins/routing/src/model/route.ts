@@ -84,6 +84,8 @@ export interface Target {
   readonly weight: number;
   /** Features of this target only. Its header edits and mirrors are appended to the route's; other fields replace the route's. */
   readonly features?: Features;
+  /** For metrics: the Service whose canary this target is. */
+  readonly canaryOf?: string;
 }
 
 /** A route from requests to targets. Frozen; sources return the same object for an unchanged route. */

@@ -50,7 +50,17 @@ export function routingGlobal(
       },
       { name: 'portProxies', doc: 'Ports with trusted proxies of their own: `{portKey, networks}` each.' },
       { name: 'fastTier', doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.' },
-      { name: 'logFormat', doc: '`settings.accessLogFormat` as a format of HAProxy, or undefined.' },
+      {
+        name: 'logFormat',
+        doc: '`settings.accessLogFormat` or `accessLogFields` as a format of HAProxy, or undefined.',
+      },
+      {
+        name: 'records',
+        doc: '`{isOn, traces, quietLevel, …}`: how HAProxy tells the agent of each request.',
+      },
+      { name: 'routeLabels', doc: 'Entries of route-labels.map: the labels of metrics.' },
+      { name: 'passthroughLabels', doc: 'The same for hosts whose TLS is passed through.' },
+      { name: 'traceShares', doc: 'Entries of trace-shares.map.' },
       {
         name: 'featureCode',
         doc: 'The steps of all features in order, and the Lua code of those from plugins.',

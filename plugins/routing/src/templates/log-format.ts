@@ -65,6 +65,10 @@ const FIELDS: Readonly<Record<string, string>> = {
   proxy_alternative_upstream_name: '',
   upstream_addr: '%si:%sp',
   upstream_response_length: '%B',
+  opentelemetry_trace_id: '%[var(txn.trace_id)]',
+  opentelemetry_span_id: '%[var(txn.span_id)]',
+  plan: '%[var(proc.plan)]',
+  answered_by: escaped('var(txn.cause)'),
 };
 
 const OF_RESPONSE: Readonly<Record<string, string>> = {
@@ -83,6 +87,38 @@ const OF_REQUEST: Readonly<Record<string, string>> = {
   content_length: 'req.fhdr(content-length)',
 };
 
+/** The fields of `settings.accessLogFields` that are no variables: those of the usual JSON line, and short names. `$` begins a variable. */
+const JSON_TEXTS: Readonly<Record<string, string>> = {
+  time: '%tr',
+  client: '$remote_addr',
+  method: '$request_method',
+  path: '$uri',
+  version: '$server_protocol',
+  route: '%[var(txn.log_route)]',
+  backend: '%b',
+  server: '%s',
+  tls: '$ssl_protocol',
+  cipher: '$ssl_cipher',
+  sni: '$ssl_server_name',
+  id: '$request_id',
+  trace: '$http_traceparent',
+  trace_id: '$opentelemetry_trace_id',
+  span_id: '$opentelemetry_span_id',
+  capture: escaped('var(txn.capture)'),
+  end: '%ts',
+  user_agent: '$http_user_agent',
+  referer: '$http_referer',
+};
+const JSON_NUMBERS: Readonly<Record<string, string>> = {
+  status: '%ST',
+  bytes: '%B',
+  request_ms: '%TR',
+  queue_ms: '%Tw',
+  connect_ms: '%Tc',
+  response_ms: '%Tr',
+  total_ms: '%Ta',
+};
+
 /** A letter or digit would lengthen the name of the field before it. */
 function literal(text: string): string {
   return text
@@ -93,6 +129,26 @@ function literal(text: string): string {
 
 /** Translates a text with variables such as `$remote_addr` and `$http_user_agent`. */
 export function logFormat(text: string): LogFormat {
+  const parts = text.trim().split(/\$(\{\w+\}|\w+)/);
+  return withVariables((field) =>
+    parts.map((part, index) => (index % 2 === 0 ? literal(part) : field(part.replaceAll(/[{}]/g, '')))),
+  );
+}
+
+/** A JSON object with these fields. HAProxy's own encoder takes neither fields of several parts nor, in 3.0, control characters. */
+function jsonFormat(names: readonly string[]): LogFormat {
+  return withVariables((field) => {
+    const valueOf = (name: string): string => {
+      if (Object.hasOwn(JSON_NUMBERS, name)) return JSON_NUMBERS[name]!;
+      const text = Object.hasOwn(JSON_TEXTS, name) ? JSON_TEXTS[name]! : `$${name}`;
+      return `"${text.startsWith('$') ? field(text.slice(1)) : text}"`;
+    };
+    return ['{', [...new Set(names)].map((name) => `"${name}":${valueOf(name)}`).join(), '}'];
+  });
+}
+
+/** @param write Gives the parts of the format, with a function that translates the name of a variable. */
+function withVariables(write: (field: (name: string) => string) => readonly string[]): LogFormat {
   const kept = { request: new Map<string, Kept>(), response: new Map<string, Kept>() };
   const unknown = new Set<string>();
   const keep = (side: keyof typeof kept, name: string, sample: string): string => {
@@ -114,10 +170,7 @@ export function logFormat(text: string): LogFormat {
     unknown.add(name);
     return '-';
   };
-  const parts = text.trim().split(/\$(\{\w+\}|\w+)/);
-  const format = parts.map((part, index) =>
-    index % 2 === 0 ? literal(part) : field(part.replaceAll(/[{}]/g, '')),
-  );
+  const format = write(field);
   return {
     format: format.join(''),
     request: [...kept.request.values()],
@@ -127,15 +180,37 @@ export function logFormat(text: string): LogFormat {
   };
 }
 
-/** Undefined without a format of the operator's own. @throws Refused */
-export function ownLogFormat(setting: unknown): LogFormat | undefined {
-  if (setting === undefined || setting === '') return undefined;
+const VARIABLES = ['request', ...Object.keys({ ...FIELDS, ...OF_REQUEST, ...OF_RESPONSE })];
+
+/** Undefined without a format or fields of the operator's own. @throws Refused */
+export function ownLogFormat(
+  setting: unknown,
+  fields: unknown = [],
+  accessLog?: unknown,
+): LogFormat | undefined {
+  const hasText = setting !== undefined && setting !== '';
+  if (!Array.isArray(fields) || fields.length > 0) return ownFields(fields, hasText, accessLog);
+  if (!hasText) return undefined;
   const refuse = (message: string): Refused => new Refused([{ where: 'settings.accessLogFormat', message }]);
   if (typeof setting !== 'string')
     throw refuse(`expected a text such as "$remote_addr $status", got ${describeValue(setting)}`);
   const format = logFormat(setting);
   const [first] = format.unknown;
   if (first === undefined) return format;
-  const known = ['request', ...Object.keys({ ...FIELDS, ...OF_REQUEST, ...OF_RESPONSE })];
-  throw refuse(`there is no variable $${first}${didYouMean(first, known)}`);
+  throw refuse(`there is no variable $${first}${didYouMean(first, VARIABLES)}`);
+}
+
+function ownFields(fields: unknown, hasText: boolean, accessLog: unknown): LogFormat {
+  const refuse = (message: string): Refused => new Refused([{ where: 'settings.accessLogFields', message }]);
+  if (!Array.isArray(fields) || !fields.every((name) => typeof name === 'string'))
+    throw refuse(`expected names such as [time, status, user_agent], got ${describeValue(fields)}`);
+  if (hasText) throw refuse('expected either this or settings.accessLogFormat');
+  if (accessLog === true)
+    throw refuse('the fields are those of JSON lines: expected settings.accessLog: json');
+  const format = jsonFormat(fields);
+  if (format.unknown.length === 0) return format;
+  const known = [...Object.keys({ ...JSON_TEXTS, ...JSON_NUMBERS }), ...VARIABLES];
+  throw refuse(
+    format.unknown.map((name) => `there is no field "${name}"${didYouMean(name, known)}`).join('; '),
+  );
 }

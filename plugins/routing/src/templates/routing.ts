@@ -17,6 +17,9 @@ import { ScopedRoutes } from '../features/scoped-routes.ts';
 import type { PortProxies, RouteSet, RouteWarning } from '../service.ts';
 import type { Shadowed } from '../match/shadow.ts';
 import { tenancySchema } from '../match/tenancy.ts';
+import type { MapEntry } from '../model/map-entry.ts';
+import { TrafficEntries } from '../traffic/entries.ts';
+import { recordsOf, type Records } from '../traffic/records.ts';
 
 /** The template global `routing`. */
 export interface Routing
@@ -34,6 +37,10 @@ export interface Routing
   readonly fastTier: FastTier;
   readonly portProxies: readonly PortProxies[];
   readonly logFormat: LogFormat | undefined;
+  readonly records: Records;
+  readonly routeLabels: readonly MapEntry[];
+  readonly passthroughLabels: readonly MapEntry[];
+  readonly traceShares: readonly MapEntry[];
   readonly featureCode: FeatureCode;
   readonly shadowed: readonly Shadowed[];
   readonly warnings: readonly RouteWarning[];
@@ -53,6 +60,8 @@ export class RoutingBuilder {
   readonly #fastFeatures = new FastFeatures();
   readonly #fastTier = lastResult(fastTier);
   readonly #logFormat = lastResult(ownLogFormat);
+  readonly #records = lastResult(recordsOf);
+  readonly #traffic = new TrafficEntries();
   readonly #conflicts = lastResult(conflictWarnings);
   readonly #warnings = new ListInput<RouteWarning>();
   // Frozen, so that the renderer can cache them by identity.
@@ -110,13 +119,20 @@ export class RoutingBuilder {
     const steps = [...sets, conflicts, fallback, resolved, guarded, featured, secure];
     this.#warnings.set(joined(steps.map(({ warnings }) => warnings)));
     const tier = this.#fastTier(config, settings['fastTier']);
+    const records = this.#records(config, settings, input.fleet.haproxyVersion);
     return this.#withCopies({
       ...compiled,
       backends: featured.backends,
       features: featured.features,
       fastTier: tier,
       portProxies: all((set) => set.proxies),
-      logFormat: this.#logFormat(settings['accessLogFormat']),
+      logFormat: this.#logFormat(
+        settings['accessLogFormat'],
+        settings['accessLogFields'],
+        settings['accessLog'],
+      ),
+      records,
+      ...this.#traffic.resolve(records, tables, routes, guarded.policies),
       ...this.#fastFeatures.resolve(tier.features ? routes : NONE, input.fleet.haproxyVersion),
       featureCode: featureCode(registeredFeatures().all),
       defaultBackend: fallback.backend?.name,

@@ -45,7 +45,9 @@ export function withCanary(route: Route, target: Target, canary: Canary): readon
   const marked = isMarked
     ? withBackendFeatures(target, { cookie: { ...own, value: 'name', mark: MARK } })
     : target;
-  const other: Target = backend ? { ...marked, features: { fallback: backend } } : marked;
+  const other: Target = backend
+    ? { ...marked, features: { fallback: backend }, canaryOf: backend.service }
+    : marked;
   const choices = explicitChoices(canary, main, other);
   if (isMarked) choices.push([cookie(own.name, `${MARK}-`, '.*'), other]);
   let targets: Target[] = [

@@ -37,6 +37,7 @@ import { rulesFeature } from './rules/index.ts';
 import { satisfyFeature } from './satisfy/index.ts';
 import { sourceHeaderFeature } from './source-header/index.ts';
 import { timeoutsFeature } from './timeouts/index.ts';
+import { tracePercentFeature } from './trace-percent/index.ts';
 import { wafFeature } from './waf/index.ts';
 import { wafApplicationFeature } from './waf-application/index.ts';
 
@@ -48,6 +49,7 @@ export const shippedFeatures: readonly FeatureDefinition[] = [
   sourceHeaderFeature,
   captureFeature,
   accessLogFeature,
+  tracePercentFeature,
   appRootFeature,
   maxBodyFeature,
   corsFeature,

@@ -35,6 +35,10 @@ local function question(r, auth, body)
       edits[#edits + 1] = set(name, values[index])
     end
     edits[#edits + 1] = set("x-forwarded-for", nil)
+    -- The span of the auth service belongs to the trace, whichever headers the route sends it.
+    for _, name in each(r.txn:get_var("txn.span") and { "traceparent", "tracestate" } or nil) do
+      edits[#edits + 1] = set(name, F.header(r, name))
+    end
   end
   local method = auth.method == "*" and r.method or auth.method or "GET"
   return F.message(r, auth.to, method, F.plan_edits(r, auth.setHeaders, edits), body, lines)

@@ -1,6 +1,7 @@
 local F = features
 local NO_ENDPOINTS = F.refusal(503, { F.set("haptic-reason", "no-endpoints") })
 NO_ENDPOINTS.text = "no backend: the route has no endpoints\n"
+NO_ENDPOINTS.cause = "no-endpoints"
 
 function F.check_servers(r, program)
   local target = r.txn:get_var("txn.target")

@@ -1,0 +1,103 @@
+# A record of each request for the agent, which makes metrics and spans of it. agent/src/traffic/record.ts reads the fields.
+
+settings:
+  traffic:
+    # Whether the agents count requests and connections by route.
+    metrics: true
+    # The most routes that an agent counts one by one. A route with two Services counts twice, and one without traffic not at all.
+    maxRoutes: 5000
+    # Whether the agents also export the series of ingress-nginx, for its dashboards and alerts, and for Flagger.
+    nginxMetrics: false
+    # The label `controller_class` of these series.
+    nginxClass: k8s.io/ingress-nginx
+
+maps:
+  # "<checksum of the route value>:<table><path>" -> "<id>,<labels>"
+  route-labels: { match: beg, value: str, layer: leaf, internal: true }
+
+templateSnippets:
+  global-base-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+          {# Process ids repeat in containers, and "rand" has no seed yet. #}
+          set-var proc.worker date(0,us),mod(100000000)
+      {% endif %}
+
+  frontend-before-000-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+      {% entries "route-labels", routing.routeLabels %}
+          {% include "base-records" with {name: "requests", hasFormat: settings.accessLog || routing.records.hasFormat.requests} %}
+          http-response set-var(txn.grpc_status) res.hdr_val(grpc-status)
+      {% endif %}
+
+  # For a frontend in mode tcp. `key` is the expression that finds its route in the map.
+  base-connection-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn %}
+          {% include "base-records" with {name: "connections", hasFormat: isLogged || routing.records.hasFormat.connections} %}
+          tcp-request content set-var(txn.labels) {{ key | raw }},map_beg({{ path("map", "route-labels") }}),bytes(0,11)
+      {% endif %}
+
+  # Only `haptic haproxy` sets the variable. With the level "emerg", a HAProxy that was started without the FIFO writes nothing.
+  # HAProxy ignores the quotes in the keywords. Copies of this library have a test that allows no "log-format" without an access log.
+  base-records:
+    internal: true
+    template: |
+      {% set format = routing.records.format %}
+      {% set options = {own: "len 3072 format raw", profile: "len 3072 format raw profile haptic-" + name, data: "len " + (routing.records.traces ? 2048 : 256) + " format rfc5424"} %}
+          log fd@3 {{ options[format] | raw }} local7 "${HAPTIC_RECORDS-emerg}"
+      {% if format === "own" %}
+          log-'format' {% include "base-record-format" with {name} %}
+          {# A failed handshake takes a number, too. #}
+          error-log-'format' {% include "base-record-format" with {name} %}
+      {% else %}
+          {# HAProxy logs nothing without a format of the frontend, and keeps method and bytes only if one of its formats has them. #}
+          {% if !hasFormat %}
+          log-'format' %B
+          {% endif %}
+          {% if format === "data" %}
+          log-'format'-sd {% include "base-record-format" with {name} %}
+          {% elif !routing.records.usesStructuredData %}
+          log-'format'-sd %B{% if name === "requests" %}%HM{% endif %}
+          {% endif %}
+      {% endif %}
+
+  base-record-format:
+    internal: true
+    template: |-
+      {% set late = routing.records.format === "profile" ? 1 : 0 %}
+      {% if name === "requests" -%}
+      "~@1 r{{ late }} %[var(proc.worker)] %lc %[var(txn.r),crc32,concat(:,txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "route-labels") }}),bytes(0,11)] %ST %[capture.req.method,bytes(0,8)] %ts %Tw %Tc %Tr %Ta %U %B %[var(txn.cause)] %[var(txn.grpc_status)] {% if routing.records.traces %}%[var(txn.span)]{% else %}-{% endif %}"
+      {%- else -%}
+      "~@1 c{{ late }} %[var(proc.worker)].%[fe_id] %lc %[var(txn.labels)] - - %ts %Tw %Tc - %Tt %U %B - - -"
+      {%- endif %}
+
+  section-base-records:
+    internal: true
+    template: |
+      {% if routing.records.isOn && routing.records.format === "profile" %}
+      {% section "log profiles" %}
+      {% for name in ["requests", "connections"] %}
+      log-profile haptic-{{ name | word }}
+          on any format {% include "base-record-format" with {name} %}
+      {% endfor %}
+      {% endsection %}
+      {% endif %}
+
+files:
+  route-metrics.json:
+    internal: true
+    reloadOnChange: false
+    template: |
+      {{ json({
+        metrics: routing.records.isOn && settings.traffic.metrics,
+        maxRoutes: number(text(settings.traffic.maxRoutes)),
+        nginxMetrics: settings.traffic.nginxMetrics,
+        nginxClass: settings.traffic.nginxClass,
+        tracing: routing.records.traces,
+        logsPlan: (routing.logFormat?.format ?? "").includes("proc.plan")
+      }) }}

@@ -1,0 +1,100 @@
+import { z } from 'zod';
+import { didYouMean, isOverridden, Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
+import { compareVersions } from '@haptic/core/tools';
+
+/** `routing.records` in templates: how HAProxy tells the agent of each request. */
+export interface Records {
+  readonly isOn: boolean;
+  readonly traces: boolean;
+  /** The millionths of requests that start a trace. */
+  readonly share: string;
+  /** How the record gets a format: as the frontend's own, or beside another log by a profile or, before HAProxy 3.1, as structured data. */
+  readonly format: 'own' | 'profile' | 'data';
+  /** Whether the operator's text has a log format for the frontend of requests, and one for other frontends. */
+  readonly hasFormat: { readonly requests: boolean; readonly connections: boolean };
+  readonly usesStructuredData: boolean;
+  /** The level of requests that stay out of the access log. `silent` hides them from the agent, too. */
+  readonly quietLevel: 'debug' | 'silent';
+}
+
+/** Accepts a number also as a text, as `helm --set` gives it. */
+const number = (schema: z.ZodNumber) =>
+  z.preprocess((value) => (typeof value === 'string' && value !== '' ? Number(value) : value), schema);
+
+const traffic = {
+  metrics: z.boolean().default(false),
+  nginxMetrics: z.boolean().optional(),
+  nginxClass: z.string().optional(),
+  maxRoutes: number(z.number().int().min(1)).optional(),
+};
+const tracing = {
+  enabled: z.boolean().default(false),
+  percent: number(z.number().min(0).max(100)).default(100),
+  continueTraces: z.boolean().optional(),
+};
+
+function read<Shape extends z.ZodRawShape>(name: string, shape: Shape, setting: unknown = {}) {
+  const parsed = z.strictObject(shape).safeParse(setting);
+  if (parsed.success) return parsed.data;
+  throw new Refused(
+    parsed.error.issues.map((issue) => ({
+      where: ['settings', name, ...issue.path].join('.'),
+      message:
+        issue.message +
+        (issue.code === 'unrecognized_keys' ? didYouMean(issue.keys[0]!, Object.keys(shape)) : ''),
+    })),
+  );
+}
+
+export function millionths(percent: number): string {
+  return String(percent > 0 ? Math.max(1, Math.round(percent * 10_000)) : 0);
+}
+
+/** The snippets that write the access log. Their lines depend on `settings.accessLog`. */
+const OF_ACCESS_LOG = new Set([
+  'global',
+  'base-access-log',
+  'json-log',
+  'gateway-stream-decision',
+  'section-annotations-tcp',
+]);
+const OF_CONNECTIONS = /^(?:section-|gateway-stream-|ssl-passthrough-)/;
+const LOGGER = /^[ \t]*log[ \t]+(?!global\b).*$/gm;
+const FORMAT = /^[ \t]*(?:log-format|option[ \t]+(?:https?|tcp)log)\b/m;
+const OTHER_LOGGING = /^[ \t]*(?:log|error-log-format|log-format-sd)[ \t]/m;
+const WITHOUT_DEBUG = /\s(?:local\d|daemon|user)\s+(?:emerg|alert|crit|err|warning|notice|info)\b/;
+
+/** The operator's logs must stay as they are, so their text decides where the record finds its place. @throws Refused */
+export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVersion: string): Records {
+  const { metrics } = read('traffic', traffic, settings['traffic']);
+  const { enabled: traces, percent } = read('tracing', tracing, settings['tracing']);
+  const own = Object.entries({ ...config.templateSnippets, haproxyConfig: config.haproxyConfig })
+    .filter(([name, { internal }]) => isOverridden(config, name) || !(internal || OF_ACCESS_LOG.has(name)))
+    .map(([name, { template }]) => ({ name, template }));
+  // A copy of the library's snippet has its format only with the access log, and so has the frontend of the first release.
+  const formats = own.filter(
+    ({ template }) => FORMAT.test(template) && !template.includes('settings.accessLog'),
+  );
+  const isAlone =
+    !settings['accessLog'] &&
+    !own.some(({ template }) => FORMAT.test(template) || OTHER_LOGGING.test(template));
+  const format = isAlone ? 'own' : compareVersions(haproxyVersion, '3.1') >= 0 ? 'profile' : 'data';
+  const usesStructuredData = own.some(({ template }) => /\b(?:rfc5424|log-format-sd)\b/.test(template));
+  const isOn = (metrics || traces) && !(format === 'data' && usesStructuredData);
+  const loggers = [
+    ...own.map(({ template }) => template),
+    config.templateSnippets['global']?.template ?? '',
+  ].flatMap((template) => template.match(LOGGER) ?? []);
+  return Object.freeze({
+    isOn,
+    traces: isOn && traces,
+    share: millionths(percent),
+    format,
+    hasFormat: {
+      requests: formats.some(({ name }) => !OF_CONNECTIONS.test(name)),
+      connections: formats.some(({ name }) => OF_CONNECTIONS.test(name)),
+    },
+    usesStructuredData,
+    quietLevel: isOn && loggers.every((line) => WITHOUT_DEBUG.test(line)) ? 'debug' : 'silent',
+  });
+}
