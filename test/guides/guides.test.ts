@@ -26,7 +26,8 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The warnings that guides are about. Any other fails its guide. They are printed after a check, so one may reach the next guide. */
-const INTENDED = /no spans are exported|Flow sequence|app-tls|\bap\b|HostOwned|RouteContested|NotAllowedByListeners/;
+const INTENDED =
+  /no spans are exported|Flow sequence|app-tls|\bap\b|HostOwned|RouteContested|NotAllowedByListeners/;
 
 const kubectl = await kubePrograms(kubeMinors[0]).then(
   (programs) => programs.kubectl,

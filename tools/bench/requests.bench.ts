@@ -30,7 +30,7 @@ const proxies = {
   Traefik: startTraefik,
 };
 
-async function startOrigin(binary: string): Promise<number> {
+export async function startOrigin(binary: string): Promise<number> {
   const [dir, port] = [await tempDir(), await freePort()];
   const answer = 'http-request return status 200 content-type text/plain string ok';
   const lines = ['global', 'nbthread 1', 'frontend origin', 'mode http', 'timeout client 60s'];
@@ -47,7 +47,7 @@ function spent(pids: readonly number[]): number {
 }
 
 /** Microseconds of processor time for one request. */
-async function cost(proxy: Proxy, { host, path, listener }: Shape): Promise<number> {
+export async function cost(proxy: Proxy, { host, path, listener }: Shape): Promise<number> {
   const [port, tls] = [proxy.ports[listener] ?? proxy.ports.http, listener === 'tls'];
   const headers = { ...browserHeaders, host };
   const isServed = async (): Promise<boolean> =>
