@@ -59,7 +59,7 @@ export function controllerRules(
     ...Object.entries(shippedRules.plugins).flatMap(([plugin, rules]) =>
       left.includes(plugin) ? [] : [rules],
     ),
-    ...libraries.map((library) => shippedRules.libraries[library]!),
+    ...libraries.flatMap((library) => shippedRules.libraries[library] ?? []),
   ];
   const names = new Map([
     ['$config', config],
