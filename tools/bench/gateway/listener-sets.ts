@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { CertificateAuthority } from '../../../test/cluster/certificates.ts';
 import { percentile, timeUntil } from '../../../test/kube/scale/measure.ts';
 import { manyAtOnce } from '../../../test/kube/scale/objects.ts';
@@ -67,18 +66,35 @@ export const listenersets: Scenario = async (testbed, { sets, samples }) => {
     );
     count = Math.max(size, first);
     await untilServed(testbed, count - 1);
+    for (let index = 0; index < count; index += SETS_OF_NAMESPACE)
+      await testbed.untilRoutesHaveStatuses(namespaceOf(index));
     await testbed.atRest();
-    const [times, before] = [[] as number[], await testbed.reloads()];
+    const [times, spent, before] = [[] as number[], [] as number[], await testbed.reloads()];
     for (; times.length < samples; count += 1) {
       await addRoutes(testbed, count);
-      await sleep(1000);
+      await testbed.atRest();
+      const start = await testbed.spentMs();
       await addSet(testbed, count);
       times.push(await untilServed(testbed, count));
+      spent.push((await testbed.spentMs()) - start);
+      console.error(
+        `set ${count + 1}: ${times.at(-1)!.toFixed(0)} ms, ${spent.at(-1)!.toFixed(0)} ms of processor time`,
+      );
     }
-    return { ms: percentile(times, 0.5), reloads: (await testbed.reloads()) - before };
+    return {
+      ms: percentile(times, 0.5),
+      cpuMs: percentile(spent, 0.5),
+      reloads: (await testbed.reloads()) - before,
+    };
   };
   const few = await among(FEW);
   const many = await among(sets);
-  const times = { among25Ms: few.ms, amongAllMs: many.ms, ratio: many.ms / few.ms };
+  const times = {
+    among25Ms: few.ms,
+    amongAllMs: many.ms,
+    ratio: many.ms / few.ms,
+    among25CpuMs: few.cpuMs,
+    amongAllCpuMs: many.cpuMs,
+  };
   return { sets, routes: sets * ROUTES_OF_SET, ...times, reloads: many.reloads, ...(await testbed.atRest()) };
 };

@@ -1,7 +1,10 @@
+import { glob, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeObject } from '@haptic/core/contract';
 import { collectionPath, objectPath, type Resource } from '@haptic/kube';
 import { Pool } from 'undici';
+import { parse } from 'yaml';
 import { currentMinor, TestCluster } from '../../../test/cluster/index.ts';
 import { onCleanup } from '../../../test/haproxy/cleanup.ts';
 import { freePort } from '../../../test/haproxy/free-port.ts';
@@ -15,7 +18,7 @@ import { configObject, libraryObject, testsOf } from '../../../test/support/conf
 import { gateway, gatewayClass, GROUP } from '../../../test/support/gateway-objects.ts';
 import { Installation, type Controller } from '../../../test/support/installation.ts';
 import { service, slice } from '../../../test/support/objects.ts';
-import { conformanceSuite } from '../../conformance/index.ts';
+import { moduleSource } from '../../conformance/index.ts';
 import { haproxyBinary } from '../../haproxy/index.ts';
 import { kubePrograms } from '../../kube/index.ts';
 
@@ -85,13 +88,22 @@ export class Testbed {
 
   /** An object of the namespace `default` goes to that of the Gateway. */
   async create({ metadata: { namespace = 'default', name, labels }, ...object }: KubeObject): Promise<void> {
-    const path = collectionPath(resourceOf(object), namespace === 'default' ? this.namespace : namespace);
+    const home = namespace === 'default' ? this.namespace : namespace;
+    const path = collectionPath(resourceOf(object), object.kind === 'Namespace' ? undefined : home);
     await this.#api.json({ method: 'POST', path, body: { ...object, metadata: { name, labels } } });
   }
 
   async get(kind: string, name: string, namespace = this.namespace): Promise<KubeObject> {
     const path = objectPath(resourceOf({ apiVersion: `${GROUP}/v1`, kind }), namespace, name);
     return (await this.#api.json({ path })) as KubeObject;
+  }
+
+  /** On a busy machine the controller looks idle while it waits for the API server to store statuses. */
+  async untilRoutesHaveStatuses(namespace: string): Promise<void> {
+    const path = collectionPath(resourceOf({ apiVersion: `${GROUP}/v1`, kind: 'HTTPRoute' }), namespace);
+    const isDone = async () =>
+      ((await this.#api.json({ path })) as { items: KubeObject[] }).items.every((one) => one['status']);
+    while (!(await isDone())) await sleep(5000);
   }
 
   apply(object: KubeObject): Promise<unknown> {
@@ -132,6 +144,11 @@ export class Testbed {
     return counted(this.#controller, 'haptic_haproxy_reloads_total');
   }
 
+  /** The processor time of the controller's main thread. */
+  async spentMs(): Promise<number> {
+    return Number.parseInt(await readFile(`/proc/${this.#controller.pid}/schedstat`, 'utf8')) / 1e6;
+  }
+
   /** Waits until the controller has written all statuses and is idle, and returns what it uses then. */
   async atRest(): Promise<{ readonly cores: number; readonly rssMiB: number; readonly peakMiB: number }> {
     const { pid } = this.#controller;
@@ -148,9 +165,20 @@ export class Testbed {
   }
 }
 
+/** The definitions of the standard channel would lack `retry`. Their CEL rules are left out: the API server shares the cores. */
+async function define({ cluster: { api } }: Installation): Promise<void> {
+  for await (const file of glob(join(await moduleSource(), `config/crd/experimental/${GROUP}_*s.yaml`))) {
+    if (file.includes('_vap_')) continue;
+    const body = parse(await readFile(file, 'utf8'), (key, value) =>
+      key === 'x-kubernetes-validations' ? undefined : value,
+    ) as object;
+    await api.json({ method: 'POST', path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', body });
+  }
+}
+
 async function install(installation: Installation): Promise<void> {
   const { namespace, port } = installation;
-  await installation.kubectlRun(['apply', '--server-side', '-f', (await conformanceSuite()).definitions]);
+  await define(installation);
   await installation.install();
   const libraries = LIBRARIES.map((name) => libraryObject(namespace, name, testsOf(name)));
   const settings = { listeners: { i80: { bind: `127.0.0.2:${port}` } }, ssl: { listeners: {} } };
