@@ -61,9 +61,21 @@ export function identityOf({ apiVersion, kind, metadata }: KubeObject): string {
  * is cluster-scoped.
  */
 function stored(object: KubeObject): KubeObject {
-  const { namespace = 'default', ...metadata } = object.metadata;
+  const { namespace = 'default', ...metadata } = withTextAnnotations(object.metadata);
   const fields = object.kind === 'Secret' ? withEncodedData(object) : object;
   return { ...fields, metadata: isClusterScoped(object.kind) ? metadata : { ...metadata, namespace } };
+}
+
+/** Annotations such as `0` and `true` without quotes become texts, as Kustomize makes them. */
+function withTextAnnotations(metadata: KubeObject['metadata']): KubeObject['metadata'] {
+  const given: unknown = metadata.annotations;
+  if (!isJsonObject(given) || Object.values(given).every((value) => typeof value === 'string'))
+    return metadata;
+  const texts = Object.entries(given).map(([name, value]) => [
+    name,
+    typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value),
+  ]);
+  return { ...metadata, annotations: Object.fromEntries(texts) as Record<string, string> };
 }
 
 /** The texts in `stringData` of a Secret become base64 in `data`. */
