@@ -20,6 +20,10 @@ settings:
     whenOff: warn
     # Annotations that no Ingress may have, by their full names. One that protects makes its routes answer 503.
     refused: []
+    # Annotations, or prefixes with their slash, that have no effect because they had none with the former controller. Also those that protect.
+    ignored: []
+    # Blocks "map" and "geo" of nginx, whose variables the snippets of Ingresses can read.
+    nginxMaps: ''
     # The dialect of Ingresses whose annotations and class show none. Each library of a dialect sets it.
     assume: ''
     # The ConfigMap "namespace/name" with the lists that annotations of haproxytech name as patterns/NAME.
@@ -30,7 +34,7 @@ settings:
     fastcgiSections: []
     # Further applications of the firewall's agent that Ingresses may choose, each with the ModSecurity rules that it has.
     wafApplications: {}
-    # Other controllers. While the library of one is off, its annotations get an Event. Append a prefix if yours had its own.
+    # Other controllers. While the library of one is off, its annotations get an Event. Append a prefix if yours had its own. The class '' stands for none.
     dialects:
       ingress-nginx:
         prefixes: [nginx.ingress.kubernetes.io/]

@@ -18,7 +18,7 @@ export * from './annotations/index.ts';
 export { classOf } from './ingress-class.ts';
 export { readIngress, type IngressSpec } from './ingress-object.ts';
 export { IngressReader } from './model.ts';
-export { translateSnippet, type SnippetLine } from './nginx-snippets/index.ts';
+export * from './nginx-snippets/index.ts';
 export type { IngressModel } from './served-ingress.ts';
 
 /** Translates Ingresses (networking.k8s.io/v1) into routes. */

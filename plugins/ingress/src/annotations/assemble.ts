@@ -3,7 +3,9 @@ import {
   featuresProblem,
   isKnownHash,
   mayGuard,
+  protects,
   type BasicAuth,
+  type Rule,
 } from '@haptic/routing';
 import type { Context } from './context.ts';
 import { conversion } from './conversion.ts';
@@ -56,7 +58,7 @@ export function assemble(
   }
   if (model.tls?.passthrough)
     refuseProtections(
-      evaluated,
+      evaluated.filter((entry) => !onlyEditsForAll(entry, dialect)),
       checksRequests,
       'HAProxy cannot check requests that it passes through encrypted',
     );
@@ -124,6 +126,12 @@ const OTHER_CHECKS = new Set(['hostRules', 'clientCertificates']);
 
 function checksRequests([part, name = '']: readonly string[]): boolean {
   return part === 'route' ? mayGuard(name) : OTHER_CHECKS.has(name);
+}
+
+/** Whether these are the rules that a dialect gives every Ingress, and none of them refuses requests. */
+function onlyEditsForAll({ row, text, result }: Evaluated<unknown>, dialect: Dialect | undefined): boolean {
+  const isImplied = row.name === `${OWN_PREFIX}rules` && text === dialect?.implies['rules'];
+  return isImplied && text !== undefined && !protects({ rules: (result ?? []) as readonly Rule[] });
 }
 
 function isNotForTcp(field: readonly string[]): boolean {

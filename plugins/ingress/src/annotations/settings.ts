@@ -1,5 +1,7 @@
 import { Refused, type JsonObject } from '@haptic/core/contract';
 import { z } from 'zod';
+import { isMap, mapsOf, type Maps } from '../nginx-snippets/maps.ts';
+import { parseSnippet, SnippetSyntaxError } from '../nginx-snippets/parse.ts';
 import { OWN_PREFIX } from './row.ts';
 
 const texts = z
@@ -23,6 +25,8 @@ const schema = z
     required: z.array(z.string()).default([]),
     whenOff: z.enum(['warn', 'close']).default('warn'),
     refused: z.array(z.string()).default([]),
+    ignored: z.array(z.string()).default([]),
+    nginxMaps: z.string().default(''),
     defaults: texts,
     useDefaults: z.boolean().default(true),
     crossNamespace: z.boolean().default(false),
@@ -39,6 +43,8 @@ const schema = z
 export type AnnotationSettings = z.output<typeof schema> & {
   readonly has: Readonly<Record<'snippets' | 'firewall' | 'trustedProxies' | 'externalNames', boolean>>;
   readonly trustedProxies: readonly string[];
+  /** The blocks of `nginxMaps`. */
+  readonly maps: Maps;
   /** `settings.defaultBackend`. */
   readonly defaultBackend: string;
   /** Whether the operator has the firewall block the requests of routes that say nothing else. */
@@ -64,6 +70,7 @@ export function annotationSettings(settings: JsonObject): AnnotationSettings {
     return {
       ...parsed.data,
       has,
+      maps: readMaps(parsed.data.nginxMaps),
       trustedProxies: Array.isArray(trustedProxies) ? trustedProxies.map(String) : [],
       defaultBackend: typeof defaultBackend === 'string' ? defaultBackend : '',
       blocksByDefault: (parsed.data.defaults[`${OWN_PREFIX}waf`] ?? defaults?.waf) === 'deny',
@@ -74,4 +81,19 @@ export function annotationSettings(settings: JsonObject): AnnotationSettings {
       message,
     })),
   );
+}
+
+/** @throws Refused */
+function readMaps(text: string): Maps {
+  try {
+    const directives = parseSnippet(text, Infinity);
+    const other = directives.find((one) => !isMap(one));
+    if (other)
+      throw new SnippetSyntaxError(`expected a block "map" or "geo", got "${other.name}"`, other.line);
+    return mapsOf(directives);
+  } catch (error) {
+    if (!(error instanceof SnippetSyntaxError)) throw error;
+    const message = `line ${error.line}: ${error.message}`;
+    throw new Refused([{ where: 'settings.annotations.nginxMaps', message }]);
+  }
 }

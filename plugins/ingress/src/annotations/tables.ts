@@ -100,7 +100,7 @@ export class AnnotationTables {
     if (used.length === 0 && !this.settings.useDefaults) return undefined;
     const candidates = used.length > 0 ? used : this.dialects;
     return (
-      candidates.find(({ classes }) => classes.some((name) => name === className)) ??
+      candidates.find(({ classes }) => classes.some((name) => name === (className ?? ''))) ??
       candidates.find(({ name }) => name === this.settings.assume) ??
       used[0]
     );
@@ -198,7 +198,7 @@ export class AnnotationTables {
         ]);
       }
     }
-    const { defaults, assume, required, refused } = this.settings;
+    const { defaults, assume, required, refused, ignored } = this.settings;
     const absent = required.find((name) => !this.dialects.some((dialect) => dialect.name === name));
     if (absent !== undefined) {
       throw new Refused([
@@ -209,6 +209,7 @@ export class AnnotationTables {
       ]);
     }
     among('settings.annotations.refused', 'annotation', refused, names);
+    among('settings.annotations.ignored', 'annotation or prefix', ignored, [...names, ...this.#prefixes]);
     among('settings.annotations.defaults', 'annotation', Object.keys(defaults), names);
     among(
       'settings.annotations.assume',

@@ -41,6 +41,8 @@ export function choose(
     const row = hasGoValue(one.name, one.value) ? undefined : tables.find(one.name, dialect);
     if (row === undefined)
       others.push(closedWhileOff(tables, unknown(tables, one, others.length < MOST_SUGGESTIONS), className));
+    else if (tables.settings.ignored.some((name) => name === row.name || name === prefixOf(one.name)))
+      others.push(inactive(one, row, 'settings.annotations.ignored lists it'));
     else if (tables.settings.refused.includes(row.name) && one.value.trim() !== '')
       others.push({
         ...inactive(one, row, 'settings.annotations.refused forbids it'),

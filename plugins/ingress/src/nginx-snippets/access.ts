@@ -1,16 +1,9 @@
-import { BlockList, isIP } from 'node:net';
+import { BlockList } from 'node:net';
 import { leftOut } from './directives.ts';
 import { respond } from './flow.ts';
 import { Untranslatable } from './needs.ts';
+import { parseNetwork } from './networks.ts';
 import { argumentsOf, isServerLevel, type Scope, type Translator } from './scope.ts';
-
-function parseNetwork(network: string) {
-  const [, address = '', written] = /^([\da-f.:]+)(?:\/(\d+))?$/i.exec(network) ?? [];
-  const most = isIP(address) === 4 ? 32 : 128;
-  const bits = Number(written ?? most);
-  if (isIP(address) === 0 || bits > most) return undefined;
-  return { address, bits, family: most === 32 ? 'ipv4' : 'ipv6' } as const;
-}
 
 function checkNetwork(network: string): void {
   if (network !== 'all' && parseNetwork(network) === undefined)

@@ -57,7 +57,7 @@ const ROWS: readonly Row[] = [
   ['differs', `${PASSING}_cache`, 'HAPTIC caches no responses, so every request reaches the pod'],
   [
     'differs',
-    'gzip|brotli|gunzip',
+    'gzip|brotli|gunzip|zstd\\w*',
     'only haproxy-haptic.org/compress compresses responses, for a whole Ingress',
   ],
   [
@@ -72,7 +72,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'differs',
-    'access_log|error_log\\w*|session_log|log_by_lua\\w*|opentracing\\w*|opentelemetry\\w*|otel_\\w+',
+    'access_log|error_log\\w*|session_log|log_by_lua\\w*|opentracing\\w*|opentelemetry\\w*|otel_\\w+|datadog_(?!appsec|waf)\\w+|vhost_traffic_status(?!_limit)\\w*',
     'settings.accessLog decides on the log, whose JSON form has the trace id',
   ],
   ['differs', `${PASSING}_next_upstream\\w*`, 'the annotations of the same name decide on retries'],
@@ -98,7 +98,6 @@ const ROWS: readonly Row[] = [
     'ssl|ssl_(stapling\\w*|prefer_server_ciphers|early_data|ecdh_curve|ech_file|certificate(_key)?|password_file|trusted_certificate)|acme_certificate',
     'spec.tls and settings.ssl decide on certificates and handshakes',
   ],
-  ['differs', `(${PASSING}_)?ssl_verify_depth`, 'HAProxy accepts chains of any depth'],
 
   [
     'harmless',
@@ -126,7 +125,18 @@ const ROWS: readonly Row[] = [
     `userid|add_trailer|fastcgi_catch_stderr|${PASSING}_(request_dynamic|ssl_key_log)`,
     'the same in the application',
   ],
+  [
+    'harmless',
+    '(init|(init|exit)_worker)_by_lua\\w*',
+    'its code, which handles no request, in another program',
+  ],
 
+  [
+    'weakens',
+    `(${PASSING}_)?ssl_verify_depth`,
+    'a CA that limits the length of its chains; HAProxy accepts any',
+  ],
+  ['weakens', 'ssl_conf_command', 'settings.ssl'],
   ['weakens', 'proxy_cookie_flags', 'an application that sets these attributes of its cookies'],
   [
     'weakens',

@@ -64,9 +64,12 @@ function edit(
   } catch (error) {
     if (!(error instanceof Untranslatable)) throw error;
     const isSpare = wanted.length === 1 && wanted[0]![0]!.toLowerCase() !== 'host';
-    const isRemoved = side === 'request' && error instanceof InformativeVariable && isSpare;
-    if (isRemoved) edit(scope, side, 'set', [[wanted[0]![0]!]], flags);
-    throw new Untranslatable(error.message, side === 'request' && !isRemoved ? 'closes' : 'harmless');
+    const informs = error instanceof InformativeVariable;
+    if (side === 'response') throw new Untranslatable(error.message, 'harmless');
+    if (!isSpare || !NAME.test(wanted[0]![0]!) || !(informs || scope.surroundings.isGlobal))
+      throw new Untranslatable(error.message);
+    edit(scope, side, 'set', [[wanted[0]![0]!]], flags);
+    throw new Untranslatable(`${error.message}; pods get no such header`, informs ? 'harmless' : 'weakens');
   }
 }
 

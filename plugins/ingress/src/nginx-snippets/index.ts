@@ -1,4 +1,4 @@
-import type { Rule } from '@haptic/routing';
+import type { Rule, Text } from '@haptic/routing';
 import type { HostRule } from '../annotations/model.ts';
 import { FIRST_ROUTE, isInternalRewrite } from './flow.ts';
 import type { SnippetLine } from './line.ts';
@@ -8,6 +8,8 @@ import { Variables } from './variables.ts';
 import { Walk } from './walk.ts';
 
 export type { SnippetLine } from './line.ts';
+export { isMap, mapsOf, type Maps } from './maps.ts';
+export { flattened, parseSnippet, SnippetSyntaxError, type Directive } from './parse.ts';
 export type { SnippetPlace, Surroundings } from './scope.ts';
 
 export interface SnippetTranslation {
@@ -26,13 +28,13 @@ const LONGEST_CONDITIONS = 131_072;
  * @param constants Values of nginx variables that follow from the Ingress, such as `namespace`.
  */
 export function translateSnippet(
-  text: string,
+  source: string | readonly Directive[],
   place: SnippetPlace,
-  constants: Readonly<Record<string, string>> = {},
+  constants: Readonly<Record<string, Text>> = {},
   surroundings: Surroundings = {},
 ): SnippetTranslation {
   try {
-    const siblings = directivesOf(text);
+    const siblings = directivesOf(source);
     const all = flattened(siblings);
     const rewrites = all.some(isInternalRewrite);
     const scope: Scope = {
@@ -43,7 +45,7 @@ export function translateSnippet(
       when: [],
       reached: place === 'server' && rewrites ? [FIRST_ROUTE] : [],
       phases: noPhases(),
-      variables: new Variables(constants, place, rewrites),
+      variables: new Variables(constants, place, rewrites, surroundings.maps),
       spelling: {},
     };
     if (surroundings.server !== undefined) learnVariables(surroundings.server, scope);
@@ -56,7 +58,7 @@ export function translateSnippet(
   } catch (error) {
     if (!(error instanceof SnippetSyntaxError)) throw error;
     const { line, message } = error;
-    const written = text.split('\n', line).at(-1)!.trim().slice(0, 200);
+    const written = typeof source === 'string' ? source.split('\n', line).at(-1)!.trim().slice(0, 200) : '';
     return {
       rules: [],
       spelling: {},
@@ -68,8 +70,8 @@ export function translateSnippet(
 }
 
 /** @throws SnippetSyntaxError */
-function directivesOf(text: string): readonly Directive[] {
-  const directives = parseSnippet(text);
+function directivesOf(source: string | readonly Directive[]): readonly Directive[] {
+  const directives = typeof source === 'string' ? parseSnippet(source) : source;
   if (flattened(directives).length > MOST_DIRECTIVES)
     throw new SnippetSyntaxError(`it has more than ${MOST_DIRECTIVES} directives`, 1);
   return directives;

@@ -33,8 +33,8 @@ const LUA = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|--[^\n]*|./sy;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
 /** @throws SnippetSyntaxError */
-export function parseSnippet(text: string): readonly Directive[] {
-  if (text.length > LONGEST) throw new SnippetSyntaxError(`it is longer than ${LONGEST} characters`, 1);
+export function parseSnippet(text: string, longest = LONGEST): readonly Directive[] {
+  if (text.length > longest) throw new SnippetSyntaxError(`it is longer than ${longest} characters`, 1);
   return new Parser(text).block(0);
 }
 

@@ -1,5 +1,6 @@
 import type { Rule, Test } from '@haptic/routing';
 import type { HostRule } from '../annotations/model.ts';
+import type { Maps } from './maps.ts';
 import { Untranslatable, type Remark } from './needs.ts';
 import type { Directive } from './parse.ts';
 import type { Variables } from './variables.ts';
@@ -18,6 +19,9 @@ export interface Surroundings {
   /** Whether annotations list or limit the addresses of clients. */
   readonly checksSource?: boolean;
   readonly trustedProxies?: readonly string[];
+  readonly maps?: Maps | undefined;
+  /** Whether the snippet is that of all routes. A header without a value is then removed, and closes none of them. */
+  readonly isGlobal?: boolean;
 }
 
 /** The rules of a snippet or of one `location`, by the phase in which nginx runs them. */

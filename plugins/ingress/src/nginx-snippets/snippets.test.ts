@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { ReaderOptions } from '../annotations/readers/reader.ts';
 import { readRules, writeRules } from '../annotations/readers/rules.ts';
 import { effectOf } from './directives.ts';
-import { translateSnippet } from './index.ts';
+import { mapsOf, parseSnippet, translateSnippet } from './index.ts';
 import { isKnownDirective } from './walk.ts';
 
 // nginx-snippets.json and nginx-flow.json in test/data/cases send requests through the translations.
@@ -45,6 +45,33 @@ test.each([
     .replace('$v0$v0', '$host') + 'return 200 $v40;',
 ])('a snippet that may lose a check closes the routes: %#', (text) => {
   expect(closes(text)).toBe(true);
+});
+
+test.each([
+  ['location /a { content_by_lua_block { x() } }', false],
+  ['location /a { auth_basic staff; proxy_pass http://upstream_balancer; }', true],
+  ['location /a { if ($unknown) { return 403; } try_files $uri /b; }', true],
+])('a lost check in %s closes only that location', (text, weakens) => {
+  const { rules, lines } = translateSnippet(text, 'server');
+  expect(writeRules(rules)).toBe('respond 503 if $uri ~ ^/a');
+  expect([lines.some((line) => line.closes), lines.some((line) => line.weakens)]).toEqual([false, weakens]);
+});
+
+test.each([
+  'map $a $a { default 1; }',
+  'map $uri $a { include paths; }',
+  'map $host $a { hostnames; *.test 1; }',
+  'map $msec $a { ~1$ 1; }',
+  'geo $http_x $a { 10.0.0.0/8 1; }',
+  'geo $a { ranges; 10.0.0.1-10.0.0.9 1; }',
+])('a check by %s closes the routes', (block) => {
+  const { lines } = translateSnippet(
+    'if ($a) { return 403; }',
+    'location',
+    {},
+    { maps: mapsOf(parseSnippet(block)) },
+  );
+  expect(lines[0]?.closes).toBe(true);
 });
 
 const reference = readFileSync(

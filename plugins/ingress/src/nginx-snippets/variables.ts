@@ -1,5 +1,6 @@
 import type { Rule, Test, Text, Variable } from '@haptic/routing';
 import { requestVariable } from '../annotations/readers/variables.ts';
+import { casesOf, type Maps } from './maps.ts';
 import { Untranslatable } from './needs.ts';
 
 type Part = string | Variable;
@@ -15,6 +16,9 @@ const DERIVED = new Map<string, readonly [usual: string, condition?: string, val
   ['proxy_protocol_addr', ['$remote_addr']],
   ['the_real_ip', ['$remote_addr']],
   ['upstream_cache_status', ['']],
+  ['literal_dollar', ['$']],
+  ['pass_server_port', ['$server_port']],
+  ['full_x_forwarded_for', ['$proxy_add_x_forwarded_for']],
   ['https', ['', '($scheme = https)', 'on']],
   ['is_args', ['', '($args ~ .)', '?']],
   [
@@ -23,9 +27,9 @@ const DERIVED = new Map<string, readonly [usual: string, condition?: string, val
   ],
 ]);
 
-/** Variables that only serve logs and measurements. */
+/** Variables that only serve logs and measurements, and places of clients, which nginx often lacks as well. */
 const INFORMATIVE =
-  /^(?:msec|time_\w+|request_(?:time|length)|hostname|pid|nginx_version|connection\w*|server_(?:addr|protocol)|remote_port|ssl_(?:protocol|cipher|session_id)|location_path|proxy_(?:host|upstream_name)|(?:opentelemetry|opentracing|otel)_\w+)$/;
+  /^(?:msec|time_\w+|date_\w+|request(?:_time|_length)?|realip_\w+|geoip2?_\w+|proxy_protocol_\w*port|http[23]|tcpinfo_\w+|hostname|pid|nginx_version|connection\w*|server_(?:addr|protocol)|remote_port|ssl_(?:protocol|cipher|session_id|server_name)|location_path|proxy_(?:host|upstream_name)|(?:opentelemetry|opentracing|otel)_\w+)$/;
 
 /** Thrown for a variable that no access check depends on, unless it stands in a condition. */
 export class InformativeVariable extends Untranslatable {}
@@ -63,13 +67,14 @@ export class Variables {
   readonly #prefix: string;
   /** Whether the snippet rewrites the path, so that a later read gives another value. */
   readonly #rewrites: boolean;
+  readonly #maps: Maps | undefined;
   #names = 0;
   #size = 0;
 
   /** @param prefix Keeps the variables apart from those of the other snippets of a route. */
-  constructor(constants: Readonly<Record<string, string>>, prefix: string, rewrites: boolean) {
+  constructor(constants: Readonly<Record<string, Text>>, prefix: string, rewrites: boolean, maps?: Maps) {
     for (const [name, text] of Object.entries(constants)) this.#known.set(name, { text });
-    [this.#prefix, this.#rewrites] = [prefix, rewrites];
+    [this.#prefix, this.#rewrites, this.#maps] = [prefix, rewrites, maps];
   }
 
   /** @throws Untranslatable */
@@ -94,6 +99,7 @@ export class Variables {
    * @param always Conditions without which the variable is not touched at all.
    */
   set(name: string, value: Text, when: readonly Test[] = [], always: readonly Test[] = []): void {
+    if (when.length > 0) this.#define(name);
     const before = this.#known.get(name) ?? { text: name === 'fastcgi_script_name' ? this.text('$uri') : '' };
     const isStable = !this.#rewrites || !readsTarget([value, when]);
     if (when.length === 0 && isStable) return void this.#known.set(name, { text: value });
@@ -170,7 +176,30 @@ export class Variables {
     return `${this.#prefix}${(this.#names += 1)}`;
   }
 
+  /** Gives the variable of a `map` or `geo` its value, at its first use. */
+  #define(name: string): void {
+    const block = this.#known.has(name) ? undefined : this.#maps?.get(name);
+    if (block === undefined) return;
+    this.spoil(name, new Untranslatable(`needs a map of $${name} that does not read itself`));
+    try {
+      const { fallback, cases } = casesOf(block, (written) => this.text(written));
+      if (this.#rewrites && readsTarget([fallback, cases]))
+        throw new Untranslatable(`needs $${name} in a snippet without a rewrite`);
+      const own = this.#newName();
+      const rules = [{ when: [], value: fallback }, ...cases].map(({ when, value }) =>
+        setRule(when, own, value),
+      );
+      this.#assignments.push({ name: own, rules });
+      this.#known.set(name, { text: [{ from: 'variable', name: own }] });
+    } catch (error) {
+      if (!(error instanceof Untranslatable)) throw error;
+      // The variable may feed a check, also if its parts only inform.
+      this.spoil(name, new Untranslatable(error.message));
+    }
+  }
+
   #value(name: string): Text {
+    this.#define(name);
     const known = this.#known.get(name);
     if (known !== undefined && 'problem' in known) throw known.problem;
     if (known !== undefined) return known.text;

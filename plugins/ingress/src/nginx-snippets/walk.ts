@@ -2,7 +2,7 @@ import type { Rule, Test } from '@haptic/routing';
 import type { HostRule } from '../annotations/model.ts';
 import { accessTranslators } from './access.ts';
 import { effectOf, leftOut } from './directives.ts';
-import { flowTranslators, isChainedRewrite, respond } from './flow.ts';
+import { flowTranslators, isChainedRewrite, isInternalRewrite, respond } from './flow.ts';
 import { protectsResponse, requestHeaderTranslators, responseHeaderTranslators } from './headers.ts';
 import type { SnippetLine } from './line.ts';
 import { byPrecedence, hidesRegexes, locationTest, longerPrefixes } from './locations.ts';
@@ -18,6 +18,8 @@ const TRANSLATORS = new Map<string, Translator>(
   Object.entries({ ...LATE, ...flowTranslators, ...accessTranslators, ...settingTranslators }),
 );
 const IN_AUTH_REQUEST = new Set(['proxy_set_header', 'return', 'set']);
+/** Each location of an Ingress has Lua of ingress-nginx for these phases, which replaces that of the server. */
+const REPLACED_LUA = /^(?:rewrite|header_filter|log)_by_lua/;
 /** Blocks whose lines are data. */
 const TABLES = /^(?:map|geo|geoip2|split_clients|types|upstream|charset_map)$/;
 
@@ -69,6 +71,8 @@ export class Walk {
     const { name, args, block } = directive;
     if (block !== undefined && TABLES.test(name)) return this.#leaveOutBlock(directive, leftOut(name));
     if (block !== undefined) return this.#block(directive, scope);
+    if (REPLACED_LUA.test(name) && isServerLevel(scope) && !flattened(scope.siblings).some(mayReachPod))
+      return { unneeded: 'it has no effect in ingress-nginx, whose locations have Lua of their own' };
     const translator = TRANSLATORS.get(name);
     if (scope.place === 'auth' && !IN_AUTH_REQUEST.has(name)) return inAuthRequest(directive, scope);
     return translator === undefined ? leftOut(name, args) : translator(directive, scope);
@@ -108,6 +112,7 @@ export class Walk {
         const own = inside({ ...scope, reached: [...scope.when] }, location, tests, noPhases());
         if (flattened(own.siblings).some(isChainedRewrite)) keepReached(own);
         const found = this.rulesOf(own);
+        if (this.#confine(location)) return void rules.push(respond(own.when, 503));
         rules.push(...found);
         const isAnswered = found.some(
           ({ when, action }) => 'status' in action && JSON.stringify(when) === JSON.stringify(own.when),
@@ -123,6 +128,17 @@ export class Walk {
       });
     }
     return rules;
+  }
+
+  /** Whether a line of a location would close the routes. It closes only that location, which the caller answers with 503. */
+  #confine({ block = [] }: Directive): boolean {
+    const inner = flattened(block);
+    const closing = inner.filter((one) => this.lines.get(one)?.closes);
+    for (const one of closing) {
+      const message = `${this.lines.get(one)!.message}; this location answers 503`;
+      this.#set(one, 'unsupported', message, inner.some(mayReachPod) ? 'weakens' : 'harmless');
+    }
+    return closing.length > 0;
   }
 
   #set(of: Directive, kind: SnippetLine['kind'], message: string, loss: Loss = 'harmless'): void {
@@ -148,6 +164,9 @@ export class Walk {
 }
 
 const isRefusal = ({ action }: Rule): boolean => action.kind === 'respond';
+
+const mayReachPod = (directive: Directive): boolean =>
+  isInternalRewrite(directive) || /_pass$|^try_files$/.test(directive.name);
 
 const isAfterRewrite = ({ phases, when }: Scope): boolean =>
   readsTarget(when) && phases.flow.some(({ action }) => action.kind === 'rewrite' && action.next);

@@ -19,6 +19,7 @@ const BY_SOURCE = [
   'limit-rpm',
   'limit-connections',
 ];
+const OF_RULE = /\$\{?(?:namespace|ingress_name|service_|proxy_upstream_name)/;
 const GRAVEST_FIRST = ['unsupported', 'differs', 'exact'] as const;
 /** How many lines of a snippet an Event names. `haptic migrate` shows all. */
 const NAMED_LINES = 3;
@@ -53,6 +54,7 @@ function surroundingsOf(place: SnippetPlace, sibling: Sibling, { settings }: Con
     bodyLimit: parseSize(sibling('proxy-body-size') ?? '0'),
     checksSource: BY_SOURCE.some((name) => sibling(name) !== undefined),
     trustedProxies: settings.trustedProxies,
+    maps: settings.maps,
   };
 }
 
@@ -79,7 +81,7 @@ function headerLines(rules: readonly Rule[]): string {
  * Ingress cannot be cached for other Ingresses.
  */
 function constantsOf(text: string, context: Context): Record<string, string> {
-  if (!/\$\{?(namespace|ingress_name|service_|proxy_upstream_name)/.test(text)) return {};
+  if (!OF_RULE.test(text) && !OF_RULE.test(context.settings.nginxMaps)) return {};
   const [{ ingress }, service] = [context.subject, serviceNameOf(context.subject)];
   const port = servicePortOf(context.subject);
   return {
@@ -101,7 +103,7 @@ export const snippetSyntaxes: Readonly<Record<string, Syntax>> = {
     const names = text.matchAll(/\$\{?(\w+)/g).filter(([, name]) => requestVariable(name!) === undefined);
     const snippet = names.next().done ? undefined : sibling('configuration-snippet');
     if (snippet === undefined) return text;
-    const surroundings = { server: sibling('server-snippet'), hashBy: text };
+    const surroundings = { server: sibling('server-snippet'), hashBy: text, maps: context.settings.maps };
     const constants = constantsOf(`${snippet} ${surroundings.server}`, context);
     const { spelling } = translateSnippet(snippet, 'location', constants, surroundings);
     return spelling['balance-hash'] ?? text;
