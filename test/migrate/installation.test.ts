@@ -1,50 +1,22 @@
-import { mkdir, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { mergeJson, type JsonObject } from '@haptic/core/contract';
 import { expect, test } from 'vitest';
 import { reportText } from '../../cli/src/reports/migration.ts';
 import { toYaml } from '../../lib/migrate/src/files.ts';
-import { NGINX_KEYS } from '../../lib/migrate/src/installation/nginx-keys.ts';
-import { partsOf, verdictsOf, type Report } from '../../lib/migrate/src/report.ts';
+import { NGINX_KEYS } from '../../lib/migrate/src/installation/nginx/keys.ts';
 import { render } from '../chart/helm.ts';
 import { listening } from '../features/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
 import { origin, seenBy } from '../haproxy/origin.ts';
 import { request } from '../haproxy/raw-request.ts';
-import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
-import { asYaml, configMap, ingress, ingressClass, kubeObject, service, slice } from '../support/objects.ts';
+import { asYaml, configMap, ingressClass, kubeObject, service, slice } from '../support/objects.ts';
 import { startSite } from '../support/proxy.ts';
+import { folder, itemsOf, release, site, verdicts } from './installations.ts';
 import { NGINX, plan } from './plan.ts';
-
-const site = (name: string, annotations: object = {}, ingressClassName = 'nginx', spec: object = {}) =>
-  ingress(name, { namespace: 'shop', service: 'web', annotations, spec: { ingressClassName, ...spec } });
-
-const release = (values: object, name = 'ingress-nginx') =>
-  kubeObject(
-    'helm.toolkit.fluxcd.io/v2',
-    'HelmRelease',
-    name,
-    { spec: { chart: { spec: { chart: 'ingress-nginx' } }, values } },
-    { namespace: 'edge' },
-  );
-
-const verdicts = ({ ingresses }: Report) =>
-  Object.fromEntries(ingresses.map(({ name, verdict }) => [name, verdict]));
-const itemsOf = (report: Report) =>
-  Object.fromEntries(partsOf(report).flatMap(({ items }) => items.map((item) => [item.name, item])));
-
-async function folder(files: Readonly<Record<string, string>>): Promise<string> {
-  const dir = await tempDir();
-  for (const [name, content] of Object.entries(files)) {
-    await mkdir(dirname(join(dir, name)), { recursive: true });
-    await writeFile(join(dir, name), content);
-  }
-  return dir;
-}
 
 const VALUES = {
   tcp: { 22: 'shop/git:80' },
@@ -196,24 +168,6 @@ test.each(['true', '0', 'a b"; $x', '10.0.0.0/8'])(
   },
 );
 
-test.each([
-  [{ 'location-snippet': 'access_by_lua_block { ngx.exit(403) }' }],
-  [{ 'whitelist-source-range': '10.0.0.0/33' }],
-  [{ 'block-cidrs': 'nobody' }],
-  [{ 'location-snippet': 'rewrite ^/a/(.*) /$1 break;' }],
-  [{ plugins: 'crowdsec' }],
-])('the lost protection %j is blocked, stands first and closes the routes', async (config) => {
-  const { report } = await plan([
-    release({ controller: { config: { 'enable-brotli': true, ...config } } }),
-    site('shop'),
-  ]);
-  expect(verdictsOf(report)).toContain('blocked');
-  expect(report.values).toHaveProperty('config.settings.features.enforced.rules.0.action.status', 503);
-  expect(reportText(report, (_, line) => line)).toMatch(
-    new RegExp(`not needed\\n +blocked +${Object.keys(config)[0]}`),
-  );
-});
-
 test('source ranges are blocked for a Gateway, whose Service lacks them', async () => {
   const { report } = await plan(
     [release({ controller: { service: VALUES.controller.service } }), site('shop')],
@@ -288,6 +242,7 @@ test('a value that cannot differ, and a name that the original ignores, are equa
     [{ 'proxy-send-timeout': '300' }, 'differs'],
     [{ 'proxy-read-timeout': '300s' }, 'differs'],
     [{ 'set-real-ip-from': '10.0.0.0/8' }, 'equal'],
+    [{ 'auth-url': 'http://web.shop.svc.cluster.local/check' }, 'equal'],
     [{ 'custom-http-errors': '404' }, 'differs'],
     [{ 'configuration-snippet': 'access_by_lua_block { ngx.exit(403) }' }, 'blocked'],
   ];

@@ -14,22 +14,26 @@ export async function folderOf(objects: readonly object[]): Promise<string> {
   return dir;
 }
 
+/** The options of `haptic migrate` without flags. */
+export const options = (given: Partial<MigrationOptions>): MigrationOptions => ({
+  to: 'ingress',
+  toClass: 'haptic',
+  gateway: { namespace: 'haptic', name: 'main' },
+  requests: false,
+  log: memoryLog(),
+  signal: new AbortController().signal,
+  progress() {},
+  ...given,
+});
+
 /** `haptic migrate` in this process, on a folder or on objects. */
 export async function plan(
   input: string | readonly object[],
-  options: Partial<MigrationOptions> = {},
+  given: Partial<MigrationOptions> = {},
 ): Promise<Migration> {
-  return planMigration({
-    resources: [typeof input === 'string' ? input : await folderOf(input)],
-    to: 'ingress',
-    toClass: 'haptic',
-    gateway: { namespace: 'haptic', name: 'main' },
-    requests: false,
-    log: memoryLog(),
-    signal: new AbortController().signal,
-    progress() {},
-    ...options,
-  });
+  return planMigration(
+    options({ resources: [typeof input === 'string' ? input : await folderOf(input)], ...given }),
+  );
 }
 
 /** An Ingress of the class nginx, with a path for each Service. */

@@ -10,7 +10,7 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
 
 /** Starts nginx as one process, for HTTP/1.1 and HTTP/2 on one port, and returns the port. `servers` has the directives of each host. */
-export async function startNginx(servers: Readonly<Record<string, string>>): Promise<number> {
+export async function startNginx(servers: Readonly<Record<string, string>>, http = ''): Promise<number> {
   const [dir, port] = [await tempDir(), await freePort()];
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${dir};`,
@@ -22,7 +22,7 @@ export async function startNginx(servers: Readonly<Record<string, string>>): Pro
   const config = join(dir, 'nginx.conf');
   await writeFile(
     config,
-    `${main}\nhttp { access_log off; http2 on;\n${[...temporary, ...blocks].join('\n')}\n}`,
+    `${main}\nhttp { access_log off; http2 on;\n${[...temporary, http, ...blocks].join('\n')}\n}`,
   );
   const child = spawn(await nginxBinary(), ['-p', dir, '-c', config, '-e', 'stderr']);
   let output = '';

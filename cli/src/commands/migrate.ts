@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { mergeJson, type Json, type JsonObject } from '@haptic/core/contract';
 import { createLogger, stopSignal, type LogLevel } from '@haptic/core/host';
-import { assertUnused, toYaml, writeFolder } from '@haptic/migrate/files';
+import { assertUnused, toYaml, valuesYaml, writeFolder } from '@haptic/migrate/files';
 import { planMigration, type Migration, type MigrationOptions } from '@haptic/migrate/migration';
 import { VERDICTS, verdictsOf, type Named, type Report, type Verdict } from '@haptic/migrate/report';
 import { reportPage } from '@haptic/migrate/report-page';
@@ -116,7 +116,7 @@ function filesOf(migration: Migration): Record<string, string> {
   return {
     'report.html': FORMATS.html(migration),
     'report.json': FORMATS.json(migration),
-    'values.yaml': toYaml(migration.report.values),
+    'values.yaml': valuesYaml(migration.report),
     'takeover.yaml': toYaml(migration.report.takeover),
     [`objects/${migration.report.to}.yaml`]: FORMATS.yaml(migration),
   };

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@haptic/core/contract';
 import { classOf, readIngress, type AnnotationTables, type IngressSpec } from '@haptic/ingress';
-import { claim } from './installation/installation.ts';
+import { claim, isDefault } from './installation/installation.ts';
 import { installationsIn } from './installation/find.ts';
 import type { Inventory } from './inventory.ts';
 import type { Named, Report } from './report.ts';
@@ -11,6 +11,8 @@ export interface Candidate extends Named {
   readonly spec: IngressSpec;
   /** The Ingress's class; empty if it has none. */
   readonly className: string;
+  /** For an Ingress without a class: the default one, which the API server gives it. */
+  readonly defaultClass?: string | undefined;
   readonly controller: string;
   /** Whether an IngressClass or a workload shows the controller, which is otherwise guessed. */
   readonly isKnown: boolean;
@@ -30,6 +32,9 @@ const CONTROLLERS = {
   haproxytech: /^haproxy\.org\//,
 };
 
+const isOfDialect = (owner = ''): boolean =>
+  Object.values(CONTROLLERS).some((pattern) => pattern.test(owner));
+
 const byName = (className: string): string | undefined =>
   /nginx/.test(className) ? 'ingress-nginx' : undefined;
 
@@ -40,6 +45,7 @@ export function candidatesOf(
   selection: Selection,
 ): Pick<Report, 'skipped'> & { readonly candidates: readonly Candidate[] } {
   const owners = ownersOf(inventory);
+  const defaultClass = inventory.list('IngressClass').find(isDefault)?.metadata.name;
   const installations = installationsIn(inventory);
   const claims = new Map<string, string | undefined>();
   const installed = (className: string): string | undefined => {
@@ -80,6 +86,7 @@ export function candidatesOf(
         object,
         spec,
         className,
+        defaultClass: className === '' && isOfDialect(owner) ? defaultClass : undefined,
         controller,
         isKnown: (owner ?? installed(className)) !== undefined,
       });
@@ -90,11 +97,10 @@ export function candidatesOf(
 /** Maps each IngressClass name to its `spec.controller`. The empty name stands for the default class. */
 function ownersOf(inventory: Inventory): ReadonlyMap<string, string | undefined> {
   const owners = new Map<string, string | undefined>();
-  for (const { metadata, spec } of inventory.list('IngressClass')) {
-    const { controller } = (spec ?? {}) as { readonly controller?: string };
-    owners.set(metadata.name, controller);
-    if (metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true')
-      owners.set('', controller);
+  for (const object of inventory.list('IngressClass')) {
+    const { controller } = (object['spec'] ?? {}) as { readonly controller?: string };
+    owners.set(object.metadata.name, controller);
+    if (isDefault(object)) owners.set('', controller);
   }
   return owners;
 }

@@ -15,6 +15,9 @@ const EQUAL: Readonly<Record<string, Test>> = {
   'proxy-send-timeout': (value, sibling) => Number(value) === Number(sibling('proxy-read-timeout') || 60),
   // Its difference concerns reloads, which clients do not see.
   'proxy-connect-timeout': () => true,
+  'auth-url': (value) =>
+    /^http:\/\/[\w-]+\.[\w-]+\.svc(?:\.cluster\.local\.?)?(?::\d+)?(?:\/[^$]*)?$/.test(value),
+  'cors-allow-origin': (value) => value === '*',
   'load-balance': (value) => value === 'round_robin',
   'affinity-mode': (value) => value === 'persistent',
   'proxy-next-upstream': (value) => value === 'off',

@@ -2,12 +2,18 @@ import { mkdir, mkdtempDisposable, readdir, rename, writeFile } from 'node:fs/pr
 import { dirname, join, resolve } from 'node:path';
 import { Refused } from '@haptic/core/contract';
 import { stringify } from 'yaml';
+import type { Report } from './report.ts';
 
 /** Writes YAML 1.1 as Kubernetes reads it, so that strings such as `off` are quoted. */
 export function toYaml(...documents: readonly object[]): string {
   return documents
     .map((one) => stringify(one, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }))
     .join('---\n');
+}
+
+/** The values of the chart, below a comment if they close all routes. */
+export function valuesYaml({ values, closed }: Pick<Report, 'values' | 'closed'>): string {
+  return (closed ? `# ${closed.replaceAll(/\s+/g, ' ')}\n` : '') + toYaml(values);
 }
 
 /** @throws Refused if the output folder is not empty: it may hold files of an earlier run that the user has edited. */

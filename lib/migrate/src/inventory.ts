@@ -47,9 +47,13 @@ export class Inventory {
     this.#fetch = fetch;
   }
 
+  get isCluster(): boolean {
+    return this.#fetch !== undefined;
+  }
+
   /** Whether the inventory has all objects, so that an absent one does not exist. Folders often leave out Secrets and Services. */
   get isComplete(): boolean {
-    return this.#fetch !== undefined && this.gaps.size === 0;
+    return this.isCluster && this.gaps.size === 0;
   }
 
   /** Notes a file that is left out. @param matters Whether it may have an Ingress or settings of the controller. */

@@ -5,12 +5,19 @@ import { haproxyBuild } from '@haptic/presets/haproxy-build';
 import { DIALECTS } from '@haptic/presets/shipped-libraries';
 import { candidatesOf, type Selection } from './candidates.ts';
 import { runCases } from './cases/run-cases.ts';
+import { closedBy } from './closing.ts';
 import { readFolders, readValues } from './folders/read-folders.ts';
 import { Variables } from './folders/variables.ts';
 import { toGateway } from './gateway/index.ts';
 import { compareAnswers } from './gateway/proof/index.ts';
 import { combined, itemOf, type Entry } from './installation/carried.ts';
-import { carryInstallation, sumOf, type CarriedInstallation, type Part } from './installation/carry.ts';
+import {
+  carryInstallation,
+  settingsOf,
+  sumOf,
+  type CarriedInstallation,
+  type Part,
+} from './installation/carry.ts';
 import { chooseInstallations, type Choice } from './installation/choose.ts';
 import { askedPermissions } from './installation/permissions.ts';
 import type { Inventory } from './inventory.ts';
@@ -51,11 +58,6 @@ export interface Migration {
   readonly objects: readonly KubeObject[];
 }
 
-/** The first enforced rule of the values while a protection of the installation is lost. */
-const CLOSING = { when: [], action: { kind: 'respond', status: 503 } };
-const CLOSED =
-  'A protection of the old installation is lost, so the values answer every request 503. When it is replaced, remove the first rule of config.settings.features.enforced.rules.';
-
 /** Reads the objects and works out how a migration affects them. Changes nothing. @throws Refused */
 export async function planMigration(options: MigrationOptions): Promise<Migration> {
   const { progress, to } = options;
@@ -63,11 +65,11 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   progress('reading the objects');
   const plain = await configured(stack, options, DIALECTS, {});
   const variables = new Variables(options.variable);
-  const inventory = await readInventory(stack, plain.controller, variables, options);
+  const { inventory, named } = await readInventory(stack, plain.controller, variables, options);
   const found = candidatesOf(inventory, plain.tables, options);
   if (found.candidates.length === 0) throw nothingToMove(found.skipped, inventory);
   const choice = await inventory.settle(() =>
-    chooseInstallations(found.candidates, inventory, options.controllerConfig),
+    chooseInstallations(found.candidates, inventory, { named, keepsAll: options.from !== undefined }),
   );
   const { candidates } = choice;
   if (candidates.length === 0) throw nothingToMove(choice.skipped, inventory);
@@ -86,8 +88,8 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
     settings: tried,
   } = await tryWithPermissions(stack, choice, carried, inventory, options);
   const { all, assessed, tables, rehearsal } = trial;
-  const isClosed = parts.some(({ entries }) => entries.some(({ closes }) => closes));
-  const settings = isClosed ? combined([{ features: { enforced: { rules: [CLOSING] } } }, tried]) : tried;
+  const closing = closedBy(parts);
+  const settings = combined([closing?.settings, tried]);
   const routes = rehearsal.routes();
   // Objects that are applied together have one age, so a route that loses today could win.
   const winners = new Map(Array.from(routes, ([name, own]) => [name, own.filter(rehearsal.getsTraffic)]));
@@ -100,7 +102,7 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
           values: sideBySideValues(candidates, settings),
         };
 
-  const { ingresses = written.ingresses, ...sent } = await sendRequests(options, async () =>
+  const { ingresses: served = written.ingresses, ...sent } = await sendRequests(options, async () =>
     to === 'gateway'
       ? compareAnswers(
           { candidates, routes, inventory, settings: trial.settings, objects, reports: written.ingresses },
@@ -108,6 +110,9 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
         )
       : { requests: await runCases(await casesFor(all, tables), options) },
   );
+  const ingresses = closing
+    ? served.map((one) => ({ ...one, ...judged([closing.item, ...one.items]) }))
+    : served;
   const { accessLog } = options;
   const format = carried.map(({ old }) => old.text('log-format-upstream')).find(Boolean) ?? '';
   const traffic =
@@ -131,8 +136,9 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
       ...(traffic && { traffic }),
       values: combined([sumOf(parts, 'values'), values as JsonObject]),
       takeover: combined([to === 'ingress' ? adoptingValues(candidates) : {}, sumOf(parts, 'takeover')]),
+      ...(closing && { closed: closing.note }),
       notes: [
-        ...(isClosed ? [CLOSED] : []),
+        ...(closing ? [closing.note] : []),
         ...inventory.gaps,
         ...carried.flatMap(({ notes }) => notes),
         ...(open.length > 0
@@ -146,12 +152,13 @@ export async function planMigration(options: MigrationOptions): Promise<Migratio
   });
 }
 
+/** `named` is the ConfigMap of the installation that the options choose. */
 async function readInventory(
   stack: AsyncDisposableStack,
   controller: Controller,
   variables: Variables,
   options: MigrationOptions,
-): Promise<Inventory> {
+): Promise<{ readonly inventory: Inventory; readonly named: string | undefined }> {
   const { resources, controllerValues = [], signal } = options;
   const readsValues = controllerValues.length === 0;
   const inventory = resources
@@ -161,8 +168,8 @@ async function readInventory(
         options.namespace,
         signal,
       );
-  if (!readsValues) await readValues(controllerValues, variables, inventory);
-  return inventory;
+  const ofValues = readsValues ? undefined : await readValues(controllerValues, variables, inventory);
+  return { inventory, named: options.controllerConfig ?? ofValues };
 }
 
 /** Repeats the trial until the Ingresses ask for no further permission that the old controller gave them. */
@@ -174,11 +181,9 @@ async function tryWithPermissions(
   options: MigrationOptions,
 ) {
   const parts = carried.flatMap((one) => one.parts);
-  const decided = [
-    ...carried.map(({ defaults }) => defaults),
-    sumOf(parts, 'settings'),
-    options.set ?? {},
-  ].reduce(mergeJson);
+  const decided = [...carried.map(({ defaults }) => defaults), settingsOf(parts), options.set ?? {}].reduce(
+    mergeJson,
+  );
   const olds = carried.map(({ old }) => old);
   const entries: Entry[] = [];
   for (;;) {

@@ -1,5 +1,5 @@
 import { Html, html, type HtmlValue } from '@haptic/core/tools';
-import { toYaml } from './files.ts';
+import { toYaml, valuesYaml } from './files.ts';
 import { percentOf, trafficSummary } from './findings.ts';
 import {
   MEANINGS,
@@ -48,8 +48,7 @@ const OUTCOMES = {
 
 /** The report as one self-contained HTML file without scripts. */
 export function reportPage(report: Report): string {
-  const { ingresses, features, requests, skipped, unread, traffic, notes, summary, values, takeover } =
-    report;
+  const { ingresses, features, requests, skipped, unread, traffic, notes, summary, takeover } = report;
   const title = `Move to ${report.to === 'gateway' ? 'Gateway API' : 'HAPTIC'}`;
   const counts = features.map((one) => [
     one.feature,
@@ -77,7 +76,7 @@ export function reportPage(report: Report): string {
         unread.map((one) => [one.file, one.reason]),
       ),
     Values: html`<p>Install the chart with these values.</p>
-      <pre class="file">${toYaml(values)}</pre>
+      <pre class="file">${valuesYaml(report)}</pre>
       <p>Add these when the old controller has given up its classes and addresses.</p>
       <pre class="file">${toYaml(takeover)}</pre>`,
   }).filter(([, content]) => content);

@@ -99,6 +99,8 @@ export interface Report {
   readonly takeover: object;
   /** With an access log: how HAPTIC would answer its requests. */
   readonly traffic?: Traffic;
+  /** Why the values answer every request 503, if they do. */
+  readonly closed?: string;
   /** What the report could not check. */
   readonly notes: readonly string[];
 }

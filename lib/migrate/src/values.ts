@@ -3,7 +3,8 @@ import type { Candidate } from './candidates.ts';
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)].toSorted();
 
-const classesOf = (some: readonly Candidate[]): string[] => unique(some.map(({ className }) => className));
+const classesOf = (some: readonly Candidate[]): string[] =>
+  unique(some.flatMap(({ className, defaultClass = className }) => [className, defaultClass]));
 
 export function controllersOf(candidates: readonly Candidate[]): string[] {
   return unique(candidates.map(({ controller }) => controller));
@@ -11,13 +12,11 @@ export function controllersOf(candidates: readonly Candidate[]): string[] {
 
 /** Helm values with which HAPTIC serves the unchanged Ingresses in parallel with their current controllers. */
 export function sideBySideValues(candidates: readonly Candidate[], settings: JsonObject): JsonObject {
-  const byController = Map.groupBy(
-    candidates.filter(({ className }) => className !== ''),
-    ({ controller }) => controller,
-  );
+  const byController = Map.groupBy(candidates, ({ controller }) => controller);
   const annotations = {
     whenOff: 'close',
-    assume: candidates.find(({ className }) => className === '')?.controller ?? '',
+    // Ingresses of HAPTIC's own class, such as those of TCP ports, get no defaults of a dialect.
+    assume: '',
     dialects: Object.fromEntries([...byController].map(([name, own]) => [name, { classes: classesOf(own) }])),
   };
   return {

@@ -16,9 +16,9 @@ const SERVICE_FIELDS = [
 /** The objects that the chart of ingress-nginx makes of its values, as far as a migration reads them. */
 export function chartObjects({ name: release, namespace: home, values, version }: Release): KubeObject[] {
   const namespace = textAt(values, 'namespaceOverride') || home;
+  const chart = textAt(values, 'nameOverride') || 'ingress-nginx';
   const full =
-    textAt(values, 'fullnameOverride') ||
-    (release.includes('ingress-nginx') ? release : `${release}-ingress-nginx`);
+    textAt(values, 'fullnameOverride') || (release.includes(chart) ? release : `${release}-${chart}`);
   const controller = objectAt(values, 'controller');
   const labels = { 'app.kubernetes.io/name': 'ingress-nginx', 'app.kubernetes.io/instance': full };
   const objects: KubeObject[] = [];
@@ -37,7 +37,9 @@ export function chartObjects({ name: release, namespace: home, values, version }
     ...present({
       'allow-snippet-annotations': textAt(controller, 'allowSnippetAnnotations'),
       'add-headers': configMap('custom-add-headers', 'controller.addHeaders'),
-      'proxy-set-headers': configMap('custom-proxy-headers', 'controller.proxySetHeaders'),
+      'proxy-set-headers':
+        configMap('custom-proxy-headers', 'controller.proxySetHeaders') ||
+        configMap('custom-proxy-headers', 'controller.headers'),
     }),
     ...textsAt(controller, 'config'),
   };
@@ -58,6 +60,7 @@ export function chartObjects({ name: release, namespace: home, values, version }
       'watch-namespace': isScoped && (textAt(controller, 'scope.namespace') || namespace),
       'watch-namespace-selector': !isScoped && textAt(controller, 'scope.namespaceSelector'),
       'watch-ingress-without-class': at(controller, 'watchIngressWithoutClass'),
+      'ingress-class-by-name': at(controller, 'ingressClassByName'),
       'enable-metrics': at(controller, 'metrics.enabled'),
       'enable-topology-aware-routing': at(controller, 'enableTopologyAwareRouting'),
     }),
@@ -69,7 +72,12 @@ export function chartObjects({ name: release, namespace: home, values, version }
 
   for (const [suffix, service] of servicesOf(objectAt(controller, 'service'))) {
     const annotations = textsAt(service, 'annotations');
-    add('Service', suffix, { spec: { ...serviceSpec(service), selector: labels } }, { annotations });
+    add(
+      'Service',
+      suffix,
+      { spec: { ...serviceSpec(service, values), selector: labels } },
+      { annotations, labels: { ...textsAt(service, 'labels'), ...labels } },
+    );
   }
   if (at(controller, 'autoscaling.enabled') === true)
     add('HorizontalPodAutoscaler', 'controller', { spec: autoscalerSpec(controller, `${full}-controller`) });
@@ -108,14 +116,20 @@ function podSpec(controller: JsonObject, flags: JsonObject, version: string): Js
 
 function servicesOf(service: JsonObject): (readonly [suffix: string, values: JsonObject])[] {
   if (service['enabled'] === false) return [];
-  const internal = { type: service['type'] ?? null, ...present(objectAt(service, 'internal')) } as JsonObject;
+  const shared = ['type', 'enableHttp', 'enableHttps', 'ports', 'targetPorts', 'labels'].filter(
+    (key) => key in service,
+  );
+  const internal = {
+    ...Object.fromEntries(shared.map((key) => [key, service[key]])),
+    ...present(objectAt(service, 'internal')),
+  };
   return [
     ...(at(service, 'external.enabled') === false ? [] : [['controller', service] as const]),
     ...(internal['enabled'] === true ? [['controller-internal', internal] as const] : []),
   ];
 }
 
-function serviceSpec(service: JsonObject): JsonObject {
+function serviceSpec(service: JsonObject, values: JsonObject): JsonObject {
   const port = (name: string, usual: number, flag: string): Json[] =>
     service[flag] === false
       ? []
@@ -127,10 +141,16 @@ function serviceSpec(service: JsonObject): JsonObject {
             nodePort: Number(textAt(service, `nodePorts.${name}`)),
           }),
         ];
+  const streams = ['tcp', 'udp'].flatMap((name) =>
+    Object.keys(objectAt(values, name)).map((number) => ({
+      port: Number(number),
+      protocol: name.toUpperCase(),
+    })),
+  );
   return {
     type: textAt(service, 'type') || 'LoadBalancer',
     ...pick(service, SERVICE_FIELDS),
-    ports: [...port('http', 80, 'enableHttp'), ...port('https', 443, 'enableHttps')],
+    ports: [...port('http', 80, 'enableHttp'), ...port('https', 443, 'enableHttps'), ...streams],
   };
 }
 

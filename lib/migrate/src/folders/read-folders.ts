@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { basename, dirname } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import {
   isJsonObject,
   mergeJson,
@@ -15,16 +15,18 @@ import {
 import type { Controller } from '@haptic/core/runtime';
 import { canonicalJson } from '@haptic/core/tools';
 import { listFiles, readObjects, type Admission, type CheckRegistry } from '@haptic/source-file/reading';
-import { objectAt, textAt } from '../fields.ts';
+import { at, objectAt, textAt } from '../fields.ts';
+import { installationsIn } from '../installation/find.ts';
 import { Inventory, RESOURCES } from '../inventory.ts';
 import { chartObjects } from './chart-objects.ts';
-import { releaseIn, releaseOf, type Release, type ValuesFrom } from './releases.ts';
+import { Kustomizations, type File } from './kustomize.ts';
+import { releaseIn, releaseOf, type Release, type Sources } from './releases.ts';
 import type { Variables } from './variables.ts';
 
 const KINDS = Object.keys(RESOURCES);
 /** Parsing is slow, and most files of a repository have none of these words. */
 const MAY_MATTER = new RegExp(
-  `kind["']?\\s*:\\s*["']?(?:${KINDS.join('|')}|List|Kustomization)|nginx|haproxy|^controller:`,
+  `kind["']?\\s*:\\s*["']?(?:${KINDS.join('|')}|List|Kustomization)|nginx|haproxy|^(?:controller|tcp|udp|defaultBackend):`,
   'm',
 );
 /** Text whose loss may cost an Ingress or a setting. */
@@ -32,12 +34,6 @@ const MATTERS = /kind["']?\s*:\s*["']?Ingress\b|ingress-nginx|ingress\.kubernete
 const OF_DIALECT =
   /(?:ingress\.kubernetes\.io|haproxy\.org|haproxy-ingress\.github\.io)\/(?!is-default-class)/;
 const TEMPLATE = /^\s*\{\{|[:-] +["']?\{\{|\{\{-? *(?:\.|include |if |range )/m;
-
-interface File {
-  readonly path: string;
-  readonly text: string;
-  readonly documents: readonly (YamlDocument | Refused)[];
-}
 
 /**
  * Reads the manifests and Helm values of folders, as GitOps repositories have them. What cannot be read is noted in `unread`.
@@ -50,22 +46,30 @@ export async function readFolders(
   { readsValues, signal }: { readonly readsValues: boolean; readonly signal: AbortSignal },
 ): Promise<Inventory> {
   const inventory = new Inventory();
-  const files = await readFiles(folders, variables, inventory, signal);
-  const namespaceOf = kustomizedNamespaces(files);
+  const { files, texts } = await readFiles(folders, variables, inventory, signal);
+  const kustomizations = new Kustomizations(files);
   const checks = host.use(OBJECT_CHECKS) as CheckRegistry;
   const origins = new Origins(inventory);
   const others: (readonly [File, JsonObject])[] = [];
   for (const file of files) {
-    const placed = file.documents.map((one) => withNamespace(one, namespaceOf(file.path)));
+    const placed = kustomizations.placed(file);
     for (const one of placed)
       if (!(one instanceof Refused) && !isWanted(one) && isJsonObject(one.value))
         others.push([file, one.value]);
     for (const object of objectsOf({ ...file, documents: placed }, (one) => checks.problems(one), inventory))
       origins.add(object, file.path);
   }
-  for (const [{ path }, document] of others) {
+  const used = new Set<string>();
+  const sources = sourcesOf(inventory, texts, used);
+  kustomizations.generate(inventory, sources.file);
+  // Files of values come last, because a release may have taken them.
+  const isValues = (document: JsonObject): boolean => !('kind' in document || 'helmCharts' in document);
+  for (const [{ path }, document] of others.toSorted(
+    ([, a], [, b]) => Number(isValues(a)) - Number(isValues(b)),
+  )) {
+    if (isValues(document) && used.has(path) && installationsIn(inventory).length > 0) continue;
     try {
-      const release = releaseIn(document, path, valuesFrom(inventory));
+      const release = releaseIn(document, path, sources);
       if (release && readsValues) addRelease(release, path, origins, inventory);
       else if (!release && OF_DIALECT.test(JSON.stringify(document)))
         inventory.skip(
@@ -81,23 +85,52 @@ export async function readFolders(
   return inventory;
 }
 
-/** Adds the objects that the chart of ingress-nginx makes of these files; a later one wins. @throws Refused */
+/**
+ * Adds the objects that the chart of ingress-nginx makes of these files; a later one wins.
+ * @returns Their ConfigMap, as `namespace/name`
+ * @throws Refused
+ */
 export async function readValues(
   paths: readonly string[],
   variables: Variables,
   inventory: Inventory,
-): Promise<void> {
+): Promise<string> {
   const layers: JsonObject[] = [];
+  let wrapper: Release | undefined;
   for (const path of paths) {
     const text = await readFile(path, 'utf8').catch((error: Error) => {
       throw new Refused([{ where: path, message: `--controller-values: ${error.message}` }]);
     });
-    const value = readYaml(path, variables.fill(text))[0]?.value ?? {};
-    if (!isJsonObject(value)) throw new Refused([{ where: path, message: 'expected the values of a chart' }]);
-    const wrapped = releaseIn(value, path, () => undefined)?.values;
-    layers.push(wrapped ?? ('ingress-nginx' in value ? objectAt(value, 'ingress-nginx') : value));
+    const documents = readYaml(path, variables.fill(text)).flatMap(({ value }) => value ?? []);
+    const [wrapped] = documents.flatMap((one) =>
+      isJsonObject(one) && 'kind' in one
+        ? (releaseIn(one, path, sourcesOf(inventory, new Map(), new Set())) ?? [])
+        : [],
+    );
+    const [first = {}] = documents;
+    if (wrapped === undefined && (!isJsonObject(first) || 'kind' in first || documents.length > 1))
+      throw new Refused([
+        { where: path, message: 'expected the values of ingress-nginx, or a release with them' },
+      ]);
+    if (wrapped && wrapped.missing.length > 0 && paths.length === 1)
+      inventory.skip(
+        path,
+        `it takes further values from ${wrapped.missing.join(', ')}; name those, too`,
+        true,
+      );
+    wrapper ??= wrapped;
+    layers.push(
+      wrapped?.values ??
+        (at(first, 'ingress-nginx') ? objectAt(first, 'ingress-nginx') : (first as JsonObject)),
+    );
   }
-  for (const object of chartObjects(releaseOf(layers.reduce(mergeJson)))) inventory.add(object);
+  const values = layers.reduce(mergeJson);
+  const objects = chartObjects(wrapper ? { ...wrapper, values } : releaseOf(values));
+  for (const object of objects) inventory.add(object);
+  const { namespace, name } = objects.find(
+    (one) => one.kind === 'ConfigMap' && one.metadata.name.endsWith('-controller'),
+  )!.metadata;
+  return `${namespace}/${name}`;
 }
 
 async function readFiles(
@@ -105,7 +138,7 @@ async function readFiles(
   variables: Variables,
   inventory: Inventory,
   signal: AbortSignal,
-): Promise<File[]> {
+): Promise<{ readonly files: readonly File[]; readonly texts: ReadonlyMap<string, string> }> {
   const listing = await listFiles(
     folders.map((path) => ({ kind: 'folder', path })),
     () => undefined,
@@ -115,6 +148,7 @@ async function readFiles(
   for (const [path, reason] of listing.ignored)
     inventory.skip(path, reason, reason.startsWith('cannot') || /ingress/i.test(basename(path)));
   const files: File[] = [];
+  const texts = new Map<string, string>();
   // Of the files of a chart's values, the plain one comes first.
   const paths = [...listing.files.keys()].toSorted((a, b) => Number(isOverlay(a)) - Number(isOverlay(b)));
   for (const path of paths) {
@@ -123,10 +157,11 @@ async function readFiles(
       inventory.skip(path, error.message, true);
       return '';
     });
-    if (MAY_MATTER.test(text))
-      files.push({ path, text, documents: [...readDocuments(path, variables.fill(text))] });
+    if (!MAY_MATTER.test(text)) continue;
+    texts.set(path, variables.fill(text));
+    files.push({ path, text, documents: [...readDocuments(path, texts.get(path)!)] });
   }
-  return files;
+  return { files, texts };
 }
 
 const isOverlay = (path: string): boolean => /values[-._]\w+\.ya?ml$|\/overlays\//.test(path);
@@ -166,30 +201,23 @@ function objectsOf(
 
 const described = ({ where, message }: Problem, path: string): [string, string] => [where ?? path, message];
 
-/** The namespace that the nearest Kustomization gives the objects of a file. */
-function kustomizedNamespaces(files: readonly File[]): (path: string) => string {
-  const byFolder = new Map<string, string>();
-  for (const { path, documents } of files) {
-    const [first] = documents;
-    if (/^kustomization\./i.test(basename(path)) && !(first instanceof Refused))
-      byFolder.set(dirname(path), textAt(first?.value, 'namespace'));
-  }
-  const nearest = (path: string): string =>
-    byFolder.get(path) || (dirname(path) === path ? '' : nearest(dirname(path)));
-  return nearest;
-}
-
-function withNamespace(document: YamlDocument | Refused, namespace: string): YamlDocument | Refused {
-  if (namespace === '' || document instanceof Refused || !textAt(document.value, 'metadata.name'))
-    return document;
-  return { ...document, value: mergeJson({ metadata: { namespace } }, document.value as JsonObject) };
-}
-
-function valuesFrom({ find }: Inventory): ValuesFrom {
-  return (kind, namespace, name, key) => {
-    const text = objectAt(find(kind === 'Secret' ? kind : 'ConfigMap', namespace, name), 'data')[key];
-    if (typeof text !== 'string') return undefined;
-    return kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
+/** Finds further values among the objects and files that were read. @param used Gets the paths of the files that are asked for */
+function sourcesOf({ find }: Inventory, texts: ReadonlyMap<string, string>, used: Set<string>): Sources {
+  return {
+    object(kind, namespace, name, key) {
+      const text = objectAt(find(kind === 'Secret' ? kind : 'ConfigMap', namespace, name), 'data')[key];
+      if (typeof text !== 'string') return undefined;
+      return kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
+    },
+    file(path, from) {
+      const end = join('/', path);
+      const [found, other] = [...texts.keys()].filter((one) =>
+        from === undefined ? resolve(one).endsWith(end) : resolve(one) === resolve(from, path),
+      );
+      if (found === undefined || other !== undefined) return undefined;
+      used.add(found);
+      return texts.get(found);
+    },
   };
 }
 

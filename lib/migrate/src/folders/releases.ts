@@ -1,5 +1,6 @@
+import { dirname } from 'node:path';
 import { isJsonObject, mergeJson, readDocuments, Refused, type JsonObject } from '@haptic/core/contract';
-import { at, listAt, nested, objectAt, textAt } from '../fields.ts';
+import { at, listAt, nested, objectAt, textAt, textOf } from '../fields.ts';
 
 /** The Helm values of one installation of ingress-nginx. */
 export interface Release {
@@ -22,21 +23,34 @@ const TYPICAL = [
   'service',
 ];
 
-/** Finds a ConfigMap or Secret of Flux's `valuesFrom`, and returns the text of a key. */
-export type ValuesFrom = (kind: string, namespace: string, name: string, key: string) => string | undefined;
+/** The texts that a release takes further values from. */
+export interface Sources {
+  /** A key of a ConfigMap or Secret. */
+  readonly object: (kind: string, namespace: string, name: string, key: string) => string | undefined;
+  /** A file, by its path from the folder `from`, or else by the end of its path. */
+  readonly file: (path: string, from?: string) => string | undefined;
+}
 
-/** The release in a HelmRelease of Flux, an Application of Argo CD, a HelmChart of K3s and RKE2, or a file of values. */
-export function releaseIn(document: JsonObject, file: string, from: ValuesFrom): Release | undefined {
+/**
+ * The release in a HelmRelease of Flux, an Application of Argo CD, a HelmChart of K3s and RKE2, a Kustomization, or a file of values.
+ * @throws Refused
+ */
+export function releaseIn(document: JsonObject, file: string, from: Sources): Release | undefined {
   switch (document['kind']) {
     case 'HelmRelease':
       return ofFlux(document, from);
     case 'Application':
-      return ofArgo(document);
+      return ofArgo(document, from);
+    case 'ApplicationSet':
+      return ofArgo(objectAt(document, 'spec.template'), from);
     case 'HelmChart':
     case 'HelmChartConfig':
       return ofRancher(document);
+    case 'Kustomization':
     case undefined:
-      return ofValues(document, /nginx/i.test(file));
+      return 'helmCharts' in document
+        ? ofKustomize(document, dirname(file), from)
+        : ofValues(document, /nginx/i.test(file));
     default:
       return undefined;
   }
@@ -58,7 +72,7 @@ export function releaseOf(values: JsonObject): Release {
   return { name, namespace: 'ingress-nginx', values, version: '', missing: [] };
 }
 
-function ofFlux(release: JsonObject, from: ValuesFrom): Release | undefined {
+function ofFlux(release: JsonObject, from: Sources): Release | undefined {
   const chart = ['chart.spec.chart', 'chart.name', 'chartRef.name'].map((path) =>
     textAt(release, `spec.${path}`),
   );
@@ -69,7 +83,7 @@ function ofFlux(release: JsonObject, from: ValuesFrom): Release | undefined {
   const missing: string[] = [];
   const layers = listAt(release, 'spec.valuesFrom').map((source) => {
     const [kind, name, path] = [textAt(source, 'kind'), textAt(source, 'name'), textAt(source, 'targetPath')];
-    const text = from(kind, home, name, textAt(source, 'valuesKey') || 'values.yaml');
+    const text = from.object(kind, home, name, textAt(source, 'valuesKey') || 'values.yaml');
     if (text === undefined && !/maxmind/i.test(path)) missing.push(`${kind} ${name}`);
     return text !== undefined && path ? nested(path, text) : parsed(text ?? '');
   });
@@ -82,7 +96,7 @@ function ofFlux(release: JsonObject, from: ValuesFrom): Release | undefined {
   };
 }
 
-function ofArgo(application: JsonObject): Release | undefined {
+function ofArgo(application: JsonObject, from: Sources): Release | undefined {
   const sources = [at(application, 'spec.source'), ...listAt(application, 'spec.sources')];
   const source = sources.find((one) => CHART.test(textAt(one, 'chart')));
   if (source === undefined) return undefined;
@@ -94,19 +108,60 @@ function ofArgo(application: JsonObject): Release | undefined {
       /^(?:true|false)$/.test(value) ? value === 'true' : value,
     ) as JsonObject;
   });
+  const files = layersOf(listAt(source, 'helm.valueFiles').map(textOf), (path) =>
+    from.file(path.replace(/^\$[\w-]+\//, '')),
+  );
   const layers = [
+    ...files.layers,
     parsed(textAt(source, 'helm.values')),
     objectAt(source, 'helm.valuesObject'),
     ...parameters,
   ];
   return {
-    name: textAt(source, 'helm.releaseName') || textAt(application, 'metadata.name'),
-    namespace: textAt(application, 'spec.destination.namespace') || 'ingress-nginx',
+    name: literal(textAt(source, 'helm.releaseName') || textAt(application, 'metadata.name')),
+    namespace: literal(textAt(application, 'spec.destination.namespace')),
     values: layers.reduce(mergeJson),
     version: textAt(source, 'targetRevision'),
-    missing: listAt(source, 'helm.valueFiles').map(String),
+    missing: files.missing,
   };
 }
+
+/** The usual name in place of one that is absent or a template. */
+const literal = (name: string): string => (name === '' || name.includes('{{') ? 'ingress-nginx' : name);
+
+function layersOf(paths: readonly string[], read: (path: string) => string | undefined) {
+  const texts = paths.map(read);
+  return {
+    layers: texts.map((text) => parsed(text ?? '')),
+    missing: paths.filter((_, index) => texts[index] === undefined),
+  };
+}
+
+function ofKustomize(kustomization: JsonObject, folder: string, from: Sources): Release | undefined {
+  const chart = listAt(kustomization, 'helmCharts').find((one) => CHART.test(textAt(one, 'name')));
+  if (chart === undefined) return undefined;
+  const paths = [at(chart, 'valuesFile'), ...listAt(chart, 'additionalValuesFiles')]
+    .map(textOf)
+    .filter(Boolean);
+  const { layers, missing } = layersOf(paths, (path) => from.file(path, folder));
+  return {
+    name: literal(textAt(chart, 'releaseName')),
+    namespace: literal(textAt(chart, 'namespace') || textAt(kustomization, 'namespace')),
+    values: [...layers, objectAt(chart, 'valuesInline')].reduce(mergeJson),
+    version: textAt(chart, 'version'),
+    missing,
+  };
+}
+
+/** Where the defaults of RKE2's chart differ. */
+const RKE2 = {
+  controller: {
+    kind: 'DaemonSet',
+    hostPort: { enabled: true },
+    service: { enabled: false },
+    watchIngressWithoutClass: true,
+  },
+};
 
 function ofRancher(chart: JsonObject): Release | undefined {
   const name = textAt(chart, 'metadata.name');
@@ -114,7 +169,7 @@ function ofRancher(chart: JsonObject): Release | undefined {
   return {
     name,
     namespace: textAt(chart, 'spec.targetNamespace') || textAt(chart, 'metadata.namespace') || 'kube-system',
-    values: parsed(textAt(chart, 'spec.valuesContent')),
+    values: mergeJson(name === 'rke2-ingress-nginx' ? RKE2 : {}, parsed(textAt(chart, 'spec.valuesContent'))),
     version: textAt(chart, 'spec.version'),
     missing: [],
   };

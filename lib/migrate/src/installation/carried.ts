@@ -5,8 +5,12 @@ import { verdictOf, type Item } from '../report.ts';
 
 /** What becomes of one key, flag or field of the old installation. */
 export interface Carried extends Pick<Item, 'kind' | 'message'> {
-  /** A protection would be lost, so the values close all routes. */
+  /** A check that may refuse any request would be lost, so the values close all routes. */
   readonly closes?: boolean;
+  /** A protection would be lost or weaker, but the routes can be served. */
+  readonly weakens?: boolean;
+  /** Lines of `haproxy-haptic.org/rules` for every Ingress of ingress-nginx. */
+  readonly impliedRules?: string;
   /** Settings of HAPTIC. */
   readonly settings?: JsonObject;
   /** Other values of the chart. */
@@ -25,6 +29,7 @@ export const unneeded = (message: string): Carried => ({ kind: 'unneeded', messa
 export const differs = (message: string): Carried => ({ kind: 'differs', message });
 export const unsupported = (message: string): Carried => ({ kind: 'unsupported', message });
 export const lost = (message: string): Carried => ({ kind: 'unsupported', message, closes: true });
+export const weakened = (message: string): Carried => ({ kind: 'unsupported', message, weakens: true });
 export const invalid = (expected: string): Carried => ({ kind: 'invalid', message: `expected ${expected}` });
 
 /** Becomes one setting. @param difference How HAPTIC then differs, if it does. */
@@ -43,7 +48,26 @@ export function became(what: string, difference?: string): Carried {
     : { kind: 'exact', message: `becomes ${what}` };
 }
 
-export function itemOf({ name, value, kind, message, closes = false }: Entry): Item {
+const GRAVEST_FIRST = ['invalid', 'unsupported', 'missing', 'differs', 'exact', 'unneeded'];
+const rankOf = ({ kind, closes, weakens }: Carried): number =>
+  closes ? -2 : weakens ? -1 : GRAVEST_FIRST.indexOf(kind);
+
+/** What becomes of a value with these parts. The message names every loss, the gravest first. */
+export function together(parts: readonly Carried[]): Carried {
+  const sorted = parts.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const told = sorted.filter(
+    (one) => rankOf(one) <= Math.max(rankOf(sorted[0]!), GRAVEST_FIRST.indexOf('missing')),
+  );
+  return {
+    ...sorted[0]!,
+    message: [...new Set(told.map(({ message }) => message))].join('; '),
+    impliedRules: parts.flatMap(({ impliedRules }) => impliedRules || []).join('\n'),
+    settings: combined(parts.map(({ settings }) => settings)),
+    values: combined(parts.map(({ values }) => values)),
+  };
+}
+
+export function itemOf({ name, value, kind, message, closes = false, weakens = false }: Entry): Item {
   // Hide values that hold passwords or private keys.
   const shown = /(?:ticket|license|cookie)-key$|^stats-auth$|^authorization$|token$/i.test(name)
     ? '(hidden)'
@@ -54,7 +78,7 @@ export function itemOf({ name, value, kind, message, closes = false }: Entry): I
     feature: name,
     kind,
     message,
-    verdict: verdictOf({ kind, closes }),
+    verdict: verdictOf({ kind, closes, weakens }),
     spelling: {},
   };
 }

@@ -2,15 +2,17 @@ import type { JsonObject, KubeObject } from '@haptic/core/contract';
 import type { AnnotationTables } from '@haptic/ingress';
 import type { Candidate } from '../candidates.ts';
 import { bytesOf } from '../equal-values.ts';
-import { textsAt } from '../fields.ts';
+import { nested, textsAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
 import type { Named, Report } from '../report.ts';
-import { combined, differs, setting, unsupported, type Entry } from './carried.ts';
+import { chartValue, combined, setting, unsupported, weakened, type Entry } from './carried.ts';
 import { gatewayServiceEntries, serviceEntries, servicesOf, workloadEntries } from './exposure.ts';
-import { claim, findNamed, namespaceOf, type Installation } from './installation.ts';
+import { claim, findNamed, installationName, namespaceOf, type Installation } from './installation.ts';
 import { flag } from './flags.ts';
 import { haproxyDefaults, haproxyKey } from './haproxy-keys.ts';
-import { nginxDefaults, nginxKey, SNIPPETS } from './nginx-keys.ts';
+import { nginxDefaults, nginxKey } from './nginx/keys.ts';
+import { offByDefault } from './nginx/limits-of-tenants.ts';
+import { mapEntries } from './nginx/snippets.ts';
 import { OldSettings } from './old-settings.ts';
 import { portService } from './ports.ts';
 
@@ -72,8 +74,11 @@ export function carryInstallation(
     ...flag(name, value, old),
   }));
   const general = [
+    ...missingEntries(old, services),
     ...classEntries(old, ingresses),
-    ...(isNginx ? [...headerEntries(old, ingresses), ...snippetEntries(old, ingresses)] : []),
+    ...(isNginx
+      ? [...headerEntries(old, ingresses), ...offByDefault(old, ingresses), ...mapEntries(old, ingresses)]
+      : []),
   ];
   const parts = [
     ...part(configMap, keys),
@@ -117,12 +122,41 @@ export function sumOf(parts: readonly Part[], field: 'settings' | 'values' | 'ta
   return combined(parts.flatMap(({ entries }) => entries.map((entry) => entry[field])));
 }
 
+/** The settings of all entries. */
+export function settingsOf(parts: readonly Part[]): JsonObject {
+  const rules = parts.flatMap(({ entries }) => entries.flatMap(({ impliedRules }) => impliedRules || []));
+  const implied = nested('annotations.dialects.ingress-nginx.implies.rules', rules.join('\n'));
+  return combined([sumOf(parts, 'settings'), rules.length > 0 ? implied : {}]);
+}
+
+/** Objects that must exist and were not read. Folders without any object of the controller only get notes. */
+function missingEntries(old: OldSettings, services: readonly KubeObject[]): Entry[] {
+  const { installation, inventory } = old;
+  const entries: Entry[] = [];
+  if (inventory.isCluster && !installation.workload && !installation.configMap) {
+    const message =
+      'it was not found, and may restrict access to all Ingresses; name it with --controller-config';
+    entries.push({ name: 'ConfigMap', value: '', kind: 'missing', message });
+  }
+  if (installation.workload && services.length === 0) {
+    const difference = 'no Service of the old controller was found, so HAPTIC gets no public address either';
+    entries.push({ name: 'Service', value: '', ...chartValue('service.type', 'ClusterIP', difference) });
+  }
+  return entries;
+}
+
 function classEntries({ installation, inventory }: OldSettings, ingresses: readonly Candidate[]): Entry[] {
   const classes = [...new Set(ingresses.map(({ className }) => className))].filter(Boolean).toSorted();
-  if (classes.length < 2 || classes.every((name) => claim(installation, name, inventory) > 0)) return [];
-  const message =
-    'HAPTIC serves these classes on one address. If one is internal, move each to a release of its own with --class';
-  return [{ name: 'classes', value: classes.join(', '), ...unsupported(message) }];
+  const entry = { name: 'classes', value: classes.join(', ') };
+  if (classes.every((name) => claim(installation, name, inventory) > 0)) return [];
+  if (classes.length > 1) {
+    const message =
+      'HAPTIC serves these classes on one address. If one is internal, move each to a release of its own with --class';
+    return [{ ...entry, ...(installation.workload ? weakened : unsupported)(message) }];
+  }
+  if (!installation.workload || installation.controller !== 'ingress-nginx') return [];
+  const message = `${installationName(installation)} gives the settings, but does not serve this class; name the right installation with --controller-values`;
+  return [{ ...entry, ...unsupported(message) }];
 }
 
 /** nginx has buffers for each route, HAProxy one size for all. */
@@ -151,19 +185,4 @@ function headerEntries(old: OldSettings, ingresses: readonly Candidate[]): Entry
       ...setting('limits.headerBytes', size, difference),
     },
   ];
-}
-
-/** Since 1.9, snippets are off unless the ConfigMap allows them. Of an unknown version, Ingresses with snippets show that they are on. */
-function snippetEntries(old: OldSettings, ingresses: readonly Candidate[]): Entry[] {
-  if (old.installation.configMap === undefined || old.text('allow-snippet-annotations') !== '') return [];
-  const areUsed = ingresses.some(({ object }) =>
-    SNIPPETS.some((name) => object.metadata.annotations?.[name]),
-  );
-  if (old.minorVersion === undefined ? areUsed : old.minorVersion < 9) return [];
-  const carried = areUsed
-    ? differs(
-        'the snippets of Ingresses are off today, and take effect with HAPTIC; settings.annotations.refused forbids them',
-      )
-    : setting('annotations.refused', SNIPPETS);
-  return [{ name: 'allow-snippet-annotations', value: 'false (default)', ...carried }];
 }

@@ -15,18 +15,20 @@ export interface Choice {
 /**
  * Chooses one installation of each controller: the one that serves most Ingresses. Those of the others are skipped, because one HAPTIC for
  * both would put the hosts of an internal installation on a public address.
- * @param named The ConfigMap of the installation to take
+ * `named` is the ConfigMap of the installation to take. `keepsAll` keeps the Ingresses that no installation serves.
  * @throws Refused
  */
 export function chooseInstallations(
   all: readonly Candidate[],
   inventory: Inventory,
-  named: string | undefined,
+  { named, keepsAll }: { readonly named: string | undefined; readonly keepsAll: boolean },
 ): Choice {
   const found = installationsIn(inventory);
   const byController = Map.groupBy(all, ({ controller }) => controller);
   if (named !== undefined && byController.size > 1)
-    throw new Refused('--controller-config needs the Ingresses of one controller; choose them with --class');
+    throw new Refused(
+      '--controller-config and --controller-values need the Ingresses of one controller; choose them with --class',
+    );
   const skipped = new Map<Candidate, string>();
   const installations = [...byController].map(([controller, candidates]) => {
     const own = found.filter((one) => one.controller === controller);
@@ -42,6 +44,7 @@ export function chooseInstallations(
       named === undefined
         ? most(own, served, controller)
         : namedInstallation(own, controller, named, inventory);
+    const servesAny = chosen !== undefined && served(chosen) > 0;
     for (const candidate of candidates) {
       const { className } = candidate;
       const [first, ...others] = owners.get(className)!;
@@ -50,6 +53,14 @@ export function chooseInstallations(
           candidate,
           `${installationName(first)} serves its class; move it to a release of its own with --class '${className}'`,
         );
+      else if (chosen?.workload && !keepsAll) {
+        const why = whyUnserved(candidate, chosen, servesAny && first === undefined);
+        if (why)
+          skipped.set(
+            candidate,
+            `${installationName(chosen)} ignores it: ${why}; --from ${controller} includes it`,
+          );
+      }
     }
     return chosen ?? { controller, flags: new Map() };
   });
@@ -58,6 +69,18 @@ export function chooseInstallations(
     candidates: all.filter((candidate) => !skipped.has(candidate)),
     skipped: [...skipped].map(([{ namespace, name }, reason]) => ({ namespace, name, reason })),
   };
+}
+
+/** Why ingress-nginx does not serve an Ingress. HAPTIC must not put it on an address unnoticed. */
+function whyUnserved(
+  { namespace, className }: Candidate,
+  { controller, flags }: Installation,
+  isForeign: boolean,
+): string | undefined {
+  if (controller !== 'ingress-nginx') return undefined;
+  if ((flags.get('watch-namespace') || namespace) !== namespace) return 'it watches another namespace';
+  if (!isForeign) return undefined;
+  return className === '' ? 'it has no class' : `its flags do not name the class ${className}`;
 }
 
 function most(

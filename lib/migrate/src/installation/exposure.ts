@@ -22,6 +22,9 @@ const CLAIMS =
 const OF_TOOLS =
   /^(?:meta\.helm\.sh|kubectl\.kubernetes\.io|argocd\.argoproj\.io|field\.cattle\.io)\/|ip-allocated-from-pool$|load-?balancer-id$|neg-status$/;
 
+/** Labels by which Cilium and MetalLB may choose the pool of an address. */
+const CHOOSES_POOL = /cilium|metallb|bgp|pool/i;
+
 const LATER = 'in takeover.yaml, because the old controller holds it';
 
 const entry = (name: string, value: unknown, carried: Carried): Entry => ({
@@ -85,6 +88,15 @@ export function serviceEntries(service: KubeObject, position: number): Entry[] {
     ...Object.entries(textsAt(service, 'metadata.annotations')).map(([name, value]) =>
       entry(name, value, annotation(`${key}.annotations`, name, value)),
     ),
+    ...Object.entries(textsAt(service, 'metadata.labels'))
+      .filter(([name]) => CHOOSES_POOL.test(name))
+      .map(([name, value]) =>
+        entry(
+          name,
+          value,
+          differs("the chart's Service has no such label; add it if it chooses a pool of addresses"),
+        ),
+      ),
     ...portEntries(listAt(spec, 'ports').filter(isJsonObject), key, type),
   ];
 }
@@ -150,7 +162,10 @@ function portEntries(ports: readonly JsonObject[], key: string, type: string): E
 }
 
 /** The number and places of the pods, and what was added to them. */
-export function workloadEntries({ installation: { workload, container }, inventory }: OldSettings): Entry[] {
+export function workloadEntries({
+  installation: { workload, container, flags },
+  inventory,
+}: OldSettings): Entry[] {
   if (workload === undefined) return [];
   const pod = objectAt(workload, 'spec.template.spec');
   const replicas = at(workload, 'spec.replicas');
@@ -178,12 +193,13 @@ export function workloadEntries({ installation: { workload, container }, invento
     );
   const hostPorts =
     pod['hostNetwork'] === true
-      ? { http: 80, https: 443 }
+      ? { http: Number(flags.get('http-port')) || 80, https: Number(flags.get('https-port')) || 443 }
       : present({ http: hostPort('http'), https: hostPort('https') });
   if (Object.keys(hostPorts).length > 0) add('hostPorts', hostPorts, later('haproxy.hostPorts', hostPorts));
 
+  // Only the key `plugins` makes a plugin run.
   for (const path of listAt(container, 'volumeMounts').map((mount) => textAt(mount, 'mountPath')))
-    if (/^\/etc\/nginx\/(?:template|lua)/.test(path))
+    if (/^\/etc\/nginx\/(?:template|lua(?!\/plugins))/.test(path))
       add('volumeMounts', path, lost('own templates and Lua code do not run, and may refuse requests'));
   for (const other of listAt(pod, 'containers').filter((one) => one !== container))
     add('containers', textAt(other, 'name'), differs('add it to haproxy.sidecars if it is still needed'));

@@ -3,7 +3,7 @@ import { listAt, objectAt, textAt, textOf, textsAt } from '../fields.ts';
 import type { Inventory } from '../inventory.ts';
 import { nameOf } from '../report.ts';
 import { findNamed, namespaceOf, type Installation } from './installation.ts';
-import { NGINX_KEYS } from './nginx-keys.ts';
+import { NGINX_KEYS } from './nginx/keys.ts';
 import { CHART_NAMES, controllerIn, NAME_LABEL } from './recognise.ts';
 
 /** Finds the installations by their workloads, and those without one by their ConfigMaps. */
@@ -45,11 +45,11 @@ export function namedInstallation(
     throw new Refused(
       `--controller-config: cannot read the ConfigMap "${reference}"; expected namespace/name`,
     );
+  const lacking = all.filter((one) => one.configMap === undefined);
   return (
     all.find((one) => one.configMap === configMap) ?? {
-      controller,
+      ...(lacking.length === 1 ? lacking[0]! : { controller, flags: siblings(configMap, inventory) }),
       configMap,
-      flags: siblings(configMap, inventory),
     }
   );
 }

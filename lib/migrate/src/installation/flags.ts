@@ -1,8 +1,22 @@
-import { became, chartValue, differs, invalid, lost, setting, unneeded, type Carried } from './carried.ts';
-import { defaultBackendOf } from './nginx-keys.ts';
+import {
+  became,
+  chartValue,
+  differs,
+  invalid,
+  lost,
+  setting,
+  together,
+  unneeded,
+  weakened,
+  type Carried,
+} from './carried.ts';
+import { findNamed } from './installation.ts';
+import { defaultBackendOf } from './nginx/error-pages.ts';
+import { OFF } from './nginx/forms.ts';
+import { NO_PASSTHROUGH } from './nginx/limits-of-tenants.ts';
 import { isTrue, table, type OldSettings } from './old-settings.ts';
 
-const OFF = unneeded('it is switched off');
+const READS: Carried = { kind: 'exact', message: 'it tells which objects are read' };
 
 /** The flags that change what clients see. The three controllers share the first ones. */
 const FLAGS = table({
@@ -25,19 +39,19 @@ const FLAGS = table({
   'annotations-prefix': (value, { installation: { controller }, tables }) => {
     const { prefixes } = tables.dialects.find(({ name }) => name === controller)!;
     const own = value.split(',').map((prefix) => `${prefix}/`);
-    const difference = own.includes(prefixes[0]!) ? undefined : `HAPTIC also reads ${prefixes[0]}`;
-    return setting(
-      `annotations.dialects.${controller}.prefixes`,
-      [...new Set([...prefixes, ...own])],
-      difference,
-    );
+    const carried = setting(`annotations.dialects.${controller}.prefixes`, [
+      ...new Set([...prefixes, ...own]),
+    ]);
+    // The first prefix has to stay, because the declarations have it.
+    const unread = prefixes.filter((prefix) => !own.includes(prefix));
+    return unread.length === 0 ? carried : together([carried, setting('annotations.ignored', unread)]);
   },
   'disable-svc-external-name': (value) => (isTrue(value) ? setting('externalNames', false) : OFF),
   'enable-topology-aware-routing': (value) => (isTrue(value) ? setting('topologyHints', true) : OFF),
-  'enable-ssl-passthrough': (value) => setting('ssl.passthrough', isTrue(value)),
+  'enable-ssl-passthrough': (value) => (isTrue(value) ? setting('ssl.passthrough', true) : NO_PASSTHROUGH),
   'disable-catch-all': (value) =>
     isTrue(value)
-      ? lost('HAPTIC serves rules without a host; refuse them with a validator of your own')
+      ? weakened('HAPTIC serves Ingresses with spec.defaultBackend; refuse them with a validator of your own')
       : OFF,
   'enable-ssl-chain-completion': (value) =>
     isTrue(value)
@@ -55,8 +69,16 @@ const FLAGS = table({
     };
   },
   'publish-status-address': differs("Ingresses get the address of HAPTIC's Service"),
-  [`configmap tcp-services-configmap udp-services-configmap ingress-class ingress.class controller-class watch-ingress-without-class
-    ingress-class-by-name`]: { kind: 'exact', message: 'it tells which objects are read' },
+  'configmap tcp-services-configmap udp-services-configmap': (value, { installation, inventory }, name) => {
+    const isMain = name === 'configmap';
+    if (isMain ? installation.configMap : findNamed(inventory, 'ConfigMap', value)) return READS;
+    if (value === '' || (!isMain && inventory.isComplete)) return unneeded('there is no such ConfigMap');
+    const loss = isMain
+      ? 'may restrict access to all Ingresses; name it with --controller-config'
+      : 'may have ports';
+    return { kind: 'missing', message: `there is no such ConfigMap among the objects read. It ${loss}` };
+  },
+  'ingress-class ingress.class controller-class watch-ingress-without-class ingress-class-by-name': READS,
 });
 
 export function flag(name: string, value: string, old: OldSettings): Carried {

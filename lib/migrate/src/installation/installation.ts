@@ -31,6 +31,9 @@ export function findNamed(
   return name ? find(kind, namespace, name) : undefined;
 }
 
+export const isDefault = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
+
 /** How much speaks for an installation serving a class; 0 for nothing. The empty name stands for Ingresses without a class. */
 export function claim(
   { controller, flags, workload, configMap }: Installation,
@@ -41,14 +44,13 @@ export function claim(
     controller === 'ingress-nginx' ? { controller: 'k8s.io/ingress-nginx', className: 'nginx' } : undefined;
   const object = inventory
     .list('IngressClass')
-    .find(({ metadata: { name, annotations } }) =>
-      className === ''
-        ? annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true'
-        : name === className,
-    );
+    .find((one) => (className === '' ? isDefault(one) : one.metadata.name === className));
   const instance = (workload ?? configMap)?.metadata.labels?.[INSTANCE_LABEL];
   const signs = [
     workload && textAt(object, 'spec.controller') === (flags.get('controller-class') ?? usual?.controller),
+    className !== '' &&
+      flags.get('ingress-class-by-name') === 'true' &&
+      className === flags.get('ingress-class'),
     instance && object?.metadata.labels?.[INSTANCE_LABEL] === instance,
     className === ''
       ? flags.get('watch-ingress-without-class') === 'true'

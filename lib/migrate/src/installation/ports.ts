@@ -7,7 +7,7 @@ import type { OldSettings } from './old-settings.ts';
 // The ConfigMaps of TCP and UDP services: `PORT: NAMESPACE/SERVICE:PORT[:PROXY[:PROXY]]`.
 
 /** The pods cannot listen below 1024, and use these ports themselves. */
-const isTaken = (port: number): boolean =>
+export const isTaken = (port: number): boolean =>
   port < 1024 || [5555, 5556, 5557, 8080, 8404, 8405, 8443, 8444].includes(port);
 
 export function portService(
@@ -34,8 +34,11 @@ export function portService(
       port,
       { namespace, service, target },
       [reads, sends].map((word) => /^proxy$/i.test(word)),
-      services.length > 1,
+      old.installation.workload ? services.map((one) => publicPort(one, 'TCP', port)) : [port],
     );
+  const ports = services.flatMap((one) => publicPort(one, 'UDP', port) ?? []);
+  if (old.installation.workload && ports.length === 0)
+    return unsupported(`${NOT_PUBLISHED}; write a Gateway with a UDPRoute if clients reach it`);
   if (services.some(isPrivate))
     return unsupported(
       'a Gateway for this port would get a public address; write one with a UDPRoute, and keep it private',
@@ -46,7 +49,18 @@ export function portService(
   const number = Number(textAt(named, 'port') || target);
   if (Number.isNaN(number))
     return { kind: 'missing', message: `the number of the port ${target} is not known` };
-  return udpPort(port, { namespace, service, target: String(number) });
+  return udpPort(ports[0] ?? port, { namespace, service, target: String(number) });
+}
+
+const NOT_PUBLISHED = 'no Service of the old controller has this port';
+
+/** The port of a Service that leads to this port of the old pods. The chart of ingress-nginx names these `53-udp`. */
+function publicPort(service: KubeObject, protocol: string, inPod: number): number | undefined {
+  const found = listAt(service, 'spec.ports').find((one) => {
+    const target = /\d+/.exec(textAt(one, 'targetPort'))?.[0] ?? textAt(one, 'port');
+    return (textAt(one, 'protocol') || 'TCP') === protocol && Number(target) === inPod;
+  });
+  return found === undefined ? undefined : Number(textAt(found, 'port'));
 }
 
 function isPrivate(service: KubeObject): boolean {
@@ -69,7 +83,7 @@ function tcpPort(
   port: number,
   { namespace, service, target }: Target,
   [readsProxy, sendsProxy]: readonly boolean[],
-  hasTwoServices: boolean,
+  publicPorts: readonly (number | undefined)[],
 ): Carried {
   const inPod = isTaken(port) ? 20_000 + port : port;
   const annotations = present({
@@ -89,15 +103,20 @@ function tcpPort(
       rules: [{ host: `tcp-${port}.invalid`, http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }],
     },
   };
-  const ports = { [`tcp-${port}`]: { port, targetPort: inPod } };
+  const published = ['service', 'internalService'].flatMap((key, position) => {
+    const own = publicPorts[position];
+    return own === undefined
+      ? []
+      : [[key, { ports: { [`tcp-${port}`]: { port: own, targetPort: inPod } } }] as const];
+  });
   return {
-    ...became('a port of the Service, and an Ingress in extraManifests'),
+    ...(published.length > 0
+      ? became('a port of the Service, and an Ingress in extraManifests')
+      : unsupported(
+          `${NOT_PUBLISHED}; HAProxy listens on ${inPod}, so add that to service.ports if clients reach it`,
+        )),
     settings: { annotations: { tcpPorts: { [port]: { namespace, bind: `:${inPod}` } } } },
-    values: {
-      service: { ports },
-      ...(hasTwoServices && { internalService: { ports } }),
-      extraManifests: [ingress],
-    },
+    values: { ...Object.fromEntries(published), extraManifests: [ingress] },
   };
 }
 

@@ -108,8 +108,8 @@ class Comparison {
     const possible = this.#old
       .ofUpstream(upstream ?? '')
       .filter((one) => this.#old.ofHost(one.host).find(isFor) === one);
-    const referer = /\/\/([^/:]+)/.exec(request.header('referer') ?? '')?.[1];
-    const likely = possible.length > 1 ? possible.filter((one) => one.host === referer) : [];
+    const referer = possible.length > 1 && /\/\/([^/:]+)/.exec(request.header('referer') ?? '')?.[1];
+    const likely = possible.filter((one) => one.host === referer);
     let result: Result = 'unknown';
     for (const location of (likely.length > 0 ? likely : possible).slice(0, MOST_HOSTS)) {
       const own = this.#judge(request, location.host.replace('*', 'any') || 'any.invalid', location);

@@ -25,6 +25,9 @@ const plain = (value: string | undefined): string | undefined => (value === '-' 
 const percent = (text: string): string =>
   `%${text.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 
+const escaped = (path: string): string =>
+  /[^!-[\]-~]/.test(path) ? path.replaceAll('\\x', '%').replaceAll(/[^!-~]/g, percent) : path;
+
 /** Undefined if the line has no method, path and status. */
 export function requestOf(fields: Logged): LoggedRequest | undefined {
   const [first, written] = fields['request']?.split(' ', 2) ?? [];
@@ -42,9 +45,7 @@ export function requestOf(fields: Logged): LoggedRequest | undefined {
   const client = fields['remote_addr'] ?? '';
   return {
     method,
-    path: (sent === undefined ? path.replaceAll('%', '%25') : path)
-      .replaceAll('\\x', '%')
-      .replaceAll(/[^!-~]/g, percent),
+    path: escaped(sent === undefined ? path.replaceAll('%', '%25') : path),
     isDerived: sent === undefined,
     query,
     host: (plain(fields['host']) || authority || undefined)?.toLowerCase().replace(/\.?(?::\d+)?$/, ''),

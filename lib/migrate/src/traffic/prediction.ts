@@ -24,6 +24,9 @@ export interface Prediction {
   readonly needsHttps?: boolean;
 }
 
+/** A path that servers get as it is, like most. */
+const IS_PLAIN = /^(?:\/(?!\.)[\w.~-]*)+$/;
+
 /** Guards that the log has everything for. */
 const FOLLOWED = new Set(['allow', 'deny', 'rules', 'closed', 'httpsRedirect', 'maxBody']);
 
@@ -103,7 +106,9 @@ export class Predictor {
     if (answer !== undefined) return { host: ofRule, status: answer, mayAnswer: run.isUnsure, needsHttps };
     run.rewrite(own.rewrites ?? [], found);
     const isRewritten = run.newPath !== undefined;
-    const path = run.isPathUnsure ? undefined : (run.newPath ?? sentPath(request.path));
+    const path = run.isPathUnsure
+      ? undefined
+      : (run.newPath ?? (IS_PLAIN.test(request.path) ? request.path : sentPath(request.path)));
     return { host: ofRule, services, path, isRewritten, mayAnswer, needsHttps };
   }
 }

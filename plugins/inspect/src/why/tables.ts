@@ -126,6 +126,7 @@ function partOf(trace: Trace, kind: string, name: string): string | undefined {
 
 /** Decodes percent escapes to one character for each byte, because HAProxy compares bytes. */
 function bytes(text: string): string {
+  if (!text.includes('%')) return text;
   return text.replaceAll(/%([\da-f]{2})/gi, (_all, hex: string) =>
     String.fromCharCode(Number.parseInt(hex, 16)),
   );

@@ -5,7 +5,7 @@ metadata:
   name: dashboard
   namespace: dashboard
   annotations:
-    nginx.ingress.kubernetes.io/auth-url: 'http://dashboard.dashboard.svc.cluster.local/oauth2/auth' # differs
+    nginx.ingress.kubernetes.io/auth-url: 'http://dashboard.dashboard.svc.cluster.local/oauth2/auth' # exact
     nginx.ingress.kubernetes.io/auth-signin: 'https://$host/oauth2/start?rd=$escaped_request_uri' # exact
     nginx.ingress.kubernetes.io/auth-response-headers: 'Authorization' # exact
 spec:

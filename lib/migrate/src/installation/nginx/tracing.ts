@@ -1,6 +1,6 @@
-import { nested } from '../fields.ts';
-import { became, chartValue, differs, invalid, setting, unsupported, type Carried } from './carried.ts';
-import { isTrue, type OldSettings, type Translator } from './old-settings.ts';
+import { nested } from '../../fields.ts';
+import { became, chartValue, differs, invalid, setting, unsupported, type Carried } from '../carried.ts';
+import { isTrue, type OldSettings, type Translator } from '../old-settings.ts';
 
 const variables = (values: Readonly<Record<string, string>>): Carried =>
   chartValue(
