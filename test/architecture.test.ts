@@ -20,6 +20,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/metrics': ['@haptic/prometheus'],
   'plugins/deploy-agent': ['@haptic/tls', '@haptic/agent/protocol'],
   'plugins/gateway': ['@haptic/kube', '@haptic/routing', '@haptic/publish'],
+  'plugins/http-store': ['@haptic/tls'],
   'plugins/ingress': ['@haptic/routing'],
   'plugins/inspect': ['@haptic/routing'],
   'plugins/kube-connection': ['@haptic/kube'],

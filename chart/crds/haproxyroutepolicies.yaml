@@ -1053,6 +1053,74 @@ spec:
                         required:
                           - claim
                           - header
+                oidc:
+                  type: object
+                  description: Browsers without a session sign in at an identity provider. Other clients get 401.
+                  properties:
+                    secretName:
+                      type: string
+                      description: A Secret of this namespace with the keys `client-id` and `client-secret`.
+                      minLength: 1
+                    issuer:
+                      type: string
+                      description: The URL of the identity provider.
+                      maxLength: 1024
+                      pattern: ^[^?]*$
+                    scopes:
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: string
+                        pattern: ^[!#-[\]-~]{1,256}$
+                    lifetime:
+                      type: string
+                      pattern: ^([0-9]+(\.[0-9]+)?(us|ms(ecs?)?|s(ecs?|econds?)?|m(ins?|inutes?)?|h(ours?)?|d(ays?)?))+$
+                    path:
+                      type: string
+                      pattern: ^(?:\/[\w-][\w.-]{0,63}){1,8}$
+                    claims:
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: A claim, or a path such as `realm_access.roles`.
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                          values:
+                            type: array
+                            minItems: 1
+                            maxItems: 1000
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 1024
+                              pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                        required:
+                          - name
+                    forwardClaims:
+                      type: array
+                      maxItems: 32
+                      items:
+                        type: object
+                        properties:
+                          claim:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$
+                          header:
+                            type: string
+                            pattern: ^[A-Za-z0-9-]{1,128}$
+                        required:
+                          - claim
+                          - header
+                  required:
+                    - secretName
+                    - issuer
                 proxyHeaders:
                   type: boolean
                   description: Sets the headers that applications behind nginx expect.

@@ -192,6 +192,17 @@ annotations:
   haproxy-haptic.org/api-key-consumer-header: { feature: route.apiKey.consumerHeader, type: header-name, security: true, doc: 'Tells the application whose key it was; X-Consumer by default. That of the client is removed.' }
   haproxy-haptic.org/api-key-forward: { feature: route.apiKey.forward, type: bool, needs: [api-key-secret], doc: Passes the header with the key on to the application. }
 
+  # Login by OpenID Connect
+  haproxy-haptic.org/oidc-issuer: { feature: route.oidc.issuer, type: url, security: true, doc: 'Browsers without a session sign in at this identity provider; other clients get 401. The operator must allow the host. Needs `oidc-secret`.' }
+  haproxy-haptic.org/oidc-secret: { feature: route.oidc, type: secret-ref, syntax: oidc-client, security: true, doc: 'The client at the identity provider, in the keys `client-id` and `client-secret`.' }
+  haproxy-haptic.org/oidc-scopes: { feature: route.oidc.scopes, type: string, list: commas, security: true, doc: 'Asked for besides `openid`; `email, profile` by default.' }
+  haproxy-haptic.org/oidc-allowed-groups: { feature: route.oidc.claims, type: string, list: commas, syntax: oidc-groups, security: true, doc: 'The user has one of these groups. Others get 403.' }
+  haproxy-haptic.org/oidc-groups-claim: { feature: route.oidc, type: string, syntax: none, security: true, doc: 'The claim for `oidc-allowed-groups`, such as `realm_access.roles`; `groups` by default.' }
+  haproxy-haptic.org/oidc-required-claims: { feature: route.oidc.claims, type: string, list: commas, pattern: '[^=]+(=.+)?', accepts: 'NAME or NAME=VALUE|VALUE', syntax: required-claims, security: true, doc: 'Claims that a user needs. Others get 403.' }
+  haproxy-haptic.org/oidc-forward-claims: { feature: route.oidc.forwardClaims, type: string, list: commas, pattern: '.+: *[A-Za-z0-9-]+', accepts: 'CLAIM:HEADER', syntax: forwarded-claims, security: true, doc: 'Claims that the application gets as headers. Those of the client with these names are removed.' }
+  haproxy-haptic.org/oidc-lifetime: { feature: route.oidc.lifetime, type: duration, min: 1000, max: 604800000, security: true, doc: 'The time until a user must sign in again; 12h by default.' }
+  haproxy-haptic.org/oidc-path: { feature: route.oidc.path, type: path, security: true, doc: 'HAProxy answers `PATH/callback` and `PATH/sign_out`, so a rule with this login must cover them; `/oauth2` by default.' }
+
   # External authentication
   haproxy-haptic.org/auth-url: { feature: route.externalAuth, type: string, pattern: 'off|(https?|\$scheme)://[!-~]+', accepts: an http or https URL or "off", syntax: auth-url, security: true, doc: 'Asks this URL before each request; 2xx lets it pass. The host is `NAME.NAMESPACE.svc`, or one with a route of this namespace or to a Service in `settings.features.otherNamespaces`. Others need `settings.externalNames`.' }
   haproxy-haptic.org/auth-rule: { feature: rules.authRule, type: path, security: true, needs: [auth-url], doc: 'Asks the Service of the rule with this path, on the same host and in the same namespace, instead of the host of `auth-url`.' }
@@ -398,6 +409,9 @@ validationTests:
   annotations-features:
     description: The guards of routes refuse and admit requests, and their other features take effect.
     buildsOn: ingress-routes
+    httpResources:
+      - url: 'https://issuer.test/.well-known/openid-configuration#issuer'
+        content: '{"issuer": "https://issuer.test", "authorization_endpoint": "https://issuer.test/a", "token_endpoint": "https://issuer.test/t"}'
     settings:
       listeners: { i80: { bind: ':80' } }
       ingress: { listeners: [i80] }
@@ -419,7 +433,7 @@ validationTests:
           endpoints: [{ addresses: [10.0.0.1] }]
       annotationSecrets:
         # The API key of ann is "open".
-        - { apiVersion: v1, kind: Secret, metadata: { name: clients, namespace: shop }, data: { keys: b3Blbjphbm4=, pubkey.pem: LS0tLS1CRUdJTiBQVUJMSUMgS0VZLS0tLS0KTUZrd0V3WUhLb1pJemowQ0FRWUlLb1pJemowREFRY0RRZ0FFV0dWMHpXQ093VC92aGhDS09RUzNSL3Q4WHE3aQo5TSt3QmJzdjFidEppb0dMVHBqU2tNUnR5djhsY1I3dkEwNnI5QVhSWVRETmZNdG9QYVZGSXBnbVFnPT0KLS0tLS1FTkQgUFVCTElDIEtFWS0tLS0tCg== } }
+        - { apiVersion: v1, kind: Secret, metadata: { name: clients, namespace: shop }, data: { client-id: c2hvcA==, client-secret: b3Blbg==, keys: b3Blbjphbm4=, pubkey.pem: LS0tLS1CRUdJTiBQVUJMSUMgS0VZLS0tLS0KTUZrd0V3WUhLb1pJemowQ0FRWUlLb1pJemowREFRY0RRZ0FFV0dWMHpXQ093VC92aGhDS09RUzNSL3Q4WHE3aQo5TSt3QmJzdjFidEppb0dMVHBqU2tNUnR5djhsY1I3dkEwNnI5QVhSWVRETmZNdG9QYVZGSXBnbVFnPT0KLS0tLS1FTkQgUFVCTElDIEtFWS0tLS0tCg== } }
         # The password of ann is "open".
         - { apiVersion: v1, kind: Secret, metadata: { name: users, namespace: shop }, data: { auth: YW5uOntTSEF9WDhmamkvL2dES1JxM1lrVVZHU2k2dmRaMWNJPQ== } }
         - { apiVersion: v1, kind: Secret, metadata: { name: authority, namespace: shop }, data: { ca.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJvekNDQVVpZ0F3SUJBZ0lVRW1tSEdYZ0tmczZoUm5uRllHT3B5Y0ZYNjRvd0NnWUlLb1pJemowRUF3SXcKRkRFU01CQUdBMVVFQXd3SmMyaHZjQzUwWlhOME1DQVhEVEkyTVRJeU5ESXdNall6TkZvWUR6azVOall4TVRJNQpNakF5TmpNMFdqQVVNUkl3RUFZRFZRUUREQWx6YUc5d0xuUmxjM1F3V1RBVEJnY3Foa2pPUFFJQkJnZ3Foa2pPClBRTUJCd05DQUFSbU5JZTBUVnBCb0s5V2Y4MDJ5WFQxM00vRXlnWWExcmhETVhzU2JsTWVpU25ZNnNFb2s4NFYKOFgvSjAzV0ZCNlZ3Wjd4Nk95VzJlV1FoK3RLQW5waFBvM1l3ZERBZEJnTlZIUTRFRmdRVURVZXROOG9QQjhHSQpGVkN6WDZ0akZ2R2t0TVl3SHdZRFZSMGpCQmd3Rm9BVURVZXROOG9QQjhHSUZWQ3pYNnRqRnZHa3RNWXdEd1lEClZSMFRBUUgvQkFVd0F3RUIvekFoQmdOVkhSRUVHakFZZ2dsemFHOXdMblJsYzNTQ0N5b3VjMmh2Y0M1MFpYTjAKTUFvR0NDcUdTTTQ5QkFNQ0Ewa0FNRVlDSVFDZ3FGWWU5L0hwSk1zZ0ZiS2pFVUo2cnVNaUszY0hkNjhnWGtGKwo0UG5Mc0FJaEFMeDBaN2FkRitVTXNOZy9rQnYyN1pManNWRW5ybFAyQ2NrQnVlM2FKc1NPCi0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K } }
@@ -438,6 +452,8 @@ validationTests:
             metadata: { name: key, namespace: shop, annotations: { haproxy-haptic.org/api-key-secret: 'clients' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: token.test, http: *web }] },
             metadata: { name: token, namespace: shop, annotations: { haproxy-haptic.org/jwt-secret: 'clients', haproxy-haptic.org/jwt-audience: 'app' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: login.test, http: *web }] },
+            metadata: { name: login, namespace: shop, annotations: { haproxy-haptic.org/oidc-secret: 'clients', haproxy-haptic.org/oidc-issuer: 'https://issuer.test' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: asked.test, http: *web }] },
             metadata: { name: asked, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://web.shop.svc/' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: unanswered.test, http: *web }] },
@@ -480,6 +496,8 @@ validationTests:
       - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJub25lIn0.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjo0MTAyNDQ0ODAwfQ. } }, expect: { served: false } }
       - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjoxfQ.lWf7nCicc_5J1YUNIwW-VIm40RGKhWROrrLwm5K3ksN4Rm9t1s1XnjmWq2-OkEKUWk9GpB6NyPSuEX41w8USqQ } }, expect: { served: false } }
       - { type: routes, request: { host: token.test, path: /, headers: { authorization: Bearer eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJodHRwczovL2xvZ2luLmV4YW1wbGUuY29tIiwiYXVkIjoiYXBwIiwic3ViIjoiYWRhIiwiZXhwIjo0MTAyNDQ0ODAwfQ.l-7tL6gjdouOsABZEN3L6DqXSrwrxlyOEig43UsnLDV1k43M0VVonLKibz90td949iUcUaSqUK6T5tSQnvvX_Q } }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: login.test, path: / }, expect: { served: false } }
+      - { type: routes, request: { host: login.test, path: /oauth2/callback }, expect: { served: false } }
       - { type: routes, request: { host: asked.test, path: / }, expect: { served: true }, needs: *features }
       - { type: routes, request: { host: unanswered.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: rate.test, path: / }, expect: { served: true }, needs: *features }

@@ -4,6 +4,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { startApplications, type Application, type KeyPair } from './applications.ts';
+import { standInIssuer } from './issuer.ts';
 import { endpointSlice, startOrigins } from './origins.ts';
 
 /** A configuration that changes nothing. */
@@ -13,6 +14,8 @@ export interface Playground {
   /** The folders of objects, and that of the configuration, for `haptic up`. */
   readonly resources: readonly string[];
   readonly config: string;
+  /** A host configuration that lets the controller fetch from the stand-in of an identity provider. */
+  readonly hostConfig: string;
   stop(): void;
 }
 
@@ -20,7 +23,11 @@ export interface Playground {
  * Starts the servers of the quickstart and the guides, and writes their objects to `generated`, since their ports differ at each start.
  * The user's files in `folder` stay.
  */
-export async function startPlayground(folder: string, generated: string): Promise<Playground> {
+export async function startPlayground(
+  folder: string,
+  generated: string,
+  issuerPort = 5556,
+): Promise<Playground> {
   const [objects, config] = [join(folder, 'objects'), join(folder, 'config')];
   for (const path of [objects, config]) await mkdir(path, { recursive: true });
   if ((await readdir(config)).length === 0) await writeFile(join(config, 'settings.yaml'), NO_SETTINGS);
@@ -33,10 +40,18 @@ export async function startPlayground(folder: string, generated: string): Promis
     await writeFile(join(generated, `${origin.service}.json`), endpointSlice(origin));
   const documents = guides.applications.flatMap(objectsOf).map((object) => JSON.stringify(object));
   await writeFile(join(generated, 'applications.yaml'), `${documents.join('\n---\n')}\n`);
+  // If the port is taken, only the guide to logins fails.
+  const issuer = standInIssuer(`http://127.0.0.1:${issuerPort}`).on('error', () => undefined);
+  issuer.listen(issuerPort, '127.0.0.1').unref();
+  const hostConfig = join(folder, 'haptic.config.json');
+  const options = { allowHosts: ['127.0.0.1'], allowAddresses: ['127.0.0.1'] };
+  await writeFile(hostConfig, JSON.stringify({ plugins: [{ use: '@haptic/http-store', options }] }));
   return {
     resources: [join(import.meta.dirname, 'resources'), generated, objects],
     config,
+    hostConfig,
     stop() {
+      issuer.close();
       quickstart.stop();
       guides.stop();
     },

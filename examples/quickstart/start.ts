@@ -17,6 +17,7 @@ async function start(): Promise<void> {
       `--haproxy=${haproxy}`,
       ...playground.resources.map((path) => `--resources=${path}`),
       `--config=${process.env['HAPTIC_CONFIG'] ?? playground.config}`,
+      `--host-config=${process.env['HAPTIC_HOST_CONFIG'] ?? playground.hostConfig}`,
       ...process.argv.slice(2),
     ]);
   } finally {

@@ -54,7 +54,7 @@ test('an invalid value is reported for every annotation, and closes the routes i
 test('the loss of an annotation that lets more clients in closes the routes', () => {
   const protections = (example: (typeof examples)[number]): number => {
     const { route = {}, tls, backend } = readExample(example).model;
-    const { allow, deny, basicAuth, externalAuth, limits, jwt, apiKey } = route;
+    const { allow, deny, basicAuth, externalAuth, limits, jwt, apiKey, oidc } = route;
     return [
       allow,
       deny,
@@ -63,6 +63,7 @@ test('the loss of an annotation that lets more clients in closes the routes', ()
       limits,
       jwt,
       apiKey,
+      oidc,
       tls?.clientCertificates,
       backend?.tls?.ca,
     ].filter(Boolean).length;

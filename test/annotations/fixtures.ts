@@ -94,7 +94,12 @@ export const named = {
   ],
   annotationSecrets: [
     secret('users', { auth: `# staff\r\njane:${HASH}\r\nbob::a:b\n` }),
-    secret('clients', { keys: `# partners\r\nopen:ann\r\nsha256=${'AB'.repeat(32)}\n`, 'pubkey.pem': cert }),
+    secret('clients', {
+      keys: `# partners\r\nopen:ann\r\nsha256=${'AB'.repeat(32)}\n`,
+      'pubkey.pem': cert,
+      'client-id': 'shop',
+      'client-secret': 'open\n',
+    }),
     secret('user-keys', { jane: `${HASH}\n` }),
     secret('pair', { 'ca.crt': cert, 'tls.crt': cert, 'tls.key': key }),
   ],

@@ -13,7 +13,7 @@ import { registerFeature } from '../../plugins/routing/src/features/registry.ts'
 import { forEachVersion } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { isSoak } from '../support/soak.ts';
-import { signingKey } from './issuer.ts';
+import { discovered, signingKey } from './issuer.ts';
 import { backend, echoPort, featureSite, route, siteOptions, type FeatureSite, type Seen } from './site.ts';
 
 // No request reaches `/admin` of the server past a guard. Each way around is tried with each registered guard.
@@ -47,6 +47,7 @@ const REFUSING: Readonly<Record<string, unknown>> = {
   basicAuth: { realm: 'staff', users: [{ name: 'jane', hash: '{PLAIN}secret' }] },
   apiKey: { keys: [{ sha256: 'a'.repeat(64) }] },
   jwt: { keys: signingKey('one').pem },
+  oidc: { issuer: 'https://login.test', clientId: 'shop', clientSecret: 'secret' },
   ofPlugin: 401,
 };
 
@@ -216,7 +217,12 @@ forEachVersion((haproxy) => {
     const listeners = [routes[0]!.listener, enforced.listener];
     const sources = [{ name: 'guards', routes: () => ({ routes, listeners, hostTls, warnings: [] }) }];
     const config = { controller: { budgets: { regexes: 2 } } };
-    site = await featureSite(haproxy, { ...options, sources, config });
+    site = await featureSite(haproxy, {
+      ...options,
+      sources,
+      config,
+      contents: new Map([discovered('https://login.test')]),
+    });
   });
 
   /** The targets for `/admin` that the server gets. */

@@ -37,3 +37,22 @@ export function signed(
 }
 
 export const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+
+/** A fetched discovery document, by the key under which a render asks for it. */
+export function discovered(issuer: string, members: object = {}): readonly [string, string] {
+  const endpoints = { authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token` };
+  return [
+    `${issuer}/.well-known/openid-configuration#issuer`,
+    JSON.stringify({ issuer, ...endpoints, ...members }),
+  ];
+}
+
+/** Annotations of HAPTIC by their short names. */
+export const own = (annotations: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(annotations).map(([name, text]) => [`haproxy-haptic.org/${name}`, text]));
+
+/** A host configuration's entry that allows fetches from the tests' own servers. */
+export const LOOPBACK_STORE = {
+  use: '@haptic/http-store',
+  options: { allowHosts: ['127.0.0.1'], allowAddresses: ['127.0.0.1'] },
+};

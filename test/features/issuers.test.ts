@@ -7,11 +7,9 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { backend, gateway, object, route, to } from '../support/gateway-objects.ts';
 import { asYaml, ingress, secret } from '../support/objects.ts';
-import { bearer, jwks, signed, signingKey, type SigningKey } from './issuer.ts';
+import { bearer, jwks, LOOPBACK_STORE, own, signed, signingKey, type SigningKey } from './issuer.ts';
 import { ask, echoPort, listening, type Question } from './site.ts';
 
-const own = (annotations: Readonly<Record<string, string>>) =>
-  Object.fromEntries(Object.entries(annotations).map(([name, text]) => [`haproxy-haptic.org/${name}`, text]));
 const app = (name: string, annotations = {}, paths: Record<string, string> = { '/': 'app' }) =>
   ingress(name, { paths, annotations: own(annotations) });
 
@@ -42,12 +40,7 @@ forEachVersion(({ binary, minor }) => {
     ];
     const write = (name: string, objects: readonly object[]) =>
       renameIntoPlace(dir, `${name}.yaml`, asYaml(objects));
-    const options = { allowHosts: ['127.0.0.1'], allowAddresses: ['127.0.0.1'] };
-    await renameIntoPlace(
-      host,
-      'host.yaml',
-      JSON.stringify({ plugins: [{ use: '@haptic/http-store', options }] }),
-    );
+    await renameIntoPlace(host, 'host.yaml', JSON.stringify({ plugins: [LOOPBACK_STORE] }));
     await renameIntoPlace(config, 'config.yaml', 'settings: { features: { issuerRefresh: 1s } }');
     const secrets = (key: SigningKey, lines: string) =>
       write('secrets', [secret('keys', { 'pubkey.pem': key.pem, keys: lines })]);

@@ -114,9 +114,10 @@ export async function featureSite(
   haproxy: Haproxy,
   options: SiteOptions,
   settings: object = {},
+  ofSsl: object = {},
 ): Promise<FeatureSite> {
   const tlsPort = await freePort();
-  const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${tlsPort}` } }, hsts: 'max-age=1' };
+  const ssl = { listeners: { 'i80-tls': { bind: `127.0.0.1:${tlsPort}` } }, hsts: 'max-age=1', ...ofSsl };
   const config = { ...options.config, settings: { trustedProxies: ['127.0.0.1'], ssl, ...settings } };
   const site = await startSite(haproxy, { ...options, config });
   return { ...site, ask: (name, question = {}) => ask(question.tls ? tlsPort : site.port, name, question) };
@@ -124,7 +125,15 @@ export async function featureSite(
 
 export function ask(port: number, name: string, { body, tls, ...question }: Question = {}): Promise<Answer> {
   const headers = { host: `${name}.test`, ...question.headers };
-  const options = { ...question, host: '127.0.0.1', port, headers, agent: false, rejectUnauthorized: false };
+  const options = {
+    ...question,
+    host: '127.0.0.1',
+    port,
+    headers,
+    agent: false,
+    rejectUnauthorized: false,
+    maxHeaderSize: 65_536,
+  };
   return new Promise((resolve, reject) => {
     const sent = (tls ? secureRequest : request)(options, (response) => {
       const answerOf = (body: string): Answer => {

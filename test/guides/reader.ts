@@ -16,7 +16,7 @@ import { asYaml, ingress } from '../support/objects.ts';
 import { patternOf, type Step } from './steps.ts';
 
 /** The ports on which HAProxy listens in the guides. The test takes free ones instead. */
-const PORTS = [8080, 8443, 10_443, 8405, 5557, 5433, 5300];
+const PORTS = [8080, 8443, 10_443, 8405, 5557, 5433, 5300, 5556];
 const SETTINGS = 'playground/config/settings.yaml';
 const POLL = { timeout: 60_000, interval: 200 };
 
@@ -45,12 +45,13 @@ export class Reader {
 
   static async start({ haproxy, kubectl, programs }: ReaderOptions): Promise<Reader> {
     const dir = await tempDir();
-    const playground = await startPlayground(join(dir, 'playground'), await tempDir());
-    onCleanup(() => playground.stop());
     const ports: Record<number, number> = { ...programs };
     for (const port of PORTS) ports[port] = await freePort();
+    const playground = await startPlayground(join(dir, 'playground'), await tempDir(), ports[5556]);
+    onCleanup(() => playground.stop());
     const args = [
       `--config=${playground.config}`,
+      `--host-config=${playground.hostConfig}`,
       `--https-port=${ports[8443]}`,
       `--agent-health=127.0.0.1:${ports[5557]}`,
     ];

@@ -30,6 +30,8 @@ export interface HaproxyPod {
   readonly tokenFile: string;
   readonly agent: Running;
   readonly haproxy: Running;
+  /** Starts another agent, after the former has ended. */
+  startAgent(): Promise<Running>;
 }
 
 export interface Controller extends Running {
@@ -147,16 +149,19 @@ export class Installation {
       await haproxy.ended;
     });
     const listen = `--listen=unix:${join(seen, 'run/api.sock')}`;
-    const agent = await this.#start(
-      ['agent', ...folders, listen, `--token-file=${tokenFile}`, '--reload-interval-min=0s'],
-      { launcher, haptic },
-    );
+    const args = ['agent', ...folders, listen, `--token-file=${tokenFile}`, '--reload-interval-min=0s'];
+    const agent = await this.#start(args, { launcher, haptic });
+    const startAgent = async (): Promise<Running> => {
+      const next = await this.#start(args, { launcher, haptic });
+      await untilServing(next, () => (next.stdout() + next.stderr()).includes('the agent runs'));
+      return next;
+    };
     await untilServing(
       haproxy,
       () => haproxy.stderr().includes('HAProxy serves') || haproxy.stdout().includes('HAProxy serves'),
     );
     await untilServing(agent, () => existsSync(socketPath));
-    return { name, port: this.port, socketPath, tokenFile, agent, haproxy };
+    return { name, port: this.port, socketPath, tokenFile, agent, haproxy, startAgent };
   }
 
   /** Sends a request to a pod. Returns the address of the origin that answered, or the status of an error. */

@@ -22,6 +22,8 @@ export interface SiteOptions {
   readonly moreLibraries?: readonly string[];
   /** Watched objects by watch. */
   readonly objects?: Fixtures;
+  /** Fetched texts by URL. */
+  readonly contents?: ReadonlyMap<string, string>;
   readonly sources?: readonly RouteSource[];
   readonly plugins?: RoutingPlugins | undefined;
   /** The operator's config: `settings`, `templateSnippets`, `tenancy`, … */
@@ -81,6 +83,7 @@ export async function siteRenderer(
     const input: RenderInput = {
       view: store.view(),
       config,
+      ...(options.contents && { contents: options.contents }),
       fleet: { haproxyVersion: target.version, paths },
     };
     return renderer.render(input, { signal: new AbortController().signal, caller: 'validate' });

@@ -11,9 +11,10 @@ import { rsaPair } from '../../test/routing/tls-secrets.ts';
 import { haproxyBinary } from '../haproxy/index.ts';
 import { middleOf, type BenchResult } from './bench.ts';
 import { startFloor } from './requests/floor.ts';
+import { guardComparisons } from './requests/guards.ts';
 import { startHaptic } from './requests/haptic.ts';
 import { startHandWritten, startNginx, startSameWork, startTraefik } from './requests/peers.ts';
-import { browserHeaders, shapes, type Proxy, type Shape } from './requests/shapes.ts';
+import { browserHeaders, shapes, type Proxy, type Setup, type Shape } from './requests/shapes.ts';
 import { wrk } from './requests/wrk.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 5);
@@ -47,18 +48,48 @@ function spent(pids: readonly number[]): number {
 }
 
 /** Microseconds of processor time for one request. */
-export async function cost(proxy: Proxy, { host, path, listener }: Shape): Promise<number> {
+export async function cost(
+  proxy: Proxy,
+  { host, path, listener, headers: own, script }: Shape,
+): Promise<number> {
   const [port, tls] = [proxy.ports[listener] ?? proxy.ports.http, listener === 'tls'];
-  const headers = { ...browserHeaders, host };
+  const headers = { ...browserHeaders, ...own, host };
   const isServed = async (): Promise<boolean> =>
     (await ask(port, '', { path, headers, tls }).catch(() => undefined))?.status === 200;
   await until(isServed, { what: `${host} is served`, deadlineMs: 60_000 });
-  const flags = Object.entries({ ...browserHeaders, Host: host }).map(([name, text]) => `-H${name}: ${text}`);
+  const flags = Object.entries({ ...browserHeaders, ...own, Host: host }).map(
+    ([name, text]) => `-H${name}: ${text}`,
+  );
   const pids = await proxy.pids();
   const before = spent(pids);
   const url = `${tls ? 'https://localhost' : 'http://127.0.0.1'}:${port}${path}`;
-  const { requests } = await wrk(url, ['-c32', ...flags]);
+  const { requests } = await wrk(url, ['-c32', ...flags, ...(script ? ['-s', script] : [])]);
   return (spent(pids) - before) / requests;
+}
+
+/** The rows of `requests guards`. A ratio is that to the base of its row. */
+async function guardCosts(setup: Setup): Promise<readonly BenchResult[]> {
+  const rows = (await guardComparisons(setup)).map((row) => ({
+    ...row,
+    own: [] as number[],
+    bases: [] as number[],
+  }));
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const { measured, base, own, bases } of rows) {
+      own.push(await cost(...measured));
+      bases.push(await cost(...base));
+    }
+  }
+  return rows.flatMap(({ name, own, bases }): BenchResult[] => [
+    {
+      name,
+      column: 'HAPTIC',
+      value: middleOf(own),
+      unit: 'µs',
+      ratio: middleOf(own.map((time, round) => time / bases[round]!)),
+    },
+    { name, column: 'base', value: middleOf(bases), unit: 'µs' },
+  ]);
 }
 
 /** The names that begin with one of the words, or all if there are none. */
@@ -84,6 +115,7 @@ export async function run(
       sites: Array.from({ length: count }, (_, index) => `site${index}.test`),
       certificate: await rsaPair('localhost', ['localhost']),
     };
+    if (words.includes('guards')) return await guardCosts(setup);
     const running: [string, Proxy][] = [];
     for (const [column, start] of chosen(proxies, words)) running.push([column, await start(setup)]);
     const cells = chosen<Shape>(shapes, words).flatMap(([name, shape]) =>

@@ -33,11 +33,19 @@ export class ContentMissing extends Error {
   override readonly name = 'ContentMissing';
 }
 
+/** Where requests for URLs may go: the options of the plugin `http-store`. */
+export interface FetchRules {
+  readonly allowHosts: readonly string[];
+  readonly allowAddresses: readonly string[];
+}
+
 /**
  * Fetches contents, the bodies of the URLs that templates read. At most one plugin provides it. The core accepts a
  * content only after all validators have passed a render of the live objects with it.
  */
 export interface ContentSource {
+  /** They also hold for the requests of agents to the issuers of logins. Without them, agents send none. */
+  readonly rules?: FetchRules | undefined;
   /** The validated URL bodies, which renders may read. Returns the same map until another body is accepted. */
   accepted(): Contents;
   /** Newly fetched URL bodies that await validation. Excludes refused ones. */

@@ -12,3 +12,6 @@ export {
   type CredentialsListener,
   type FollowedOptions,
 } from './followed-credentials.ts';
+export { AddressRules, parseCidr } from './outgoing/addresses.ts';
+export { HostRules, isHostPattern } from './outgoing/hosts.ts';
+export { guardedLookup, type Lookup } from './outgoing/lookup.ts';

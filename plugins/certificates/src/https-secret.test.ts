@@ -13,6 +13,12 @@ test('after six hours the oldest ticket key gives way to a new one, and the cert
   expect(next).not.toHaveProperty(['tls.crt']);
 });
 
+test('the keys of logins move on after a week', async () => {
+  expect(await httpsChanges(first, NOW + 167 * HOUR)).not.toHaveProperty('logins');
+  const { logins = '' } = await httpsChanges(first, NOW + 168 * HOUR);
+  expect(logins.split('\n').slice(0, 2)).toEqual(first['logins']!.split('\n').slice(1, 3));
+});
+
 test.each([
   [{ tickets: 'garbage' }, ['tickets', 'rotated']],
   [{ rotated: '' }, ['tickets', 'rotated']],

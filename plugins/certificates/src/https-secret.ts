@@ -6,16 +6,21 @@ import { certificatesIn, type Texts } from './side-certificate.ts';
 
 const HOUR = 3_600_000;
 const CERTIFICATE_LIFE = 10 * 365 * 24 * HOUR;
-const ROTATION = 6 * HOUR;
 const INTERVAL_MS = 30_000;
 
-/** Number of TLS ticket keys. HAProxy encrypts with the second, so all pods know a key one rotation before any uses it. */
+/** Number of keys of each kind. The second is in use, so all pods know a key one rotation before any uses it. */
 const KEYS = 3;
-const KEY_BYTES = 80;
+const TICKETS = { field: 'tickets', changed: 'rotated', bytes: 80, every: 6 * HOUR };
+/** The period is the longest lifetime of a login's session, so that no rotation ends one. */
+const LOGINS = { field: 'logins', changed: 'logins-rotated', bytes: 32, every: 7 * 24 * HOUR };
 
-/** The pending updates to the Secret that all HAProxy pods share: the default certificate and the session ticket keys. */
+/** The pending updates to the Secret that all HAProxy pods share: the default certificate, and the keys of session tickets and logins. */
 export async function httpsChanges(texts: Texts, now: number): Promise<Texts> {
-  return { ...(await certificateChanges(texts, now)), ...ticketChanges(texts, now) };
+  return {
+    ...(await certificateChanges(texts, now)),
+    ...keyChanges(texts, now, TICKETS),
+    ...keyChanges(texts, now, LOGINS),
+  };
 }
 
 async function certificateChanges(texts: Texts, now: number): Promise<Texts> {
@@ -29,12 +34,12 @@ async function certificateChanges(texts: Texts, now: number): Promise<Texts> {
   return { 'tls.crt': cert, 'tls.key': key };
 }
 
-function ticketChanges({ tickets = '', rotated = '' }: Texts, now: number): Texts {
-  const keys = tickets.split('\n').filter((key) => Buffer.from(key, 'base64').length === KEY_BYTES);
-  if (keys.length === KEYS && Math.abs(now - Date.parse(rotated)) < ROTATION) return {};
+function keyChanges(texts: Texts, now: number, { field, changed, bytes, every }: typeof TICKETS): Texts {
+  const keys = (texts[field] ?? '').split('\n').filter((key) => Buffer.from(key, 'base64').length === bytes);
+  if (keys.length === KEYS && Math.abs(now - Date.parse(texts[changed] ?? '')) < every) return {};
   const next = keys.slice(1 - KEYS);
-  while (next.length < KEYS) next.push(randomBytes(KEY_BYTES).toString('base64'));
-  return { tickets: `${next.join('\n')}\n`, rotated: new Date(now).toISOString() };
+  while (next.length < KEYS) next.push(randomBytes(bytes).toString('base64'));
+  return { [field]: `${next.join('\n')}\n`, [changed]: new Date(now).toISOString() };
 }
 
 /** Keeps the Secret `<name>-https` up to date. HAProxy also serves without it, so a failure is only logged. */

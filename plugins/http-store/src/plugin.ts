@@ -9,6 +9,7 @@ import {
   type ContentReader,
   type TemplateGlobal,
 } from '@haptic/core/contract';
+import { isHostPattern, parseCidr } from '@haptic/tls';
 import { z } from 'zod';
 import { HttpContents } from './contents/http-contents.ts';
 import { KeptContents } from './contents/kept-contents.ts';
@@ -17,8 +18,6 @@ import { Fetcher } from './network/fetcher.ts';
 import type { Random } from './contents/refresher.ts';
 import { parseFetchOptions } from './fetch-options.ts';
 import { parseUrl, redacted } from './network/url.ts';
-import { parseCidr } from './network/addresses.ts';
-import { isHostPattern } from './network/hosts.ts';
 
 /** Name resolution and random numbers, which tests replace. */
 export interface World {
@@ -38,7 +37,7 @@ export function httpStore({ lookup, random }: World): PluginDefinition<typeof op
     ): Promise<void> {
       const kept = new KeptContents(tryUse(STATE_STORE), log, clock);
       const fetcher = new Fetcher({ ...rules, userAgent: 'haptic', lookup });
-      const contents = new HttpContents({ fetcher, kept, clock, log, meter, random });
+      const contents = new HttpContents({ fetcher, rules, kept, clock, log, meter, random });
       onDispose(() => contents.close());
       use(TEMPLATE_NAMES).global(httpGlobal(maxUrls));
       provide(CONTENT_SOURCE, contents);

@@ -1,4 +1,10 @@
-import { definePlugin, OBJECT_CHECKS, PluginError, TEMPLATE_NAMES } from '@haptic/core/contract';
+import {
+  CONTENT_SOURCE,
+  definePlugin,
+  OBJECT_CHECKS,
+  PluginError,
+  TEMPLATE_NAMES,
+} from '@haptic/core/contract';
 import { z } from 'zod';
 import { keptStandIns } from './certificates/kept-stand-ins.ts';
 import { LAST_GOOD_CERTIFICATES } from './certificates/last-good.ts';
@@ -36,6 +42,7 @@ export { backendFeaturesProblem, backendFeaturesSchema } from './features/backen
 export { defineFeature, type FeatureDefinition, type GuardKind } from './features/definition.ts';
 export { fieldsFromSecret } from './features/from-secret.ts';
 export { keyHeaderOf } from './features/shipped/api-key/index.ts';
+export { loginPath } from './features/shipped/oidc/index.ts';
 export { guardsOf, mayGuard, protects, type Guard } from './features/guards.ts';
 export { isKnownHash } from './features/passwords.ts';
 export { describeFeatures, explainFeatures } from './features/describe.ts';
@@ -131,6 +138,7 @@ export default definePlugin({
     for (const check of objectChecks) checks?.add(check);
     const standIns = keptStandIns(context);
     context.provide(LAST_GOOD_CERTIFICATES, standIns.lastGood);
-    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations, standIns));
+    const fetchRules = () => context.tryUse(CONTENT_SOURCE)?.rules;
+    context.use(TEMPLATE_NAMES).global(routingGlobal(sources, compilations, standIns, fetchRules));
   },
 });

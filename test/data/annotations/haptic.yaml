@@ -42,3 +42,20 @@
         header: X-Key
 - given: { api-key-secret: clients, api-key-query: key }
   model: { route: { apiKey: { query: key } } }
+- given:
+    oidc-issuer: https://login.test
+    oidc-secret: clients
+    oidc-scopes: groups
+    oidc-allowed-groups: admins
+    oidc-groups-claim: roles
+    oidc-required-claims: email_verified=true
+    oidc-forward-claims: email:X-Mail
+    oidc-lifetime: 1h
+    oidc-path: /app/oauth2
+  model:
+    route:
+      oidc:
+        clientId: shop
+        clientSecret: open
+        secret: shop/clients
+        claims: [{ name: roles, values: [admins] }, { name: email_verified, values: ['true'] }]

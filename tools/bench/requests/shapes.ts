@@ -5,6 +5,9 @@ export interface Shape {
   readonly path: string;
   /** Which of HAPTIC's listeners takes the request. Other proxies have only `http` and `tls`. */
   readonly listener: 'http' | 'tls' | 'dialect' | 'gateway';
+  readonly headers?: Readonly<Record<string, string>>;
+  /** A script for wrk that varies the requests. */
+  readonly script?: string;
 }
 
 export const shapes = {

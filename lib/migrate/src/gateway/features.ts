@@ -52,6 +52,7 @@ const OF_ROUTES: Special<Features> = {
     return true;
   },
   jwt: namingSecret('jwt', 'jwt-secret'),
+  oidc: namingSecret('oidc', 'oidc-secret'),
   apiKey: namingSecret('apiKey', 'api-key-secret'),
 };
 

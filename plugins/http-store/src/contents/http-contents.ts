@@ -1,5 +1,5 @@
 import { unlessAborted } from '@haptic/core/tools';
-import type { ContentRequest, Contents, ContentSource } from '@haptic/core/contract';
+import type { ContentRequest, Contents, ContentSource, FetchRules } from '@haptic/core/contract';
 import { howSchema } from '../fetch-options.ts';
 import { verdictTotal, Refresher, type RefresherOptions } from './refresher.ts';
 import { redacted } from '../network/url.ts';
@@ -12,6 +12,7 @@ const LONGEST_REASON = 200;
 
 export interface HttpContentsOptions extends RefresherOptions {
   readonly kept: KeptContents;
+  readonly rules?: FetchRules;
 }
 
 /** The texts that templates fetch, by URL. Only URLs of the current configuration are fetched. */
@@ -26,6 +27,10 @@ export class HttpContents implements ContentSource {
 
   constructor(options: HttpContentsOptions) {
     this.#options = options;
+  }
+
+  get rules(): FetchRules | undefined {
+    return this.#options.rules;
   }
 
   accepted(): Contents {

@@ -1,9 +1,8 @@
 import { TimeLimit } from '@haptic/core/tools';
 import { Agent, request, type Dispatcher } from 'undici';
-import { AddressRules } from './addresses.ts';
+import { AddressRules, HostRules } from '@haptic/tls';
 import { guardedConnector, type Lookup } from './connector.ts';
 import { FetchFailure, forbidden } from './failure.ts';
-import { HostRules } from './hosts.ts';
 import { parseUrl, redacted } from './url.ts';
 
 /** The ETag and Last-Modified values for conditional requests, with the URL that they belong to. */

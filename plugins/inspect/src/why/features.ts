@@ -3,6 +3,7 @@ import {
   describeFeatures,
   forwardedPath,
   keyHeaderOf,
+  loginPath,
   type Features,
   type Route,
   type Target,
@@ -57,13 +58,18 @@ export function earlyAnswer(
 /** The response to a request without credentials. Passwords, keys and tokens are never checked, which would allow guessing them. */
 export function missingPassword(
   trace: Trace,
-  { basicAuth, satisfy, apiKey, jwt }: Features,
+  { basicAuth, satisfy, apiKey, jwt, oidc }: Features,
 ): Ending | undefined {
   const lacks = (header: string | undefined) => header && trace.header(header.toLowerCase()) === undefined;
   if (basicAuth && lacks('authorization') && satisfy !== 'any')
     return answer(401, 'the route needs a password');
   if (apiKey && lacks(keyHeaderOf(apiKey))) return answer(401, 'the route needs an API key');
   if (jwt && lacks(jwt.header ?? 'authorization')) return answer(401, 'the route needs a token');
+  if (oidc && lacks('cookie') && !trace.path.startsWith(`${loginPath(oidc)}/`))
+    return answer(
+      trace.header('accept')?.includes('text/html') ? 302 : 401,
+      'the route needs a session; browsers are sent to sign in',
+    );
   return undefined;
 }
 

@@ -35,6 +35,16 @@ templateSnippets:
       {% endsection %}
       {% endif %}
 
+  section-features-login:
+    internal: true
+    template: |
+      {# Always there, so that the first login needs no reload. Lua asks it about requests without a session. #}
+      {% section "backend _login" %}
+      backend _login from base
+          http-reuse never
+        server agent unix@{{ haproxy.paths.socketDir | word }}/plugin-login.sock maxconn 256
+      {% endsection %}
+
 files:
   features-identity.lua:
     internal: true
@@ -43,3 +53,4 @@ files:
       {# lua identity.lua #}
       {# lua jwt/step.lua #}
       {# lua api-key/step.lua #}
+      {# lua oidc/step.lua #}

@@ -25,6 +25,15 @@ const WATCH = 'certificates';
 /** Name of a separate watch for `settings.ssl.sharedSecret`, for installations that may not list their own Secrets. */
 const SHARED_WATCH = 'sharedsecret';
 
+const sharedWatch = ({ watches }: GlobalInput['view']): string =>
+  watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH;
+
+/** The Secret of `settings.ssl.sharedSecret`, if there is one. */
+export function sharedSecretOf({ view, settings }: GlobalInput): KubeObject | undefined {
+  const name = view.watches.includes(WATCH) ? tlsSettings(settings).sharedSecret : undefined;
+  return name && view.watch(sharedWatch(view)).get(name.namespace, name.name);
+}
+
 /** The members of the template global `routing` for TLS. */
 export interface Tls {
   readonly certificates: readonly ServedCertificate[];
@@ -124,7 +133,7 @@ export class TlsResolver {
     if (!view.watches.includes(WATCH)) return NOTHING;
     const options = this.#settings(settings);
     this.#claims.set(claims);
-    const sharedSecrets = () => view.watch(view.watches.includes(SHARED_WATCH) ? SHARED_WATCH : WATCH);
+    const sharedSecrets = () => view.watch(sharedWatch(view));
     if (!options.isOn) {
       // The listeners of Gateways have tickets, too.
       const { ticketKeys } =

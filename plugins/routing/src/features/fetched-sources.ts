@@ -32,7 +32,7 @@ export function usesOf<Value>(
   return uses;
 }
 
-type Reader<Result> = (fetch: Fetch) => Result | Problem;
+type Reader<Value, Result> = (value: Value, fetch: Fetch) => Result | Problem;
 
 const namespaceOf = ({ route }: Use<unknown>): string => route.route.origin.object.namespace;
 
@@ -40,13 +40,13 @@ const namespaceOf = ({ route }: Use<unknown>): string => route.route.origin.obje
 export class FetchedSources<Value, Result extends object> {
   readonly warnings: List<RouteWarning>;
   readonly #wanted: List<Use<Value>>;
-  readonly #readerOf: (value: Value) => Reader<Result>;
+  readonly #readerOf: () => Reader<Value, Result>;
   readonly #problems = new ListInput<Problem & { readonly id: string }>();
   #known: readonly (Problem & { readonly id: string })[] = NONE;
-  #readers = new Map<string, Reader<Result>>();
+  #readers = new Map<string, Reader<Value, Result>>();
 
   /** @param readerOf The reader of a source lives as long as routes use it, so it can remember what it has parsed. */
-  constructor(uses: List<Use<Value>>, readerOf: (value: Value) => Reader<Result>) {
+  constructor(uses: List<Use<Value>>, readerOf: () => Reader<Value, Result>) {
     this.#readerOf = readerOf;
     this.#wanted = uses
       .unique((use) => `${namespaceOf(use)} ${use.id}`)
@@ -64,17 +64,16 @@ export class FetchedSources<Value, Result extends object> {
   /** Each render must call it, since only the URLs that a render asks for are kept up to date. */
   read(fetch: Fetch): readonly Result[] {
     const wanted = this.#wanted.toArray();
-    const [counts, readers] = [new Map<string, number>(), new Map<string, Reader<Result>>()];
+    const [counts, readers] = [new Map<string, number>(), new Map<string, Reader<Value, Result>>()];
     for (const use of wanted) {
       const count = (counts.get(namespaceOf(use)) ?? 0) + 1;
       counts.set(namespaceOf(use), count);
-      if (count <= MOST_OF_NAMESPACE)
-        readers.set(use.id, this.#readers.get(use.id) ?? this.#readerOf(use.value));
+      if (count <= MOST_OF_NAMESPACE) readers.set(use.id, this.#readers.get(use.id) ?? this.#readerOf());
     }
     this.#readers = readers;
     const [results, problems] = [[] as Result[], [] as (Problem & { readonly id: string })[]];
-    for (const id of new Set(wanted.map((use) => use.id))) {
-      const result = readers.get(id)?.(fetch) ?? {
+    for (const [id, value] of new Map(wanted.map((use) => [use.id, use.value]))) {
+      const result = readers.get(id)?.(value, fetch) ?? {
         problem: `its namespace has more than ${MOST_OF_NAMESPACE} issuers`,
       };
       if ('problem' in result) problems.push({ id, problem: result.problem });

@@ -29,3 +29,15 @@ export interface ApiKey {
   readonly consumerHeader?: string;
   readonly forward?: boolean;
 }
+
+export interface Oidc extends ClaimRules {
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly clientSecret: string;
+  /** `namespace/name` of the Secret with the client. Logins with different ones accept no cookie of each other. */
+  readonly secret?: string;
+  readonly scopes?: readonly string[];
+  readonly lifetime?: number;
+  /** The start of the paths `callback` and `sign_out`. */
+  readonly path?: string;
+}

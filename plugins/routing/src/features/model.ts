@@ -1,5 +1,5 @@
 import type { BackendRef } from '../model/backend-ref.ts';
-import type { ApiKey, Jwt } from './identity-model.ts';
+import type { ApiKey, Jwt, Oidc } from './identity-model.ts';
 import type { Text } from './text.ts';
 
 export type * from './identity-model.ts';
@@ -52,6 +52,7 @@ export interface Features {
   readonly satisfy?: 'all' | 'any';
   readonly apiKey?: ApiKey;
   readonly jwt?: Jwt;
+  readonly oidc?: Oidc;
   /**
    * Sets X-Real-IP, X-Request-ID, X-Forwarded-Host, -Port and -Scheme, moves the client's X-Forwarded-For to
    * X-Original-Forwarded-For, and removes Proxy and headers whose names have more than letters, digits and `-`.

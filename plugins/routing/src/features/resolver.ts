@@ -13,6 +13,7 @@ import {
   isSupportedBy,
   positiveDuration,
   Refused,
+  type FetchRules,
   type GlobalInput,
   type JsonObject,
   type KubeObject,
@@ -40,6 +41,8 @@ import { registeredFeatures } from './registry.ts';
 import { credentialEntries, mayHaveCredentials, type CredentialEntries } from './route-entries.ts';
 import { apiKeyEntries } from './shipped/api-key/entries.ts';
 import { KeySets } from './shipped/jwt/key-sets.ts';
+import { Logins } from './shipped/oidc/logins.ts';
+import { masterKeys } from './shipped/oidc/master-keys.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
 
 /** `routing.features` in templates. */
@@ -164,6 +167,7 @@ export class FeatureResolver {
     .concat(this.#calledRoutes)
     .filter(({ features }) => features?.protects === true);
   readonly #keySets = new KeySets(this.#identifying);
+  readonly #logins = new Logins(this.#identifying);
   readonly #programs = this.#routes
     .concat(this.#calledRoutes)
     .flatMap(({ features }) => features?.compiled ?? NONE)
@@ -173,7 +177,11 @@ export class FeatureResolver {
     .flatMap((one) => one?.program.entries ?? NONE)
     .concat(this.#called.map(entryOfCall), this.#keySets.entries);
   readonly #calledByKey = this.#called.groupBy(({ key }) => key);
-  readonly #users = this.#entriesOf('users').concat(this.#ofHashes, apiKeyEntries(this.#identifying));
+  readonly #users = this.#entriesOf('users').concat(
+    this.#ofHashes,
+    apiKeyEntries(this.#identifying),
+    this.#logins.entries,
+  );
   readonly #hashes = this.#entries
     .flatMap(({ userlist }) => userlist)
     .groupBy(({ objects }) => objects[0]?.namespace)
@@ -197,9 +205,15 @@ export class FeatureResolver {
     .when(() => !this.#permissions.value)
     .concat(this.#demanding.filter(mayWarn).when(() => !!this.#permissions.value))
     .flatMap((route) => warningsOf(route, this.#permissions.value, this.#services, this.#calledByKey))
-    .concat(this.#hashWarnings, this.#keySets.fetched.warnings)
+    .concat(this.#hashWarnings, this.#keySets.fetched.warnings, this.#logins.fetched.warnings)
     .concat(this.#routes.when(() => this.#lacksRules.value).flatMap(notIncludedWarning));
   #features: RoutingFeatures | undefined;
+
+  readonly #fetchRules: () => FetchRules | undefined;
+
+  constructor(fetchRules: () => FetchRules | undefined = () => undefined) {
+    this.#fetchRules = fetchRules;
+  }
 
   callPolicy(input: GlobalInput): CallPolicy | undefined {
     return this.#optionsFor(input).callPolicy;
@@ -229,7 +243,9 @@ export class FeatureResolver {
     this.#ofHashes.set(hashes.entries);
     this.#hashWarnings.set(hashes.warnings);
     const addsTokenKeys = isSupportedBy(input.fleet.haproxyVersion, 'jwt.add');
-    this.#keySets.update(fetcher(input.contents, issuerRefresh), addsTokenKeys);
+    const fetch = fetcher(input.contents, issuerRefresh);
+    this.#keySets.update(fetch, addsTokenKeys);
+    this.#logins.update(fetch, () => ({ keys: masterKeys(input), rules: this.#fetchRules() }));
     const features = {
       programs: this.#programs.toArray(),
       users: this.#users.toArray(),

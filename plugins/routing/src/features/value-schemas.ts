@@ -23,6 +23,8 @@ export const line = z
   .string()
   .max(8192)
   .regex(/^[^\x00-\x08\x0a-\x1f\x7f\p{Cs}]*$/u, 'expected no control characters');
+/** A scope of OAuth. */
+export const scope = z.string().regex(/^[!#-[\]-~]{1,256}$/, 'expected a scope without blanks and quotes');
 export const page = z
   .string()
   .max(12_000)

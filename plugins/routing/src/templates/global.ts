@@ -1,4 +1,4 @@
-import type { TemplateGlobal } from '@haptic/core/contract';
+import type { FetchRules, TemplateGlobal } from '@haptic/core/contract';
 import { perStore } from '@haptic/collections';
 import { standIns } from '../certificates/tls-resolver.ts';
 import { Compilations } from '../compilations.ts';
@@ -10,8 +10,9 @@ export function routingGlobal(
   sources: ReadonlyMap<string, RouteSource>,
   compilations = new Compilations(),
   certificates = standIns(() => undefined),
+  fetchRules: () => FetchRules | undefined = () => undefined,
 ): TemplateGlobal {
-  const builderOf = perStore(() => new RoutingBuilder(compilations, certificates));
+  const builderOf = perStore(() => new RoutingBuilder(compilations, certificates, fetchRules));
   return {
     name: 'routing',
     doc: 'The routes of all sources, compiled to map entries and backends.',

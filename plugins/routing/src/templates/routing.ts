@@ -1,4 +1,4 @@
-import { Refused, type GlobalInput } from '@haptic/core/contract';
+import { Refused, type FetchRules, type GlobalInput } from '@haptic/core/contract';
 import { joined, lastResult, listCopier, ListInput, NONE, orEqual } from '@haptic/collections';
 import { BackendResolver, type RoutedBackend } from '../backends/backends.ts';
 import { HostGuard } from '../certificates/host-guard.ts';
@@ -55,7 +55,7 @@ export class RoutingBuilder {
   readonly #compiler = new RouteCompiler();
   readonly #backends = new BackendResolver();
   readonly #passthrough = new BackendResolver();
-  readonly #features = new FeatureResolver();
+  readonly #features: FeatureResolver;
   readonly #tenancy = lastResult((setting: unknown) => tenancySchema.parse(setting).hosts);
   readonly #fastFeatures = new FastFeatures();
   readonly #fastTier = lastResult(fastTier);
@@ -69,7 +69,8 @@ export class RoutingBuilder {
   readonly #withCopies = listCopier();
   #fallback: DefaultBackend | undefined;
 
-  constructor(compilations: Compilations, standIns: StandIns) {
+  constructor(compilations: Compilations, standIns: StandIns, fetchRules: () => FetchRules | undefined) {
+    this.#features = new FeatureResolver(fetchRules);
     this.#compilations = compilations;
     this.#tls = new TlsResolver(standIns);
   }

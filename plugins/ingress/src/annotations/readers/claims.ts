@@ -21,5 +21,6 @@ export const claimReaders: Readonly<Record<string, Reader>> = {
       const colon = item.lastIndexOf(':');
       return { claim: item.slice(0, colon).trim(), header: item.slice(colon + 1).trim() };
     }),
+  'oidc-groups': groups('oidc-groups-claim'),
   'jwt-groups': groups('jwt-groups-claim'),
 };

@@ -74,6 +74,7 @@ export const objectReaders: Readonly<Record<string, Reader>> = {
     return Object.fromEntries(data);
   },
   'token-keys': secretOf('jwt'),
+  'oidc-client': secretOf('oidc'),
   'api-keys': secretOf('apiKey'),
   authorities: ({ text }, { context }) => authorities(context.named('Secret', text)),
   'server-authorities'({ text }, { context }): BackendTls {

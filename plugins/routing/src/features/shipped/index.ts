@@ -26,6 +26,7 @@ import { limitsFeature } from './limits/index.ts';
 import { locationRewriteFeature } from './location-rewrite/index.ts';
 import { maxBodyFeature } from './max-body/index.ts';
 import { mirrorsFeature } from './mirrors/index.ts';
+import { oidcFeature } from './oidc/index.ts';
 import { plainBackendFeature } from './plain-backend/index.ts';
 import { plainOnlyFeature } from './plain-only/index.ts';
 import { proxyHeadersFeature } from './proxy-headers/index.ts';
@@ -69,6 +70,7 @@ export const shippedFeatures: readonly FeatureDefinition[] = [
   satisfyFeature,
   apiKeyFeature,
   jwtFeature,
+  oidcFeature,
   proxyHeadersFeature,
   rewritesFeature,
   requestHeadersFeature,

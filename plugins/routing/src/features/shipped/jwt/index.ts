@@ -5,7 +5,7 @@ import { claimHeaders, claimRules, encodedClaims, shownClaims } from '../../clai
 import { defineFeature } from '../../definition.ts';
 import { fetchedUrl } from '../../discovery.ts';
 import type { Jwt } from '../../model.ts';
-import { line, list, milliseconds, token, without } from '../../value-schemas.ts';
+import { line, list, milliseconds, scope, token, without } from '../../value-schemas.ts';
 import { shown, some } from '../../wording.ts';
 import { ALGORITHMS, readKeys } from './keys.ts';
 
@@ -23,9 +23,7 @@ const schema = z
       .min(1)
       .describe('The claim `aud` has one of these; `*` is any. Default: tokens must not have the claim.'),
     algorithms: list(z.enum(ALGORITHMS)).min(1).describe('Default: all that fit the key.'),
-    scopes: list(
-      z.string().regex(/^[!#-[\]-~]{1,256}$/, 'expected a scope without blanks and quotes'),
-    ).describe('The claim `scope` or `scp` has all of these.'),
+    scopes: list(scope).describe('The claim `scope` or `scp` has all of these.'),
     leeway: milliseconds.describe('How far clocks may differ. Default: `30s`.'),
     header: token.describe('The header with the token. Default: Authorization, after `Bearer`.'),
     ...claimRules,

@@ -29,7 +29,7 @@ export class KeySets {
     const uses = routes.flatMap((route) => usesOf(route, ({ jwt }) => jwt, keySetId));
     this.fetched = new FetchedSources(
       uses.filter(({ value }) => value.keys === undefined),
-      (jwt) => this.#reader(jwt),
+      () => this.#reader(),
     );
     const sets = uses
       .filter(({ value }) => value.keys !== undefined)
@@ -50,13 +50,13 @@ export class KeySets {
     this.#fromUrls.set(this.fetched.read(fetch));
   }
 
-  #reader(jwt: Jwt): (fetch: Fetch) => KeySet | Problem {
+  #reader(): (jwt: Jwt, fetch: Fetch) => KeySet | Problem {
     const [parse, locate] = [lastResult(keySet), lastResult(endpointOf)];
     const discover = (issuer: string, fetch: Fetch): string | Problem => {
       const document = fetch(discoveryUrl(issuer), 'issuer');
       return typeof document === 'string' ? locate(issuer, document, 'jwks_uri') : document;
     };
-    return (fetch) => {
+    return (jwt, fetch) => {
       const url = jwt.jwksUrl ?? discover(jwt.issuer!, fetch);
       const text = typeof url === 'string' ? fetch(url, 'keys') : url;
       return typeof text === 'string' ? parse(keySetId(jwt), text, this.#asCertificates.value) : text;

@@ -1,0 +1,142 @@
+import type { Log } from '@haptic/core/contract';
+import * as client from 'openid-client';
+import type { Session } from './cookies.ts';
+import { guardedFetch } from './guarded-fetch.ts';
+import type { Login } from './question.ts';
+
+/** Two requests fit into the time that HAProxy waits by default. */
+const TIMEOUT_SECONDS = 4;
+/** A session with a refresh token is renewed when its access token ends, within these limits. Seconds. */
+const [SOONEST, USUAL, LATEST] = [2, 300, 3600];
+/** Claims about the ID token itself. */
+const OF_TOKEN = new Set(['aud', 'azp', 'exp', 'iat', 'nbf', 'jti', 'nonce', 'at_hash', 'c_hash', 's_hash']);
+
+/** What a sign-in must remember between its start and the callback. */
+export interface Attempt {
+  readonly state: string;
+  readonly nonce: string;
+  readonly verifier: string;
+  readonly callback: string;
+}
+
+type Tokens = client.TokenEndpointResponse & client.TokenEndpointResponseHelpers;
+
+export const nowInSeconds = (): number => Math.floor(Date.now() / 1000);
+
+/** The requests of one login to its issuer. */
+export class Issuer {
+  readonly #login: Login;
+  readonly #log: Log;
+  readonly #config: client.Configuration;
+
+  constructor(login: Login, log: Log) {
+    this.#login = login;
+    this.#log = log;
+    const server = login.server as client.ServerMetadata;
+    this.#config = new client.Configuration(server, login.clientId, undefined, authentication(login, server));
+    this.#config.timeout = TIMEOUT_SECONDS;
+    this.#config[client.customFetch] = guardedFetch(login);
+    // For an issuer in the cluster. The operator has allowed its host.
+    if (server.issuer.startsWith('http:')) client.allowInsecureRequests(this.#config);
+  }
+
+  async start(callback: string): Promise<{ readonly attempt: Attempt; readonly location: string }> {
+    const [state, nonce, verifier] = [
+      client.randomState(),
+      client.randomNonce(),
+      client.randomPKCECodeVerifier(),
+    ];
+    const { scope } = this.#login;
+    const url = client.buildAuthorizationUrl(this.#config, {
+      redirect_uri: callback,
+      scope,
+      state,
+      nonce,
+      code_challenge: await client.calculatePKCECodeChallenge(verifier),
+      code_challenge_method: 'S256',
+    });
+    return { attempt: { state, nonce, verifier, callback }, location: url.href };
+  }
+
+  async finish({ state, nonce, verifier, callback }: Attempt, query: URLSearchParams): Promise<Session> {
+    const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier };
+    const tokens = await client.authorizationCodeGrant(
+      this.#config,
+      new URL(`${callback}?${query.toString()}`),
+      checks,
+    );
+    return await this.#session(tokens, { since: nowInSeconds(), claims: { sub: tokens.claims()!.sub } });
+  }
+
+  /** Undefined if the issuer has ended the session. */
+  async refresh(session: Session): Promise<Session | undefined> {
+    try {
+      const tokens = await client.refreshTokenGrant(this.#config, session.refreshToken!);
+      const { sub = session.claims['sub'] } = tokens.claims() ?? {};
+      return sub === session.claims['sub'] ? await this.#session(tokens, session) : undefined;
+    } catch (error) {
+      if (error instanceof client.ResponseBodyError && error.status === 400) return undefined;
+      throw error;
+    }
+  }
+
+  async revoke(refreshToken: string): Promise<void> {
+    if (this.#login.server['revocation_endpoint']) await client.tokenRevocation(this.#config, refreshToken);
+  }
+
+  signOutUrl(): string | undefined {
+    return this.#login.server['end_session_endpoint']
+      ? client.buildEndSessionUrl(this.#config).href
+      : undefined;
+  }
+
+  async #session(tokens: Tokens, before: Omit<Session, 'until'>): Promise<Session> {
+    const [ofToken, ofUser] = [tokens.claims(), await this.#userInfo(tokens, String(before.claims['sub']))];
+    // New claims replace all former ones, so that a user loses a group that the issuer no longer names.
+    const all = Object.entries((ofToken ?? ofUser) ? { ...ofUser, ...ofToken } : before.claims);
+    const refreshToken = tokens.refresh_token ?? before.refreshToken;
+    const renewal =
+      nowInSeconds() + Math.min(Math.max(Math.floor(tokens.expires_in ?? USUAL), SOONEST), LATEST);
+    return {
+      since: before.since,
+      until: Math.min(before.since + this.#login.lifetime, refreshToken ? renewal : Infinity),
+      claims: Object.fromEntries(all.filter(([name]) => !OF_TOKEN.has(name))),
+      refreshToken,
+    };
+  }
+
+  /** Some issuers tell groups only here, and others refuse the request. Rules for the missing claims then refuse the user. */
+  async #userInfo(tokens: Tokens, subject: string): Promise<object | undefined> {
+    const { issuer, userinfo_endpoint: endpoint } = this.#login.server;
+    if (!endpoint) return undefined;
+    try {
+      return await client.fetchUserInfo(this.#config, tokens.access_token, subject);
+    } catch (error) {
+      this.#log.warn({ issuer, why: reasonOf(error) }, 'a session has only the claims of the ID token');
+      return undefined;
+    }
+  }
+}
+
+function authentication({ clientId, clientSecret }: Login, server: client.ServerMetadata): client.ClientAuth {
+  if (server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') === false)
+    return client.ClientSecretPost(clientSecret);
+  // The library also escapes `-`, `_` and `.`, which not all issuers undo.
+  const pair = [clientId, clientSecret].map(encodeURIComponent).join(':');
+  return (_server, _client, _body, headers) => headers.set('authorization', `Basic ${btoa(pair)}`);
+}
+
+/** The code by which the issuer has refused, such as `access_denied`. */
+export function refusalOf(error: unknown): string | undefined {
+  const isRefusal =
+    error instanceof client.AuthorizationResponseError || error instanceof client.ResponseBodyError;
+  return isRefusal ? error.error.replaceAll(/\W/g, '').slice(0, 64) : undefined;
+}
+
+/** For the log. The errors of the library also hold tokens. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return 'unknown';
+  const cause =
+    error.cause instanceof Error && !(error.cause instanceof SyntaxError) ? reasonOf(error.cause) : undefined;
+  return [error.message.slice(0, 300), refusalOf(error), cause].filter(Boolean).join(': ');
+}

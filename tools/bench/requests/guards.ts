@@ -1,0 +1,100 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { standInIssuer } from '../../../examples/quickstart/issuer.ts';
+import { pidsOf, up } from '../../../test/e2e/haptic-process.ts';
+import { LOOPBACK_STORE, own, signed, signingKey } from '../../../test/features/issuer.ts';
+import { CLIENT, Visitor } from '../../../test/features/provider.ts';
+import { freePort } from '../../../test/haproxy/free-port.ts';
+import { tempDir } from '../../../test/haproxy/temp-dir.ts';
+import { until } from '../../../test/haproxy/until.ts';
+import { backend } from '../../../test/support/gateway-objects.ts';
+import { asYaml, ingress, secret } from '../../../test/support/objects.ts';
+import { startHandWritten } from './peers.ts';
+import { browserHeaders, type Proxy, type Setup, type Shape } from './shapes.ts';
+
+/** More tokens than all threads of HAProxy remember. */
+const TOKENS = 8000;
+
+export interface Comparison {
+  readonly name: string;
+  readonly measured: readonly [Proxy, Shape];
+  readonly base: readonly [Proxy, Shape];
+}
+
+/** Tokens beside hand-written rules that only verify the signature, and sessions and API keys beside a plain route of the same HAProxy. */
+export async function guardComparisons(setup: Setup): Promise<readonly Comparison[]> {
+  const { haproxy, origin, sites } = setup;
+  const [dir, files, key] = [await tempDir(), await tempDir(), signingKey('one', 'RS256')];
+  const issuerPort = await freePort();
+  const issuer = `http://127.0.0.1:${issuerPort}`;
+  standInIssuer(issuer).listen(issuerPort, '127.0.0.1').unref();
+  const guarded = (name: string, annotations: Record<string, string>) =>
+    ingress(name, { service: 'web', annotations: own(annotations) });
+  const objects = [
+    ...backend('web', origin),
+    ...sites.map((host) => ingress(host, { host, service: 'web' })),
+    secret('all', { ...CLIENT, 'pubkey.pem': key.pem, keys: 'open:ann' }),
+    guarded('token', {
+      'jwt-secret': 'all',
+      'jwt-issuer': issuer,
+      'jwt-audience': 'shop',
+      'jwt-forward-claims': 'sub:X-User',
+    }),
+    guarded('key', { 'api-key-secret': 'all' }),
+    guarded('login', { 'oidc-secret': 'all', 'oidc-issuer': issuer, 'oidc-forward-claims': 'sub:X-User' }),
+  ];
+  await writeFile(join(dir, 'all.yaml'), asYaml(objects));
+  await writeFile(join(files, 'host.json'), JSON.stringify({ plugins: [LOOPBACK_STORE] }));
+  await writeFile(join(files, 'key.pem'), key.pem);
+  const run = await up({ haproxy, resources: [dir], args: [`--host-config=${files}/host.json`] });
+  const pids = async () => [
+    ...new Set([...(await pidsOf(run, `${haproxy} -`)), ...(await pidsOf(run, ' agent '))]),
+  ];
+  const haptic: Proxy = { ports: { http: run.port, tls: 0 }, pids };
+  const frontend = `http-request deny if !{ http_auth_bearer,jwt_verify(RS256,${files}/key.pem) -m int 1 }`;
+  const bare = await startHandWritten(setup, { frontend });
+
+  const [visitor, app] = [new Visitor(), `http://login.test:${run.port}`];
+  await until(async () => (await visitor.open(app, 'ada')).status === 200, {
+    what: 'a login',
+    deadlineMs: 60_000,
+  });
+  const claims = (index: number) => ({
+    iss: issuer,
+    aud: 'shop',
+    sub: `user-${index}`,
+    scope: 'read write',
+    groups: ['a', 'b'],
+  });
+  const tokens = await Promise.all(Array.from({ length: TOKENS }, (_, index) => signed(key, claims(index))));
+  const script = join(files, 'tokens.lua');
+  await writeFile(
+    script,
+    `local tokens, at = { "${tokens.join('", "')}" }, 0
+function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " .. tokens[at]; return wrk.format() end`,
+  );
+
+  const shape = (host: string, more: Partial<Shape> = {}): Shape => ({
+    host: `${host}.test`,
+    path: '/a/b',
+    listener: 'http',
+    ...more,
+  });
+  const known = shape('token', { headers: { Authorization: `Bearer ${tokens[0]}` } });
+  const session = shape('login', { headers: { Cookie: `${browserHeaders.Cookie}; ${visitor.cookie(app)}` } });
+  const plain = [haptic, shape('site7')] as const;
+  return [
+    { name: 'a known token, RS256', measured: [haptic, known], base: [bare, known] },
+    {
+      name: 'a new token each time',
+      measured: [haptic, { ...known, script }],
+      base: [bare, { ...known, script }],
+    },
+    { name: 'a session', measured: [haptic, session], base: plain },
+    {
+      name: 'an API key',
+      measured: [haptic, shape('key', { headers: { 'X-API-Key': 'open' } })],
+      base: plain,
+    },
+  ];
+}
