@@ -25,17 +25,29 @@ local function is_for_access(kind)
   return kind and (kind == "at+jwt" or not kind:find("+", 1, true))
 end
 
+-- HAProxy 3.4 does not wait for its lock of certificates, which another thread or a runtime command may hold, and calls the key unknown.
+local LOCKED, MOST_WAITS = -5, 200
+
+local function verifies(txn, token, algorithm, file)
+  -- With a file's name in place of a variable, the converter would try to load the file.
+  txn:set_var("txn.jwt_algorithm", algorithm)
+  txn:set_var("txn.jwt_key", file)
+  local verify = F.starts(file, "files/") and txn.c.jwt_verify or txn.c.jwt_verify_cert
+  for wait = 1, MOST_WAITS do
+    local verdict = verify(txn.c, token, "txn.jwt_algorithm", "txn.jwt_key") or 0
+    if verdict > LOCKED then return verdict == 1 end
+    core.msleep(wait // 10 + 1)
+  end
+  error("HAProxy cannot read the key of a token")
+end
+
 -- A key counts only with the algorithms that the controller has listed for it. With "none" or HS256, HAProxy would accept a token
 -- that anybody can make.
 local function is_signed(txn, token, header, keys)
   local kid, attempts = header.kid and F.escape(header.kid), 0
   for id, algorithms, file in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
     if (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true) then
-      -- With a file's name in place of a variable, the converter would try to load the file.
-      txn:set_var("txn.jwt_algorithm", header.alg)
-      txn:set_var("txn.jwt_key", file)
-      local verify = F.starts(file, "files/") and txn.c.jwt_verify or txn.c.jwt_verify_cert
-      if verify(txn.c, token, "txn.jwt_algorithm", "txn.jwt_key") == 1 then return true end
+      if verifies(txn, token, header.alg, file) then return true end
       attempts = attempts + 1
       if attempts == MOST_ATTEMPTS then return false end
     end
