@@ -41,7 +41,7 @@ export async function startOrigin(binary: string): Promise<number> {
 }
 
 /** The microseconds that all threads of these processes have run. */
-function spent(pids: readonly number[]): number {
+export function spent(pids: readonly number[]): number {
   const threads = pids.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`));
   const times = threads.map((thread) => Number.parseInt(readFileSync(`/proc/${thread}/schedstat`, 'utf8')));
   return times.reduce((sum, time) => sum + time, 0) / 1000;

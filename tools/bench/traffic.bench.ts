@@ -6,7 +6,7 @@ import { ingress } from '../../test/support/objects.ts';
 import { app, countedSite, type CountedSite } from '../../test/traffic/counted-site.ts';
 import { haproxyBinary } from '../haproxy/index.ts';
 import { middleOf, type BenchResult } from './bench.ts';
-import { cost, startOrigin } from './requests.bench.ts';
+import { cost, spent, startOrigin } from './requests.bench.ts';
 import { shapes } from './requests/shapes.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 7);
@@ -44,8 +44,11 @@ export async function run([count = 3_000]: readonly number[] = []): Promise<read
         { ...shapes.plain, host: hosts[7]! },
       );
     };
+    const agentBefore = spent([agent]);
     const rounds: (readonly [number, number])[] = [];
     for (let round = 0; round < ROUNDS; round++) rounds.push([await costOf(off), await costOf(on)]);
+
+    const agentUs = (spent([agent]) - agentBefore) / (await on.scrape()).sum('haptic_route_requests_total');
 
     for (const host of hosts) await request(on.port, { host });
     const scrapes = [];
@@ -68,6 +71,7 @@ export async function run([count = 3_000]: readonly number[] = []): Promise<read
         unit: 'µs',
         ratio: middleOf(rounds.map(([without, counting]) => counting / without)),
       },
+      { name: 'of this in the agent', value: agentUs, unit: 'µs' },
       { name: `lost of ${counted + lost} records`, value: lost, unit: '' },
       {
         name: `scrape of ${series.all.length} series`,

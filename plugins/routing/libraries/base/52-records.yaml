@@ -94,10 +94,10 @@ files:
     reloadOnChange: false
     template: |
       {{ json({
-        metrics: routing.records.isOn && settings.traffic.metrics,
-        maxRoutes: number(text(settings.traffic.maxRoutes)),
-        nginxMetrics: settings.traffic.nginxMetrics,
-        nginxClass: settings.traffic.nginxClass,
+        metrics: routing.records.isOn && routing.records.traffic.metrics,
+        maxRoutes: routing.records.traffic.maxRoutes,
+        nginxMetrics: routing.records.traffic.nginxMetrics,
+        nginxClass: routing.records.traffic.nginxClass,
         tracing: routing.records.traces,
         logsPlan: (routing.logFormat?.format ?? "").includes("proc.plan")
       }) }}

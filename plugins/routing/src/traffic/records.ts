@@ -1,11 +1,15 @@
 import { z } from 'zod';
-import { didYouMean, isOverridden, Refused, type JsonObject, type MergedConfig } from '@haptic/core/contract';
+import { didYouMean, isJsonObject, isOverridden, Refused, type Json, type JsonObject, type MergedConfig } from '@haptic/core/contract';
 import { compareVersions } from '@haptic/core/tools';
+import { isIncluded } from '../templates/replaced-snippets.ts';
 
 /** `routing.records` in templates: how HAProxy tells the agent of each request. */
 export interface Records {
   readonly isOn: boolean;
   readonly traces: boolean;
+  readonly continuesTraces: boolean;
+  /** `settings.traffic` */
+  readonly traffic: z.infer<z.ZodObject<typeof traffic>>;
   /** The millionths of requests that start a trace. */
   readonly share: string;
   /** How the record gets a format: as the frontend's own, or beside another log by a profile or, before HAProxy 3.1, as structured data. */
@@ -23,27 +27,29 @@ const number = (schema: z.ZodNumber) =>
 
 const traffic = {
   metrics: z.boolean().default(false),
-  nginxMetrics: z.boolean().optional(),
-  nginxClass: z.string().optional(),
-  maxRoutes: number(z.number().int().min(1)).optional(),
+  maxRoutes: number(z.number().int().min(1)).default(1),
+  nginxMetrics: z.boolean().default(false),
+  nginxClass: z.string().default(''),
 };
 const tracing = {
   enabled: z.boolean().default(false),
   percent: number(z.number().min(0).max(100)).default(100),
-  continueTraces: z.boolean().optional(),
+  continueTraces: z.boolean().default(true),
 };
 
-function read<Shape extends z.ZodRawShape>(name: string, shape: Shape, setting: unknown = {}) {
-  const parsed = z.strictObject(shape).safeParse(setting);
-  if (parsed.success) return parsed.data;
-  throw new Refused(
-    parsed.error.issues.map((issue) => ({
-      where: ['settings', name, ...issue.path].join('.'),
-      message:
-        issue.message +
-        (issue.code === 'unrecognized_keys' ? didYouMean(issue.keys[0]!, Object.keys(shape)) : ''),
-    })),
-  );
+/** Operators may have had a setting of this name for their own snippets, so only keys that look like a mistake are refused. */
+function read<Shape extends z.ZodRawShape>(name: string, shape: Shape, setting: Json | undefined) {
+  const given = isJsonObject(setting) ? setting : {};
+  const parsed = z.object(shape).safeParse(given);
+  const problems = [
+    ...(parsed.error?.issues ?? []).map(({ path, message }) => ({ key: path.join('.'), message })),
+    ...Object.keys(given).flatMap((key) => {
+      const hint = Object.hasOwn(shape, key) ? '' : didYouMean(key, Object.keys(shape));
+      return hint === '' ? [] : { key, message: `there is no such setting${hint}` };
+    }),
+  ];
+  if (parsed.success && problems.length === 0) return parsed.data;
+  throw new Refused(problems.map(({ key, message }) => ({ where: `settings.${name}.${key}`, message })));
 }
 
 export function millionths(percent: number): string {
@@ -66,8 +72,8 @@ const WITHOUT_DEBUG = /\s(?:local\d|daemon|user)\s+(?:emerg|alert|crit|err|warni
 
 /** The operator's logs must stay as they are, so their text decides where the record finds its place. @throws Refused */
 export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVersion: string): Records {
-  const { metrics } = read('traffic', traffic, settings['traffic']);
-  const { enabled: traces, percent } = read('tracing', tracing, settings['tracing']);
+  const counted = read('traffic', traffic, settings['traffic']);
+  const { enabled: traces, percent, continueTraces } = read('tracing', tracing, settings['tracing']);
   const own = Object.entries({ ...config.templateSnippets, haproxyConfig: config.haproxyConfig })
     .filter(([name, { internal }]) => isOverridden(config, name) || !(internal || OF_ACCESS_LOG.has(name)))
     .map(([name, { template }]) => ({ name, template }));
@@ -78,9 +84,10 @@ export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVer
   const isAlone =
     !settings['accessLog'] &&
     !own.some(({ template }) => FORMAT.test(template) || OTHER_LOGGING.test(template));
-  const format = isAlone ? 'own' : compareVersions(haproxyVersion, '3.1') >= 0 ? 'profile' : 'data';
+  const hasProfiles = compareVersions(haproxyVersion, '3.1') >= 0 && isIncluded(config, 'section-\\*');
+  const format = isAlone ? 'own' : hasProfiles ? 'profile' : 'data';
   const usesStructuredData = own.some(({ template }) => /\b(?:rfc5424|log-format-sd)\b/.test(template));
-  const isOn = (metrics || traces) && !(format === 'data' && usesStructuredData);
+  const isOn = (counted.metrics || traces) && !(format === 'data' && usesStructuredData);
   const loggers = [
     ...own.map(({ template }) => template),
     config.templateSnippets['global']?.template ?? '',
@@ -88,6 +95,8 @@ export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVer
   return Object.freeze({
     isOn,
     traces: isOn && traces,
+    continuesTraces: continueTraces,
+    traffic: counted,
     share: millionths(percent),
     format,
     hasFormat: {
