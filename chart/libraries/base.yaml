@@ -684,7 +684,7 @@ templateSnippets:
       {% entry "trace-shares", "default", routing.records.share %}
       {% entries "trace-shares", routing.traceShares %}
           # --- traces
-          {% if settings.tracing.continueTraces %}
+          {% if routing.records.continuesTraces %}
           acl trace-context req.fhdr(traceparent) -m reg ^(?!ff)(?!00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-|$)
           http-request set-var(txn.trace_parent) req.fhdr(traceparent) if trace-context { req.fhdr_cnt(traceparent) eq 1 }
           {% endif %}
@@ -1350,10 +1350,10 @@ files:
     reloadOnChange: false
     template: |
       {{ json({
-        metrics: routing.records.isOn && settings.traffic.metrics,
-        maxRoutes: number(text(settings.traffic.maxRoutes)),
-        nginxMetrics: settings.traffic.nginxMetrics,
-        nginxClass: settings.traffic.nginxClass,
+        metrics: routing.records.isOn && routing.records.traffic.metrics,
+        maxRoutes: routing.records.traffic.maxRoutes,
+        nginxMetrics: routing.records.traffic.nginxMetrics,
+        nginxClass: routing.records.traffic.nginxClass,
         tracing: routing.records.traces,
         logsPlan: (routing.logFormat?.format ?? "").includes("proc.plan")
       }) }}

@@ -4,7 +4,6 @@ import { countsAddUp } from './mixed-load.ts';
 
 forEachVersion(({ binary }) => {
   test('counted and lost requests add up to those sent, and only a stopped agent loses any', async () => {
-    // The threads of a HAProxy that waits for a core may give up a record.
-    await countsAddUp(binary, 2_000, 2, {}, { 'global-threads': { template: 'nbthread 1\n' } });
+    await countsAddUp(binary, 2_000, 2);
   });
 }, versionsOfOwnLogic);

@@ -11,6 +11,8 @@ import { app, countedSite, type CountedSite, type Series } from './counted-site.
 
 const REQUESTS = 'haptic_route_requests_total';
 const LOST = 'haptic_route_records_lost_total';
+/** With several threads on busy cores, HAProxy drops a few records. They count as lost. */
+const templateSnippets = { 'global-threads': { template: 'nbthread 1\n' } };
 const CLIENTS = 8;
 /** Names of Ingresses, and a host without one. */
 const TARGETS = ['plain', 'changing', 'plain', 'empty', 'denied', 'rewritten', 'unknown', 'plain', 'timed'];
@@ -107,7 +109,6 @@ export async function countsAddUp(
   requests: number,
   turns: number,
   settings: object = {},
-  templateSnippets: object = {},
 ): Promise<void> {
   const pod = await listen(
     createServer(({ url = '' }, response) => {

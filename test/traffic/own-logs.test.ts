@@ -12,13 +12,16 @@ const snippets = (texts: Record<string, string>) =>
 
 async function rendered(config: object): Promise<string> {
   const target = { listeners: { i80: { bind: ':80' } }, version: '3.4.0', dir: await tempDir() };
-  return String((await render({ config }, target)).files.read('haproxy.cfg'));
+  return Buffer.from((await render({ config }, target)).files.read('haproxy.cfg')).toString();
 }
 
 forNewestAnd('3.0', (haproxy) => {
   test("the operator's log keeps its format, and a HAProxy without the supervisor writes no record", async () => {
     const own = 'log stdout format raw local0\nlog-format "mine %ST"';
-    const site = await startSite(haproxy, { objects, config: { templateSnippets: snippets({ 'frontend-bind-own': own }) } });
+    const site = await startSite(haproxy, {
+      objects,
+      config: { templateSnippets: snippets({ 'frontend-bind-own': own }) },
+    });
     await request(site.port, { host: 'web.test' });
     await until(() => site.haproxy.output().includes('mine 200\n'));
     expect(site.haproxy.output()).not.toMatch(/~@1|logger/);
@@ -29,14 +32,21 @@ test.each([
   ['log 127.0.0.1:514 local0', 'silent'],
   ['log 127.0.0.1:514 local0 info', 'debug'],
 ])('with "%s", requests outside the access log have the level %s', async (line, level) => {
-  const text = await rendered({ settings: { accessLog: true, accessLogPercent: 1 }, templateSnippets: snippets({ 'global-log': line }) });
+  const text = await rendered({
+    settings: { accessLog: true, accessLogPercent: 1 },
+    templateSnippets: snippets({ 'global-log': line }),
+  });
   expect(new Set(text.match(/(?<=set-log-level )\w+/g))).toEqual(new Set([level]));
 });
 
 test("an operator's own settings of these names go on loading, and mistakes are named", async () => {
-  expect(await rendered({ settings: { traffic: 'mine', tracing: { collector: 'mine' } } })).not.toContain('fd@3');
+  expect(await rendered({ settings: { traffic: 'mine', tracing: { collector: 'mine' } } })).not.toContain(
+    'fd@3',
+  );
   await expect(rendered({ settings: { tracing: { percnt: 1 } } })).rejects.toThrow('did you mean "percent"');
-  await expect(rendered({ settings: { traffic: { maxRoutes: 0 } } })).rejects.toThrow('settings.traffic.maxRoutes');
+  await expect(rendered({ settings: { traffic: { maxRoutes: 0 } } })).rejects.toThrow(
+    'settings.traffic.maxRoutes',
+  );
   const fields = { accessLog: 'json', accessLogFields: ['useragent'] };
   await expect(rendered({ settings: fields })).rejects.toThrow('did you mean "user_agent"');
 });

@@ -3,8 +3,8 @@ import type { Scrape, TrafficService } from '../services.ts';
 import { asOpenMetrics } from '../traffic/exposition.ts';
 
 export const OPEN_METRICS = 'application/openmetrics-text';
-/** Below the size from which the agent's malloc maps each buffer. */
-const CHUNK_LENGTH = 24_000;
+/** About a millisecond of work. */
+const CHUNK_LENGTH = 100_000;
 
 /** All metrics, in chunks. The series by route may take many megabytes, and records must be read meanwhile. */
 export async function* scrapeText(

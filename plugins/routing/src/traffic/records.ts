@@ -1,5 +1,13 @@
 import { z } from 'zod';
-import { didYouMean, isJsonObject, isOverridden, Refused, type Json, type JsonObject, type MergedConfig } from '@haptic/core/contract';
+import {
+  didYouMean,
+  isJsonObject,
+  isOverridden,
+  Refused,
+  type Json,
+  type JsonObject,
+  type MergedConfig,
+} from '@haptic/core/contract';
 import { compareVersions } from '@haptic/core/tools';
 import { isIncluded } from '../templates/replaced-snippets.ts';
 
