@@ -22,7 +22,7 @@ const edges: Readonly<Record<string, readonly string[]>> = {
   'plugins/gateway': ['@haptic/kube', '@haptic/routing', '@haptic/publish'],
   'plugins/http-store': ['@haptic/tls'],
   'plugins/ingress': ['@haptic/routing'],
-  'plugins/inspect': ['@haptic/routing'],
+  'plugins/inspect': ['@haptic/routing', '@haptic/agent/protocol'],
   'plugins/kube-connection': ['@haptic/kube'],
   'plugins/source-crd': ['@haptic/kube'],
   'plugins/leader': ['@haptic/kube'],

@@ -18,6 +18,7 @@ const commands: Readonly<Record<string, (terminal: Terminal) => Promise<Command>
   why: async (terminal) => (await import('./commands/inspect.ts')).whyCommand(terminal),
   explain: async (terminal) => (await import('./commands/inspect.ts')).explainCommand(terminal),
   doctor: async (terminal) => (await import('./commands/inspect.ts')).doctorCommand(terminal),
+  top: async (terminal) => (await import('./commands/top.ts')).topCommand(terminal),
   diff: async (terminal) => (await import('./commands/diff.ts')).diffCommand(terminal),
   page: async (terminal) => (await import('./commands/page.ts')).pageCommand(terminal),
   preflight: async (terminal) => (await import('./commands/preflight.ts')).preflightCommand(terminal),

@@ -46,6 +46,7 @@ const commands = [
   'why',
   'explain',
   'doctor',
+  'top',
   'diff',
   'page',
   'preflight',

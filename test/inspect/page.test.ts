@@ -6,12 +6,14 @@ import { up, type Up } from '../e2e/haptic-process.ts';
 import { documents, endpoints, ingress, service } from '../support/yaml-objects.ts';
 import { answer } from '../e2e/site.ts';
 import { freePort } from '../haproxy/free-port.ts';
+import { until } from '../haproxy/until.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { isSoak } from '../support/soak.ts';
 import { REFUSED, shop } from './shop.ts';
 
 const VIEWS = [
   '',
+  'route?q=Ingress default/app app.example/*',
   'problems',
   'changes',
   'certificates',
@@ -68,17 +70,45 @@ forEachVersion(
           times.push(Math.round(performance.now() - start));
         }
         console.log(`the page opens in ${times.join(', ')} ms`);
-        expect(await page.locator('.card').last().innerText()).toContain('0 requests');
+        expect(await page.locator('tbody tr').count()).toBe(50);
+        expect(await page.locator('.states').innerText()).toContain(
+          `${(HOSTS + 6).toLocaleString('en')}\ngood`,
+        );
+      });
+
+      test('sorts and filters all routes, not only those of one page', async () => {
+        await using page = await browser.newPage();
+        const first = page.locator('tbody tr').first();
+        await page.goto(url);
+        expect(await first.innerText()).toContain('broken');
+        await page.getByRole('link', { name: 'Route', exact: true }).click();
+        await page.locator('[aria-sort=ascending]').getByText('Route').click();
+        await first.getByText(/^z9/).first().waitFor();
+        await page.getByRole('searchbox').fill('SHOP.example missing');
+        await page.getByText(/^\s*1 of [\d,]+ routes/).waitFor();
+        expect(await first.innerText()).toContain('there is no Service "ap"');
+        await page.reload();
+        await page.getByRole('link', { name: 'shop.example/typo*' }).click();
+        await page.getByText('Next: create the Service').waitFor();
+        await page.goto(url);
+        await page.getByRole('link', { name: 'warned' }).click();
+        await page.waitForURL(/state=warned/);
+        expect(await page.locator('tbody tr').allInnerTexts()).toEqual([
+          expect.stringMatching(/secure\.example[^]*3 days/),
+        ]);
       });
 
       test('works by keyboard and without JavaScript', async () => {
-        await Promise.all([answer(run.port), answer(run.port)]);
+        await answer(run.port);
         await using page = await browser.newPage({ javaScriptEnabled: false });
+        await until(async () => (await (await fetch(url)).text()).includes(': 1 request'));
         await page.goto(url.slice(0, -1));
-        expect(await page.locator('.card').first().innerText()).toMatch(
-          /app\.example\s+\/\*[^]*default\/app:80\s+up app-\d+[^]*2 requests/,
+        await page.getByRole('link', { name: 'Requests/s' }).press('Enter');
+        await page.waitForURL(/sort=requests/);
+        expect(await page.locator('tbody tr').first().innerText()).toMatch(
+          /app\.example\/\*[^]*default\/app:80\s+1 of 1 pod up[^]*0 %/,
         );
-        await page.getByRole('link', { name: 'Next' }).press('Enter');
+        await page.getByRole('link', { name: 'Next', exact: true }).press('Enter');
         await page.getByText('Page 2 of').waitFor();
         // The link to the content and five views come before the box.
         for (let stop = 0; stop < 7; stop += 1) await page.keyboard.press('Tab');

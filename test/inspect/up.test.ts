@@ -184,7 +184,11 @@ forEachVersion(({ binary }) => {
     const reasons = problems.map(({ reason }) => reason);
     expect(reasons.slice(0, 3)).toEqual(['FileInvalid', 'Quarantined', 'ServersDown']);
     expect(reasons.slice(3, 6).sort()).toEqual(['ClassMissing', 'NoEndpoints', 'ServiceMissing']);
-    expect(problems.slice(6)).toMatchObject([{ severity: 'warning', reason: 'CertificateExpiring' }]);
+    expect(problems.slice(6)).toMatchObject([
+      { severity: 'error', reason: 'CertificateNotForHost', routes: ['web.gate.test/*'] },
+      { severity: 'warning', reason: 'CertificateExpiring', routeCount: 3 },
+      { severity: 'warning', reason: 'CertificateNotForHost', routes: ['*.gate.test/*'] },
+    ]);
     expect(problems[2]!.subject).toContain('Service default/dead');
   });
 
@@ -224,6 +228,8 @@ forEachVersion(({ binary }) => {
       'pods',
       'why?q=https://secure.example',
       'why?q=staff.example',
+      'route?q=Ingress default/staff staff.example/*',
+      'route?q=Ingress default/secure secure.example/*',
       'explain?q=map:ann',
       'explain?q=map:S',
       'explain?q=tokens:S',

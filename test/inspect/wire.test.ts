@@ -87,6 +87,8 @@ async function serve(
       isLeader: true,
       pods: [],
       changes: [],
+      edits: [],
+      traffic: () => Promise.resolve(undefined),
       health: () => host.health(),
       read: async (query, signal) => [{ pod: 'one', ...(await readWorker(workerSocket, query, signal)) }],
     },

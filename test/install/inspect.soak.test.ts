@@ -107,7 +107,7 @@ onNodes(`questions to an installation with ${SITES} Ingresses`, (cluster) => {
     const url = await openPage(cluster());
     const page = await (await startBrowser()).newPage({ viewport: { width: 400, height: 800 } });
     expect.soft(await timed('page', () => page.goto(url))).toBeLessThan(SLOWEST_MS);
-    expect(await page.innerText('main')).toContain('3,001 hosts');
+    expect(await page.innerText('main')).toMatch(/3,001\s+good/);
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 });

@@ -70,5 +70,5 @@ export async function inspectInstallation(
     .soft(diff.stdout + diff.stderr)
     .toContain('no route changes\n\nHAProxy 3.4: reload, because section "defaults" is changed');
   expect.soft(diff.exitCode).toBe(1);
-  expect(await (await fetch(await openPage(cluster))).text()).toContain(`<h2>${host}</h2>`);
+  expect(await (await fetch(await openPage(cluster))).text()).toContain(`>${host}/*</a`);
 }

@@ -24,7 +24,8 @@ export function addInstallationFlags(command: Command): Command {
     .addOption(shared.context());
 }
 
-export function addTargetFlags(command: Command, ofFolders: Option = shared.resources()): Command {
+/** The flags of a command that needs a running controller. */
+export function addControllerFlags(command: Command): Command {
   command
     .addOption(withShort('-o', shared.output()))
     .addOption(
@@ -38,14 +39,19 @@ export function addTargetFlags(command: Command, ofFolders: Option = shared.reso
     .addOption(
       new Option('--controller <url>', 'the URL of its page (default: it is found)').env('HAPTIC_CONTROLLER'),
     )
+    .optionsGroup('Options:')
+    .hook('preAction', checkOneTarget);
+}
+
+export function addTargetFlags(command: Command, ofFolders: Option = shared.resources()): Command {
+  return addControllerFlags(command)
     .optionsGroup('Of folders:')
     .addOption(ofFolders)
     .addOption(shared.config())
     .addOption(shared.annotations())
     .addOption(shared.hostConfig())
     .addOption(shared.haproxy())
-    .optionsGroup('Options:')
-    .hook('preAction', checkOneTarget);
+    .optionsGroup('Options:');
 }
 
 /** Refuses flags that select more than one target, since one would be ignored. Environment variables are exempt. */

@@ -10,7 +10,7 @@ import {
 } from '@haptic/inspect/client';
 import type { Style, Terminal } from '../terminal.ts';
 
-type Lines = readonly string[];
+export type Lines = readonly string[];
 
 /** Prints an answer as JSON, or as text with escaped control characters. */
 export function print<Answer>(
@@ -30,7 +30,7 @@ export function print<Answer>(
 /** Maximum column width. Longer cells overflow instead of widening the column. */
 const WIDEST = 60;
 
-function columns(rows: readonly Lines[]): Lines {
+export function columns(rows: readonly Lines[]): Lines {
   const width = (cell: string): number => stripVTControlCharacters(cell).length;
   const widths = (rows[0] ?? []).map((_, at) =>
     rows.reduce((most, row) => Math.max(most, Math.min(WIDEST, width(row[at]!))), 0),
@@ -44,7 +44,7 @@ function columns(rows: readonly Lines[]): Lines {
 }
 
 const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
-const paragraphs = (...parts: readonly Lines[]): Lines =>
+export const paragraphs = (...parts: readonly Lines[]): Lines =>
   parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : ['', ...part]));
 
 export function routeLines({ routes }: Answers['routes'], style: Style): Lines {
@@ -125,10 +125,13 @@ export function explanationLines({ lines, more }: Answers['explain'], style: Sty
 
 const TONES = { error: 'bad', warning: 'warn', note: 'quiet' } as const;
 
-function diagnosisLines({ severity, reason, subject, message, next }: Diagnosis, style: Style): Lines {
+export function diagnosisLines(diagnosis: Diagnosis, style: Style): Lines {
+  const { severity, reason, subject, message, next, routes = [], routeCount = 0 } = diagnosis;
+  const more = routeCount > routes.length ? ` and ${routeCount - routes.length} more` : '';
   return [
     `${style(TONES[severity], severity)} ${reason}: ${style('strong', subject)}`,
     indented(message),
+    ...(routes.length > 0 ? [`  routes: ${routes.join(', ')}${more}`] : []),
     `  next: ${next}`,
   ];
 }

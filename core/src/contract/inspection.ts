@@ -55,9 +55,46 @@ export interface WorkerReading {
 
 export type PodReading = { readonly pod: string } & (WorkerReading | { readonly problem: string });
 
+/** What one pod has counted for one route and Service. All counts are cumulative. */
+export interface RouteCounts {
+  /** The same for equal labels, on all pods. */
+  readonly id: string;
+  /** The route's object. All labels are empty for requests without a route. */
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly host: string;
+  readonly path: string;
+  readonly service: string;
+  /** Requests by the class of their status, from 1xx to 5xx. */
+  readonly statuses: readonly number[];
+  /** Requests and connections that no pod answered, by reason. */
+  readonly reasons: Readonly<Record<string, number>>;
+  /** Requests in each bucket of `boundsMs`, and those above the last bound. */
+  readonly durations: readonly number[];
+  readonly sentBytes: number;
+  readonly connections: number;
+}
+
+export interface TrafficReading {
+  /** Changes when the counts start at 0. */
+  readonly instance: string;
+  readonly countingMs: number;
+  /** Limits the next reading to the routes whose counts have changed. */
+  readonly cursor: string;
+  /** Requests that are in no count. */
+  readonly lost: number;
+  readonly boundsMs: readonly number[];
+  readonly routes: readonly RouteCounts[];
+}
+
+export type PodTraffic = { readonly pod: string } & (TrafficReading | { readonly problem: string });
+
 /** Reads from the workers of all HAProxy pods, and changes nothing. Provided by the plugin that talks to the agents. */
 export interface Workers {
   read(query: WorkerQuery, signal: AbortSignal): Promise<readonly PodReading[]>;
+  /** @param cursors The last `cursor` of each pod. A pod without one reports all its routes. */
+  traffic?(cursors: ReadonlyMap<string, string>, signal: AbortSignal): Promise<readonly PodTraffic[]>;
 }
 export const WORKERS: ServiceKey<Workers> = serviceKey('workers');
 

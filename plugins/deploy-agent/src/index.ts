@@ -70,6 +70,14 @@ const deployAgent = definePlugin({
     context.provide(WORKERS, {
       read: (query, limit) =>
         Promise.all(registry.sessions.filter(({ stops }) => !stops).map((pod) => pod.read(query, limit))),
+      // A pod that stops still serves requests, but its silence is no problem.
+      traffic: async (cursors, limit) => {
+        const all = registry.sessions.map(async (pod) => {
+          const reading = await pod.traffic(cursors.get(pod.name), limit);
+          return pod.stops && 'problem' in reading ? [] : [reading];
+        });
+        return (await Promise.all(all)).flat();
+      },
     });
     context.health('agents', () => fleetProblem(registry));
     // No hook deadline: each pod session has its own timeouts, and aborting here would not stop the agent's apply.

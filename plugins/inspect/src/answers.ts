@@ -4,6 +4,7 @@ import { doctor } from './doctor/doctor.ts';
 import { explain } from './explain.ts';
 import { routes } from './routes.ts';
 import type { Serving, Subject } from './subject.ts';
+import { top, topSchema } from './top.ts';
 import { requestSchema } from './why/request.ts';
 import { why } from './why/why.ts';
 
@@ -31,6 +32,7 @@ export const questions = {
     explain(serving(subject).served, place),
   ),
   doctor: question(z.object({}), doctor),
+  top: question(topSchema, (subject, asked) => top(serving(subject), asked)),
 };
 export type Questions = { [Name in keyof typeof questions]: Parameters<(typeof questions)[Name]>[1] };
 export type Answers = { [Name in keyof typeof questions]: Awaited<ReturnType<(typeof questions)[Name]>> };

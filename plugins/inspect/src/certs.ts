@@ -1,11 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { compareText } from '@haptic/collections';
+import { compareText, perObject } from '@haptic/collections';
 import { describeRef, type CrtListLine, type FileEntry, type ObjectRef } from '@haptic/core/contract';
 import { readKeyPair } from '@haptic/routing';
 import type { Served } from './served.ts';
 import type { Serving } from './subject.ts';
 
 const DAY_MS = 86_400_000;
+/** A certificate with fewer days left gets a warning. */
+export const EXPIRY_DAYS = 14;
 
 /** The public part of a certificate. */
 export interface Certificate {
@@ -49,7 +51,7 @@ export function certificateRows(served: Served, now: number): CertificateRow[] {
     lines.flatMap((line) => {
       const certificate = readCertificate(served, files.get(line.certificate));
       if (certificate === undefined) return [];
-      const daysLeft = Math.floor((Date.parse(certificate.expires) - now) / DAY_MS);
+      const daysLeft = daysLeftOf(certificate, now);
       const names = line.sni.length > 0 ? line.sni : certificate.names;
       return names
         .filter((sni) => !sni.startsWith('!'))
@@ -58,10 +60,32 @@ export function certificateRows(served: Served, now: number): CertificateRow[] {
   );
 }
 
+export function daysLeftOf({ expires }: Certificate, now: number): number {
+  return Math.floor((Date.parse(expires) - now) / DAY_MS);
+}
+
+/** How a client that asks for `name` judges a certificate. Its chain of trust is not checked. */
+export function verdictOn(certificate: Certificate, name: string, now: number) {
+  const { secret, names } = certificate;
+  const daysLeft = daysLeftOf(certificate, now);
+  if (secret === undefined) return 'self-signed';
+  if (daysLeft < 0) return 'expired';
+  if (name !== '*' && !names.includes(name) && !names.includes(wildcardOf(name))) return 'wrong name';
+  return daysLeft < EXPIRY_DAYS ? 'expiring' : 'valid';
+}
+
+/** The first line for each server name. */
+const linesByName = perObject(
+  (lines: readonly CrtListLine[]) =>
+    new Map(lines.flatMap(({ sni }, index) => sni.map((name) => [name, index] as const)).toReversed()),
+);
+
 /** The index of the crt-list line that HAProxy picks for an SNI name: an exact match, else a wildcard match, else the first line. */
 export function lineFor(lines: readonly CrtListLine[], name: string): number {
-  const own = lines.findIndex(({ sni }) => sni.includes(name));
-  if (own >= 0) return own;
+  const own = linesByName(lines).get(name);
+  if (own !== undefined) return own;
+  const wide = linesByName(lines).get(wildcardOf(name));
+  if (wide === undefined || !lines[wide]!.sni.includes(`!${name}`)) return wide ?? 0;
   return Math.max(
     0,
     lines.findIndex(({ sni }) => sni.includes(wildcardOf(name)) && !sni.includes(`!${name}`)),
@@ -72,8 +96,16 @@ export function wildcardOf(name: string): string {
   return name.replace(/^[^.]*\./, '*.');
 }
 
+/** Successive renders share the entries of unchanged files. */
+const known = new WeakMap<FileEntry, Certificate | undefined>();
+
 export function readCertificate(served: Served, file: FileEntry | undefined): Certificate | undefined {
   if (file === undefined) return undefined;
+  if (!known.has(file)) known.set(file, certificateIn(served, file));
+  return known.get(file);
+}
+
+function certificateIn(served: Served, file: FileEntry): Certificate | undefined {
   const secret = served.rendered.locate(file.path, 1)?.objects.find(({ kind }) => kind === 'Secret');
   const object = secret && served.object(secret);
   // Reuse the render's cached parse of the Secret: parsing thousands of certificates takes seconds.

@@ -38,7 +38,7 @@ export function routeRow(served: Served, route: Route): RouteRow {
     host,
     path,
     conditions: route.conditions.map(conditionText),
-    targets: targetsOf(route).map((target) => targetRow(served, route, target)),
+    targets: targetRows(served, route),
     features: featureNames(route),
     object: describeRef(route.origin.object),
     rule: route.origin.rule,
@@ -49,6 +49,14 @@ export function routeRow(served: Served, route: Route): RouteRow {
 export function targetsOf({ targets }: Route): readonly Target[] {
   const used = targets.filter(({ weight }) => weight > 0);
   return used.length > 0 ? used : [{ to: { kind: 'status', status: 500 }, weight: 1 }];
+}
+
+/** A route with a redirect sends no request to its targets. */
+export function targetRows(served: Served, route: Route): readonly TargetRow[] {
+  const { redirect, closed } = route.features ?? {};
+  return redirect && closed === undefined
+    ? [{ to: `${redirect.status} redirect`, percent: 100 }]
+    : targetsOf(route).map((target) => targetRow(served, route, target));
 }
 
 export function targetRow(served: Served, route: Route, target: Target): TargetRow {
@@ -67,7 +75,7 @@ export function matchText(route: Route): string {
   return `${host}${path.startsWith('/') ? '' : ' '}${path}${conditions && ` if ${conditions}`}`;
 }
 
-function conditionText(condition: Condition): string {
+export function conditionText(condition: Condition): string {
   if (condition.kind === 'method') return `method ${condition.value}`;
   const { kind, name, match, value } = condition;
   const shown = /auth|token|secret|password|key$/i.test(name) ? '[redacted]' : JSON.stringify(value);

@@ -11,20 +11,18 @@ import {
   WORKERS,
   type PluginContext,
 } from '@haptic/core/contract';
-import { COMPILATIONS } from '@haptic/routing';
 import { parsed, questions, serving } from './answers.ts';
 import { API_PATH } from './client.ts';
 import { diff, type DiffReport } from './diff/diff.ts';
 import { proposalsOf, proposedSchema } from './diff/proposals.ts';
-import type { History } from './history.ts';
 import { page } from './page/page.ts';
-import { Served, type ServedOptions } from './served.ts';
+import { servedOf, type Records } from './records.ts';
 import type { Subject } from './subject.ts';
 
 /** Handles one inspection request to a running controller: a JSON query or a web page. */
-export async function serve(request: Request, context: PluginContext, history: History): Promise<Response> {
+export async function serve(request: Request, context: PluginContext, records: Records): Promise<Response> {
   const url = new URL(request.url);
-  const subject = subjectOf(context, history, request.signal);
+  const subject = subjectOf(context, records, request.signal);
   const name = url.pathname.slice(API_PATH.length);
   try {
     if (!url.pathname.startsWith(API_PATH)) return await page(subject, url);
@@ -49,7 +47,8 @@ function notJson(): never {
   throw new Refused('expected a body of JSON');
 }
 
-function subjectOf(context: PluginContext, { changes }: History, signal: AbortSignal): Subject {
+function subjectOf(context: PluginContext, records: Records, signal: AbortSignal): Subject {
+  records.catchUp();
   const { use, tryUse, clock } = context;
   const controller = use(CONTROLLER);
   const { input, rendered, ...status } = controller.status();
@@ -62,18 +61,15 @@ function subjectOf(context: PluginContext, { changes }: History, signal: AbortSi
     live: {
       isLeader: tryUse(TERM)?.current().leader ?? true,
       pods: tryUse(FLEET)?.pods() ?? [],
-      changes,
+      changes: records.history.changes,
+      edits: records.log.edits,
+      traffic: async () => await records.sampler?.fresh(),
       read: async (query, limit) => (await tryUse(WORKERS)?.read(query, limit)) ?? [],
       admission: tryUse(ADMISSION_LIMITS),
       checkMs: tryUse(VALIDATOR_BINARY)?.checkMs?.(),
       health: () => controller.health(),
     },
   };
-}
-
-function servedOf({ use, tryUse }: PluginContext, render: Pick<ServedOptions, 'input' | 'rendered'>): Served {
-  const compiled = tryUse(COMPILATIONS)?.of(use(PREVIEWS).asRendered(render.input));
-  return new Served({ ...render, compiled, files: tryUse(OBJECT_FILES) });
 }
 
 /** Previews proposed objects. Templates are not accepted, because they could print the Secrets that the controller watches. */

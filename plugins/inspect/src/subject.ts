@@ -7,8 +7,10 @@ import type {
   Problem,
   Workers,
 } from '@haptic/core/contract';
+import type { DatedEdit } from './changes/edit-log.ts';
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
+import type { TrafficHistory } from './traffic/history.ts';
 
 /** The state that a command inspects: a running controller at one moment, or one render of local files. */
 export interface Subject extends Pick<ControllerStatus, 'quarantine' | 'problem' | 'dispatched' | 'gate'> {
@@ -28,7 +30,10 @@ export interface Live {
   readonly isLeader: boolean;
   readonly pods: readonly Pod[];
   readonly changes: readonly Change[];
+  readonly edits: readonly DatedEdit[];
   readonly read: Workers['read'];
+  /** Reads the newest counts. Undefined unless this controller leads. */
+  readonly traffic: () => Promise<TrafficHistory | undefined>;
   /** Undefined without the webhook. */
   readonly admission?: AdmissionLimits | undefined;
   /** The duration of `haproxy -c` on the served files. */

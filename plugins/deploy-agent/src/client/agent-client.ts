@@ -10,13 +10,14 @@ import {
   LIMITS,
   readAnswerSchema,
   stateSchema,
+  trafficSchema,
   WITH_PRELUDE,
   type AgentState,
   type AnswerWithState,
   type Conflict,
   type Prelude,
 } from '@haptic/agent/protocol';
-import type { WorkerQuery, WorkerReading } from '@haptic/core/contract';
+import type { TrafficReading, WorkerQuery, WorkerReading } from '@haptic/core/contract';
 import type { z } from 'zod';
 import { AgentConnections, type AgentResponse, type ConnectionTarget } from './agent-connections.ts';
 
@@ -113,6 +114,21 @@ export class AgentClient {
     if (status === 200) return parse(readAnswerSchema, body);
     throw new AgentUnreachable(
       status === 404 ? 'its agent is of an earlier release' : errorText(status, body),
+    );
+  }
+
+  async traffic(since: string | undefined, signal: AbortSignal): Promise<TrafficReading> {
+    const call = {
+      method: 'GET',
+      path: '/v1/traffic',
+      ...(since !== undefined && { query: { since } }),
+    } as const;
+    const { status, body } = await this.#call(call, READ_MS, signal);
+    if (status === 200) return parse(trafficSchema, body);
+    throw new AgentUnreachable(
+      status === 404
+        ? 'it counts no requests: settings.traffic.metrics is off, or its agent is of an earlier release'
+        : errorText(status, body),
     );
   }
 

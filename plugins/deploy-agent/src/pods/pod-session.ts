@@ -1,4 +1,12 @@
-import type { DeployPlan, Outcome, Pod, PodReading, Rendered, WorkerQuery } from '@haptic/core/contract';
+import type {
+  DeployPlan,
+  Outcome,
+  Pod,
+  PodReading,
+  PodTraffic,
+  Rendered,
+  WorkerQuery,
+} from '@haptic/core/contract';
 import { TimeLimit } from '@haptic/core/tools';
 import type { AgentState } from '@haptic/agent/protocol';
 import { AgentUnreachable } from '../client/agent-client.ts';
@@ -153,10 +161,18 @@ export class PodSession {
     }
   }
 
-  /** Queries the pod's HAProxy. Queries are serialised, so that they leave connections free for applies. */
-  async read(query: WorkerQuery, signal: AbortSignal): Promise<PodReading> {
+  read(query: WorkerQuery, signal: AbortSignal): Promise<PodReading> {
+    return this.#inTurn(() => this.#poller.client.read(query, signal));
+  }
+
+  traffic(since: string | undefined, signal: AbortSignal): Promise<PodTraffic> {
+    return this.#inTurn(() => this.#poller.client.traffic(since, signal));
+  }
+
+  /** Queries are serialised, so that they leave connections free for applies. */
+  async #inTurn<T>(ask: () => Promise<T>): Promise<{ pod: string } & (T | { problem: string })> {
     if (this.state === undefined) return { pod: this.name, problem: 'its agent does not answer' };
-    const reading = this.#lastRead.then(() => this.#poller.client.read(query, signal));
+    const reading = this.#lastRead.then(ask);
     this.#lastRead = reading.catch(() => {});
     try {
       return { pod: this.name, ...(await reading) };

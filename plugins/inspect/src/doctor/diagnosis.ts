@@ -10,6 +10,10 @@ export interface Diagnosis {
   readonly message: string;
   /** The suggested fix. */
   readonly next: string;
+  /** The first few routes that it affects, as host and path. */
+  readonly routes?: readonly string[];
+  /** The number of all routes that it affects. */
+  readonly routeCount?: number;
 }
 
 export const CHECK_SERVERS =

@@ -1,23 +1,27 @@
 import { redactText, type PlannedEvent, type QuarantinedObject } from '@haptic/core/contract';
 import type { Served } from '../served.ts';
 import type { Diagnosis } from './diagnosis.ts';
-import { edit, REASONS_BY_TOPIC, type Reason } from './reasons.ts';
+import { GATEWAY_ADVICE } from './gateway-reasons.ts';
+import { annotationIn, edit, REASONS_BY_TOPIC, type Reason } from './reasons.ts';
 
-const REASONS = new Map(Object.values(REASONS_BY_TOPIC).flatMap((reasons) => Object.entries(reasons)));
+const REASONS = new Map<string, Partial<Reason>>(
+  [GATEWAY_ADVICE, ...Object.values(REASONS_BY_TOPIC)].flatMap((reasons) => Object.entries(reasons)),
+);
 
 export function ofEvent(served: Served, { object, reason, message }: PlannedEvent): Diagnosis {
-  const known: Partial<Reason> = REASONS.get(reason) ?? {};
+  const known = REASONS.get(reason) ?? {};
   const {
     severity = /\b50[03]\b/.test(message) ? 'error' : 'warning',
-    advice = 'change what the message names',
+    advice = `a template or plugin of your own reports this; search it for "${reason}" to see what it expects`,
     command = edit,
   } = known;
+  const annotation = annotationIn(message);
   return {
     severity,
     reason,
-    subject: served.describe(object),
+    subject: served.describe(object, annotation === undefined ? [] : ['metadata', 'annotations', annotation]),
     message: redactText(message),
-    next: nextStep(served, [advice, command(object)].filter(Boolean).join(': ')),
+    next: nextStep(served, [advice, command(object, message)].filter(Boolean).join(': ')),
   };
 }
 

@@ -8,16 +8,30 @@ export interface Reason {
   readonly meaning: string;
   readonly advice: string;
   /** By default the command that edits the object. */
-  readonly command?: (object: ObjectRef) => string | undefined;
+  readonly command?: (object: ObjectRef, message: string) => string | undefined;
   /** By default an error if the message speaks of a status 500 or 503, else a warning. */
   readonly severity?: Diagnosis['severity'];
 }
 
-const kubectl = ({ namespace }: ObjectRef): string => `kubectl${namespace && ` -n ${shellWord(namespace)}`}`;
+export const kubectl = ({ namespace }: ObjectRef): string =>
+  `kubectl${namespace && ` -n ${shellWord(namespace)}`}`;
 export const edit = (object: ObjectRef): string =>
   `${kubectl(object)} edit ${shellWord(`${object.kind.toLowerCase()}/${object.name}`)}`;
 const none = (): undefined => undefined;
 const services = (object: ObjectRef): string => `${kubectl(object)} get services`;
+/** The annotation with which a message begins. */
+export const annotationIn = (message: string): string | undefined =>
+  /^([\w.-]+\/[\w.-]+):/.exec(message)?.[1];
+
+function annotate(change: (key: string) => string): NonNullable<Reason['command']> {
+  return (object, message) => {
+    const key = annotationIn(message);
+    return key === undefined
+      ? edit(object)
+      : `${edit(object).replace(' edit ', ' annotate ')} ${change(key)}`;
+  };
+}
+
 const newCertificate = {
   advice: 'put a valid certificate for the host into the Secret',
   command: (object: ObjectRef) => `${kubectl(object)} create secret tls NAME --cert FILE --key FILE`,
@@ -125,25 +139,27 @@ const FEATURES: Reasons = {
   AnnotationInvalid: {
     meaning:
       'The value is invalid. The routes answer 503 if the annotation is a guard, and are served without it otherwise.',
-    advice: 'write one of the forms that the message names',
+    advice: 'correct the name or the value of the annotation',
+    command: annotate((key) => `--overwrite ${key}=VALUE`),
   },
   AnnotationObjectMissing: {
     meaning:
       'The Secret, ConfigMap or Service of an annotation is missing or unusable. A guard then answers 503.',
-    advice: 'create the object that the message names, or name another',
+    advice: 'create that Secret, ConfigMap or Service, or let the annotation name another',
   },
   AnnotationIgnored: {
     meaning: 'The annotation is unknown, unsupported or ineffective, or its dialect is off.',
     advice: 'correct or remove the annotation, or switch its dialect on',
+    command: annotate((key) => `${key}-`),
   },
   FeatureInvalid: {
     meaning: 'The route answers 503, because a value, CA or password hash is invalid.',
-    advice: 'correct the value that the message names',
+    advice: 'correct that value in the annotation, policy or Secret that it comes from',
   },
   FeatureUnavailable: {
     meaning:
       'A feature lacks its Service, its library, or the setting that allows it. A guard then answers 503.',
-    advice: 'add the Service or setting that the message names, or remove the feature',
+    advice: 'add the missing Service, library or setting, or remove the feature',
   },
   IssuerUnavailable: {
     meaning:

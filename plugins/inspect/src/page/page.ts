@@ -2,33 +2,58 @@ import { hash } from 'node:crypto';
 import { Refused } from '@haptic/core/contract';
 import { html, Html, type HtmlValue } from '@haptic/core/tools';
 import type { Subject } from '../subject.ts';
-import { SCRIPT, STYLE } from './assets.ts';
-import { hostsView } from './hosts.ts';
-import type { Asked } from './parts.ts';
+import { askedIn, MINUTES, parametersOf, type Asked } from './asked.ts';
+import { overview } from './overview.ts';
+import { routeView } from './route.ts';
+import { SCRIPT } from './script.ts';
+import { STYLE } from './style.ts';
 import { certificatesView, changesView, explainView, podsView, problemsView, whyView } from './views.ts';
+
+interface Shown {
+  /** Replaces the title of the view. */
+  readonly title?: string;
+  /** Stands above the search box. */
+  readonly top?: HtmlValue;
+  readonly content: HtmlValue;
+}
 
 interface View {
   readonly title: string;
-  readonly content: (subject: Subject, asked: Asked) => HtmlValue | Promise<HtmlValue>;
-  /** Auto-refresh interval in milliseconds. Only views with an interval appear in the menu. */
+  readonly show: (subject: Subject, asked: Asked) => Promise<Shown>;
+  /** Auto-refresh interval in milliseconds. */
   readonly interval?: number;
   /** Describes what the view's search box searches for. */
   readonly search?: string;
 }
 
-const VIEWS = new Map<string, View>([
-  ['', { title: 'Hosts', content: hostsView, interval: 3_000, search: 'Host, Service or object' }],
-  ['problems', { title: 'Problems', content: problemsView, interval: 3_000 }],
-  ['changes', { title: 'Changes', content: changesView, interval: 1_000 }],
+const plain =
+  (content: (subject: Subject, asked: Asked) => HtmlValue | Promise<HtmlValue>): View['show'] =>
+  async (subject, asked) => ({ content: await content(subject, asked) });
+
+const ROUTES: View = {
+  title: 'Routes',
+  show: overview,
+  interval: 5_000,
+  search: 'Host, path, Service, object or problem',
+};
+const WHY: View = { title: 'The way of a request', show: plain(whyView) };
+const MENU = new Map<string, View>([
+  ['', ROUTES],
+  ['problems', { title: 'Problems', show: plain(problemsView), interval: 5_000 }],
+  ['changes', { title: 'Changes', show: plain(changesView), interval: 1_000 }],
   [
     'certificates',
-    { title: 'Certificates', content: certificatesView, interval: 10_000, search: 'Name or Secret' },
+    { title: 'Certificates', show: plain(certificatesView), interval: 10_000, search: 'Name or Secret' },
   ],
-  ['pods', { title: 'HAProxy pods', content: podsView, interval: 3_000 }],
-  ['why', { title: 'The way of a request', content: whyView }],
-  ['explain', { title: 'The origin of a line', content: explainView }],
+  ['pods', { title: 'HAProxy pods', show: plain(podsView), interval: 3_000 }],
 ]);
-const MISSING: View = { title: 'No such page', content: () => undefined };
+const VIEWS = new Map<string, View>([
+  ...MENU,
+  ['route', { title: 'Route', show: routeView, interval: 5_000 }],
+  ['why', WHY],
+  ['explain', { title: 'The origin of a line', show: plain(explainView) }],
+]);
+const MISSING: View = { title: 'No such page', show: plain(() => undefined) };
 
 const allowed = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`;
 const HEADERS = {
@@ -44,28 +69,28 @@ export async function page(subject: Subject, { pathname, searchParams }: URL): P
   // Redirect to the URL with a trailing slash, which the page's relative links need.
   if (name === undefined) return new Response(null, { status: 302, headers: { location: `${folder}/` } });
   const view = VIEWS.get(name) ?? MISSING;
-  const asked = {
-    q: searchParams.get('q')?.trim() ?? '',
-    page: Math.trunc(Number(searchParams.get('page'))) || 1,
-  };
-  const respond = (status: number, content: HtmlValue): Response => {
+  const asked = askedIn(searchParams);
+  const respond = (status: number, shown: Shown): Response => {
     const standby =
       subject.live?.isLeader === false &&
       html`<p class="card warn">
         This controller does not lead. <code>haptic page</code> opens the one that does.
       </p>`;
-    return new Response(layout(view, asked, [standby, content]).text, { status, headers: HEADERS });
+    const { text } = layout(view, asked, { ...shown, top: [standby, shown.top] });
+    return new Response(text, { status, headers: HEADERS });
   };
   try {
-    return respond(view === MISSING ? 404 : 200, await view.content(subject, asked));
+    return respond(view === MISSING ? 404 : 200, await view.show(subject, asked));
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    return respond(422, html`<p class="card bad"><span class="message">${error.message}</span></p>`);
+    return respond(422, {
+      content: html`<p class="card bad"><span class="message">${error.message}</span></p>`,
+    });
   }
 }
 
-function layout(view: View, { q }: Asked, content: HtmlValue): Html {
-  const { title, interval, search } = view;
+function layout(view: View, asked: Asked, { title = view.title, top, content }: Shown): Html {
+  const { interval } = view;
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -74,40 +99,62 @@ function layout(view: View, { q }: Asked, content: HtmlValue): Html {
         <link rel="icon" href="data:," />
         ${new Html(`<style>${STYLE}</style>`)}
       </head>
-      <body>
-        ${header(view, q)}
+      <body data-interval="${interval}">
+        ${header(view, asked.q)}
         <main id="main">
           <div class="bar">
             <h1>${title}</h1>
             <label hidden><input type="checkbox" id="follow" checked /> Keep up to date</label>
           </div>
-          ${search && html`<form role="search"><input type="search" name="q" value="${q}" aria-label="${search}" placeholder="${search}" /><button>Filter</button></form>`}
           <p id="state" class="bad" role="status"></p>
-          <div id="live" data-interval="${interval}">${content}</div>
+          <div id="top" data-live>${top}</div>
+          ${filter(view, asked)}
+          <div id="live" data-live>${content}</div>
         </main>
         ${interval !== undefined && new Html(`<script type="module">${SCRIPT}</script>`)}
       </body>
     </html>`;
 }
 
+function filter(view: View, { q, minutes, state, sort, reverse }: Asked): HtmlValue {
+  const { search } = view;
+  const options = MINUTES.map(
+    (value) => html`<option value="${value}" ${value === minutes && 'selected'}>${value} min</option>`,
+  );
+  const kept = parametersOf({ state, sort, reverse }).map(
+    ([name, value]) => html`<input type="hidden" name="${name}" value="${value}" />`,
+  );
+  return (
+    search &&
+    html`<form id="filter" role="search">
+      <input type="search" name="q" value="${q}" aria-label="${search}" placeholder="${search}" />
+      ${
+        view === ROUTES &&
+        html`<select name="minutes" aria-label="Traffic of the last">
+            ${options}</select
+          >${kept}`
+      }
+      <button>Filter</button>
+    </form>`
+  );
+}
+
 function header(current: View, q: string): Html {
   const menu = Array.from(
-    VIEWS,
+    MENU,
     ([path, view]) =>
-      view.interval !== undefined &&
       html`<a href="./${path}" ${view === current && new Html('aria-current="page"')}>${view.title}</a>`,
   );
   return html`<header>
     <div>
       <a class="skip" href="#main">Skip to the content</a>
-      <nav aria-label="Views"><b>HAPTIC</b>${menu}</nav>
+      <nav aria-label="Views"><b class="brand">HAPTIC</b>${menu}</nav>
       <form action="why">
-        <label for="url">Where does a request go?</label>
         <input
-          id="url"
           name="q"
-          value="${current.content === whyView && q}"
-          placeholder="URL or curl command"
+          value="${current === WHY && q}"
+          aria-label="Where does a request go? URL or curl command"
+          placeholder="Where does a URL or curl command go?"
           required
           autocomplete="off"
           autocapitalize="off"

@@ -1,13 +1,15 @@
 import { describeRef } from '@haptic/core/contract';
-import { html, type Html, type HtmlValue } from '@haptic/core/tools';
+import { html, type HtmlValue } from '@haptic/core/tools';
 import { questions } from '../answers.ts';
 import { reasonText } from '../diff/reasons.ts';
 import type { Change } from '../history.ts';
 import { podRows } from '../pods.ts';
+import { survey } from '../status/survey.ts';
 import type { Subject } from '../subject.ts';
 import { parseRequest } from '../why/request.ts';
 import { counted, endingLabel, listed } from '../wording.ts';
-import { badge, link, paged, problemCard, table, type Asked } from './parts.ts';
+import type { Asked } from './asked.ts';
+import { badge, certificateBadge, editTable, link, paged, problemCard, table, timeText } from './parts.ts';
 
 export async function whyView(subject: Subject, { q }: Asked): Promise<HtmlValue> {
   const { request, endings, steps, problems, hints, doubts, pods } = await questions.why(
@@ -24,7 +26,7 @@ export async function whyView(subject: Subject, { q }: Asked): Promise<HtmlValue
       ${ends} ${hints.map((hint) => html`<p>Hint: ${hint}</p>`)}
       ${doubts.map((doubt) => html`<p class="warn">But: ${doubt}</p>`)}
     </div>`,
-    problems.map(problemCard),
+    problems.map((problem) => problemCard(problem)),
     table(
       ['Step', 'Result', 'Object', 'Line'],
       steps.map(({ name, text, object, place }) => [
@@ -59,29 +61,34 @@ export async function explainView(subject: Subject, { q }: Asked): Promise<HtmlV
 }
 
 export async function problemsView(subject: Subject, asked: Asked): Promise<HtmlValue> {
-  const { problems } = await questions.doctor(subject, {});
-  const { items, links } = paged(problems, asked);
-  const summary =
-    problems.length === 0 ? 'No problems found.' : `${counted(problems.length, 'problem')}, the worst first.`;
-  return [html`<p class="quiet">${summary}</p>`, items.map(problemCard), links];
+  const { troubles } = await survey(subject);
+  const { items, links } = paged(troubles, 'problems', asked);
+  const counts = Array.from(
+    Map.groupBy(troubles, ({ diagnosis }) => diagnosis.severity),
+    ([severity, { length }]) => counted(length, severity),
+  );
+  const summary = troubles.length === 0 ? 'No problems found.' : `${counts.join(', ')}; the worst first.`;
+  return [
+    html`<p class="quiet">${summary}</p>`,
+    items.map(({ diagnosis, entries }) => problemCard(diagnosis, entries)),
+    links,
+  ];
 }
 
 export async function certificatesView(subject: Subject, asked: Asked): Promise<HtmlValue> {
-  const { items, links } = paged((await questions.certs(subject, { search: asked.q })).certificates, asked);
-  const rows = items.map(({ sni, secret, issuer, serial, expires, daysLeft }) => [
-    sni === '*' ? 'All other names' : sni,
-    [secret ? describeRef(secret) : 'none', html`<small>${issuer}</small>`],
-    html`<code>${serial}</code>`,
-    [
-      expires.slice(0, 10),
-      ' ',
-      daysLeft < 0 ? badge('bad', 'expired') : badge('quiet', counted(daysLeft, 'day')),
-    ],
+  const { certificates } = await questions.certs(subject, { search: asked.q });
+  const { items, links } = paged(certificates, 'certificates', asked);
+  const rows = items.map((row) => [
+    certificateBadge(row, row.sni, subject.now),
+    row.sni === '*' ? 'All other names' : row.sni,
+    [row.secret ? describeRef(row.secret) : 'none', html`<small>${row.issuer}</small>`],
+    html`<code>${row.serial}</code>`,
+    row.expires.slice(0, 10),
   ]);
-  return [table(['Name', 'Secret', 'Serial', 'Expires'], rows, 'No certificates.'), links];
+  return [table(['State', 'Name', 'Secret', 'Serial', 'Expires'], rows, 'No certificates.'), links];
 }
 
-export async function podsView(subject: Subject): Promise<Html> {
+export async function podsView(subject: Subject): Promise<HtmlValue> {
   const readings = (await subject.live?.read({ down: true }, subject.signal)) ?? [];
   const rows = podRows(subject, readings).map(({ name, version, plan, state, detail }) => [
     name,
@@ -92,15 +99,22 @@ export async function podsView(subject: Subject): Promise<Html> {
   return table(['Pod', 'HAProxy', 'Plan', 'State'], rows, 'No HAProxy pod runs.');
 }
 
-export function changesView({ live }: Subject): Html {
+export function changesView({ live }: Subject, asked: Asked): HtmlValue {
+  const { items, links } = paged(live?.edits ?? [], 'changes', asked);
   const rows = (live?.changes ?? []).map(({ at, objects, count, ms, outcomes }) => [
-    new Date(at).toISOString().slice(0, 19).replace('T', ' '),
+    timeText(at),
     (objects.join(', ') || 'configuration or pods') +
       (count > objects.length ? ` and ${count - objects.length} more` : ''),
     ms === undefined ? badge('bad', 'refused and rolled back') : results(outcomes),
     ms !== undefined && `${Math.round(ms)} ms`,
   ]);
-  return table(['UTC', 'Change', 'Result', 'Took'], rows, 'This controller has deployed no change yet.');
+  return [
+    html`<h2>Values</h2>`,
+    editTable(items, 'No route, endpoint or certificate has changed since this controller began to lead.'),
+    links,
+    html`<h2>Deployments</h2>`,
+    table(['UTC', 'Change', 'Result', 'Took'], rows, 'This controller has deployed no change yet.'),
+  ];
 }
 
 function results(outcomes: Change['outcomes']): HtmlValue {

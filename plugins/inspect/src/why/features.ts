@@ -9,6 +9,7 @@ import {
   type Target,
   type Text,
 } from '@haptic/routing';
+import { withoutValues } from '../feature-words.ts';
 import { serverPath } from './readings.ts';
 import { answer, type Ending, type Trace } from './trace.ts';
 
@@ -20,9 +21,7 @@ const SNIPPET_DOUBT = 'a rule in the snippet of the backend may answer first';
 export function noteFeatures(trace: Trace, route: Route, target: Target): Features {
   const described = describeFeatures(route, target);
   for (const { name, value, doubt } of described) {
-    const shown = redactText(
-      name.startsWith('backend.') ? JSON.stringify(JSON.parse(value, withoutValues)) : value,
-    );
+    const shown = redactText(name.startsWith('backend.') ? JSON.stringify(withoutValues(value)) : value);
     const text = name.endsWith('snippet')
       ? name
       : `${name}${name.startsWith('backend.') ? '' : ':'} ${shown.slice(0, LONGEST_VALUE)}${shown.length > LONGEST_VALUE ? '…' : ''}`;
@@ -91,10 +90,4 @@ function redirected(trace: Trace, status: number, text: Text): Ending {
     )
     .join('');
   return { ...answer(status, `redirects to ${location}`), location };
-}
-
-/** A JSON replacer that hides header and query parameter values, which are often credentials. */
-function withoutValues(this: object, key: string, value: unknown): unknown {
-  const isCompared = key === 'equals' || (key === 'regex' && 'text' in this);
-  return isCompared || ['value', 'body', 'parameters'].includes(key) ? '…' : value;
 }

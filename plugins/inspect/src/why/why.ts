@@ -1,6 +1,7 @@
 import { describeRef, Refused, type ObjectRef } from '@haptic/core/contract';
 import { CHECK_SERVERS, type Diagnosis } from '../doctor/diagnosis.ts';
 import { ofEvent, ofQuarantined } from '../doctor/objects.ts';
+import { OF_ONE_BACKEND } from '../status/affected.ts';
 import type { Serving } from '../subject.ts';
 import { listed } from '../wording.ts';
 import { checkPods, type PodCheck } from './pod-checks.ts';
@@ -9,8 +10,6 @@ import { answer, Trace, type Ending, type Step } from './trace.ts';
 import { walk } from './walk.ts';
 
 const MOST_PROBLEMS = 10;
-/** Event reasons about one unusable backend. They are shown only if the request lacks a backend: else they concern another rule. */
-const OF_ONE_BACKEND = new Set(['ServiceMissing', 'PortMissing', 'BackendUnsupported', 'BackendNotFound']);
 
 export interface WhyReport {
   /** Method and URL. Headers are not repeated, because pasted ones hold credentials. */
@@ -61,6 +60,7 @@ function problemsOf(
   objects: readonly ObjectRef[],
   endings: readonly Ending[],
 ): readonly Diagnosis[] {
+  // If the request has a backend, an Event about an unusable one concerns another rule.
   const lacksBackend = endings.some(({ status = 0, backend }) => status >= 500 && backend === undefined);
   const names = new Set(objects.map(describeRef));
   const isOnWay = ({ object }: { readonly object: ObjectRef }): boolean => names.has(describeRef(object));
