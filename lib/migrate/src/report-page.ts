@@ -1,4 +1,5 @@
 import { Html, html, type HtmlValue } from '@haptic/core/tools';
+import { BASE_STYLE } from '@haptic/inspect/style';
 import { toYaml, valuesYaml } from './files.ts';
 import { percentOf, trafficSummary } from './findings.ts';
 import {
@@ -15,29 +16,22 @@ import {
   type Verdict,
 } from './report.ts';
 
-const STYLE = new Html(`
-:root { color-scheme: light dark; --line: light-dark(#d5d9e0, #39404b); --soft: light-dark(#f5f6f8, #1d222a); }
-body { font: 15px/1.5 system-ui, sans-serif; max-width: 76rem; margin: 0 auto; padding: 1rem 1rem 4rem; }
-h2 { margin-top: 2.5rem; } nav { display: flex; gap: .3rem 1.2rem; flex-wrap: wrap; }
-code, pre { font: 13px/1.45 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
-pre { margin: 0; } pre.file { background: var(--soft); padding: .7rem; margin: .5rem 0; border-radius: 6px; }
-.equal { --tone: light-dark(#116329, #6fdd8b); } .differs { --tone: light-dark(#0b57b0, #8cc2ff); }
-.incomplete { --tone: light-dark(#8a4b00, #f5bd5f); } .blocked { --tone: light-dark(#b3182b, #ff9a9a); }
-.mark { color: var(--tone); font-weight: 600; white-space: nowrap; }
-fieldset { display: grid; grid-template-columns: repeat(auto-fit, minmax(10rem, 1fr)); gap: .7rem; border: 0; padding: .5rem 0; margin: 1rem 0; }
-label { background: var(--soft); border-top: 4px solid var(--tone); border-radius: 6px; padding: .7rem; cursor: pointer; }
-label strong { display: block; font-size: 2rem; line-height: 1.2; } label small { display: block; }
-.object { border: 1px solid var(--line); border-left: 4px solid var(--tone); border-radius: 6px; margin: .5rem 0; padding: .5rem .8rem; }
-summary { cursor: pointer; overflow-wrap: anywhere; } summary > * { margin-right: .6rem; }
-table { border-collapse: collapse; width: 100%; table-layout: fixed; margin: .5rem 0; }
-th, td { text-align: left; vertical-align: top; padding: .4rem .8rem .4rem 0; border-top: 1px solid var(--line); overflow-wrap: anywhere; }
-td p { margin: 0 0 .3rem; } .results th:first-child { width: 7rem; } .counts { max-width: 44rem; table-layout: auto; }
-.counts th { overflow-wrap: normal; }
-@media (max-width: 44rem) {
-  .results thead { display: none; } .results tr { display: block; border-top: 1px solid var(--line); padding: .4rem 0; }
-  .results td { display: block; border: 0; padding: .1rem 0; } .counts { font-size: 12px; }
+const TONES = { equal: 'good', differs: 'info', incomplete: 'warn', blocked: 'bad' } as const;
+
+const STYLE = new Html(`${BASE_STYLE}
+pre { margin: 0 } pre.file { background: var(--card); border: 1px solid var(--line); padding: .7rem; margin: .5rem 0; border-radius: 10px }
+.card pre.file { background: var(--soft) }
+fieldset { border: 0; padding: 0; min-width: 0 } legend { color: var(--quiet); padding: 0 0 .4rem }
+label { cursor: pointer } label .figure, label small { display: block } label .figure { color: var(--tone) }
+details.card { margin: .5rem 0 }
+summary { cursor: pointer } summary > * { margin-right: .6rem }
+table { table-layout: fixed } details table { margin: .5rem 0 }
+td p { margin: 0 0 .3rem } .results th:first-child { width: 8rem } .counts { max-width: 44rem; table-layout: auto }
+@media (max-width: 48rem) {
+  .results thead { display: none } .results tr { display: block; padding: .4rem 0 }
+  .results td { display: block; padding: .1rem 0 } .counts { font-size: 12px } .counts :is(th, td) { padding-right: .3rem }
 }
-${VERDICTS.map((verdict) => `body:has(#show-${verdict}:not(:checked)) #ingresses > .${verdict} { display: none; }`).join('\n')}
+${VERDICTS.map((verdict) => `body:has(#show-${verdict}:not(:checked)) #ingresses > .${TONES[verdict]} { display: none; }`).join('\n')}
 `);
 
 const OUTCOMES = {
@@ -59,21 +53,25 @@ export function reportPage(report: Report): string {
     Installation: parts.length > 0 && parts.map((one) => objectPart(one, undefined, one.kind)),
     Traffic: traffic && trafficPart(traffic),
     Ingresses: ingresses.map((one) => objectPart(one, spellingPart(one))),
-    Features: features.length > 0 && table('counts', ['Feature', ...VERDICTS], counts),
+    Features: features.length > 0 && sheet(table('counts', ['Feature', ...VERDICTS], counts)),
     Requests: requests.length > 0 && requestPart(report),
     Skipped:
       skipped.length > 0 &&
-      table(
-        '',
-        ['Ingress', 'Why'],
-        skipped.map((one) => [nameOf(one), one.reason]),
+      sheet(
+        table(
+          '',
+          ['Ingress', 'Why'],
+          skipped.map((one) => [nameOf(one), one.reason]),
+        ),
       ),
     Unread:
       unread.length > 0 &&
-      table(
-        '',
-        ['File', 'Why'],
-        unread.map((one) => [one.file, one.reason]),
+      sheet(
+        table(
+          '',
+          ['File', 'Why'],
+          unread.map((one) => [one.file, one.reason]),
+        ),
       ),
     Values: html`<p>Install the chart with these values.</p>
       <pre class="file">${valuesYaml(report)}</pre>
@@ -92,10 +90,17 @@ export function reportPage(report: Report): string {
         </style>
       </head>
       <body>
+        <header>
+          <div>
+            <nav>
+              <b class="brand">HAPTIC</b
+              >${sections.map(([name]) => html`<a href="#${name.toLowerCase()}">${name}</a>`)}
+            </nav>
+          </div>
+        </header>
         <main>
           <h1>${title}</h1>
-          <nav>${sections.map(([name]) => html`<a href="#${name.toLowerCase()}">${name}</a>`)}</nav>
-          <fieldset>
+          <fieldset class="tiles">
             <legend>Ingresses to show, of ${ingresses.length}</legend>
             ${VERDICTS.toReversed().map((verdict) => card(verdict, summary[verdict]))}
           </fieldset>
@@ -113,14 +118,19 @@ export function reportPage(report: Report): string {
 }
 
 function mark(verdict: Verdict, text: string | number = verdict): Html {
-  return html`<span class="mark ${verdict}">${text}</span>`;
+  return html`<span class="badge ${TONES[verdict]}">${text}</span>`;
 }
 
 function card(verdict: Verdict, count: number): Html {
-  return html`<label class="${verdict}">
-    <strong>${count}</strong> <input type="checkbox" id="show-${verdict}" checked /> ${mark(verdict)}
+  return html`<label class="card ${TONES[verdict]}">
+    <strong class="figure">${count}</strong>
+    <input type="checkbox" id="show-${verdict}" checked /> ${mark(verdict)}
     <small>${MEANINGS[verdict]}</small>
   </label>`;
+}
+
+function sheet(content: Html): Html {
+  return html`<div class="card">${content}</div>`;
 }
 
 function table(style: string, heads: readonly string[], rows: readonly (readonly HtmlValue[])[]): Html {
@@ -144,7 +154,7 @@ function table(style: string, heads: readonly string[], rows: readonly (readonly
 
 function objectPart(object: ObjectReport, more?: HtmlValue, kind?: string): Html {
   const { verdict, controller, items } = object;
-  return html`<details class="object ${verdict}" ${verdict === 'blocked' && 'open'}>
+  return html`<details class="card marked ${TONES[verdict]}" ${verdict === 'blocked' && 'open'}>
     <summary><b>${nameOf(object)}</b> ${mark(verdict)} <small>${kind ?? controller}</small></summary>
     ${items.length > 0 ? table('results', ['Result', 'Today', 'With HAPTIC'], items.map(itemCells)) : html`<p>Nothing to translate.</p>`}
     ${more}
@@ -191,7 +201,7 @@ function trafficPart(traffic: Traffic): Html {
     after,
   ]);
   return html`<p>${trafficSummary(traffic)}.</p>
-    ${rows.length > 0 && table('results', ['Result', 'Requests', 'Example', 'Before', 'With HAPTIC'], rows)}`;
+    ${rows.length > 0 && sheet(table('results', ['Result', 'Requests', 'Example', 'Before', 'With HAPTIC'], rows))}`;
 }
 
 function requestPart({ requests, to }: Report): Html {
@@ -208,7 +218,7 @@ function requestPart({ requests, to }: Report): Html {
       ]);
     return (
       rows.length > 0 &&
-      html`<details class="object ${verdict}" ${outcome !== 'same' && 'open'}>
+      html`<details class="card marked ${TONES[verdict]}" ${outcome !== 'same' && 'open'}>
         <summary><b>${rows.length}</b> ${mark(verdict, word)}</summary>
         ${table('results', [isGateway ? 'Ingress' : 'Case', 'Request', 'Before', isGateway ? 'With the Gateway' : 'With HAPTIC'], rows)}
       </details>`
