@@ -266,9 +266,17 @@ monitoring:
   interval: 30s
   # A PrometheusRule with alerts.
   alerts: false
+  # When the alerts of traffic fire.
+  thresholds:
+    # The share of answers with a status from 500.
+    errorPercent: 5
+    # The 95th percentile of a route's durations.
+    latencySeconds: 2.5
+    # The days that the certificate of a site has left.
+    certificateDays: 14
   # Labels by which your Prometheus selects monitors and rules, such as { release: prometheus }.
   labels: {}
-  # A ConfigMap with a dashboard for Grafana.
+  # A ConfigMap with dashboards for Grafana.
   dashboard: false
   # Labels by which the sidecar of Grafana finds it.
   dashboardLabels: { grafana_dashboard: '1' }

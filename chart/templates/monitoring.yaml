@@ -66,7 +66,12 @@ metadata:
   labels:
     {{- include "haptic.labelsWith" (list . $monitoring.labels) | nindent 4 }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace "CONTROLLERS" (print $job "-controller") | replace "HAPROXIES" (print $job "-haproxy") | nindent 2 }}
+  {{- /* `helm upgrade --reuse-values` from a release without thresholds has none. */}}
+  {{- $limits := $monitoring.thresholds | default dict }}
+  {{- $rules := .Files.Get "files/alerts.yaml" | replace "CONTROLLERS" (print $job "-controller") | replace "HAPROXIES" (print $job "-haproxy") }}
+  {{- $rules = $rules | replace "ERROR_PERCENT" ($limits.errorPercent | default 5 | toString) }}
+  {{- $rules = $rules | replace "LATENCY_SECONDS" ($limits.latencySeconds | default 2.5 | toString) }}
+  {{- $rules | replace "CERTIFICATE_DAYS" ($limits.certificateDays | default 14 | toString) | nindent 2 }}
 {{- end }}
 {{- if $monitoring.dashboard }}
 ---
@@ -80,4 +85,8 @@ metadata:
 data:
   haptic.json: |
     {{- .Files.Get "files/dashboard.json" | nindent 4 }}
+  {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
+  {{ base $path }}: |
+    {{- $.Files.Get $path | nindent 4 }}
+  {{- end }}
 {{- end }}

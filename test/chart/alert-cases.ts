@@ -18,6 +18,20 @@ const own = of('haptic_certificates_expiry_timestamp_seconds', 'a');
 const accepted = (instance: string): string =>
   of('haptic_config_validated', instance, ',reason="ValidationSucceeded"');
 
+const route = (series: string, name: string, more = ''): string =>
+  `haptic_route_${series}{job="ingress/haptic-haproxy",namespace="shop",kind="Ingress",name="${name}"${more}}`;
+const answers = (name: string, status: string): string =>
+  route('requests_total', name, `,status="${status}"`);
+/** Requests a minute that take up to a second, and up to five. */
+const durations = (name: string, fast: number, slow: number) => ({
+  [route('request_duration_seconds_bucket', name, ',le="1"')]: `0+${fast}`,
+  [route('request_duration_seconds_bucket', name, ',le="5"')]: `0+${fast + slow}`,
+  [route('request_duration_seconds_bucket', name, ',le="+Inf"')]: `0+${fast + slow}`,
+  [route('request_duration_seconds_count', name)]: `0+${fast + slow}`,
+});
+const cart = { namespace: 'shop', kind: 'Ingress', name: 'cart' };
+const site = of('haptic_site_certificate_expiry_timestamp_seconds', 'a', ',namespace="shop",secret="tls"');
+
 export const cases: readonly AlertCase[] = [
   {
     alert: 'HapticNoLeader',
@@ -66,5 +80,37 @@ export const cases: readonly AlertCase[] = [
     alert: 'HapticCertificateExpires',
     fault: { [expiry]: String(40 * DAY), [own]: String(6 * DAY) },
     healthy: { [expiry]: String(40 * DAY), [own]: String(31 * DAY) },
+  },
+  {
+    alert: 'HapticErrors',
+    fault: { [answers('cart', '5xx')]: '0+60', [answers('web', '2xx')]: '0+180' },
+    // Every request fails, but there are few.
+    healthy: { [answers('cart', '5xx')]: '0+6' },
+    words: { value: '25.0' },
+  },
+  {
+    alert: 'HapticRouteErrors',
+    fault: { [answers('cart', '5xx')]: '0+6', [answers('web', '2xx')]: '0+6000' },
+    healthy: {
+      [answers('cart', '5xx')]: '0+6',
+      [answers('cart', '4xx')]: '0+600',
+      [answers('rare', '5xx')]: '0+0.2',
+    },
+    labels: cart,
+    words: { ...cart, value: '100.0' },
+  },
+  {
+    alert: 'HapticRouteSlow',
+    fault: { ...durations('cart', 0, 60), ...durations('web', 6000, 0) },
+    healthy: { ...durations('cart', 600, 6), ...durations('rare', 0, 1) },
+    labels: cart,
+    words: { ...cart, value: '4.8' },
+  },
+  {
+    alert: 'HapticSiteCertificateExpires',
+    fault: { [site]: String(13 * DAY) },
+    healthy: { [site]: String(15 * DAY) },
+    labels: { namespace: 'shop', secret: 'tls' },
+    words: { namespace: 'shop', secret: 'tls' },
   },
 ];

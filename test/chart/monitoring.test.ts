@@ -3,29 +3,15 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test, type TestContext } from 'vitest';
+import { dashboardFiles } from '../../tools/chart/dashboards.ts';
 import { promtool } from '../../tools/prometheus/promtool.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { definedIn } from '../../tools/docs/metrics.ts';
 import { cases } from './alert-cases.ts';
+import { dashboardsOf, panelQueries, type Rule } from './dashboards.ts';
 import { haproxySeries } from './haproxy-series.ts';
 import { render } from './helm.ts';
 import type { Manifest, Rendered } from './manifests.ts';
-
-interface Rule {
-  readonly alert: string;
-  readonly expr: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-}
-interface Dashboard {
-  readonly panels: readonly {
-    readonly title: string;
-    readonly targets: readonly { readonly expr: string }[];
-  }[];
-  readonly templating: {
-    readonly list: readonly { readonly definition?: string; readonly regex?: string }[];
-  };
-}
 
 const monitoring = {
   monitor: 'PodMonitor',
@@ -36,26 +22,18 @@ const monitoring = {
 
 let rendered: Rendered;
 let groups: readonly { readonly rules: readonly Rule[] }[];
-let dashboard: Dashboard;
 beforeAll(async () => {
   rendered = await render({ values: { monitoring } });
   groups = rendered.one('PrometheusRule').spec.groups as typeof groups;
-  dashboard = JSON.parse(rendered.one('ConfigMap', 'haptic-dashboard').data['haptic.json']!) as Dashboard;
 });
 
 const rules = (): readonly Rule[] => groups.flatMap((group) => group.rules);
 
-/** The expressions of the dashboard as Prometheus gets them from Grafana. */
-const panelExpressions = (): readonly string[] =>
-  dashboard.panels.flatMap(({ targets }) =>
-    targets.map(({ expr }) =>
-      expr.replaceAll('$installation', 'ingress/haptic').replaceAll('$__rate_interval', '2m'),
-    ),
-  );
+const panelExpressions = (): readonly string[] => panelQueries(rendered).map(({ expr }) => expr);
 
 describe('every series exists', () => {
   /** Labels that Prometheus or the monitors add to all series. */
-  const added = ['job', 'instance', 'namespace', 'le'];
+  const added = ['job', 'instance', 'namespace', 'pod', 'le'];
   const metrics = new Map<string, readonly string[]>(
     definedIn(/^/).map(({ name, labels }) => [name, labels]),
   );
@@ -68,7 +46,7 @@ describe('every series exists', () => {
   /** The metrics of an expression that no plugin defines, and the labels that these metrics do not have. */
   function unknownIn(expression: string): readonly string[] {
     const names = [...new Set(expression.match(/\b(?:haptic|haproxy)_\w+/g))].map((name) =>
-      name.replace(/_bucket$/, ''),
+      name.replace(/_(?:bucket|count)$/, ''),
     );
     const known = new Set([...added, ...names.flatMap((name) => metrics.get(name) ?? [])]);
     const selected = [...expression.matchAll(/(\w+)\s*(?:=~|!~|!=|=)\s*"/g)].map(([, label]) => label!);
@@ -82,9 +60,9 @@ describe('every series exists', () => {
   }
 
   test('the check finds unknown metrics and labels', () => {
-    expect(unknownIn('sum by (shard) (haptic_gone{job="a", pod="b"})')).toEqual([
+    expect(unknownIn('sum by (shard) (haptic_gone{job="a", zone="b"})')).toEqual([
       'haptic_gone',
-      'pod',
+      'zone',
       'shard',
     ]);
   });
@@ -97,7 +75,8 @@ describe('every series exists', () => {
     const expressions = panelExpressions();
     expect(expressions.length).toBeGreaterThan(10);
     expect(expressions.flatMap(unknownIn)).toEqual([]);
-    for (const { definition = '' } of dashboard.templating.list) expect(unknownIn(definition)).toEqual([]);
+    for (const { definition = '' } of dashboardsOf(rendered).flatMap(({ templating }) => templating.list))
+      expect(unknownIn(definition)).toEqual([]);
   });
 });
 
@@ -134,7 +113,10 @@ describe('promtool', () => {
       const exp_annotations = Object.fromEntries(
         Object.entries(rule.annotations).map(([name, text]) => [
           name,
-          text.replaceAll(/\{\{ \$(?:labels\.)?(\w+) \}\}/g, (_all, word: string) => words[word]!),
+          text.replaceAll(
+            /\{\{ \$(?:labels\.)?(\w+)(?: \| printf "%\.1f")? \}\}/g,
+            (_all, word: string) => words[word]!,
+          ),
         ]),
       );
       const expected = { exp_labels: { ...rule.labels, ...labels }, exp_annotations };
@@ -152,6 +134,21 @@ describe('promtool', () => {
       'tests.json': { rule_files: ['rules.json'], evaluation_interval: '1m', tests },
     });
   });
+});
+
+test('the dashboards of traffic are what `npm run docs` writes', () => {
+  expect(new Set(dashboardsOf(rendered).filter(({ uid }) => uid !== 'haptic'))).toEqual(
+    new Set(dashboardFiles().values()),
+  );
+});
+
+test.each([
+  [{ errorPercent: 0.5, latencySeconds: 10, certificateDays: 3 }, ['0.5', '0.5', '10', '3']],
+  [null, ['5', '5', '2.5', '14']],
+])('the thresholds %j reach the alerts', async (thresholds, expected) => {
+  const objects = await render({ values: { monitoring: { alerts: true, thresholds } } });
+  const [, { rules: own }] = objects.one('PrometheusRule').spec.groups as [unknown, { rules: Rule[] }];
+  expect(own.map(({ expr }) => /[<>] ([\d.]+)(?:$| and)/.exec(expr)?.[1])).toEqual(expected);
 });
 
 test('docs/operate/alerts.md says for each alert what to do', () => {

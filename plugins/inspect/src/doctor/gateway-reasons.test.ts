@@ -12,6 +12,7 @@ const OF_STATUSES = [
   'NoConflicts',
   'OverlappingHostnames',
   'ParentNotProgrammed',
+  'UnsupportedVersion',
 ];
 
 test('each fault of Gateway API has a next step, and each step a fault', () => {
