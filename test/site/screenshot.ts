@@ -12,9 +12,7 @@ try {
   for (let second = 0; second < 60; second += 1) {
     await Promise.all([visit(Math.round(1.6 + 0.8 * Math.sin(second / 9))), sleep(1_000)]);
   }
-  const page = await (
-    await startBrowser()
-  ).newPage({ viewport: { width: 1280, height: 860 }, deviceScaleFactor: 1.2 });
+  const page = await (await startBrowser()).newPage({ viewport: { width: 1280, height: 860 } });
   for (const [name, view] of Object.entries({
     'status-page': '?minutes=1&sort=requests',
     'route-page': 'route?minutes=1&q=Ingress default/flaky flaky.example/*',

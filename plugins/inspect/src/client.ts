@@ -4,12 +4,10 @@ export type { DiffReport } from './diff/diff.ts';
 export type { Diagnosis } from './doctor/diagnosis.ts';
 export type { Step } from './why/trace.ts';
 export { parseRequest } from './why/request.ts';
+export { TOP_ORDERS } from './top-orders.ts';
 export { KEPT_MINUTES } from './traffic/series.ts';
 export { amountText, errorShare, percentileText, shareText } from './traffic/tally.ts';
 export { counted, endingLabel, listed, numberText, printable } from './wording.ts';
-
-/** The orders of `haptic top`. */
-export const TOP_ORDERS = ['requests', 'errors', 'latency', 'state', 'route'] as const;
 
 /** Clients POST JSON to this prefix followed by the name of the query. */
 export const API_PATH = '/inspect/v1/';

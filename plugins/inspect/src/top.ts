@@ -1,5 +1,5 @@
 import { Refused, z } from '@haptic/core/contract';
-import { TOP_ORDERS } from './client.ts';
+import { TOP_ORDERS } from './top-orders.ts';
 import { routeText } from './status/entries.ts';
 import { survey } from './status/survey.ts';
 import { countStates, selectRows } from './status/table.ts';
