@@ -3,7 +3,6 @@ import { compareText, perObject } from '@haptic/collections';
 import { describeRef, type CrtListLine, type FileEntry, type ObjectRef } from '@haptic/core/contract';
 import { readKeyPair } from '@haptic/routing';
 import type { Served } from './served.ts';
-import type { Serving } from './subject.ts';
 
 const DAY_MS = 86_400_000;
 /** A certificate with fewer days left gets a warning. */
@@ -34,7 +33,7 @@ export interface CertificateRow extends Certificate {
  * Lists the certificate of each SNI name, soonest expiry first. `search` filters by a substring of the SNI name or of the Secret's name.
  */
 export function certs(
-  { served, now }: Serving,
+  { served, now }: { readonly served: Served; readonly now: number },
   search: string,
 ): { readonly certificates: readonly CertificateRow[] } {
   const wanted = search.toLowerCase();
