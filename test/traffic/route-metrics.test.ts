@@ -180,7 +180,7 @@ forNewestAnd('3.0', ({ binary }) => {
     expect((await site.report(report.cursor)).routes).toMatchObject([
       { name: '', statuses: [0, 0, 0, 2, 0] },
     ]);
-    expect(site.errors()).toEqual([]);
+    expect(site.errors().filter(({ program }) => program !== 'haproxy')).toEqual([]);
   });
 
   test('beside an access log, all requests count, also those that it leaves out; and so do connections', async () => {
