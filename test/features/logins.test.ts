@@ -158,6 +158,10 @@ forEachVersion(({ binary }) => {
   test('signing out removes the cookies, and a copy of them cannot be renewed', async () => {
     const visitor = await expired('dan');
     const cookie = visitor.cookie(app);
+    const linked = await visitor.ask(`${app}/oauth2/sign_out`, {
+      headers: { 'sec-fetch-site': 'cross-site' },
+    });
+    expect([linked.status, visitor.cookie(app)]).toEqual([403, cookie]);
     const { headers } = await visitor.ask(`${app}/oauth2/sign_out`);
     expect([headers.location, visitor.cookie(app)]).toEqual([
       `${provider.issuer}/session/end?client_id=shop`,

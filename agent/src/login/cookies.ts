@@ -36,8 +36,10 @@ export class Cookies {
     // With this prefix, browsers take the cookie from no other host of the domain.
     this.#name = (isSecure ? '__Host-' : '') + login.name;
     this.#attributes = `Path=/; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
-    for (const [, name = '', value = ''] of cookie.matchAll(/([^;= ]+)=([^;]*)/g))
+    for (const pair of cookie.split(';')) {
+      const [, name = '', value = ''] = /^ *([^= ]+)=(.*)/.exec(pair) ?? [];
       if (name.startsWith(`${this.#name}.`)) this.#sent.set(name.slice(this.#name.length + 1), value);
+    }
   }
 
   /** What follows the login's name in the names of the request's cookies. */

@@ -7,8 +7,10 @@ import type { Answer, Question } from './question.ts';
 const [ATTEMPT_SECONDS, MOST_ATTEMPTS] = [900, 4];
 /** A longer target would not fit into the cookie of an attempt. */
 const LONGEST_TARGET = 2000;
-/** A slow issuer must not take all connections from HAProxy. */
+/** Requests of a login to its issuer. */
 const MOST_AT_ONCE = 32;
+/** Questions of a namespace. Its slow issuer must not take all connections from HAProxy, but one page may ask a hundred times. */
+const MOST_WAITING = 128;
 /** Requests with a refresh token that was just used get the same new session, since many issuers take a token only once. */
 const [SHARED_MS, MOST_SHARED] = [10_000, 1000];
 
@@ -30,11 +32,13 @@ export class Flow {
   async answer(action: string, question: Question): Promise<Answer> {
     const [cookies, issuer] = [new Cookies(question), new Issuer(question.login, this.#log)];
     try {
-      if (action === 'callback') return await this.#finish(question, cookies, issuer);
-      if (action === 'sign_out') return await this.#signOut(question, cookies, issuer);
-      return (
-        (await this.#refresh(question, cookies, issuer)) ?? (await this.#start(question, cookies, issuer))
-      );
+      return await this.#counted(`namespace ${question.login.namespace}`, MOST_WAITING, async () => {
+        if (action === 'callback') return await this.#finish(question, cookies, issuer);
+        if (action === 'sign_out') return await this.#signOut(question, cookies, issuer);
+        return (
+          (await this.#refresh(question, cookies, issuer)) ?? (await this.#start(question, cookies, issuer))
+        );
+      });
     } catch (error) {
       this.#failed(question, error);
       const refusal = refusalOf(error);
@@ -106,14 +110,17 @@ export class Flow {
       : { status: 502, text: 'the claims of this user do not fit into the cookies' };
   }
 
-  async #limited<T>({ login: { name } }: Question, work: () => Promise<T>): Promise<T> {
+  #limited<T>({ login }: Question, work: () => Promise<T>): Promise<T> {
+    return this.#counted(login.name, MOST_AT_ONCE, work);
+  }
+
+  async #counted<T>(name: string, most: number, work: () => Promise<T>): Promise<T> {
     const count = (change: number): void => {
       const now = (this.#running.get(name) ?? 0) + change;
       if (now === 0) this.#running.delete(name);
       else this.#running.set(name, now);
     };
-    if (this.#running.get(name) === MOST_AT_ONCE)
-      throw new Error(`${MOST_AT_ONCE} requests wait for the issuer already`);
+    if (this.#running.get(name) === most) throw new Error(`${most} requests wait for the issuer already`);
     count(1);
     return await work().finally(() => count(-1));
   }

@@ -24,7 +24,8 @@ export function guardedFetch({ allowHosts, allowAddresses }: Login): CustomFetch
     const request = send(url, { method, headers, lookup, agent: false, signal });
     // The stream of the answer reports later errors.
     request.on('error', () => {}).end(body instanceof URLSearchParams ? body.toString() : undefined);
-    const [answer] = (await once(request, 'response')) as [IncomingMessage];
+    // After the status 101, a request ends with neither an answer nor an error.
+    const [answer] = (await once(request, 'response', { signal })) as [IncomingMessage];
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const chunk of answer as AsyncIterable<Buffer>) {

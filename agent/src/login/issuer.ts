@@ -10,6 +10,8 @@ const TIMEOUT_SECONDS = 4;
 const [SOONEST, USUAL, LATEST] = [2, 300, 3600];
 /** Claims about the ID token itself. */
 const OF_TOKEN = new Set(['aud', 'azp', 'exp', 'iat', 'nbf', 'jti', 'nonce', 'at_hash', 'c_hash', 's_hash']);
+/** Claims that only ID tokens have. */
+const OF_SIGN_IN = new Set(['iss', 'auth_time', 'sid', 'acr', 'amr']);
 
 /** What a sign-in must remember between its start and the callback. */
 export interface Attempt {
@@ -73,9 +75,14 @@ export class Issuer {
     try {
       const tokens = await client.refreshTokenGrant(this.#config, session.refreshToken!);
       const { sub = session.claims['sub'] } = tokens.claims() ?? {};
-      return sub === session.claims['sub'] ? await this.#session(tokens, session) : undefined;
+      if (sub !== session.claims['sub']) return undefined;
+      const renewed = await this.#session(tokens, session);
+      // Without an ID token, only a new sign-in can tell whether a missing claim still holds.
+      const isMissing = (name: string): boolean => !OF_SIGN_IN.has(name) && !(name in renewed.claims);
+      return !tokens.id_token && Object.keys(session.claims).some(isMissing) ? undefined : renewed;
     } catch (error) {
-      if (error instanceof client.ResponseBodyError && error.status === 400) return undefined;
+      const isAnswer = error instanceof client.ResponseBodyError;
+      if (isAnswer && (error.status === 400 || error.error === 'invalid_grant')) return undefined;
       throw error;
     }
   }

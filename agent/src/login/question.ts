@@ -5,6 +5,8 @@ import { z } from 'zod';
 const loginSchema = z.object({
   /** The start of the names of its cookies. */
   name: z.string(),
+  /** That of its Secret. */
+  namespace: z.string().default(''),
   /** In base64. The first one signs, all verify. */
   keys: z.array(z.string()).min(1),
   /** Members of the issuer's discovery document. */

@@ -43,7 +43,7 @@ export function endpointOf(issuer: string, text: string, member: string): string
   const document = Object(jsonOf(text)) as Record<string, unknown>;
   const where = discoveryUrl(issuer);
   if (document['issuer'] !== issuer) {
-    const named = JSON.stringify(String(document['issuer']).slice(0, 200));
+    const named = JSON.stringify(z.string().catch('').parse(document['issuer']).slice(0, 200));
     return { problem: `${where} is the document of the issuer ${named}` };
   }
   const url = fetchedUrl.safeParse(document[member]).data;

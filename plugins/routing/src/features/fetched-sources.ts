@@ -40,13 +40,22 @@ const namespaceOf = ({ route }: Use<unknown>): string => route.route.origin.obje
 export class FetchedSources<Value, Result extends object> {
   readonly warnings: List<RouteWarning>;
   readonly #wanted: List<Use<Value>>;
+  readonly #sourceOf: (use: Use<Value>) => string;
   readonly #readerOf: () => Reader<Value, Result>;
   readonly #problems = new ListInput<Problem & { readonly id: string }>();
   #known: readonly (Problem & { readonly id: string })[] = NONE;
   #readers = new Map<string, Reader<Value, Result>>();
 
-  /** @param readerOf The reader of a source lives as long as routes use it, so it can remember what it has parsed. */
-  constructor(uses: List<Use<Value>>, readerOf: () => Reader<Value, Result>) {
+  /**
+   * @param sourceOf What a use fetches. Several clients may have one issuer.
+   * @param readerOf The reader of a source lives as long as routes use it, so it can remember what it has parsed.
+   */
+  constructor(
+    uses: List<Use<Value>>,
+    sourceOf: (use: Use<Value>) => string,
+    readerOf: () => Reader<Value, Result>,
+  ) {
+    this.#sourceOf = sourceOf;
     this.#readerOf = readerOf;
     this.#wanted = uses
       .unique((use) => `${namespaceOf(use)} ${use.id}`)
@@ -64,11 +73,11 @@ export class FetchedSources<Value, Result extends object> {
   /** Each render must call it, since only the URLs that a render asks for are kept up to date. */
   read(fetch: Fetch): readonly Result[] {
     const wanted = this.#wanted.toArray();
-    const [counts, readers] = [new Map<string, number>(), new Map<string, Reader<Value, Result>>()];
-    for (const use of wanted) {
-      const count = (counts.get(namespaceOf(use)) ?? 0) + 1;
-      counts.set(namespaceOf(use), count);
-      if (count <= MOST_OF_NAMESPACE) readers.set(use.id, this.#readers.get(use.id) ?? this.#readerOf());
+    const readers = new Map<string, Reader<Value, Result>>();
+    for (const uses of Map.groupBy(wanted, namespaceOf).values()) {
+      const bySource = Map.groupBy(uses, this.#sourceOf).values();
+      for (const { id } of bySource.take(MOST_OF_NAMESPACE).toArray().flat())
+        readers.set(id, this.#readers.get(id) ?? this.#readerOf());
     }
     this.#readers = readers;
     const [results, problems] = [[] as Result[], [] as (Problem & { readonly id: string })[]];

@@ -66,7 +66,10 @@ const haproxy: KnownGlobal = {
     ]);
     return Object.freeze({
       version: fleet.haproxyVersion,
-      paths: Object.freeze({ ...fleet.paths, socketDir: fleet.paths.workerSocket.replace(/\/[^/]*$/, '') }),
+      paths: Object.freeze({
+        ...fleet.paths,
+        socketDir: fleet.paths.workerSocket.replace(/\/[^/]*$/, '') || '/',
+      }),
       supports: Object.freeze(Object.fromEntries(supports)),
     });
   },

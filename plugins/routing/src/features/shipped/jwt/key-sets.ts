@@ -29,6 +29,7 @@ export class KeySets {
     const uses = routes.flatMap((route) => usesOf(route, ({ jwt }) => jwt, keySetId));
     this.fetched = new FetchedSources(
       uses.filter(({ value }) => value.keys === undefined),
+      ({ id }) => id,
       () => this.#reader(),
     );
     const sets = uses

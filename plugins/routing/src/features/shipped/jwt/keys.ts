@@ -11,6 +11,8 @@ export const ALGORITHMS = [...OF_RSA, ...Object.values(OF_CURVES)] as const;
 
 /** With these limits the keys of a set fit into a line of a map. */
 const [MOST_KEYS, LONGEST_ID] = [32, 200];
+/** step.lua tries no more keys for a token. */
+const MOST_ATTEMPTS = 4;
 
 export interface PublicKey {
   /** The `kid`, percent-encoded. Empty for a key that tokens with any `kid` may use. */
@@ -48,6 +50,12 @@ export function readKeys(text: string): ReadKeys {
   if (all.length > 4 * MOST_KEYS) return { problem: `expected at most ${MOST_KEYS} keys` };
   const keys = all.flatMap((one) => (listed ? ofJwk(one) : usable('', one as string)));
   if (keys.length > MOST_KEYS) return { problem: `expected at most ${MOST_KEYS} keys` };
+  const unnamed = Map.groupBy(
+    keys.filter(({ id }) => id === '').flatMap(({ algorithms }) => algorithms),
+    String,
+  );
+  if (unnamed.values().some(({ length }) => length > MOST_ATTEMPTS))
+    return { problem: `expected at most ${MOST_ATTEMPTS} keys of one algorithm without a kid` };
   if (keys.length > 0) return { keys };
   return { problem: 'expected a signing key: RSA of 2048 to 8192 bits, or P-256, P-384 or P-521' };
 }

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { lastResult, ListInput, NONE, type List } from '@haptic/collections';
 import type { FetchRules } from '@haptic/core/contract';
+import { z } from 'zod';
 import type { PreparedRoute } from '../../../match/prepared-route.ts';
 import type { MapEntry } from '../../../model/map-entry.ts';
 import { discoveryUrl, endpointOf, jsonOf, type Fetch, type Problem } from '../../discovery.ts';
@@ -17,6 +18,7 @@ const TRAITS = [
   'token_endpoint_auth_methods_supported',
   'authorization_response_iss_parameter_supported',
 ];
+const trait = z.union([z.boolean(), z.array(z.string())]);
 
 /** What all logins of a render share. */
 export interface LoginContext {
@@ -39,13 +41,17 @@ export class Logins {
 
   constructor(routes: List<PreparedRoute>) {
     const uses = routes.flatMap((route) => usesOf(route, ({ oidc }) => oidc, loginName));
-    this.fetched = new FetchedSources(uses, () => {
-      const build = lastResult(entriesOf);
-      return (oidc, fetch) => {
-        const [document, { keys, rules }] = [fetch(discoveryUrl(oidc.issuer), 'issuer'), this.#context!()];
-        return typeof document === 'string' ? build(oidc, document, keys, rules) : document;
-      };
-    });
+    this.fetched = new FetchedSources(
+      uses,
+      ({ value }) => value.issuer,
+      () => {
+        const build = lastResult(entriesOf);
+        return (oidc, fetch) => {
+          const [document, { keys, rules }] = [fetch(discoveryUrl(oidc.issuer), 'issuer'), this.#context!()];
+          return typeof document === 'string' ? build(oidc, document, keys, rules) : document;
+        };
+      },
+    );
     this.entries = this.#logins.flatMap(({ entries }) => entries);
   }
 
@@ -66,7 +72,7 @@ function entriesOf(
   const members = Object(jsonOf(document)) as Record<string, unknown>;
   const server: Record<string, unknown> = {
     issuer,
-    ...Object.fromEntries(TRAITS.map((name) => [name, members[name]])),
+    ...Object.fromEntries(TRAITS.map((name) => [name, trait.safeParse(members[name]).data])),
   };
   for (const member of [...REQUIRED, ...OPTIONAL]) {
     const url = endpointOf(issuer, document, member);
@@ -78,7 +84,17 @@ function entriesOf(
     .split(',')
     .map((key) => createHmac('sha256', Buffer.from(key, 'base64')).update(name).digest('base64'));
   const { allowHosts = [], allowAddresses = [] } = rules ?? {};
-  const login = { name, keys, server, ...terms, clientSecret: oidc.clientSecret, allowHosts, allowAddresses };
+  const namespace = oidc.secret?.split('/')[0];
+  const login = {
+    name,
+    namespace,
+    keys,
+    server,
+    ...terms,
+    clientSecret: oidc.clientSecret,
+    allowHosts,
+    allowAddresses,
+  };
   const client = Buffer.from(JSON.stringify(login)).toString('base64url');
   if (client.length > LONGEST_ENTRY)
     return { problem: 'the URLs of its issuer, its scopes and the allowed hosts exceed 9 KB together' };

@@ -95,6 +95,7 @@ function F.check_session(r, oidc)
   local keys = logins:lookup(oidc.name)
   if not keys then return F.closed("the issuer of this route's login is not known") end
   local site, action = r.scheme .. "://" .. r.host, oidc.actions[r.path]
+  if action == "sign_out" and F.header(r, "sec-fetch-site") == "cross-site" then return F.refusal(403) end
   if action then return ask(r, oidc, site, action) end
   local session, others = read(r, oidc, site, keys)
   if not session and not navigates(r) then return F.refusal(401, { NO_STORE }) end

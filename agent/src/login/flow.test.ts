@@ -1,0 +1,86 @@
+import { once } from 'node:events';
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { memoryLog } from '@haptic/core/testing';
+import { expect, onTestFinished, test } from 'vitest';
+import { Cookies } from './cookies.ts';
+import { Flow } from './flow.ts';
+import { guardedFetch } from './guarded-fetch.ts';
+import { nowInSeconds } from './issuer.ts';
+import type { Question } from './question.ts';
+
+/** A browser's request whose session is due for a refresh at this issuer. */
+async function dueAt(listener: RequestListener, claims: object = {}, namespace = 'shop'): Promise<Question> {
+  const server = createServer(listener);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+  });
+  const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const endpoints = ['authorization', 'token', 'userinfo'].map((name) => [
+    `${name}_endpoint`,
+    `${issuer}/${name}`,
+  ]);
+  const login = {
+    name: `login-${namespace}`,
+    namespace,
+    keys: [btoa('key')],
+    server: { issuer, ...(Object.fromEntries(endpoints) as object) },
+    clientId: 'client',
+    clientSecret: 'secret',
+    scope: 'openid',
+    lifetime: 3600,
+    allowHosts: ['127.0.0.1'],
+    allowAddresses: ['127.0.0.1/32'],
+  };
+  const site = 'http://app.test';
+  const question = { login, site, base: site, path: '/oauth2', uri: '/', navigates: true, cookie: '' };
+  const session = { since: nowInSeconds(), until: 0, claims: { sub: 'ann', ...claims }, refreshToken: 'r' };
+  return { ...question, cookie: new Cookies(question).setSession(session, 60)![0]!.split(';')[0]! };
+}
+
+const answering =
+  (status: number, tokens: object): RequestListener =>
+  ({ url }, response) => {
+    response.writeHead(status, { 'content-type': 'application/json' });
+    response.end(JSON.stringify(url === '/userinfo' ? { sub: 'ann' } : tokens));
+  };
+const renewing = answering(200, { access_token: 'a', token_type: 'bearer' });
+
+test.each([
+  ['a refusal with 400 starts a sign-in', answering(400, { error: 'invalid_grant' }), {}, 302],
+  ['a refusal with 403 starts a sign-in', answering(403, { error: 'invalid_grant' }), {}, 302],
+  ['a failure of the issuer keeps the session', answering(503, {}), {}, 502],
+  ['an answer without an ID token renews it', renewing, { iss: 'x', sid: 'y' }, 307],
+  ['an answer that leaves a claim in doubt starts a sign-in', renewing, { groups: ['staff'] }, 302],
+])('at a refresh, %s', async (_, listener, claims, status) => {
+  const answer = await new Flow(memoryLog()).answer('session', await dueAt(listener, claims));
+  expect(answer.status).toBe(status);
+});
+
+test('a slow issuer holds a bounded number of questions, and none of another namespace', async () => {
+  const [flow, release] = [new Flow(memoryLog()), Promise.withResolvers<void>()];
+  const slow = await dueAt((...both) => void release.promise.then(() => renewing(...both)));
+  const other = await dueAt(renewing, {}, 'blog');
+  const waiting = Array.from({ length: 128 }, () => flow.answer('session', slow));
+  expect((await flow.answer('session', slow)).status).toBe(502);
+  expect((await flow.answer('session', other)).status).toBe(307);
+  release.resolve();
+  expect(new Set((await Promise.all(waiting)).map(({ status }) => status))).toEqual(new Set([307]));
+});
+
+test('a request that the issuer answers with 101 ends with its time-out', async () => {
+  const { login } = await dueAt((_, { socket }) => {
+    socket!.write('HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n');
+  });
+  const how = { method: 'GET', headers: {}, body: undefined, redirect: 'manual' } as const;
+  const fetched = guardedFetch(login)(login.server.issuer, { ...how, signal: AbortSignal.timeout(200) });
+  await expect(fetched).rejects.toThrow(/abort/i);
+});
+
+test('the time for reading cookies follows their length', async () => {
+  const question = await dueAt(renewing);
+  const start = performance.now();
+  const cookies = new Cookies({ ...question, cookie: `${'a'.repeat(300_000)}; ${question.cookie}` });
+  expect([cookies.session()?.claims, performance.now() - start < 5000]).toEqual([{ sub: 'ann' }, true]);
+});
