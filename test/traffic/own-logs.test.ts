@@ -39,6 +39,22 @@ test.each([
   expect(new Set(text.match(/(?<=set-log-level )\w+/g))).toEqual(new Set([level]));
 });
 
+test.each([
+  ['option dontlog-normal', 100, false],
+  ['log 127.0.0.1:514 local0', 1, false],
+  ['log 127.0.0.1:514 local0', 100, true],
+  ['log 127.0.0.1:514 local0 info', 1, true],
+])(
+  'with "%s" and %i %% in the log, successes count as errors do, or neither does',
+  async (line, percent, counts) => {
+    const text = await rendered({
+      settings: { accessLog: true, accessLogPercent: percent },
+      templateSnippets: snippets({ 'frontend-bind-own': line }),
+    });
+    expect(text.includes('fd@3')).toBe(counts);
+  },
+);
+
 test("an operator's own settings of these names go on loading, and mistakes are named", async () => {
   expect(await rendered({ settings: { traffic: 'mine', tracing: { collector: 'mine' } } })).not.toContain(
     'fd@3',

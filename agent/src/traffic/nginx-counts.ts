@@ -31,6 +31,8 @@ export const NGINX_HISTOGRAMS: readonly {
 
 /** Further pairs of a route count under the class of their status, such as `4xx`, and the method `other`. */
 const MOST_PAIRS = 24;
+/** Clients choose methods and statuses, and a pair takes 85 series. So many routes share this number, but each may have two. */
+const [PAIRS_OF_ALL, FEWEST_PAIRS] = [5000, 2];
 
 /** The requests with one status and method. */
 export interface NginxPair {
@@ -44,20 +46,22 @@ export interface NginxPair {
 export class NginxCounts {
   readonly pairs = new Map<number, NginxPair>();
 
-  add(record: TrafficRecord): void {
-    const pair = this.#pair(record.status, methodIndex(record.method));
+  /** @param routes How many routes have counts. */
+  add(record: TrafficRecord, routes: number): void {
+    const most = Math.min(MOST_PAIRS, Math.max(FEWEST_PAIRS, PAIRS_OF_ALL / routes));
+    const pair = this.#pair(record.status, methodIndex(record.method), most);
     pair.count++;
     for (let at = 0; at < NGINX_HISTOGRAMS.length; at++)
       pair.histograms[at]!.observe(NGINX_HISTOGRAMS[at]!.value(record));
   }
 
   /** @param status A status, or its first digit. */
-  #pair(status: number, method: number): NginxPair {
+  #pair(status: number, method: number, most: number): NginxPair {
     const key = status * METHODS.length + method;
     const known = this.pairs.get(key);
     if (known !== undefined) return known;
-    if (status >= 100 && this.pairs.size >= MOST_PAIRS)
-      return this.#pair(Math.floor(status / 100), METHODS.length - 1);
+    if (status >= 100 && this.pairs.size >= most)
+      return this.#pair(Math.floor(status / 100), METHODS.length - 1, most);
     const histograms = NGINX_HISTOGRAMS.map(({ buckets }) => new Histogram(buckets));
     const pair = { status: `${status}`.padEnd(3, 'x'), method: METHODS[method]!, count: 0, histograms };
     this.pairs.set(key, pair);

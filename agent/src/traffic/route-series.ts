@@ -52,8 +52,10 @@ function families(isOpenMetrics: boolean): readonly Family[] {
 }
 
 /** The series of all routes, in small pieces. */
-export function* routeSeries(rows: readonly RouteCounts[], isOpenMetrics: boolean): Iterable<string> {
-  const labels = rows.map((row) => (row.labelText ??= textOf(row.labels!)));
+export function* routeSeries(all: readonly RouteCounts[], isOpenMetrics: boolean): Iterable<string> {
+  // A canary gets a new row with the same labels when its main Service changes. The newer row wins.
+  const unique = new Map(all.map((row) => [(row.labelText ??= textOf(row.labels!)), row]));
+  const [labels, rows] = [[...unique.keys()], [...unique.values()]];
   for (const [metric, type, write] of families(isOpenMetrics)) {
     yield heading(metric, type, isOpenMetrics);
     for (let at = 0; at < rows.length; at++) yield write(labels[at]!, rows[at]!);

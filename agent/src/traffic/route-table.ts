@@ -9,6 +9,8 @@ const FIXED = new Map([
 ]);
 /** The counts of a removed route stay this long, so that a scrape sees its last requests. */
 const KEPT_MS = 60_000;
+/** The last fifth of the rows is kept for namespaces with few, so that one with many paths cannot push all others into the overflow. */
+const [FOR_ALL, FEW_ROWS] = [0.8, 50];
 
 /** The counts of all routes with traffic, by the id of their labels. */
 export class RouteTable {
@@ -24,6 +26,7 @@ export class RouteTable {
   #needsSweep = false;
   /** HAProxy gets a new route before the agent gets its file. */
   readonly #unlabelled = new Set<string>();
+  readonly #ofNamespace = new Map<string, number>();
 
   setFile(content: Buffer | undefined): void {
     this.#fileBefore = this.#file;
@@ -33,6 +36,7 @@ export class RouteTable {
       const row = this.rows.get(id)!;
       row.labels = this.#file.labels(id);
       row.version = this.version;
+      this.#note(row, 1);
       if (row.labels !== undefined) this.#unlabelled.delete(id);
     }
   }
@@ -61,7 +65,15 @@ export class RouteTable {
 
   #remove(id: string, row: RouteCounts): void {
     this.rows.delete(id);
+    this.#note(row, -1);
     if (this.#unlabelled.delete(id)) this.unnamed += row.size;
+  }
+
+  #note({ labels }: RouteCounts, change: number): void {
+    if (labels === undefined) return;
+    const count = (this.#ofNamespace.get(labels.namespace) ?? 0) + change;
+    if (count > 0) this.#ofNamespace.set(labels.namespace, count);
+    else this.#ofNamespace.delete(labels.namespace);
   }
 
   #add(id: string): RouteCounts {
@@ -69,7 +81,10 @@ export class RouteTable {
     const routes = this.rows.size - Number(this.rows.has(NONE)) - Number(this.rows.has(OVERFLOW));
     if (fixed === undefined && routes >= this.maxRoutes) return this.touch(OVERFLOW);
     const current = fixed ?? this.#file.labels(id);
+    const hasMany = (this.#ofNamespace.get(current?.namespace ?? '') ?? 0) >= FEW_ROWS;
+    if (fixed === undefined && hasMany && routes >= FOR_ALL * this.maxRoutes) return this.touch(OVERFLOW);
     const row = new RouteCounts(current ?? this.#fileBefore.labels(id));
+    this.#note(row, 1);
     if (current === undefined) this.#needsSweep = true;
     if (row.labels === undefined) this.#unlabelled.add(id);
     this.rows.set(id, row);

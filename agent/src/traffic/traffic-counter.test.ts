@@ -62,6 +62,36 @@ test('routes beyond the bound share one row, and no client or pod can add series
   expect([row.size, row.nginx!.pairs.size <= 29]).toEqual([1002, true]);
 });
 
+test('a namespace with many routes leaves rows for others, and for itself again when its routes have gone', () => {
+  const ids = Array.from({ length: 200 }, (_, index) => `r${index}`);
+  const other = Buffer.from(file('small').toString().replace(',shop,', ',blog,'));
+  const counter = counterOf();
+  counter.table.maxRoutes = 100;
+  counter.table.setFile(Buffer.concat([file(...ids), other]));
+  counter.count([...ids, 'small'].map((id) => record(id)));
+  expect(names(counter)).toEqual([...ids.slice(0, 80), 'Overflow', 'small']);
+  counter.table.setFile(file('late'));
+  for (const now of [0, 60_000]) counter.table.sweep(now);
+  counter.count([record('late')]);
+  expect(names(counter)).toEqual(['Overflow', 'late']);
+});
+
+test('many routes share a number of the pairs of ingress-nginx', () => {
+  const ids = Array.from({ length: 1000 }, (_, index) => `r${index}`);
+  const counter = counterOf(...ids);
+  counter.settings = { ...counter.settings, nginxMetrics: true };
+  for (let status = 400; status < 420; status++) counter.count(ids.map((id) => record(id, status)));
+  expect(new Set(counter.rows().map(({ nginx }) => nginx!.pairs.size))).toEqual(new Set([6]));
+});
+
+test('rows with equal labels give their series once', () => {
+  const counter = counterOf();
+  counter.table.setFile(Buffer.concat([file('a'), Buffer.from(file('a').toString().replace(' a,', ' b,'))]));
+  counter.count([record('a'), record('b')]);
+  const lines = [...routeSeries(counter.rows(), false)].join('').split('\n');
+  expect([counter.rows().length, new Set(lines).size]).toEqual([2, lines.length]);
+});
+
 test('other lines are no records', () => {
   const counter = counterOf('a');
   counter.count([

@@ -41,7 +41,7 @@ export class TrafficCounter {
       const traceId = record.span === NONE ? undefined : TRACE_ID.exec(record.span)?.[0];
       row.add(record, traceId && detached(traceId));
       if (this.settings.nginxMetrics && !record.isConnection && (row.labels?.kind ?? 'Ingress') === 'Ingress')
-        (row.nginx ??= new NginxCounts()).add(record);
+        (row.nginx ??= new NginxCounts()).add(record, this.table.rows.size);
       if (traceId !== undefined) this.#sampled(record, row);
     }
   }

@@ -84,6 +84,10 @@ templateSnippets:
       {% for name in ["requests", "connections"] %}
       log-profile haptic-{{ name | word }}
           on any format {% include "base-record-format" with {name} %}
+          {# An operator's do-log is no further request. #}
+          {% for step in ["tcp-req-conn", "tcp-req-sess", "tcp-req-cont", "tcp-res-cont", "http-req", "http-res", "http-after-res"] %}
+          on {{ step | word }} drop
+          {% endfor %}
       {% endfor %}
       {% endsection %}
       {% endif %}

@@ -24,6 +24,8 @@ templateSnippets:
           http-request set-var(txn.trace_parent) req.fhdr(traceparent) if trace-context { req.fhdr_cnt(traceparent) eq 1 }
           {% endif %}
           acl traced var(txn.span_id) -m found
+          http-request set-var(txn.sent_parent) req.fhdr(traceparent)
+          http-request set-var(txn.sent_state) req.fhdr(tracestate)
           http-request set-var(txn.trace_share) str(default),map_str_int({{ path("map", "trace-shares") }},0)
           {% include "base-trace-decision" with {when: ""} %}
       {% endif %}
@@ -37,7 +39,8 @@ templateSnippets:
           acl traced var(txn.span_id) -m found
           http-request set-var(txn.route_share) var(txn.r),map_str_int({{ path("map", "trace-shares") }}),set-var(txn.trace_share)
           http-request del-header traceparent if own-share traced
-          http-request set-header traceparent %[var(txn.trace_parent)] if own-share traced { var(txn.trace_parent) -m found }
+          http-request set-header traceparent %[var(txn.sent_parent)] if own-share traced { var(txn.sent_parent) -m found }
+          http-request set-header tracestate %[var(txn.sent_state)] if own-share traced { var(txn.sent_state) -m found } !{ var(txn.trace_parent) -m found }
           {% for name in ["trace", "trace_id", "span", "span_id"] %}
           http-request unset-var(txn.{{ name | raw }}) if own-share traced
           {% endfor %}

@@ -76,11 +76,12 @@ const OF_CONNECTIONS = /^(?:section-|gateway-stream-|ssl-passthrough-)/;
 const LOGGER = /^[ \t]*log[ \t]+(?!global\b).*$/gm;
 const FORMAT = /^[ \t]*(?:log-format|option[ \t]+(?:https?|tcp)log)\b/m;
 const OTHER_LOGGING = /^[ \t]*(?:log|error-log-format|log-format-sd)[ \t]/m;
+const ONLY_ERRORS = /^[ \t]*option[ \t]+dontlog-normal\b/m;
 const WITHOUT_DEBUG = /\s(?:local\d|daemon|user)\s+(?:emerg|alert|crit|err|warning|notice|info)\b/;
 
 /** The operator's logs must stay as they are, so their text decides where the record finds its place. @throws Refused */
 export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVersion: string): Records {
-  const counted = read('traffic', traffic, settings['traffic']);
+  const asked = read('traffic', traffic, settings['traffic']);
   const { enabled: traces, percent, continueTraces } = read('tracing', tracing, settings['tracing']);
   const own = Object.entries({ ...config.templateSnippets, haproxyConfig: config.haproxyConfig })
     .filter(([name, { internal }]) => isOverridden(config, name) || !(internal || OF_ACCESS_LOG.has(name)))
@@ -95,11 +96,20 @@ export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVer
   const hasProfiles = compareVersions(haproxyVersion, '3.1') >= 0 && isIncluded(config, 'section-\\*');
   const format = isAlone ? 'own' : hasProfiles ? 'profile' : 'data';
   const usesStructuredData = own.some(({ template }) => /\b(?:rfc5424|log-format-sd)\b/.test(template));
-  const isOn = (counted.metrics || traces) && !(format === 'data' && usesStructuredData);
   const loggers = [
     ...own.map(({ template }) => template),
     config.templateSnippets['global']?.template ?? '',
   ].flatMap((template) => template.match(LOGGER) ?? []);
+  const skipsDebug = loggers.every((line) => WITHOUT_DEBUG.test(line));
+  const isSampled = Boolean(settings['accessLog']) && Number(settings['accessLogPercent'] ?? 100) < 100;
+  // Records of all errors but only some successes would raise false alarms.
+  const isSkewed = (isSampled && !skipsDebug) || own.some(({ template }) => ONLY_ERRORS.test(template));
+  const counted = { ...asked, metrics: asked.metrics && !isSkewed };
+  const isOn = (counted.metrics || traces) && !(format === 'data' && usesStructuredData);
+  // The operator's own sections have frontends of their own.
+  const reachesConnections = ({ name }: { readonly name: string }): boolean =>
+    name === 'defaults' ||
+    (OF_CONNECTIONS.test(name) && (!name.startsWith('section-') || isOverridden(config, name)));
   return Object.freeze({
     isOn,
     traces: isOn && traces,
@@ -109,9 +119,9 @@ export function recordsOf(config: MergedConfig, settings: JsonObject, haproxyVer
     format,
     hasFormat: {
       requests: formats.some(({ name }) => !OF_CONNECTIONS.test(name)),
-      connections: formats.some(({ name }) => OF_CONNECTIONS.test(name)),
+      connections: formats.some(reachesConnections),
     },
     usesStructuredData,
-    quietLevel: isOn && loggers.every((line) => WITHOUT_DEBUG.test(line)) ? 'debug' : 'silent',
+    quietLevel: isOn && skipsDebug ? 'debug' : 'silent',
   });
 }
