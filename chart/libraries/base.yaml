@@ -673,6 +673,10 @@ templateSnippets:
       {% for name in ["requests", "connections"] %}
       log-profile haptic-{{ name | word }}
           on any format {% include "base-record-format" with {name} %}
+          {# An operator's do-log is no further request. #}
+          {% for step in ["tcp-req-conn", "tcp-req-sess", "tcp-req-cont", "tcp-res-cont", "http-req", "http-res", "http-after-res"] %}
+          on {{ step | word }} drop
+          {% endfor %}
       {% endfor %}
       {% endsection %}
       {% endif %}
@@ -689,6 +693,8 @@ templateSnippets:
           http-request set-var(txn.trace_parent) req.fhdr(traceparent) if trace-context { req.fhdr_cnt(traceparent) eq 1 }
           {% endif %}
           acl traced var(txn.span_id) -m found
+          http-request set-var(txn.sent_parent) req.fhdr(traceparent)
+          http-request set-var(txn.sent_state) req.fhdr(tracestate)
           http-request set-var(txn.trace_share) str(default),map_str_int({{ path("map", "trace-shares") }},0)
           {% include "base-trace-decision" with {when: ""} %}
       {% endif %}
@@ -702,7 +708,8 @@ templateSnippets:
           acl traced var(txn.span_id) -m found
           http-request set-var(txn.route_share) var(txn.r),map_str_int({{ path("map", "trace-shares") }}),set-var(txn.trace_share)
           http-request del-header traceparent if own-share traced
-          http-request set-header traceparent %[var(txn.trace_parent)] if own-share traced { var(txn.trace_parent) -m found }
+          http-request set-header traceparent %[var(txn.sent_parent)] if own-share traced { var(txn.sent_parent) -m found }
+          http-request set-header tracestate %[var(txn.sent_state)] if own-share traced { var(txn.sent_state) -m found } !{ var(txn.trace_parent) -m found }
           {% for name in ["trace", "trace_id", "span", "span_id"] %}
           http-request unset-var(txn.{{ name | raw }}) if own-share traced
           {% endfor %}
@@ -787,6 +794,7 @@ templateSnippets:
   # Tells the kind of a 503, but names no object. A route with features gets here unfinished if one of its steps has failed.
   base-unavailable:
     internal: true
+    formerly: ['82abb04f0d64']
     template: |
       {% set texts = {
         closed: "closed: a guard of this route is invalid or cannot run",
@@ -805,6 +813,7 @@ templateSnippets:
   # Closes a route whose guard cannot run, if the condition `when` holds.
   base-closed:
     internal: true
+    formerly: ['f74f896c51c8']
     template: |
       {# The stock page of "deny" would speak of endpoints. #}
           http-request return status 503 hdr haptic-reason closed content-type text/html lf-string {% include "error-page" with {status: "503"} %} if {{ when | raw }} { var(txn.own_page,503),map_str({{ path("map", "error-pages") }}) -m found }

@@ -182,6 +182,7 @@ templateSnippets:
   # Tells the application about the client certificate. A route may also be on the Gateway's other ports, so no client can set these headers there.
   frontend-before-gateway-identity:
     internal: true
+    formerly: ['e9626ce946ec']
     requires: [gateways]
     template: |
       {% set checking = $gateway.ports.filter(one => one.clients) %}
@@ -210,6 +211,7 @@ templateSnippets:
   # The error page of a call is empty, because a client reads grpc-status only in headers that end the stream.
   frontend-before-gateway-grpc:
     internal: true
+    formerly: ['e33b11341f00']
     requires: [grpcroutes]
     template: |
       {% entries "gateway-grpc", $gateway.grpcPorts %}

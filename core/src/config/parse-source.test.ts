@@ -104,7 +104,7 @@ describe('parseSource', () => {
       'library',
       { maps: { host: { match: 'str', frobnicate: 1 } } },
       [
-        'library base | maps.host.frobnicate: unknown key "frobnicate", known keys are match, value, layer, secret, requires, internal, replaces',
+        'library base | maps.host.frobnicate: unknown key "frobnicate", known keys are match, value, layer, secret, requires, internal, formerly, replaces',
       ],
     ],
     [

@@ -53,6 +53,7 @@ templateSnippets:
   # Tells the kind of a 503, but names no object. A route with features gets here unfinished if one of its steps has failed.
   base-unavailable:
     internal: true
+    formerly: ['82abb04f0d64']
     template: |
       {% set texts = {
         closed: "closed: a guard of this route is invalid or cannot run",
@@ -71,6 +72,7 @@ templateSnippets:
   # Closes a route whose guard cannot run, if the condition `when` holds.
   base-closed:
     internal: true
+    formerly: ['f74f896c51c8']
     template: |
       {# The stock page of "deny" would speak of endpoints. #}
           http-request return status 503 hdr haptic-reason closed content-type text/html lf-string {% include "error-page" with {status: "503"} %} if {{ when | raw }} { var(txn.own_page,503),map_str({{ path("map", "error-pages") }}) -m found }
