@@ -85,6 +85,7 @@ const rate = one(
 /** Values of the features that have fast rules: mostly those that the rules take, and their near relatives. */
 export const fastFeatures = {
   accessLog: fc.boolean(),
+  tracePercent: one(0, 100),
   maxBody: fc.record({ bytes: one(0, 10, 1e6), declaredOnly: fc.boolean() }),
   cors: fc
     .tuple(

@@ -108,14 +108,16 @@ export function linesOf({ files }: Rendered): readonly Line[] {
   });
 }
 
+/** The variables that the libraries themselves read. */
+const OWN_VARIABLES = /^ +(maxconn|log fd@3 [\w -]+) "\$\{HAPTIC_(?:HALF_MAXCONN-0|RECORDS-emerg)\}"$/;
+
 const shapes = new Map<string, string>();
 
 function shapeOf(path: string, line: string): string {
   if (Buffer.byteLength(line) > 16_000 || /[\0\r]/.test(line)) return 'a line that HAProxy splits';
   if (path === 'haproxy.cfg') {
     if (!shapes.has(line)) {
-      // The one variable that a library itself reads.
-      const words = haproxyWords(line.replace(/^ +maxconn "\$\{HAPTIC_HALF_MAXCONN-0\}"$/, 'maxconn 0'));
+      const words = haproxyWords(line.replace(OWN_VARIABLES, '$1 0'));
       shapes.set(
         line,
         `${words[0]} with ${words.length} words and ${line.replaceAll('%%', '').split('%[').length - 1} fetches`,

@@ -70,7 +70,12 @@ function ofNginx(sites: readonly string[]): readonly object[] {
 }
 
 /** Two runs of `haptic up`: one with HAPTIC's own defaults, and one with the dialect of ingress-nginx. */
-export async function startHaptic({ haproxy, origin, sites, certificate }: Setup): Promise<Proxy> {
+export async function startHaptic(
+  { haproxy, origin, sites, certificate }: Setup,
+  settings?: object,
+): Promise<Proxy> {
+  const config = await tempDir();
+  await writeFile(join(config, 'settings.json'), JSON.stringify({ settings }));
   const services = ['web', 'auth'].flatMap((name) => [
     serviceObject({ namespace, name }),
     sliceObject({ namespace, name }, origin),
@@ -79,7 +84,7 @@ export async function startHaptic({ haproxy, origin, sites, certificate }: Setup
     const dir = await tempDir();
     const items = [...services, ...objects];
     await writeFile(join(dir, 'all.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-    return up({ haproxy, resources: [dir], args });
+    return up({ haproxy, resources: [dir], args: settings ? [...args, `--config=${config}`] : args });
   };
   const ports = { tls: await freePort(), gateway: await freePort() };
   const own = await serve(
