@@ -20,13 +20,14 @@ export interface Dialect {
 
 const FEATURE = /^(?:route|backend|tls|rules)(?:\.[A-Za-z0-9]+)+$/;
 
-/** An operator's copy of the library `annotations` from release 0.3 lacks these. Dialects then do without them. */
+/** An operator's copy of the library `annotations` from an earlier release lacks these. Dialects then do without them. */
 const NEWER = [
   'error-service-default',
   'fallback-headers',
   'https-hosts',
   'path-type-default',
   'path-type-if-rewritten',
+  'trace-percent',
 ];
 
 /** The declared annotations of a configuration, indexed. */

@@ -18,11 +18,14 @@ export interface TrafficLabels {
   readonly service: string;
 }
 
-const LONGEST_PATH = 256;
+const LONGEST = 256;
+
+const shortened = (text: string): string =>
+  (text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text).toWellFormed();
 
 export function trafficLabels({ origin, host, path: { value } }: Route, target?: Target): TrafficLabels {
   const { kind, namespace, name } = origin.object;
-  const path = value.length > LONGEST_PATH ? `${value.slice(0, LONGEST_PATH)}…`.toWellFormed() : value;
+  const path = shortened(value);
   const service = target?.to.kind === 'backend' ? target.to.backend.service : '';
   return { kind, namespace, name, host: hostKey(host).replace('~', '*'), path, service };
 }
@@ -35,7 +38,7 @@ export function labelsValue(
   { kind, namespace, name, host, path, service }: TrafficLabels,
   target?: Target,
 ): string {
-  const fields = [encodeText(kind), namespace, name, host, encodeText(path), service];
+  const fields = [encodeText(shortened(kind)), namespace, name, host, encodeText(path), service];
   if (target?.canaryOf !== undefined && target.to.kind === 'backend')
     fields.push(target.canaryOf, `${namespace}-${service}-${target.to.backend.port}`);
   const text = fields.join();
