@@ -5,7 +5,7 @@ import { errorShare, type Tally } from '../traffic/tally.ts';
 import { counted, numberText, shellWord } from '../wording.ts';
 import { CHECK_SERVERS, type Diagnosis } from './diagnosis.ts';
 
-/** Fewer errors than this make no route fail, whatever their share. */
+/** Fewer errors than this make no route fail, even at a high share. */
 const FEWEST_ERRORS = 3;
 const LEVELS = [
   { severity: 'error', minutes: 1, share: 0.5, time: 'the last minute' },

@@ -4,7 +4,7 @@ import type { Tally } from './tally.ts';
 
 /** Routes beyond this number count in the total only. */
 export const MOST_ROUTES = 5_000;
-/** Bounds the rings of one route, whatever an agent reports. */
+/** Bounds the rings of one route, since agents may report any number of reasons. */
 const MOST_REASONS = 64;
 
 /** Selects the sum of all routes. */
