@@ -1,0 +1,5 @@
+{{- range include "haptic.services" . | fromJsonArray }}
+{{- include "haptic.checkService" (list $ .) }}
+---
+{{ toYaml . }}
+{{- end }}
