@@ -50,7 +50,7 @@ ENTRYPOINT ["haptic"]
 
 # Last, since a new revision makes no new layer.
 ARG HAPROXY_BRANCH
-ARG VERSION=0.6.0
+ARG VERSION=0.7.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="HAPTIC" \
   org.opencontainers.image.description="Template-driven HAProxy ingress controller for Kubernetes" \

@@ -81,7 +81,7 @@ test('objects of the longest release have valid names', async () => {
 test('the image has the version of the chart and the chosen branch of HAProxy', async () => {
   const objects = await render({ values: { haproxyVersion: '3.2' } });
   const [container] = podsOf(objects, 'haproxy').containers;
-  expect(container!.image).toBe('ghcr.io/haproxy-haptic/haptic:0.6.0-haproxy3.2');
+  expect(container!.image).toBe('ghcr.io/haproxy-haptic/haptic:0.7.0-haproxy3.2');
 });
 
 test('a pod of HAProxy has time for the pause, its connections and the agent', async () => {

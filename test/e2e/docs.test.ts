@@ -19,7 +19,7 @@ const shownBy: Readonly<Record<string, string>> = {
   'npm install node@24 git+URL': 'test/e2e/package.test.ts',
   'npx haptic get-haproxy': 'test/e2e/package.test.ts',
   'npm pack': 'test/e2e/package.test.ts',
-  'npm install ./haptic-0.6.0.tgz': 'test/e2e/package.test.ts',
+  'npm install ./haptic-0.7.0.tgz': 'test/e2e/package.test.ts',
   'npx haptic agent --base-dir BASE --socket-dir RUN --listen 127.0.0.1:5555 --tls-cert tls.crt --tls-key tls.key --tls-ca ca.crt':
     'test/agent/tls-cli.test.ts',
   'kubectl --namespace haptic create secret generic limits --from-literal=password=$(openssl rand -hex 24)':
@@ -28,7 +28,7 @@ const shownBy: Readonly<Record<string, string>> = {
   'kubectl apply --server-side --filename chart/crds': 'test/support/installation.ts',
   'kubectl apply --server-side --force-conflicts --filename chart/crds': 'test/support/installation.ts',
   'kubectl delete --filename chart/crds': 'deletes what the commands above apply',
-  'docker build -t ghcr.io/haproxy-haptic/haptic:0.6.0-haproxy3.4 .':
+  'docker build -t ghcr.io/haproxy-haptic/haptic:0.7.0-haproxy3.4 .':
     'tools/image builds the same Dockerfile for test/install',
   'kubectl apply --server-side --field-manager=autoscaler --validate=false --filename -':
     'test/chart/workloads.test.ts holds that the chart leaves the number of pods to autoscalers',
