@@ -1,8 +1,8 @@
 import type { Fixtures, MergedConfig, Position } from './config.ts';
-import type { Proposal } from './controller.ts';
+import type { Proposal, ReviewCollector } from './controller.ts';
 import type { DeployPlan, PlanInput } from './deploy-plan.ts';
 import type { Problem } from './errors.ts';
-import type { ObjectRef } from './object.ts';
+import type { KubeObject, ObjectRef } from './object.ts';
 import type { RenderInput } from './render-input.ts';
 import type { Rendered } from './render-plan.ts';
 import { serviceKey, type ServiceKey } from './service-key.ts';
@@ -117,6 +117,26 @@ export interface AdmissionLimits {
   readonly skipsUnchangedCertificates: boolean;
 }
 export const ADMISSION_LIMITS: ServiceKey<AdmissionLimits> = serviceKey('admission-limits');
+
+export interface ProposedDeletion {
+  /** The live state, which still has the object. */
+  readonly served: RenderInput;
+  /** The watches that have it; at least one. */
+  readonly watches: readonly string[];
+  /** As the API server has stored it, which may be newer than in `served`. */
+  readonly object: KubeObject;
+  /** After this time the deletion is admitted. */
+  readonly deadlineMs: number;
+}
+
+/** API servers send deletions to the webhook only while a plugin provides this. Validators and the hook `review` never get them. */
+export interface DeletionReview {
+  /** The names of the watches whose deletions are reviewed. */
+  watches(config: MergedConfig): readonly string[];
+  /** A finding that is an error denies the deletion. An exception admits it. */
+  review(deletion: ProposedDeletion, findings: ReviewCollector, signal: AbortSignal): Promise<void>;
+}
+export const DELETION_REVIEW: ServiceKey<DeletionReview> = serviceKey('deletion-review');
 
 /** Provided by a source that reads objects from files. */
 export interface ObjectFiles {

@@ -4,6 +4,7 @@ import {
   ALWAYS_LEADER,
   CONTROLLER,
   definePlugin,
+  DELETION_REVIEW,
   OBJECT_INTERESTS,
   positiveMilliseconds,
   TERM,
@@ -13,7 +14,9 @@ import {
 import { FollowedCredentials } from '@haptic/tls';
 import { CONFIG_NAME, KUBE } from '@haptic/kube';
 import { validateReview } from './validate-review.ts';
+import { Deletions } from './review-deletion.ts';
 import { createServer } from './server.ts';
+import { deletionDeadline } from './webhook-configuration.ts';
 import { WebhookRegistration, type WebhookPlace } from './webhook-registration.ts';
 
 export { webhookConfiguration, type WebhookTarget } from './webhook-configuration.ts';
@@ -48,7 +51,7 @@ export default definePlugin({
         'expected "service" or "url"',
       )
       .exactOptional(),
-    /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits a second longer. */
+    /** Time limit for validating one request: milliseconds, or a text such as "9s". The API server waits a second longer. A deletion gets a third. */
     deadline: positiveMilliseconds.refine((ms) => ms <= 29_000, 'must be at most 29000').default(9_000),
     /** Lets `haproxy -c` load only the certificates that a change touches. The render gate still checks all. */
     skipUnchangedCertificates: z.boolean().default(false),
@@ -64,11 +67,18 @@ export default definePlugin({
     const files = { cert: tls.cert, key: tls.key, ca: tls.clientCa };
     const credentials = new FollowedCredentials({ files, log, clock });
     context.onDispose(() => credentials[Symbol.dispose]());
+    const deletions = new Deletions({
+      controller,
+      review: () => context.tryUse(DELETION_REVIEW),
+      deadlineMs: deletionDeadline(deadline),
+      log,
+    });
     const server = createServer({
       credentials,
       deadline,
       log,
       meter,
+      reviewDeletion: (request, signal) => deletions.answer(request, signal),
       validate: (request, signal) =>
         validateReview(
           { controller, interests: context.tryUse(OBJECT_INTERESTS), options: { skipUnchangedCertificates } },
@@ -99,10 +109,12 @@ function registerWebhook(
     api,
     controller: context.use(CONTROLLER),
     interests: () => context.tryUse(OBJECT_INTERESTS),
+    deletions: () => context.tryUse(DELETION_REVIEW),
     credentials: () => credentials.current,
     leads: () => (context.tryUse(TERM)?.current() ?? ALWAYS_LEADER).leader,
     own: {
       namespace,
+      name,
       names: ['ca', 'agent-tls', 'controller-tls', 'https', 'state'].map((use) => `${name}-${use}`),
     },
     deadlineMs,
@@ -120,7 +132,7 @@ function placeOf(
 ): WebhookPlace {
   if (url !== undefined) {
     const host = new URL(url).hostname.replaceAll(/^\[|\]$/g, '');
-    return { configuration, ca, host, clientConfig: { url } };
+    return { configuration, ca, host, clientConfig: (below) => ({ url: url + below }) };
   }
   const place = { namespace, name: service! };
   return {
@@ -128,6 +140,6 @@ function placeOf(
     ca,
     host: `${service}.${namespace}.svc`,
     service: place,
-    clientConfig: { service: { ...place, path: '/validate' } },
+    clientConfig: (below) => ({ service: { ...place, path: `/validate${below}` } }),
   };
 }

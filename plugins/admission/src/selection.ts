@@ -70,10 +70,11 @@ export function objectSelector({ labelSelector = '' }: Selection): ObjectSelecto
 }
 
 /** Webhooks have no field selector, so a CEL condition compares the fields as text. An absent field counts as an empty text. */
-export function fieldCondition(selection: Selection): string | undefined {
+export function fieldCondition(selection: Selection, ofDeletion = false): string | undefined {
   const requirements = fieldSelectors(selection).flatMap(parseFieldRequirements);
   if (requirements.length === 0) return undefined;
   const all = (object: string): string => requirements.map((one) => claim(object, one)).join(' && ');
+  if (ofDeletion) return all('oldObject');
   return `(${all('object')}) || (request.operation == 'UPDATE' && ${all('oldObject')})`;
 }
 

@@ -7,10 +7,17 @@ import { sameAuthorities, type Credentials, type FollowedCredentials } from '@ha
 import { boundRequests } from './bounded-requests.ts';
 import { KindLabels } from './kind-labels.ts';
 import { redacted, reviewBody, reviewSchema, type ReviewAnswer, type ReviewRequest } from './review.ts';
+import { deletionDeadline } from './webhook-configuration.ts';
+
+/** Below `/validate`. A controller of an older release answers 404 there, which admits the deletion. */
+export const DELETIONS = '/deletion';
+
+type Answering = (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer>;
 
 export interface ServerOptions {
   readonly credentials: FollowedCredentials;
-  readonly validate: (request: ReviewRequest, signal: AbortSignal) => Promise<ReviewAnswer>;
+  readonly validate: Answering;
+  readonly reviewDeletion: Answering;
   /** Time limit for validating one request, in milliseconds. It must be shorter than the API server's webhook timeout. */
   readonly deadline: number;
   readonly log: Log;
@@ -35,7 +42,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
 
 /** `POST /validate` for API servers, over TLS. */
 export function createServer(options: ServerOptions): FastifyInstance<Server> {
-  const { credentials, validate, deadline, log, meter } = options;
+  const { credentials, validate, reviewDeletion, deadline, log, meter } = options;
   const kinds = new KindLabels();
   const server = fastify({
     bodyLimit: BODY_LIMIT,
@@ -54,14 +61,14 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
   server.server.headersTimeout = REQUEST_TIMEOUT_MS;
   boundRequests(server);
   followCredentials(server, credentials);
-  server.post('/validate', async (request, reply) => {
+  const route = (path: string, ask: Answering, limitMs: number) => server.post(path, async (request, reply) => {
     const review = reviewSchema.safeParse(request.body);
     if (!review.success)
       return reply.code(422).send({ error: 'expected an AdmissionReview of admission.k8s.io/v1' });
     const asked = review.data.request;
     const stop = meter.time(DURATION);
-    using limit = new TimeLimit(Math.min(deadline, announcedTimeout(request.query)));
-    const answer = redacted(await validate(asked, limit.signal));
+    using limit = new TimeLimit(Math.min(limitMs, announcedTimeout(request.query)));
+    const answer = redacted(await ask(asked, limit.signal));
     stop();
     const { kind } = asked.object ?? asked.oldObject ?? { kind: 'unknown' };
     const result = answer.allowed ? 'allowed' : answer.code === 503 ? 'not_judged' : 'denied';
@@ -72,6 +79,8 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
     }
     return reviewBody(asked.uid, answer);
   });
+  route('/validate', validate, deadline);
+  route(`/validate${DELETIONS}`, reviewDeletion, deletionDeadline(deadline));
   server.setErrorHandler((error: Error & { readonly statusCode?: number }, _request, reply) => {
     const status = error.statusCode ?? 500;
     if (status >= 500) log.error({ err: error }, 'an admission request failed');

@@ -18,7 +18,30 @@ export interface WebhookTarget {
    * block the write of a new one.
    */
   readonly own?: { readonly namespace: string; readonly names: readonly string[] };
+  /** The watches whose deletions are sent, and where to. */
+  readonly deletions?: {
+    readonly watches: readonly string[];
+    readonly clientConfig: WebhookTarget['clientConfig'];
+    /** The installation's Services are not sent. Their names begin with `name`. */
+    readonly installation: { readonly namespace: string; readonly name: string };
+  };
 }
+
+/** A deletion is admitted in any case after this time, so its author waits less than for other changes. */
+export const deletionDeadline = (deadlineMs: number): number => Math.ceil(deadlineMs / 3);
+
+/**
+ * A webhook match condition for a deletion that a client has chosen. Kubernetes empties a namespace by collections, which have no name, and
+ * collects only objects with owners. An object that waits for its finalizers was deleted before.
+ */
+const CHOSEN_DELETION = {
+  name: 'chosen-deletion',
+  expression: [
+    "has(request.name) && request.name != ''",
+    'size(oldObject.metadata.?ownerReferences.orValue([])) == 0',
+    '!has(oldObject.metadata.deletionTimestamp)',
+  ].join(' && '),
+};
 
 /**
  * A webhook match condition that skips updates which change only the status, or metadata other than labels and annotations. It compares all
@@ -39,11 +62,12 @@ const CHANGES_SOMETHING = {
  * A webhook match condition for Ingresses of these classes, so that those of other controllers do not depend on this webhook. An update
  * matches if the old or the new class is listed.
  */
-function ownClasses(classes: readonly string[]): object {
+function ownClasses(classes: readonly string[], ofDeletion = false): object {
   const list = `[${classes.map(celText).join(', ')}]`;
   const classOf = (object: string): string =>
     `${object}.?spec.?ingressClassName.orValue(${object}.metadata.?annotations['kubernetes.io/ingress.class'].orValue(''))`;
-  const expression = `${classOf('object')} in ${list} || (request.operation == 'UPDATE' && ${classOf('oldObject')} in ${list})`;
+  const had = `${classOf('oldObject')} in ${list}`;
+  const expression = ofDeletion ? had : `${classOf('object')} in ${list} || (request.operation == 'UPDATE' && ${had})`;
   return { name: 'own-class', expression };
 }
 
@@ -54,8 +78,8 @@ function notOwn({ namespace, names }: NonNullable<WebhookTarget['own']>): object
 }
 
 /**
- * Makes the ValidatingWebhookConfiguration for the watches with `admission: true`. Deletions are not sent to the webhook: they are never
- * refused. Nor are the config and its libraries: they change together, and a webhook sees only one object at a time.
+ * Makes the ValidatingWebhookConfiguration for the watches with `admission: true`, and for the target's deletions. The config and its
+ * libraries are not sent: they change together, and a webhook sees only one object at a time.
  */
 export function webhookConfiguration(
   target: WebhookTarget,
@@ -67,7 +91,7 @@ export function webhookConfiguration(
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
     metadata: { name },
-    webhooks: judged.map(([watchName, watch]) => ({
+    webhooks: [...judged.map(([watchName, watch]) => ({
       name: `${domainLabel(watchName)}.admission.haproxy-haptic.org`,
       clientConfig,
       admissionReviewVersions: ['v1'],
@@ -76,11 +100,45 @@ export function webhookConfiguration(
       failurePolicy: watch.apiVersions.some((one) => one.startsWith(`${GATEWAY_GROUP}/`)) ? 'Ignore' : 'Fail',
       matchPolicy: 'Equivalent',
       timeoutSeconds: Math.max(10, Math.ceil(deadlineMs / 1_000) + 1),
-      rules: [rule(watch)],
+      rules: [rule(watch, ['CREATE', 'UPDATE'])],
       ...selectors(watch),
       matchConditions: conditions(watch, target),
-    })),
+    })), ...deletionWebhooks(target, watches)],
   } satisfies Manifest['ValidatingWebhookConfiguration'];
+}
+
+function deletionWebhooks(
+  { deletions, ingressClasses, deadlineMs = 9_000 }: WebhookTarget,
+  watches: Readonly<Record<string, WatchContent>>,
+) {
+  if (deletions === undefined) return [];
+  return deletions.watches.map((name) => {
+    const watch = watches[name]!;
+    const expression = fieldCondition(watch, true);
+    return {
+      name: `${domainLabel(name)}.deletion.haproxy-haptic.org`,
+      clientConfig: deletions.clientConfig,
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      failurePolicy: 'Ignore',
+      matchPolicy: 'Equivalent',
+      timeoutSeconds: Math.ceil(deletionDeadline(deadlineMs) / 1_000) + 1,
+      rules: [rule(watch, ['DELETE'])],
+      ...selectors(watch),
+      matchConditions: [
+        CHOSEN_DELETION,
+        ...(watch.resources === 'services' ? [notOwnService(deletions.installation)] : []),
+        ...(expression === undefined ? [] : [{ name: 'selected-fields', expression }]),
+        ...(watch.resources === 'ingresses' ? [ownClasses(ingressClasses, true)] : []),
+      ],
+    } as const;
+  });
+}
+
+/** An uninstall deletes them while it deletes the controllers. */
+function notOwnService({ namespace, name }: { readonly namespace: string; readonly name: string }): object {
+  const expression = `request.namespace != ${celText(namespace)} || !(oldObject.metadata.name + '-').startsWith(${celText(`${name}-`)})`;
+  return { name: 'not-of-the-installation', expression };
 }
 
 /** The webhook's selectors, so that the API server sends only objects that the watch selects. */
@@ -102,10 +160,10 @@ function conditions(watch: WatchContent, { ingressClasses, own }: WebhookTarget)
   ];
 }
 
-function rule({ apiVersions, resources }: WatchContent): object {
+function rule({ apiVersions, resources }: WatchContent, operations: readonly string[]): object {
   const parts = apiVersions.map((apiVersion) => apiVersion.split('/'));
   return {
-    operations: ['CREATE', 'UPDATE'],
+    operations,
     apiGroups: [...new Set(parts.map(([group = '', version]) => (version === undefined ? '' : group)))],
     apiVersions: [...new Set(parts.map(([group = '', version = group]) => version))],
     resources: [resources],

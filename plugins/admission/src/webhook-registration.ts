@@ -4,6 +4,7 @@ import {
   Refused,
   type Clock,
   type ControllerAccess,
+  type DeletionReview,
   type KubeObject,
   type Log,
   type ObjectInterests,
@@ -24,6 +25,7 @@ import {
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
+import { DELETIONS } from './server.ts';
 import { webhookConfiguration } from './webhook-configuration.ts';
 import { askUnready } from './webhook-service.ts';
 
@@ -38,7 +40,8 @@ const configurations: Resource = {
 export interface WebhookPlace {
   /** The ValidatingWebhookConfiguration, which exists already. */
   readonly configuration: string;
-  readonly clientConfig: Readonly<Record<string, unknown>>;
+  /** @param below Is added to the webhook's path. */
+  readonly clientConfig: (below: string) => Readonly<Record<string, unknown>>;
   /** The webhook's Service; absent if it is reached by URL. */
   readonly service?: { readonly namespace: string; readonly name: string };
   /** Host name or address that API servers expect in the certificate. */
@@ -52,10 +55,11 @@ export interface WebhookRegistrationOptions {
   readonly api: KubeApi;
   readonly controller: Pick<ControllerAccess, 'served' | 'status'>;
   readonly interests: () => Pick<ObjectInterests, 'isWanted'> | undefined;
+  readonly deletions: () => Pick<DeletionReview, 'watches'> | undefined;
   readonly credentials: () => Pick<Credentials, 'leaf'>;
   readonly leads: () => boolean;
   /** Objects of the installation itself, which are never sent to the webhook. */
-  readonly own: { readonly namespace: string; readonly names: readonly string[] };
+  readonly own: { readonly namespace: string; readonly name: string; readonly names: readonly string[] };
   readonly deadlineMs: number;
   readonly clock: Clock;
   readonly log: Log;
@@ -169,7 +173,7 @@ export class WebhookRegistration {
   }
 
   async #webhooks({ config, view }: RenderInput): Promise<readonly object[]> {
-    const { interests, own, place, deadlineMs } = this.#options;
+    const { interests, deletions, own, place, deadlineMs } = this.#options;
     const caBundle = (await readFile(place.ca)).toString('base64');
     const classes = Object.entries(config.watchedResources)
       .filter(([name, { resources }]) => resources === 'ingressclasses' && view.watches.includes(name))
@@ -177,10 +181,15 @@ export class WebhookRegistration {
       .map(({ metadata }) => metadata.name);
     const target = {
       name: place.configuration,
-      clientConfig: { ...place.clientConfig, caBundle },
+      clientConfig: { ...place.clientConfig(''), caBundle },
       ingressClasses: ['', ...new Set(classes)].toSorted().filter((name) => isOwnClass(name, interests())),
       own,
       deadlineMs,
+      deletions: {
+        watches: deletions()?.watches(config) ?? [],
+        clientConfig: { ...place.clientConfig(DELETIONS), caBundle },
+        installation: own,
+      },
     };
     const made = webhookConfiguration(target, config.watchedResources);
     return (made as { readonly webhooks: readonly object[] }).webhooks;

@@ -1,4 +1,5 @@
 import { definePlugin, z } from '@haptic/core/contract';
+import { setupDeletions } from './deletions.ts';
 import { setupPromises } from './promises/index.ts';
 import { PROMISES_KEY, promisesConfig } from './promises/kind.ts';
 import { setupHistory, setupTraffic } from './setup.ts';
@@ -10,11 +11,13 @@ export default definePlugin({
   options: z.strictObject({
     /** Admission denies a change that would harm a larger share of a host's sampled requests. 100: it only warns. */
     denyAbovePercent: z.number().min(0).max(100).default(100),
+    /** Admission also reviews deletions. */
+    deletions: z.boolean().default(true),
   }),
   config: { key: PROMISES_KEY, schema: promisesConfig },
   setup(context, options) {
-    setupPromises(context);
-    setupTraffic(context, options.denyAbovePercent);
+    const reviews = [setupPromises(context), setupTraffic(context, options.denyAbovePercent)];
+    if (options.deletions) setupDeletions(context, reviews);
     setupHistory(context);
   },
 });

@@ -1,14 +1,15 @@
 import { CONTROLLER, LOCAL_PAGES, Refused, WORKERS, type PluginContext } from '@haptic/core/contract';
 import { PAST, servedOf, TRAFFIC_IMPACT } from '@haptic/inspect';
+import type { Review } from './deletions.ts';
 import { recordChanges } from './history/recorder.ts';
 import { keepSampling, readSample } from './sample/agents.ts';
 import { SAMPLE } from './sample/service.ts';
 
 /** Sets up the sample of requests and the warnings that come from it. The walk is loaded when it is first needed. */
-export function setupTraffic(context: PluginContext, denyAbovePercent: number): void {
+export function setupTraffic(context: PluginContext, denyAbovePercent: number): Review {
   const { name, hooks, log, provide, tryUse, use } = context;
   keepSampling(context);
-  hooks.review.tapPromise(name, async (change, findings, { signal }) => {
+  const reviewChange: Review = async (change, findings, { signal }) => {
     if (tryUse(WORKERS)?.post === undefined) return;
     try {
       const { reviewProposal } = await import('./effects/review.ts');
@@ -17,7 +18,8 @@ export function setupTraffic(context: PluginContext, denyAbovePercent: number): 
       if (signal.aborted) throw error;
       log.warn({ err: error }, 'cannot tell the impact of a change');
     }
-  });
+  };
+  hooks.review.tapPromise(name, reviewChange);
   provide(TRAFFIC_IMPACT, async (before, after, signal) =>
     (await import('./effects/review.ts')).impactInController(context, before, after, signal),
   );
@@ -36,6 +38,7 @@ export function setupTraffic(context: PluginContext, denyAbovePercent: number): 
     },
   });
   tryUse(LOCAL_PAGES)?.add(name, async (request) => (await import('./serve.ts')).serve(request, context));
+  return reviewChange;
 }
 
 /** Sets up the history for `haptic why --at`. Only a controller that answers questions keeps one. */

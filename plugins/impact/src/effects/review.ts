@@ -1,20 +1,17 @@
 import type { Shapes } from '@haptic/agent/protocol';
-import type {
-  PluginContext,
-  Proposal,
-  ProposedChange,
-  ReviewCollector,
-  StoreView,
-} from '@haptic/core/contract';
+import type { PluginContext, ReviewCollector, StoreView } from '@haptic/core/contract';
 import type { TrafficImpact } from '@haptic/inspect';
 import type { Served } from '@haptic/inspect/why';
 import { compare, compareProposal, type Comparison } from '../compare.ts';
+import { mayBeKept, type Change } from '../deletions.ts';
 import { readSample } from '../sample/agents.ts';
 import { predict, type Impact } from './predict.ts';
 import { statementsOf } from './statements.ts';
 
 /** Its value is a reason. It counts for the change that adds or alters it, so a forgotten one lets no later change pass. */
 export const ACCEPT = 'impact.haproxy-haptic.org/accept';
+/** A deletion carries no new text, so this one counts for as long as the object has it. */
+export const ACCEPT_DELETION = `${ACCEPT}-deletion`;
 /** A denial rests on at least so many sampled requests of the host, and so many that would be harmed. */
 const LEAST_SAMPLED = { ofHost: 50, harmed: 10 };
 const MOST_WARNINGS = 5;
@@ -45,7 +42,7 @@ async function impactOf(
 /** Warns the author of a change, and denies one that harms more than `denyAbovePercent` of a host's requests. */
 export async function reviewProposal(
   context: PluginContext,
-  change: ProposedChange,
+  change: Change,
   findings: ReviewCollector,
   { denyAbovePercent, signal }: { readonly denyAbovePercent: number; readonly signal: AbortSignal },
 ): Promise<void> {
@@ -61,12 +58,9 @@ export async function reviewProposal(
     texts.push(`and ${statements.length - MOST_WARNINGS} more; \`haptic diff\` lists all`);
   if (!impact.isWhole && impact.hosts.length > 0)
     texts.push('only a part of the sampled requests could be checked');
-  if (
-    exceeds(impact, denyAbovePercent) &&
-    'object' in proposal &&
-    !isAccepted(proposal, comparison.before.input.view)
-  ) {
-    const advice = `more than ${denyAbovePercent} % of a host's requests would be harmed. To apply the change anyway, set the annotation ${ACCEPT} to a new text, such as the reason`;
+  const wayOut = exceeds(impact, denyAbovePercent) && missingAcceptance(change, comparison.before.input.view);
+  if (wayOut) {
+    const advice = `more than ${denyAbovePercent} % of a host's requests would be harmed. ${wayOut}`;
     return findings.add({ judge: context.name, severity: 'error', message: [...texts, advice].join('; ') });
   }
   for (const message of texts) findings.add({ judge: context.name, severity: 'warning', message });
@@ -84,15 +78,22 @@ function exceeds({ hosts }: Impact, percent: number): boolean {
   );
 }
 
-function isAccepted(
-  { watch, object: { metadata } }: Extract<Proposal, { object: unknown }>,
-  view: StoreView,
-): boolean {
-  const reason = metadata.annotations?.[ACCEPT] ?? '';
-  return (
-    reason !== '' &&
-    reason !== view.watch(watch).get(metadata.namespace ?? '', metadata.name)?.metadata.annotations?.[ACCEPT]
-  );
+/** Says how the author can accept the harm. Undefined if the change needs no acceptance, or has it. */
+function missingAcceptance({ proposal, deletion }: Change, view: StoreView): string | undefined {
+  if ('delete' in proposal) {
+    if (deletion === undefined || !mayBeKept(deletion.object)) return undefined;
+    const { kind, metadata } = deletion.object;
+    if (metadata.annotations?.[ACCEPT_DELETION]) return undefined;
+    const where = metadata.namespace === undefined ? '' : `--namespace ${metadata.namespace} `;
+    const group = deletion.object.apiVersion.split('/').slice(0, -1);
+    const object = `${[kind.toLowerCase(), ...group].join('.')}/${metadata.name}`;
+    return `To delete it anyway, first run: kubectl annotate --overwrite ${where}${object} ${ACCEPT_DELETION}=REASON`;
+  }
+  const { namespace = '', name, annotations } = proposal.object.metadata;
+  const reason = annotations?.[ACCEPT] ?? '';
+  const former = view.watch(proposal.watch).get(namespace, name)?.metadata.annotations?.[ACCEPT];
+  if (reason !== '' && reason !== former) return undefined;
+  return `To apply the change anyway, set the annotation ${ACCEPT} to a new text, such as the reason`;
 }
 
 function forOperator(impact: Impact | undefined): TrafficImpact | undefined {

@@ -10,12 +10,10 @@ import {
 } from '@haptic/core/contract';
 import { PUBLICATIONS } from '@haptic/publish';
 import { objectCheck } from '@haptic/routing';
+import { NEVER_HELD, type Review } from '../deletions.ts';
 import type { Keeper } from './keeper.ts';
 import { objectsIn, PROMISE_KIND, promiseSpec, WATCH } from './kind.ts';
 import { PROMISES } from './service.ts';
-
-/** Traffic and certificates depend on these kinds, so no promise holds up their changes. */
-const NEVER_HELD = ['endpointslices', 'endpoints', 'pods', 'secrets'];
 
 const FOLLOW_MS = 1_000;
 /** The pause after a check of statuses, as a multiple of its duration. Promises cannot keep the controller busy. */
@@ -23,7 +21,7 @@ const REST = 4;
 
 const hasPromises = (input: RenderInput): boolean => objectsIn(input, WATCH).length > 0;
 
-export function setupPromises(context: PluginContext): void {
+export function setupPromises(context: PluginContext): Review {
   const { name, hooks, log } = context;
   let loaded: Keeper | undefined;
   const keeper = async (): Promise<Keeper> => {
@@ -48,8 +46,7 @@ export function setupPromises(context: PluginContext): void {
       });
     }
   };
-  // Both reviews limit their own time.
-  hooks.review.tapPromise({ name, deadlineMs: Infinity }, async (change, findings, { signal }) => {
+  const reviewChange: Review = async (change, findings, { signal }) => {
     const { input } = change.after;
     if (
       !hasPromises(input) ||
@@ -57,7 +54,9 @@ export function setupPromises(context: PluginContext): void {
     )
       return;
     await review((one) => one.reviewProposal(change, findings, signal), findings, signal);
-  });
+  };
+  // Both reviews limit their own time.
+  hooks.review.tapPromise({ name, deadlineMs: Infinity }, reviewChange);
   hooks.reviewConfig.tapPromise({ name, deadlineMs: Infinity }, async (change, findings, call) => {
     if (hasPromises(change.after.input))
       await review((one) => one.reviewConfig(change, findings, call), findings, call.signal);
@@ -76,6 +75,7 @@ export function setupPromises(context: PluginContext): void {
       following ??= follow(context, keeper, () => loaded?.forget());
   });
   context.onDispose(() => following);
+  return reviewChange;
 }
 
 /** Keeps the statuses up to date until the host stops. It looks by itself, so that a change of a promise costs no render. */

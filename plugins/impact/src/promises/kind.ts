@@ -90,6 +90,10 @@ export const promiseSpec = z.strictObject({
     .min(1)
     .max(MOST_REQUESTS)
     .describe('Requests with their answers. Each is protected while it holds.'),
+  denyDeletions: z
+    .boolean()
+    .exactOptional()
+    .describe('Denies a deletion in this namespace that would break the promise. Default: it gets a warning.'),
 });
 
 export const PROMISES_KEY = 'promises';

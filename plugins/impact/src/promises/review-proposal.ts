@@ -10,6 +10,7 @@ import {
 import { TimeLimit } from '@haptic/core/tools';
 import { servedOf } from '@haptic/inspect/why';
 import { compareProposal, type Comparison } from '../compare.ts';
+import { mayBeKept, type Change } from '../deletions.ts';
 import { breachesOf, shortList, type Breach } from './breaches.ts';
 import { waysOf, type Checker, type CheckOptions } from './checker.ts';
 import { hasRuleFor, namesItsHost, ownerOf } from './hosts.ts';
@@ -52,8 +53,8 @@ export async function reviewProposal(
 }
 
 /** The webhook denies a change that is not answered in time, so promises get half of what is left. */
-function timeLeft({ tryUse, clock }: PluginContext, { since }: ProposedChange): number {
-  const { deadlineMs = 9_000 } = tryUse(ADMISSION_LIMITS) ?? {};
+function timeLeft({ tryUse, clock }: PluginContext, { since, deletion }: Change): number {
+  const { deadlineMs = 9_000 } = deletion ?? tryUse(ADMISSION_LIMITS) ?? {};
   return Math.max(0, (since + deadlineMs - clock.now()) / 2);
 }
 
@@ -77,16 +78,15 @@ function touchedRequests({ before, after, touched }: Comparison, namespace: stri
 
 function isBinding(
   { promised, walked, result }: Breach,
-  { proposal }: ProposedChange,
+  { proposal, deletion }: Change,
   { before }: Comparison,
   namespace: string,
 ): boolean {
-  if (
-    result.state === 'Undecided' ||
-    'delete' in proposal ||
-    isOverridden(before.input.config, promised.object)
-  )
-    return false;
+  if (result.state === 'Undecided' || isOverridden(before.input.config, promised.object)) return false;
+  if ('delete' in proposal) {
+    const { denyDeletions = false } = promised.object['spec'] as { readonly denyDeletions?: boolean };
+    return denyDeletions && promised.namespace === namespace && !!deletion && mayBeKept(deletion.object);
+  }
   const { object, watch } = proposal;
   const former = before.input.view.watch(watch).get(namespace, object.metadata.name);
   // Enforced features only keep requests out, so they cannot be the reason why a request of the same namespace gets in.

@@ -1,0 +1,84 @@
+import type {
+  ControllerAccess,
+  DeletionReview,
+  KubeObject,
+  Log,
+  RenderInput,
+  ReviewCollector,
+} from '@haptic/core/contract';
+import { unlessAborted } from '@haptic/core/tools';
+import { apiVersionOf, type ReviewAnswer, type ReviewRequest } from './review.ts';
+
+export interface DeletionsOptions {
+  readonly controller: Pick<ControllerAccess, 'served'>;
+  readonly review: () => DeletionReview | undefined;
+  readonly deadlineMs: number;
+  readonly log: Log;
+}
+
+const ALLOWED: ReviewAnswer = Object.freeze({ allowed: true });
+
+/** More are admitted at once, so that deletions leave the server's room to other changes. */
+export const MOST_OPEN = 64;
+
+/** Answers requests about deletions. No validator is asked, and a deletion without a review is admitted. */
+export class Deletions {
+  readonly #options: DeletionsOptions;
+  #open = 0;
+
+  constructor(options: DeletionsOptions) {
+    this.#options = options;
+  }
+
+  async answer(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
+    const { controller, deadlineMs, log } = this.#options;
+    const [served, review] = [controller.served(), this.#options.review()];
+    if (served === undefined || review === undefined || request.operation !== 'DELETE') return ALLOWED;
+    const watches = review.watches(served.config).filter((watch) => holds(served, watch, request));
+    if (watches.length === 0 || !request.oldObject || isTerminating(served, request.namespace)) return ALLOWED;
+    if (this.#open >= MOST_OPEN) return unreviewed('too many wait');
+    const findings: Parameters<ReviewCollector['add']>[0][] = [];
+    const deletion = { served, watches, object: request.oldObject as KubeObject, deadlineMs };
+    this.#open += 1;
+    try {
+      await unlessAborted(review.review(deletion, { add: (one) => findings.push(one) }, signal), signal);
+    } catch (error) {
+      if (signal.aborted) return unreviewed('there was no time');
+      log.warn({ err: error }, 'cannot review a deletion');
+      return unreviewed("the controller's log has the reason");
+    } finally {
+      this.#open -= 1;
+    }
+    const texts = (severity: string): readonly string[] =>
+      findings.filter((one) => one.severity === severity).map(({ judge, message }) => `${judge}: ${message}`);
+    const errors = texts('error');
+    return errors.length > 0
+      ? { allowed: false, code: 403, message: errors.join('\n') }
+      : { allowed: true, warnings: texts('warning') };
+  }
+}
+
+/** False for an object of another controller, since the store has dropped it. */
+function holds({ config, view }: RenderInput, watch: string, request: ReviewRequest): boolean {
+  const { resource, namespace = '', name = '' } = request;
+  const { resources, apiVersions } = config.watchedResources[watch]!;
+  return (
+    resources === resource.resource &&
+    apiVersions.includes(apiVersionOf(request)) &&
+    view.watches.includes(watch) &&
+    view.watch(watch).get(namespace, name) !== undefined
+  );
+}
+
+/** `kubectl delete -f` may delete a namespace before its objects. They are lost in any case. */
+function isTerminating({ config, view }: RenderInput, namespace = ''): boolean {
+  return view.watches.some(
+    (watch) =>
+      config.watchedResources[watch]?.resources === 'namespaces' &&
+      'deletionTimestamp' in (view.watch(watch).get('', namespace)?.metadata ?? {}),
+  );
+}
+
+function unreviewed(why: string): ReviewAnswer {
+  return { allowed: true, warnings: [`the effects of this deletion were not checked: ${why}`] };
+}
