@@ -12,6 +12,20 @@ The only templates that read the cluster. They keep an upgrade from changes that
   {{- if or (not $isApplied) (hasPrefix "v3" (index . 0).Capabilities.HelmVersion.Version) }}true{{ end }}
 {{- end }}
 
+{{/*
+Whether the release has yet to create the namespace of one of its Roles, so that no hook can be there: (root, role). It asks for the Role,
+which Helm reads in any case, and not for the Namespace. Without a cluster, all those of `extraManifests` are missing.
+*/}}
+{{- define "haptic.lacksNamespace" }}
+  {{- $role := index . 1 }}
+  {{- $ := index . 0 }}
+  {{- range $.Values.extraManifests }}
+    {{- if and $role.namespace (eq .kind "Namespace") (eq (dig "metadata" "name" "" .) $role.namespace) (ne $role.namespace $.Release.Namespace) }}
+      {{- if not (and $.Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "Role" $role.namespace (print $role.name "-controller"))) }}true{{ end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{/* Refuses a Service that an upgrade cannot reach: (root, Service). */}}
 {{- define "haptic.checkService" }}
   {{- $ := index . 0 }}

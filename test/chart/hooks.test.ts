@@ -25,12 +25,22 @@ test('definitions come before the check, and each Job after what it needs', asyn
     'Job/haptic-preflight': '5',
   });
   for (const { metadata } of hooks) {
+    const isReader = metadata.name.endsWith('-reader');
+    expect(metadata.labels).toHaveProperty(['app.kubernetes.io/instance'], 'haptic');
     expect(metadata.annotations).toMatchObject({
-      'helm.sh/hook': metadata.name.endsWith('-reader') ? 'pre-upgrade' : 'pre-install,pre-upgrade',
-      'helm.sh/hook-delete-policy': 'before-hook-creation,hook-succeeded',
+      'helm.sh/hook': isReader ? 'pre-upgrade' : 'pre-install,pre-upgrade',
+      'helm.sh/hook-delete-policy': `before-hook-creation,hook-succeeded${isReader ? ',hook-failed' : ''}`,
     });
   }
   expect(JSON.stringify(hooks).length, 'values, and no rendered library').toBeLessThan(20_000);
+});
+
+test('without a cluster, no hook is in a namespace that the release creates', async () => {
+  const extraManifests = [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'new' } }];
+  const { hooks } = await render({ values: { watchNamespaces: ['old', 'new'], extraManifests } });
+  expect(new Set(hooks.flatMap(({ metadata }) => metadata.namespace ?? []))).toEqual(
+    new Set(['ingress', 'old']),
+  );
 });
 
 test('values switch the hooks off, and the rights of the preparation with it', async () => {

@@ -26,6 +26,12 @@ annotations:
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
+{{/* The same for the rights to read what the controllers watch. A first installation has no use for them, and they must not stay: (root). */}}
+{{- define "haptic.readerHook" -}}
+  {{- $own := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
+  {{- merge (dict "annotations" $own) (include "haptic.hook" (list . 0) | fromYaml) | toYaml }}
+{{- end }}
+
 {{/* The account of a Job with its rights: (root, component, weight, "Role" | "ClusterRole", rules). */}}
 {{- define "haptic.hookAccount" }}
 {{- $ := index . 0 }}

@@ -54,9 +54,8 @@
 {{ include "haptic.hookAccount" (list . "preflight" 0 "Role" $rules) }}
 {{- /* To hold the release against promises and traffic, the Job renders the objects that the controllers watch. */}}
 {{- if dig "enabled" true (.Values.impact | default dict) }}
-{{- /* A first installation has nothing to compare, and may create the watched namespaces only later. */}}
-{{- $onlyUpgrades := include "haptic.hook" (list $ 0) | replace "pre-install," "" }}
 {{- range $role := (include "haptic.roles" . | fromJson).roles }}
+{{- if include "haptic.lacksNamespace" (list $ $role) }}{{ continue }}{{ end }}
 {{- $reads := list }}
 {{- range uniq $role.rules }}
   {{- if has "watch" .verbs }}
@@ -70,7 +69,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $role.kind }}
 metadata:
   {{- toYaml $meta | nindent 2 }}
-  {{- $onlyUpgrades | nindent 2 }}
+  {{- include "haptic.readerHook" $ | nindent 2 }}
 rules:
   {{- toYaml $reads | nindent 2 }}
 ---
@@ -78,7 +77,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $role.kind }}Binding
 metadata:
   {{- toYaml $meta | nindent 2 }}
-  {{- $onlyUpgrades | nindent 2 }}
+  {{- include "haptic.readerHook" $ | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $role.kind }}, name: {{ $meta.name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}-preflight, namespace: {{ $.Release.Namespace | quote }} }

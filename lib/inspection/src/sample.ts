@@ -4,7 +4,7 @@ import { TimeLimit, unlessAborted } from '@haptic/core/tools';
 import { impactOnSample } from '@haptic/impact/effects';
 import { servedOf } from '@haptic/inspect';
 import { printable } from '@haptic/inspect/client';
-import type { TrafficWarnings } from '@haptic/upgrade/preflight/live-change';
+import type { SampleWarnings, TrafficWarnings } from '@haptic/upgrade/preflight/live-change';
 import { inCluster } from './cluster.ts';
 import { atUrl } from './remote.ts';
 import type { Target } from './target.ts';
@@ -32,11 +32,16 @@ export async function sampleOf(flags: Where, log: Log, signal: AbortSignal): Pro
 
 /** For preflight. */
 export function trafficWarnings(flags: Where, log: Log): TrafficWarnings {
-  return async ({ host }, { before, after }, signal) => {
+  return async (signal) => {
     const sample = await sampleOf(flags, log, signal);
+    return sample?.shapes.length ? warningsOf(sample) : undefined;
+  };
+}
+
+function warningsOf(sample: Shapes): SampleWarnings {
+  return async ({ host }, { before, after }) => {
     const services = { use: host.use.bind(host), tryUse: host.tryUse.bind(host) };
-    const impact =
-      sample && (await impactOnSample(servedOf(services, before), servedOf(services, after), sample));
+    const impact = await impactOnSample(servedOf(services, before), servedOf(services, after), sample);
     const texts = (impact?.statements ?? [])
       .filter(({ tone }) => tone !== 'repair')
       .map(({ text }) => printable(text));

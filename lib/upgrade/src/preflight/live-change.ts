@@ -14,27 +14,33 @@ import { systemClock } from '@haptic/core/host';
 import type { Controller } from '@haptic/core/runtime';
 import { Watching } from '@haptic/core/store';
 import { messageOf, TimeLimit, unlessAborted } from '@haptic/core/tools';
+import { objectsIn, PROMISES_WATCH } from '@haptic/impact/promises';
 import { getObject, type KubeApi } from '@haptic/kube';
 import { readConfiguration, sourcesOf, type Installation } from './installation.ts';
 import { paths, type GateOptions } from './load-gate.ts';
 import { validatingController } from './validating-controller.ts';
 
 /** Says what the step from one render of this controller to another does to real requests. */
-export type TrafficWarnings = (
+export type SampleWarnings = (
   controller: Controller,
   renders: { readonly before: RenderedInput; readonly after: RenderedInput },
-  signal: AbortSignal,
 ) => Promise<readonly string[]>;
+
+/** Reads the sample of requests. Undefined if there is none. */
+export type TrafficWarnings = (signal: AbortSignal) => Promise<SampleWarnings | undefined>;
 
 export interface LiveChangeOptions extends GateOptions {
   readonly traffic?: TrafficWarnings | undefined;
   readonly api: KubeApi;
+  /** Until the whole command times out. */
+  readonly remainingMs: number;
   readonly connection: NonNullable<GateOptions['connection']> & { readonly namespace: string };
 }
 
 type Reviewed = Pick<Finding, 'judge' | 'severity' | 'message'>;
 
 /** The rollout of the controllers needs the rest of the Job's time. */
+const SHARE_OF_TIME = 1 / 3;
 const LONGEST_MS = 60_000;
 const POLL_MS = 100;
 
@@ -48,13 +54,16 @@ export async function reviewLiveChange(
   incoming: Installation,
   options: LiveChangeOptions,
 ): Promise<{ readonly summary: string; readonly warnings: readonly string[] }> {
-  using limit = new TimeLimit(LONGEST_MS, options.signal);
+  const limitMs = Math.min(LONGEST_MS, Math.max(0, options.remainingMs) * SHARE_OF_TIME);
+  using limit = new TimeLimit(limitMs, options.signal);
   let findings: readonly Reviewed[];
   try {
     findings = await review(incoming, { ...options, signal: limit.signal });
   } catch (error) {
     options.signal.throwIfAborted();
-    const why = limit.expired ? `it takes longer than ${LONGEST_MS / 1000} s` : redactText(messageOf(error));
+    const why = limit.expired
+      ? `it takes longer than ${Math.round(limitMs / 1000)} s`
+      : redactText(messageOf(error));
     return { summary: `not compared with the live installation: ${why}`, warnings: [] };
   }
   const { error: errors = [], warning = [] } = Object.groupBy(findings, ({ severity }) => severity);
@@ -76,6 +85,12 @@ async function review(incoming: Installation, options: LiveChangeOptions): Promi
   if (reviewConfig.taps.length === 0) throw new Error('no plugin asks for it');
   // The first watches stay open, so that the second render need not list the cluster again.
   using watches = new DisposableStack();
+  const traffic = await options.traffic?.(signal);
+  const isWanted =
+    traffic !== undefined ||
+    reviewConfig.taps.some(({ name }) => name !== 'impact') ||
+    (await hasPromises(controller, sourcesOf(incoming), watches, options));
+  if (!isWanted) throw new Error('there are no promises, and no sample of requests');
   const before = await render(controller, sources, watches, options);
   const after = await render(controller, sourcesOf(incoming), watches, options);
   const findings: Reviewed[] = [];
@@ -85,9 +100,24 @@ async function review(incoming: Installation, options: LiveChangeOptions): Promi
     { add: (one) => void findings.push(one) },
     { signal, caller: 'preflight' },
   );
-  for (const message of (await options.traffic?.(controller, { before, after }, signal)) ?? [])
+  for (const message of (await traffic?.(controller, { before, after })) ?? [])
     findings.push({ judge: 'impact', severity: 'warning', message });
   return findings;
+}
+
+/** Lists only this kind. */
+async function hasPromises(
+  controller: Controller,
+  sources: readonly ConfigSource[],
+  watches: DisposableStack,
+  { log, signal }: LiveChangeOptions,
+): Promise<boolean> {
+  const watch = controller.pipeline.merge({ sources }).watchedResources[PROMISES_WATCH];
+  if (watch === undefined) return false;
+  const watching = new Watching(controller.host.use(RESOURCE_SOURCE), { [PROMISES_WATCH]: watch }, log);
+  watches.defer(() => watching.stop());
+  await untilSynced(controller, watching, signal);
+  return objectsIn({ view: watching.view() }, PROMISES_WATCH).length > 0;
 }
 
 async function render(

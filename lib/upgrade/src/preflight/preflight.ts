@@ -29,6 +29,8 @@ export interface PreflightFlags extends KubeconfigChoice, Omit<ChartInput, 'name
   readonly skipValidator?: readonly string[];
   readonly haproxy?: string;
   readonly prepare?: true;
+  /** Of the whole command, in milliseconds. */
+  readonly timeout: number;
 }
 
 export type StepName = 'version' | 'cluster' | 'chart' | 'schemas' | 'configuration' | 'live' | 'prepare';
@@ -58,6 +60,7 @@ interface Incoming {
 /** Runs the preflight steps until one throws. Only the last two read the live installation, and only the last changes it. */
 export async function preflight(run: Run): Promise<void> {
   const { flags, report, log, signal } = run;
+  const deadline = performance.now() + flags.timeout;
   report.begin('version');
   report.passed(`chart ${await checkChartVersion(flags.expectChartVersion)}`);
 
@@ -75,7 +78,8 @@ export async function preflight(run: Run): Promise<void> {
   const connection = api && { kubeconfig, context, namespace };
   const gate = { haproxy, connection, cluster, skipValidators, log, signal };
   const haproxyVersion = await configurationStep(run, incoming, gate);
-  if (api && connection) await liveStep(run, incoming, { ...gate, connection, api, traffic: run.traffic });
+  const live = { traffic: run.traffic, remainingMs: deadline - performance.now() };
+  if (api && connection) await liveStep(run, incoming, { ...gate, ...live, connection, api });
   if (flags.prepare && api) await prepareStep(run, incoming, { ...gate, api, haproxyVersion });
 }
 
