@@ -127,6 +127,8 @@ impact:
   enabled: true
   # Admission denies a change that would harm a larger share of a host's sampled requests. 100: it only warns.
   denyAbovePercent: 100
+  # Admission also reviews deletions of routes, policies, Gateways and Services.
+  deletions: true
 
 # The controller issues and renews all certificates, unless cert-manager does.
 certificates:

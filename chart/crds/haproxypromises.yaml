@@ -100,6 +100,9 @@ spec:
                     required:
                       - url
                       - expect
+                denyDeletions:
+                  type: boolean
+                  description: "Denies a deletion in this namespace that would break the promise. Default: it gets a warning."
               required:
                 - requests
             status:

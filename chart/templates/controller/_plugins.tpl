@@ -28,10 +28,14 @@
     {{- if .Values.webhook.skipUnchangedCertificates }}{{ $_ := set $options "skipUnchangedCertificates" true }}{{ end }}
     {{- $plugins = append $plugins (dict "use" "@haptic/admission" "enabled" true "options" $options) }}
   {{- end }}
-  {{- if not (dig "enabled" true (.Values.impact | default dict)) }}
+  {{- $impact := .Values.impact | default dict }}
+  {{- $reviews := dict }}
+  {{- if lt (float64 (dig "denyAbovePercent" 100 $impact)) 100.0 }}{{ $_ := set $reviews "denyAbovePercent" $impact.denyAbovePercent }}{{ end }}
+  {{- if not (dig "deletions" true $impact) }}{{ $_ := set $reviews "deletions" false }}{{ end }}
+  {{- if not (dig "enabled" true $impact) }}
     {{- $plugins = append $plugins (dict "use" "@haptic/impact" "enabled" false) }}
-  {{- else if lt (float64 (dig "denyAbovePercent" 100 (.Values.impact | default dict))) 100.0 }}
-    {{- $plugins = append $plugins (dict "use" "@haptic/impact" "options" (pick .Values.impact "denyAbovePercent")) }}
+  {{- else if $reviews }}
+    {{- $plugins = append $plugins (dict "use" "@haptic/impact" "options" $reviews) }}
   {{- end }}
   {{- if ne .Values.service.type "None" }}
     {{- $options := dict "service" (printf "%s/%s" .Release.Namespace $name) }}

@@ -125,6 +125,8 @@ export interface ProposedDeletion {
   readonly watches: readonly string[];
   /** As the API server has stored it, which may be newer than in `served`. */
   readonly object: KubeObject;
+  /** The client asks for a grace period of 0, as `kubectl delete --force` does. */
+  readonly isForced: boolean;
   /** After this time the deletion is admitted. */
   readonly deadlineMs: number;
 }

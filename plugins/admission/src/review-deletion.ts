@@ -35,10 +35,12 @@ export class Deletions {
     const [served, review] = [controller.served(), this.#options.review()];
     if (served === undefined || review === undefined || request.operation !== 'DELETE') return ALLOWED;
     const watches = review.watches(served.config).filter((watch) => holds(served, watch, request));
-    if (watches.length === 0 || !request.oldObject || isTerminating(served, request.namespace)) return ALLOWED;
+    if (watches.length === 0 || !request.oldObject || isTerminating(served, request.namespace))
+      return ALLOWED;
     if (this.#open >= MOST_OPEN) return unreviewed('too many wait');
     const findings: Parameters<ReviewCollector['add']>[0][] = [];
-    const deletion = { served, watches, object: request.oldObject as KubeObject, deadlineMs };
+    const isForced = request.options?.gracePeriodSeconds === 0;
+    const deletion = { served, watches, object: request.oldObject as KubeObject, isForced, deadlineMs };
     this.#open += 1;
     try {
       await unlessAborted(review.review(deletion, { add: (one) => findings.push(one) }, signal), signal);

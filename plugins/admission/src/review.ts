@@ -18,6 +18,7 @@ const asked = z.looseObject({
   namespace: z.string().optional(),
   object: object.nullish(),
   oldObject: object.nullish(),
+  options: z.looseObject({ gracePeriodSeconds: z.number().nullish() }).nullish(),
 });
 
 /** For a Namespace, the API server sends its own name as its namespace. */

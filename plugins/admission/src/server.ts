@@ -61,24 +61,25 @@ export function createServer(options: ServerOptions): FastifyInstance<Server> {
   server.server.headersTimeout = REQUEST_TIMEOUT_MS;
   boundRequests(server);
   followCredentials(server, credentials);
-  const route = (path: string, ask: Answering, limitMs: number) => server.post(path, async (request, reply) => {
-    const review = reviewSchema.safeParse(request.body);
-    if (!review.success)
-      return reply.code(422).send({ error: 'expected an AdmissionReview of admission.k8s.io/v1' });
-    const asked = review.data.request;
-    const stop = meter.time(DURATION);
-    using limit = new TimeLimit(Math.min(limitMs, announcedTimeout(request.query)));
-    const answer = redacted(await ask(asked, limit.signal));
-    stop();
-    const { kind } = asked.object ?? asked.oldObject ?? { kind: 'unknown' };
-    const result = answer.allowed ? 'allowed' : answer.code === 503 ? 'not_judged' : 'denied';
-    meter.count(REQUESTS, { kind: kinds.of(kind), result });
-    if (!answer.allowed) {
-      const object = `${asked.namespace ?? ''}/${asked.name ?? ''}`;
-      log.info({ kind, object, result, message: answer.message }, 'did not admit a change');
-    }
-    return reviewBody(asked.uid, answer);
-  });
+  const route = (path: string, ask: Answering, limitMs: number) =>
+    server.post(path, async (request, reply) => {
+      const review = reviewSchema.safeParse(request.body);
+      if (!review.success)
+        return reply.code(422).send({ error: 'expected an AdmissionReview of admission.k8s.io/v1' });
+      const asked = review.data.request;
+      const stop = meter.time(DURATION);
+      using limit = new TimeLimit(Math.min(limitMs, announcedTimeout(request.query)));
+      const answer = redacted(await ask(asked, limit.signal));
+      stop();
+      const { kind } = asked.object ?? asked.oldObject ?? { kind: 'unknown' };
+      const result = answer.allowed ? 'allowed' : answer.code === 503 ? 'not_judged' : 'denied';
+      meter.count(REQUESTS, { kind: kinds.of(kind), result });
+      if (!answer.allowed) {
+        const object = `${asked.namespace ?? ''}/${asked.name ?? ''}`;
+        log.info({ kind, object, result, message: answer.message }, 'did not admit a change');
+      }
+      return reviewBody(asked.uid, answer);
+    });
   route('/validate', validate, deadline);
   route(`/validate${DELETIONS}`, reviewDeletion, deletionDeadline(deadline));
   server.setErrorHandler((error: Error & { readonly statusCode?: number }, _request, reply) => {

@@ -67,7 +67,9 @@ function ownClasses(classes: readonly string[], ofDeletion = false): object {
   const classOf = (object: string): string =>
     `${object}.?spec.?ingressClassName.orValue(${object}.metadata.?annotations['kubernetes.io/ingress.class'].orValue(''))`;
   const had = `${classOf('oldObject')} in ${list}`;
-  const expression = ofDeletion ? had : `${classOf('object')} in ${list} || (request.operation == 'UPDATE' && ${had})`;
+  const expression = ofDeletion
+    ? had
+    : `${classOf('object')} in ${list} || (request.operation == 'UPDATE' && ${had})`;
   return { name: 'own-class', expression };
 }
 
@@ -91,19 +93,24 @@ export function webhookConfiguration(
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
     metadata: { name },
-    webhooks: [...judged.map(([watchName, watch]) => ({
-      name: `${domainLabel(watchName)}.admission.haproxy-haptic.org`,
-      clientConfig,
-      admissionReviewVersions: ['v1'],
-      sideEffects: 'None',
-      // A route names no class, so routes of other controllers are sent too, and must not depend on this one.
-      failurePolicy: watch.apiVersions.some((one) => one.startsWith(`${GATEWAY_GROUP}/`)) ? 'Ignore' : 'Fail',
-      matchPolicy: 'Equivalent',
-      timeoutSeconds: Math.max(10, Math.ceil(deadlineMs / 1_000) + 1),
-      rules: [rule(watch, ['CREATE', 'UPDATE'])],
-      ...selectors(watch),
-      matchConditions: conditions(watch, target),
-    })), ...deletionWebhooks(target, watches)],
+    webhooks: [
+      ...judged.map(([watchName, watch]) => ({
+        name: `${domainLabel(watchName)}.admission.haproxy-haptic.org`,
+        clientConfig,
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        // A route names no class, so routes of other controllers are sent too, and must not depend on this one.
+        failurePolicy: watch.apiVersions.some((one) => one.startsWith(`${GATEWAY_GROUP}/`))
+          ? 'Ignore'
+          : 'Fail',
+        matchPolicy: 'Equivalent',
+        timeoutSeconds: Math.max(10, Math.ceil(deadlineMs / 1_000) + 1),
+        rules: [rule(watch, ['CREATE', 'UPDATE'])],
+        ...selectors(watch),
+        matchConditions: conditions(watch, target),
+      })),
+      ...deletionWebhooks(target, watches),
+    ],
   } satisfies Manifest['ValidatingWebhookConfiguration'];
 }
 

@@ -15,7 +15,7 @@ import { PROMISE_KIND } from './promises/kind.ts';
 /** A change that a part of this plugin reviews. */
 export interface Change extends ProposedChange {
   /** Absent if the object is changed, or only leaves a watch. */
-  readonly deletion?: Pick<ProposedDeletion, 'object' | 'deadlineMs'>;
+  readonly deletion?: ProposedDeletion;
 }
 
 export type Review = (
@@ -59,7 +59,8 @@ export function setupDeletions({ provide, use, clock }: PluginContext, reviews: 
   const slots = pLimit(REVIEWED_AT_ONCE);
   provide(DELETION_REVIEW, {
     watches: reviewedWatches,
-    review({ served, watches, object, deadlineMs }, findings, signal) {
+    review(deletion, findings, signal) {
+      const { served, watches, object } = deletion;
       const since = clock.now();
       const { namespace = '', name } = object.metadata;
       const proposals = watches.map((watch) => ({ watch, delete: { namespace, name } }));
@@ -71,7 +72,6 @@ export function setupDeletions({ provide, use, clock }: PluginContext, reviews: 
         const before = use(PREVIEWS)
           .render(served, [], signal)
           .catch(() => undefined);
-        const deletion = { object, deadlineMs };
         const change = { proposal: proposals[0]!, since, before: () => before, after, deletion };
         for (const review of reviews) await review(change, findings, { signal });
       });

@@ -27,7 +27,14 @@ export async function startAsked(
   const [log, meter] = [memoryLog(), memoryMeter(clock)];
   const credentials = new FollowedCredentials({ files, log, clock });
   onCleanup(async () => credentials[Symbol.dispose]());
-  const server = createServer({ credentials, validate, reviewDeletion: validate, deadline: 9_000, log, meter });
+  const server = createServer({
+    credentials,
+    validate,
+    reviewDeletion: validate,
+    deadline: 9_000,
+    log,
+    meter,
+  });
   onCleanup(() => server.close());
   await server.listen({ host: '127.0.0.1', port });
   const count = (): number =>

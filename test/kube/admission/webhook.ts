@@ -67,12 +67,18 @@ export class WebhookPlace {
     { api }: ClusterAccess,
     name: string,
     watches: Readonly<Record<string, WatchContent>>,
+    { withDeletions = false, deadlineMs = 9_000 } = {},
   ): Promise<() => Promise<unknown>> {
     const clientConfig = {
       url: `https://127.0.0.1:${this.port}/validate`,
       caBundle: Buffer.from(this.ca).toString('base64'),
     };
-    const target = { name, clientConfig, ingressClasses: ['haptic'] };
+    const deletions = {
+      watches: withDeletions ? Object.keys(watches) : [],
+      clientConfig: { ...clientConfig, url: `${clientConfig.url}/deletion` },
+      installation: { namespace: Object.values(watches)[0]?.namespaces[0] ?? '', name: 'haptic' },
+    };
+    const target = { name, clientConfig, ingressClasses: ['haptic'], deletions, deadlineMs };
     const configuration = { ...webhookConfiguration(target, watches), metadata: { name } };
     await createObject(api, configurations, configuration);
     const remove = (): Promise<unknown> => deleteObject(api, { resource: configurations, name });

@@ -65,7 +65,10 @@ async function openWorld(cluster: ClusterAccess, kubectl: string, namespace: str
       configuration,
       '--output=json',
     ]);
-    return ((JSON.parse(text) as Webhooks).webhooks ?? []).map(({ name }) => name).join();
+    return ((JSON.parse(text) as Webhooks).webhooks ?? [])
+      .map(({ name }) => name)
+      .toSorted()
+      .join();
   };
   return {
     installation,
@@ -78,7 +81,9 @@ async function openWorld(cluster: ClusterAccess, kubectl: string, namespace: str
   };
 }
 
-const OURS = 'ingresses.admission.haproxy-haptic.org';
+const OURS = ['ingresses.admission', 'ingresses.deletion', 'services.deletion']
+  .map((name) => `${name}.haproxy-haptic.org`)
+  .join();
 
 forEachCluster(
   (cluster, programs) => {

@@ -26,7 +26,11 @@ const TRAFFIC = [
 ];
 
 /** The output of a dry run of kubectl, with its warnings. */
-async function dryRun({ kubectl, kubeconfig, namespace, at }: Installation, object: object): Promise<string> {
+async function dryRun(
+  { kubectl, kubeconfig, namespace, at }: Installation,
+  object: object,
+  verb = ['apply'],
+): Promise<string> {
   const flags = [
     `--kubeconfig=${kubeconfig}`,
     `--namespace=${namespace}`,
@@ -39,7 +43,7 @@ async function dryRun({ kubectl, kubeconfig, namespace, at }: Installation, obje
     reject: false,
     timeout: 60_000,
   };
-  return (await execa(kubectl, [...flags, 'apply', '--dry-run=server', '-f', '-'], options)).stderr;
+  return (await execa(kubectl, [...flags, ...verb, '--dry-run=server', '-f', '-'], options)).stderr;
 }
 
 forEachCluster(
@@ -86,9 +90,20 @@ forEachCluster(
         ];
         const controller = await shop.startController([pod], { haproxy, plugins });
         await shop.untilAnswers(pod, 'first.test', 404, controller);
-        await webhook.register(cluster(), `haptic-${own.name}`, {
-          ingresses: validatedWatch({ namespaces }),
-        });
+        await webhook.register(
+          cluster(),
+          `haptic-${own.name}`,
+          {
+            ingresses: validatedWatch({ namespaces }),
+            services: validatedWatch({
+              namespaces,
+              apiVersions: ['v1'],
+              resources: 'services',
+              admission: false,
+            }),
+          },
+          { withDeletions: true, deadlineMs: 29_000 },
+        );
         const page = `http://127.0.0.1:${String(controller.log().find(({ msg }) => msg === 'answers probes')!['port'])}`;
         const sample = async () => await (await fetch(`${page}/impact/v1/sample`, { method: 'POST' })).text();
         await until(
@@ -127,6 +142,19 @@ forEachCluster(
           async () => denial.test(await dryRun(shop, site(withoutCart, { [ACCEPT]: 'earlier' }))),
           WAIT,
         );
+
+        const deleted = (object: object, ...flags: string[]) => dryRun(shop, object, ['delete', ...flags]);
+        const all = (status: number) => `impact: 100 % of the requests to shop\\.test .* would get ${status}`;
+        expect(await deleted(ingress('idle'))).toBe('');
+        expect(await deleted(service('web'))).toMatch(new RegExp(`denied the request: ${all(503)}; `));
+        // The annotation for changes, which the Ingress still has, does not count.
+        const refusal = await deleted(site([]));
+        expect(refusal).toMatch(new RegExp(`denied the request: ${all(404)}; more than 10 %`));
+        expect(await deleted(site([]), '--force')).toMatch(new RegExp(`^Warning: ${all(404)}$`, 'm'));
+        await shop.kubectlRun(['annotate', 'ingress/shop', `${ACCEPT}-deletion=closed`]);
+        expect(await deleted(site([]))).toMatch(new RegExp(`^Warning: ${all(404)}$`));
+        await shop.kubectlRun(['annotate', 'service/web', 'meta.helm.sh/release-name=shop']);
+        expect(await deleted(service('web'))).toMatch(new RegExp(`^Warning: ${all(503)}$`));
 
         const takeover = await dryRun(
           blog,

@@ -81,13 +81,9 @@ function exceeds({ hosts }: Impact, percent: number): boolean {
 /** Says how the author can accept the harm. Undefined if the change needs no acceptance, or has it. */
 function missingAcceptance({ proposal, deletion }: Change, view: StoreView): string | undefined {
   if ('delete' in proposal) {
-    if (deletion === undefined || !mayBeKept(deletion.object)) return undefined;
-    const { kind, metadata } = deletion.object;
-    if (metadata.annotations?.[ACCEPT_DELETION]) return undefined;
-    const where = metadata.namespace === undefined ? '' : `--namespace ${metadata.namespace} `;
-    const group = deletion.object.apiVersion.split('/').slice(0, -1);
-    const object = `${[kind.toLowerCase(), ...group].join('.')}/${metadata.name}`;
-    return `To delete it anyway, first run: kubectl annotate --overwrite ${where}${object} ${ACCEPT_DELETION}=REASON`;
+    if (deletion === undefined || deletion.isForced || !mayBeKept(deletion.object)) return undefined;
+    if (deletion.object.metadata.annotations?.[ACCEPT_DELETION]) return undefined;
+    return `To delete it anyway, use kubectl delete --force, or first set its annotation ${ACCEPT_DELETION} to a text, such as the reason`;
   }
   const { namespace = '', name, annotations } = proposal.object.metadata;
   const reason = annotations?.[ACCEPT] ?? '';

@@ -93,7 +93,9 @@ export const promiseSpec = z.strictObject({
   denyDeletions: z
     .boolean()
     .exactOptional()
-    .describe('Denies a deletion in this namespace that would break the promise. Default: it gets a warning.'),
+    .describe(
+      'Denies a deletion in this namespace that would break the promise. Default: it gets a warning.',
+    ),
 });
 
 export const PROMISES_KEY = 'promises';
