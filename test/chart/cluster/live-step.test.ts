@@ -57,7 +57,7 @@ forEachCluster(
           api,
           connection: { kubeconfig, namespace },
           haproxy: await haproxyBinary('3.4'),
-          cluster: { resources: [], isAssumed: false },
+          cluster: { resources: [], isAssumed: () => false },
           skipValidators: [],
           log: memoryLog(),
           signal: new AbortController().signal,

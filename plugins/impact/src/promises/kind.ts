@@ -125,7 +125,7 @@ export function isOverridden(
 const NONE: readonly KubeObject[] = [];
 
 /** The objects of a watch, if the cluster has its kind. Their changes still cause no render. */
-export function objectsIn({ view }: RenderInput, name: string): readonly KubeObject[] {
+export function objectsIn({ view }: Pick<RenderInput, 'view'>, name: string): readonly KubeObject[] {
   if (!view.watches.includes(name)) return NONE;
   const watch = view.watch(name);
   return watch.peek?.() ?? watch.list();
