@@ -32,7 +32,8 @@ export const deletionDeadline = (deadlineMs: number): number => Math.ceil(deadli
 
 /**
  * A webhook match condition for a deletion that a client has chosen. Kubernetes empties a namespace by collections, which have no name, and
- * collects only objects with owners. An object that waits for its finalizers was deleted before.
+ * collects only objects with owners. An object that waits for its finalizers was deleted before. The controller itself deletes
+ * the objects that templates no longer declare.
  */
 const CHOSEN_DELETION = {
   name: 'chosen-deletion',
@@ -40,6 +41,7 @@ const CHOSEN_DELETION = {
     "has(request.name) && request.name != ''",
     'size(oldObject.metadata.?ownerReferences.orValue([])) == 0',
     '!has(oldObject.metadata.deletionTimestamp)',
+    "!oldObject.metadata.?labels['haproxy-haptic.org/managed-by'].hasValue()",
   ].join(' && '),
 };
 

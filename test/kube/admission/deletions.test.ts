@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { expect, test } from 'vitest';
+import { MANAGED_BY } from '../../../plugins/publish/src/names.ts';
 import { forEachCluster } from '../../cluster/index.ts';
 import { onCleanup } from '../../haproxy/cleanup.ts';
 import { tempDir } from '../../haproxy/temp-dir.ts';
@@ -60,6 +61,8 @@ forEachCluster((cluster) => {
       [ingresses, ingress('going', { metadata: { finalizers: ['haptic.test/hold'] } }), 'deleted'],
       [ingresses, ingress('foreign', { spec: { ingressClassName: 'other' } }), 'deleted'],
       [ingresses, ingress('owned', { metadata: { ownerReferences } }), 'deleted'],
+      [ingresses, ingress('labelled', { metadata: { labels: { app: 'shop' } } }), 'denied'],
+      [ingresses, ingress('declared', { metadata: { labels: { [MANAGED_BY]: 'haptic' } } }), 'deleted'],
       [services, service('haptics', headless), 'denied'],
       [services, service('haptic', headless), 'deleted'],
       [services, service('haptic-webhook', headless), 'deleted'],
