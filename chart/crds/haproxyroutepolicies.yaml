@@ -1091,7 +1091,7 @@ spec:
                   properties:
                     secretName:
                       type: string
-                      description: A Secret of this namespace with public keys in the key `jwks.json` or `pubkey.pem`.
+                      description: A Secret of this namespace with public keys in the key `jwks.json` or `pubkey.pem`, or else a shared secret in the key `secret`.
                       minLength: 1
                     jwksUrl:
                       type: string
@@ -1128,6 +1128,9 @@ spec:
                           - ES256
                           - ES384
                           - ES512
+                          - HS256
+                          - HS384
+                          - HS512
                     scopes:
                       type: array
                       maxItems: 64

@@ -1182,7 +1182,7 @@ files:
 
   features-identity.lua:
     internal: true
-    formerly: ['3a4056608e64']
+    formerly: ['3a4056608e64', 'e349d7b8d05c']
     template: |
       {% verbatim %}
       do -- json.lua
@@ -1223,7 +1223,19 @@ files:
       local function scalar(text, at)
         local word, after = text:match("^([%w.+-]+)()", at)
         if WORDS[word] ~= nil then return WORDS[word], after end
-        return word and word:find("^%-?%d[%d.eE+-]*$") and tonumber(word) or nil, after
+        local number = word and word:find("^%-?%d[%d.eE+-]*$") and tonumber(word) or nil
+        -- An integer beyond 64 bits stays text. Rounded, the ids of two users could be equal.
+        return math.type(number) == "float" and word:find("^%-?%d+$") and word or number, after
+      end
+
+      -- Most names and items have no escapes, and one search reads them together with the sign that follows.
+      local PLAIN_NAME, PLAIN_ITEM = '^"([]-\255#-[ !]*)":[ \t\r\n]*()', '^"([]-\255#-[ !]*)"([]},])[ \t\r\n]*()'
+
+      local function name(text, at)
+        local key, after = text:match(PLAIN_NAME, at)
+        if key then return key, after end
+        key, after = quoted(text, at)
+        return key, key and text:match("^[ \t\r\n]*:[ \t\r\n]*()", after)
       end
 
       local value
@@ -1235,13 +1247,16 @@ files:
         while sign == "," do
           local key = #all + 1
           if last == "}" then
-            key, at = quoted(text, at)
-            at = key and all[key] == nil and text:match("^[ \t\r\n]*:[ \t\r\n]*()", at)
-            if not at then return nil end
+            key, at = name(text, at)
+            if not at or all[key] ~= nil then return nil end
           end
-          all[key], at = value(text, at, depth + 1)
-          if all[key] == nil then return nil end
-          sign, at = text:match("^[ \t\r\n]*(.?)[ \t\r\n]*()", at)
+          local item, following, after = text:match(PLAIN_ITEM, at)
+          if not item then
+            item, at = value(text, at, depth + 1)
+            if item == nil then return nil end
+            following, after = text:match("^[ \t\r\n]*(.?)[ \t\r\n]*()", at)
+          end
+          all[key], sign, at = item, following, after
         end
         return sign == last and all or nil, at
       end
@@ -1254,9 +1269,9 @@ files:
         return members(text, at, depth, first == 123 and "}" or "]")
       end
 
-      -- The object that the whole text is, or nil.
+      -- The object that the whole text is, or nil. The text is UTF-8 (RFC 8725, 3.7).
       function F.json_object(text)
-        local start = text and text:match("^[ \t\r\n]*(){")
+        local start = text and utf8.len(text) and text:match("^[ \t\r\n]*(){")
         if not start then return nil end
         local object, after = value(text, start, 1)
         return object and text:find("^[ \t\r\n]*$", after) and object or nil
@@ -1272,6 +1287,27 @@ files:
       -- What the features share that establish who a client is: rules for claims, and headers that servers trust.
       local F = features
       local each = F.each
+
+      -- What HAProxy needs for a header besides its text, and the free bytes that 15-fast.yaml asks for.
+      local HEADER_BYTES, ROOM_OF_FAST_RULES = 8, 4000
+
+      F.fast_steps = {}
+      -- The answer of a step that cannot decide in the fast tier.
+      F.NOT_FAST = F.refusal(503)
+
+      -- The fast tier cannot pause for other requests, so it reads no more bytes of a new credential, and searches no more for claims.
+      F.MOST_READ_FAST = 4096
+      local MOST_SEARCHED = 16384
+
+      -- Whether the signature, in base64url, is that of the text with this key, which is in base64.
+      function F.has_hmac(txn, text, algorithm, key, signature)
+        local convert = txn.c
+        txn:set_var("txn.hmac_key", key)
+        local right = convert:ub64enc(convert:hmac(text, algorithm, "txn.hmac_key"))
+        txn:unset_var("txn.hmac_key")
+        -- The time of a comparison of digests tells nothing about the right signature.
+        return assert(convert:digest(right, "sha256")) == convert:digest(signature, "sha256")
+      end
 
       -- The value of a header that the request has exactly once. Of several, the server might read another one.
       function F.only_header(r, name)
@@ -1320,34 +1356,79 @@ files:
         return table.concat(texts, ",")
       end
 
+      -- What a server learns of a client: { claims, bytes, header, value, header, value, … }. The value "" only removes the client's header.
+      function F.identity(claims, forwarded)
+        local identity = { claims = claims, bytes = 0 }
+        for index, one in each(forwarded) do
+          local value = as_header(claim(claims, one.claim))
+          identity[2 * index - 1], identity[2 * index] = one.header, value
+          identity.bytes = identity.bytes + HEADER_BYTES + #one.header + #value
+        end
+        return identity
+      end
+
+      -- The identity of a credential that a thread remembers, if it meets a route's requirements; or nil, and the answer of `refusal`.
+      -- The credential keeps its last one. Each program has requirements of its own, so a change of them makes a new mark.
+      function F.judged(r, known, requirements, refusal)
+        local identity = known.identity
+        if identity and identity.mark == requirements.mark then return identity end
+        local searches = #(requirements.claims or "") + #(requirements.scopes or "") + #(requirements.forwardClaims or "")
+        if r.is_fast and searches * known.bytes > MOST_SEARCHED then return nil, F.NOT_FAST end
+        local answer = refusal(known, requirements)
+        if answer then return nil, answer end
+        requirements.mark = requirements.mark or {}
+        identity = F.identity(known.claims, requirements.forwardClaims)
+        identity.mark = requirements.mark
+        known.identity = identity.bytes <= known.bytes and identity or nil
+        return identity
+      end
+
       -- A pattern of Lua would take time for each byte.
       local _, PLAIN_NAMES = Regex.new("^[A-Za-z0-9,-]*+$", true)
 
-      -- Replaces the client's headers by claims, at once, so that all later steps see the true values. Returns an answer if they do not fit.
-      function F.forward_claims(r, claims, forwarded)
-        -- For limits by claim.
-        r.claims = claims
-        if not forwarded then return nil end
-        local http, fetch = r.txn.http, r.txn.f
-        local names = fetch:req_hdr_names()
-        -- CGI and its heirs read "_", "." and other signs in a name as "-".
-        if not PLAIN_NAMES:exec(names) then
-          for name in names:gmatch("[^,]+") do
-            for _, one in ipairs(forwarded) do
-              if name:lower():gsub("%W", "-") == one.header then http:req_del_header(name) end
-            end
-          end
-        end
-        r.headers = nil
-        for _, one in ipairs(forwarded) do
-          local value = as_header(claim(claims, one.claim))
-          http:req_del_header(one.header)
-          if value ~= "" then
-            http:req_add_header(one.header, value)
-            if not fetch:req_fhdr(one.header) then return F.refusal(431) end
+      -- CGI and its heirs read "_", "." and other signs in a name as "-".
+      local function remove_lookalikes(http, names, identity)
+        for name in names:gmatch("[^,]+") do
+          local read = name:lower():gsub("%W", "-")
+          for index = 1, #identity, 2 do
+            if read == identity[index] then http:req_del_header(name) end
           end
         end
       end
+
+      -- The fast tier has to know before the first change that all of them fit.
+      function F.lacks_room(r, identity)
+        return r.is_fast and identity[1] and r.txn.f:internal_htx_free() <= ROOM_OF_FAST_RULES + identity.bytes and F.NOT_FAST
+      end
+
+      -- Replaces the client's headers by claims, at once, so that all later steps see the true values. Returns an answer if they do not fit.
+      function F.admit(r, identity)
+        local http, fetch, is_fast = r.txn.http, r.txn.f, r.is_fast
+        -- The claims are for limits.
+        if not is_fast then
+          r.claims, r.headers = identity.claims, nil
+        end
+        if not identity[1] then return nil end
+        local names = fetch:req_hdr_names()
+        if not PLAIN_NAMES:exec(names) then remove_lookalikes(http, names, identity) end
+        for index = 1, #identity, 2 do
+          local name, value = identity[index], identity[index + 1]
+          if value == "" then
+            http:req_del_header(name)
+          else
+            http:req_set_header(name, value)
+            if not is_fast and not fetch:req_fhdr(name) then return F.refusal(431) end
+          end
+        end
+      end
+
+      function F.forward_claims(r, claims, forwarded)
+        local identity = F.identity(claims, forwarded)
+        return F.lacks_room(r, identity) or F.admit(r, identity)
+      end
+
+      -- RFC 9110, 15.5.2: each 401 names a scheme. RFC 6750, 3: Bearer has at least one parameter.
+      function F.challenge(r, scheme) return F.set("www-authenticate", scheme .. ' realm="' .. F.escape(r.host) .. '"') end
 
       -- The answer of a guard that cannot decide.
       function F.closed(why)
@@ -1362,8 +1443,9 @@ files:
       local key_sets = Map.new("maps/features.map", Map._str)
 
       local LONGEST_HEADER, MOST_ATTEMPTS = 8192, 4
-      -- The characters of an ECDSA signature. HAProxy would also take one whose numbers have further zeros.
-      local LENGTHS = { ES256 = 86, ES384 = 128, ES512 = 176 }
+      -- The characters of a signature, where they are fixed. HAProxy would also take one of ECDSA whose numbers have further zeros.
+      local LENGTHS = { ES256 = 86, ES384 = 128, ES512 = 176, HS256 = 43, HS384 = 64, HS512 = 86 }
+      local _, COMPACT = Regex.new("^[A-Za-z0-9_-]++\\.[A-Za-z0-9_-]++\\.[A-Za-z0-9_-]++\\z", true)
 
       local function invalid(why)
         return F.refusal(401, { set("www-authenticate", 'Bearer error="invalid_token", error_description="' .. why .. '"') })
@@ -1384,51 +1466,102 @@ files:
         return kind and (kind == "at+jwt" or not kind:find("+", 1, true))
       end
 
-      -- HAProxy 3.4 does not wait for its lock of certificates, which another thread or a runtime command may hold, and calls the key unknown.
-      local LOCKED, MOST_WAITS = -5, 200
+      -- A key counts only with the algorithms that the controller has listed for it. With "none", or with HS256 and a public key, HAProxy
+      -- would accept a token that anybody can make.
+      local function candidates(header, keys)
+        local kid, found = header.kid and F.escape(header.kid), { algorithm = header.alg, keys = keys }
+        for id, algorithms, key in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
+          local fits = (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true)
+          found[#found + 1] = fits and #found < MOST_ATTEMPTS and key or nil
+        end
+        return found
+      end
 
-      local function verifies(txn, token, algorithm, file)
+      -- The tokens of an issuer have few different headers.
+      local heads = F.cache(1 << 20)
+
+      -- -> { algorithm, key, key, … }; or nil, and why not
+      local function signers_of(txn, head, keys)
+        local known = heads.values[head]
+        if known and known.keys == keys then return known end
+        local header = #head <= LONGEST_HEADER and F.json_object(txn.c:ub64dec(head))
+        if not header or type(header.alg) ~= "string" or header.kid ~= nil and type(header.kid) ~= "string" then return nil, "malformed" end
+        if header.crit ~= nil or not is_for_access(header.typ) then return nil, "unsupported kind" end
+        if not header.alg:find("^[EHPR]S%d%d%d$") then return nil, "unsupported algorithm" end
+        return heads.put(head, candidates(header, keys), 500 + #head + 2 * #keys)
+      end
+
+      -- HAProxy 3.4 does not wait for its lock of certificates, which another thread or a runtime command may hold, and calls the key unknown.
+      local LOCKED, QUICK_TRIES, MOST_TRIES = -5, 3, 200
+
+      -- Nil if the fast tier would have to wait.
+      local function fits_public_key(r, token, algorithm, file)
+        local txn = r.txn
         -- With a file's name in place of a variable, the converter would try to load the file.
         txn:set_var("txn.jwt_algorithm", algorithm)
         txn:set_var("txn.jwt_key", file)
         local verify = F.starts(file, "files/") and txn.c.jwt_verify or txn.c.jwt_verify_cert
-        for wait = 1, MOST_WAITS do
+        for try = 1, MOST_TRIES do
           local verdict = verify(txn.c, token, "txn.jwt_algorithm", "txn.jwt_key") or 0
           if verdict > LOCKED then return verdict == 1 end
-          core.msleep(wait // 10 + 1)
+          if try >= QUICK_TRIES and r.is_fast then return nil end
+          if try >= QUICK_TRIES then core.msleep(try // 10 + 1) end
         end
         error("HAProxy cannot read the key of a token")
       end
 
-      -- A key counts only with the algorithms that the controller has listed for it. With "none" or HS256, HAProxy would accept a token
-      -- that anybody can make.
-      local function is_signed(txn, token, header, keys)
-        local kid, attempts = header.kid and F.escape(header.kid), 0
-        for id, algorithms, file in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
-          if (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true) then
-            if verifies(txn, token, header.alg, file) then return true end
-            attempts = attempts + 1
-            if attempts == MOST_ATTEMPTS then return false end
-          end
-        end
+      -- Not by jwt_verify, which takes any text for a secret, also the name of a file.
+      local function fits_secret(r, token, algorithm, secret)
+        local length = LENGTHS[algorithm]
+        return F.has_hmac(r.txn, token:sub(1, -length - 2), "sha" .. algorithm:sub(3), secret, token:sub(-length))
       end
 
-      -- Tokens with a right signature. An entry holds only for the keys that it was checked with; all claims are judged for each request.
+      -- The last token with a wrong signature, since Lua repeats what the fast tier has refused.
+      local forged = {}
+
+      local function is_signed(r, token, signature_length, signers)
+        local algorithm = signers.algorithm
+        if signature_length ~= (LENGTHS[algorithm] or signature_length) then return false end
+        if forged.token == token and forged.keys == signers.keys then return false end
+        local fits = F.starts(algorithm, "HS") and fits_secret or fits_public_key
+        for index = 1, #signers do
+          local verdict = fits(r, token, algorithm, signers[index])
+          if verdict ~= false then return verdict end
+        end
+        forged = { token = token, keys = signers.keys }
+      end
+
+      -- -> { token, keys, algorithm, claims, bytes }; or nil, and why not
+      local function verified(r, token, keys)
+        if not COMPACT:exec(token) then return nil, "malformed" end
+        local first = token:find(".", 1, true)
+        local second = token:find(".", first + 1, true)
+        local signers, why = signers_of(r.txn, token:sub(1, first - 1), keys)
+        if not signers then return nil, why end
+        if not is_signed(r, token, #token - second, signers) then return nil, "wrong signature or unknown key" end
+        local claims = F.json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
+        if not claims then return nil, "malformed" end
+        return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, bytes = #token }
+      end
+
+      -- Tokens with a right signature, by their end, which Lua hashes faster. An entry holds only for the keys that it was checked with.
       local signed = F.cache(8 << 20)
 
-      -- -> { algorithm, claims }; or nil, and why not
-      local function read(txn, token, keys)
-        local known = signed.values[token]
-        if known and known.keys == keys then return known end
-        local head, payload, signature = token:match("^([%w_-]+)%.([%w_-]+)%.([%w_-]+)$")
-        local header = head and #head <= LONGEST_HEADER and F.json_object(txn.c:ub64dec(head))
-        if not header or type(header.alg) ~= "string" or type(header.kid or "") ~= "string" then return nil, "malformed" end
-        if header.crit ~= nil or not is_for_access(header.typ) then return nil, "unsupported kind" end
-        local is_plausible = header.alg:find("^[EPR]S%d%d%d$") and #signature == (LENGTHS[header.alg] or #signature)
-        if not is_plausible or not is_signed(txn, token, header, keys) then return nil, "wrong signature or unknown key" end
-        local claims = F.json_object(txn.c:ub64dec(payload))
-        if not claims then return nil, "malformed" end
-        return signed.put(token, { keys = keys, algorithm = header.alg, claims = claims }, 500 + 4 * #token + #keys)
+      local function read(r, token, keys)
+        local ending = token:sub(-32)
+        local known, why = signed.values[ending], nil
+        if known and known.token == token and known.keys == keys then return known end
+        if r.is_fast and #token > F.MOST_READ_FAST then return nil, "too long" end
+        known, why = verified(r, token, keys)
+        return known and signed.put(ending, known, 800 + 5 * #token + #keys), why
+      end
+
+      -- The leeway is added to the time, since the claims may be the largest integers.
+      local function why_untimely(claims, leeway)
+        local now, exp, nbf = os.time(), claims.exp, claims.nbf
+        if type(exp) ~= "number" then return "no expiry" end
+        if now - leeway >= exp then return "expired" end
+        if nbf ~= nil and (type(nbf) ~= "number" or now + leeway < nbf) then return "not valid yet" end
       end
 
       -- RFC 7519, 4.1.3: a token that names its audience is valid only there.
@@ -1440,14 +1573,6 @@ files:
         end
       end
 
-      local function why_invalid(claims, jwt, now)
-        if type(claims.exp) ~= "number" then return "no expiry" end
-        if now >= claims.exp + jwt.leeway then return "expired" end
-        if claims.nbf ~= nil and (type(claims.nbf) ~= "number" or now < claims.nbf - jwt.leeway) then return "not valid yet" end
-        if jwt.issuer and claims.iss ~= jwt.issuer then return "wrong issuer" end
-        if not is_for(claims.aud, jwt.audiences) then return "wrong audience" end
-      end
-
       local function has_scope(granted, scope)
         if type(granted) == "string" then return (" " .. granted .. " "):find(" " .. scope .. " ", 1, true) end
         for _, one in F.each(F.is_list(granted) and granted or nil) do
@@ -1455,24 +1580,31 @@ files:
         end
       end
 
-      function F.check_jwt(r, jwt)
-        local keys = key_sets:lookup(jwt.keys)
-        if not keys then return F.closed("the keys for the tokens of this route are missing") end
-        local token = token_of(r, jwt)
-        if not token then return F.refusal(401, { set("www-authenticate", "Bearer") }) end
-        local known, why = read(r.txn, token, keys)
-        if not known then return invalid(why) end
-        if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
+      local function refusal(known, jwt)
         local claims = known.claims
-        why = why_invalid(claims, jwt, r.txn.f:date())
-        if why then return invalid(why) end
+        if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
+        if jwt.issuer and claims.iss ~= jwt.issuer then return invalid("wrong issuer") end
+        if not is_for(claims.aud, jwt.audiences) then return invalid("wrong audience") end
         local unmet = F.unmet_rule(claims, jwt.claims)
         if unmet then return unmet.values and forbidden("") or invalid("a claim is missing") end
         for _, scope in F.each(jwt.scopes) do
-          if not has_scope(claims.scope or claims.scp, scope) then return forbidden(', scope="' .. table.concat(jwt.scopes, " ") .. '"') end
+          local granted = F.member(claims, "scope") or claims.scp
+          if not has_scope(granted, scope) then return forbidden(', scope="' .. table.concat(jwt.scopes, " ") .. '"') end
         end
-        return F.forward_claims(r, claims, jwt.forwardClaims)
       end
+
+      function F.check_jwt(r, jwt)
+        local keys = jwt.isShared and F.secret(r, "jwt", "sharedSecrets") or key_sets:lookup(jwt.keys)
+        if not keys then return F.closed("the keys for the tokens of this route are missing") end
+        local token = token_of(r, jwt)
+        if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
+        local known, why = read(r, token, keys)
+        why = why or why_untimely(known.claims, jwt.leeway)
+        if why then return invalid(why) end
+        local identity, answer = F.judged(r, known, jwt, refusal)
+        return answer or F.lacks_room(r, identity) or F.admit(r, identity)
+      end
+      F.fast_steps.jwt = F.check_jwt
       end
       do -- api-key/step.lua
       local F = features
@@ -1502,12 +1634,19 @@ files:
         -- The time of a search for a digest tells nothing about the keys.
         local digest = key ~= "" and convert:hex(convert:digest(key, "sha256"))
         local consumer = digest and consumers:lookup(check.keys .. "|" .. digest:lower())
-        if not consumer then return F.refusal(401, { F.set("www-authenticate", check.header == "authorization" and "Bearer" or "ApiKey") }) end
+        if not consumer then return F.refusal(401, { F.challenge(r, check.header == "authorization" and "Bearer" or "ApiKey") }) end
         -- For limits. A key without a name is a consumer of its own.
         r.consumer = consumer == "=" and digest or consumer
-        if check.header and not check.forward then table.insert(r.request_edits, 1, F.set(check.header, nil)) end
-        return F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+        local answer = F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+        if answer or check.forward or not check.header then return answer end
+        -- Further guards may need the key, but the fast tier has none.
+        if r.is_fast then
+          r.txn.http:req_del_header(check.header)
+        else
+          table.insert(r.request_edits, 1, F.set(check.header, nil))
+        end
       end
+      F.fast_steps.apiKey = F.check_api_key
       end
       do -- oidc/step.lua
       local F = features
@@ -1517,13 +1656,13 @@ files:
       local NO_STORE = F.set("cache-control", "no-store")
 
       local function set_cookies(http, text)
-        http:req_del_header("cookie")
-        if text ~= "" then http:req_add_header("cookie", text) end
+        if text == "" then return http:req_del_header("cookie") end
+        http:req_set_header("cookie", text)
       end
 
       -- The cookies as they arrived. They outlast their removal, since an enforced login or that of a rewrite's target may follow.
       local function sent_cookies(r)
-        local request, fetch = r.txn:get_priv(), r.txn.f
+        local request, fetch = r.is_fast and r or r.txn:get_priv(), r.txn.f
         local sent = rawget(request, "sent_cookies")
           or fetch:req_fhdr_cnt("cookie") == 1 and fetch:req_fhdr("cookie")
           or F.header(r, "cookie")
@@ -1551,32 +1690,25 @@ files:
       local function verified(txn, whole, site, keys)
         local payload, signature = whole:match("^([%w_-]+)%.([%w_-]+)%.")
         if not payload then return nil end
-        local convert = txn.c
-        -- The time of a comparison of digests tells nothing about the right signature.
-        local sent, session = convert:digest(signature, "sha256"), nil
         for key in keys:gmatch("[^,]+") do
-          txn:set_var("txn.login_key", key)
-          local right = convert:ub64enc(convert:hmac(site .. " " .. payload, "sha256", "txn.login_key"))
-          if convert:digest(right, "sha256") == sent then
-            session = F.json_object(convert:ub64dec(payload))
-            break
-          end
+          if F.has_hmac(txn, site .. " " .. payload, "sha256", key, signature) then return F.json_object(txn.c:ub64dec(payload)) end
         end
-        txn:unset_var("txn.login_key")
-        return session
       end
 
       -- Cookie headers with a right signature. An entry holds only for the keys and the site that it was checked with.
       local signed = F.cache(8 << 20)
 
+      -- -> { claims, until, others = the cookies for the application }, or nil
       local function read(r, oidc, site, keys)
         local sent = sent_cookies(r)
         local known = signed.values[sent]
-        if known and known.keys == keys and known.site == site then return known.session, known.others end
+        if known and known.keys == keys and known.site == site then return known end
+        if r.is_fast and #sent > F.MOST_READ_FAST then return nil end
         local whole, others = split(sent, (r.scheme == "https" and "__Host-" or "") .. oidc.name)
         local session = verified(r.txn, whole, site, keys)
-        if session then signed.put(sent, { keys = keys, site = site, session = session, others = others }, 800 + 4 * #sent) end
-        return session, others
+        if not session then return nil end
+        known = { keys = keys, site = site, claims = session.claims, ["until"] = session["until"], others = others, bytes = #sent }
+        return signed.put(sent, known, 1000 + 5 * #sent)
       end
 
       local function navigates(r)
@@ -1590,6 +1722,7 @@ files:
         .. "login-base: %s://%s\r\nlogin-path: %s\r\nlogin-uri: %s\r\nlogin-navigates: %s\r\ncookie: %s\r\n\r\n"
 
       local function ask(r, oidc, site, action)
+        if r.is_fast then return F.NOT_FAST end
         local client, host = logins:lookup(oidc.name .. ".client"), r.txn.f:req_fhdr("host") or ""
         -- Redirects lead to this host, so it must be the routed one.
         if host:lower():gsub(":%d+$", ""):gsub("%.$", "") ~= r.host or not host:find("^[%w.:%[%]_-]+$") then return F.refusal(400) end
@@ -1600,8 +1733,11 @@ files:
         if not answer then return F.closed("the agent of this pod cannot be asked about the login") end
         local headers = F.only(answer.headers, { "location", "set-cookie" })
         headers[#headers + 1] = NO_STORE
+        headers[#headers + 1] = answer.status == 401 and F.challenge(r, "Cookie") or nil
         return { status = answer.status, headers = headers, stock = answer.status == 401, body = answer.body ~= "" and answer.body or nil }
       end
+
+      local function refusal(session, oidc) return F.unmet_rule(session.claims, oidc.claims) and F.refusal(403) end
 
       function F.check_session(r, oidc)
         local keys = logins:lookup(oidc.name)
@@ -1609,14 +1745,17 @@ files:
         local site, action = r.scheme .. "://" .. r.host, oidc.actions[r.path]
         if action == "sign_out" and F.header(r, "sec-fetch-site") == "cross-site" then return F.refusal(403) end
         if action then return ask(r, oidc, site, action) end
-        local session, others = read(r, oidc, site, keys)
-        if not session and not navigates(r) then return F.refusal(401, { NO_STORE }) end
-        if not session or r.txn.f:date() >= session["until"] then return ask(r, oidc, site, "session") end
-        set_cookies(r.txn.http, others)
+        local session, is_fast = read(r, oidc, site, keys), r.is_fast
+        if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
+        if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
+        local identity, answer = F.judged(r, session, oidc, refusal)
+        if is_fast and (answer or F.lacks_room(r, identity)) then return F.NOT_FAST end
+        -- Also before a refusal, since an error service gets the request's headers.
+        set_cookies(r.txn.http, session.others)
         r.headers = nil
-        if F.unmet_rule(session.claims, oidc.claims) then return F.refusal(403) end
-        return F.forward_claims(r, session.claims, oidc.forwardClaims)
+        return answer or F.admit(r, identity)
       end
+      F.fast_steps.oidc = F.check_session
       end
       {% endverbatim %}
 

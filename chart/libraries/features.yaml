@@ -81,9 +81,11 @@ templateSnippets:
   # The rules of plugins/routing/src/features/fast. A request without txn.fast has no entry or has failed a check, and goes on to Lua.
   frontend-routed-050-fast:
     internal: true
+    formerly: ['ed1242cd1cac']
     template: |
       {% if routing.fastTier.features %}
       {% entries "fast-features", routing.fastFeatures %}
+      {% entries "fast-features", routing.fastSteps %}
           # --- features without Lua
           http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
           http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
@@ -98,6 +100,8 @@ templateSnippets:
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
+          {# The last check, since it changes a request that passes. #}
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ lua.fast-step -m int 1 }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
@@ -574,6 +578,22 @@ files:
         end
         if stage == "request" and F.after_request then F.after_request(r) end
         txn:unset_var("txn.stage")
+      end)
+
+      -- The last check of the fast tier: 1 if the route's step in F.fast_steps lets the request pass. With `is_fast`, such a step does not wait,
+      -- and changes the request only if it gives no answer. The action above then repeats the step, and sends the answer.
+      core.register_fetches("fast-step", function(txn)
+        -- HAProxy counts instructions to pause a long action. A fetch cannot pause, and the count takes a fifth of its time.
+        if debug then debug.sethook() end
+        local route = txn:get_var("txn.r")
+        local program, id = F.program_of(route)
+        for feature, step in next, F.fast_steps or NONE do
+          if program[feature] then
+            local r = setmetatable({ txn = txn, route = route, id = id, program = program, is_fast = true }, Request)
+            return step(r, program[feature]) and 0 or 1
+          end
+        end
+        return 0
       end)
       end
       {% endverbatim %}

@@ -1,4 +1,4 @@
-import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { createSecretKey, generateKeyPairSync, randomBytes, type KeyObject } from 'node:crypto';
 import { SignJWT } from 'jose';
 
 export interface SigningKey {
@@ -20,6 +20,10 @@ export function signingKey(kid: string, alg = 'ES256', modulusLength = 2048): Si
   return { kid, alg, privateKey, pem, jwk: { ...publicKey.export({ format: 'jwk' }), kid } };
 }
 
+export function sharedKey(alg: string, bytes = randomBytes(Number(alg.slice(2)) / 8)) {
+  return { kid: 'shared', alg, privateKey: createSecretKey(bytes), base64: bytes.toString('base64') };
+}
+
 export const jwks = (...keys: readonly Pick<SigningKey, 'jwk'>[]): string =>
   JSON.stringify({ keys: keys.map(({ jwk }) => jwk) });
 
@@ -27,7 +31,7 @@ export const seconds = (fromNow = 0): number => Math.floor(Date.now() / 1000) + 
 
 /** A token that `jose` has made. It expires in an hour. */
 export function signed(
-  { kid, alg, privateKey }: SigningKey,
+  { kid, alg, privateKey }: Pick<SigningKey, 'kid' | 'alg' | 'privateKey'>,
   claims: object = {},
   header: Readonly<Record<string, unknown>> = {},
 ): Promise<string> {

@@ -7,7 +7,16 @@ import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { backend, gateway, object, route, to } from '../support/gateway-objects.ts';
 import { asYaml, ingress, secret } from '../support/objects.ts';
-import { bearer, jwks, LOOPBACK_STORE, own, signed, signingKey, type SigningKey } from './issuer.ts';
+import {
+  bearer,
+  jwks,
+  LOOPBACK_STORE,
+  own,
+  sharedKey,
+  signed,
+  signingKey,
+  type SigningKey,
+} from './issuer.ts';
 import { ask, echoPort, listening, type Question } from './site.ts';
 
 const app = (name: string, annotations = {}, paths: Record<string, string> = { '/': 'app' }) =>
@@ -112,6 +121,19 @@ forEachVersion(({ binary, minor }) => {
     await status('secret', one!).toBe(401);
     await status('key', { headers: { 'x-api-key': 'two' } }).toBe(200);
     await status('key', { headers: { 'x-api-key': 'one' } }).toBe(401);
+
+    // A shared secret is any bytes, and rotates by the same Secret. It counts only without public keys.
+    const [old, recent] = [sharedKey('HS256'), sharedKey('HS256')];
+    const [ofOld, ofRecent] = [bearer(await signed(old)), bearer(await signed(recent))];
+    const share = (data: object) => write('secrets', [{ ...secret('keys', {}), data }]);
+    await share({ secret: recent.base64, 'previous-secret': old.base64 });
+    for (const token of [ofOld, ofRecent]) await status('secret', token).toBe(200);
+    await share({ secret: recent.base64 });
+    await status('secret', ofOld).toBe(401);
+    await status('secret', ofRecent).toBe(200);
+    await share({ secret: recent.base64, 'pubkey.pem': btoa(third.pem) });
+    await status('secret', three!).toBe(200);
+    await status('secret', ofRecent).toBe(401);
 
     // The issuer withdraws all keys.
     pages.set('/keys', jwks());

@@ -1,5 +1,8 @@
+import { hash } from 'node:crypto';
 import type { Features, HeaderEdit, PathPattern, Rewrite, Text } from '@haptic/routing';
 import * as fc from 'fast-check';
+import { seconds, sharedKey, signed } from './issuer.ts';
+import { oidc } from './session-cookies.ts';
 import type { Question } from './site.ts';
 
 const one = fc.constantFrom;
@@ -82,6 +85,25 @@ const rate = one(
   { requests: 100_000, period: 1000, burst: 500_000 },
 );
 
+const key = sharedKey('HS256');
+const claims = { sub: 'ann', groups: ['staff', 'a,b'] };
+const [valid, ...others] = await Promise.all(
+  [{}, { groups: [] }, { sub: 'x'.repeat(3500) }, { exp: seconds(-60) }, { aud: 'other' }].map(
+    async (more) => `Bearer ${await signed(key, { ...claims, ...more })}`,
+  ),
+);
+const trusted = rarely(
+  one('X-User', 'X-A'),
+  one('X-Real-IP', 'X-Request-ID', 'Cookie', 'Authorization', 'X-API-Key'),
+);
+const claimRules = partial({
+  claims: one([{ name: 'groups', values: ['staff'] }], [{ name: 'sub' }]),
+  forwardClaims: some(fc.record({ claim: one('sub', 'groups', 'none'), header: trusted }), 3),
+});
+
+/** Stands in a question for the cookie of a session, which depends on the host. */
+export const SESSION = 'session=…';
+
 /** Values of the features that have fast rules: mostly those that the rules take, and their near relatives. */
 export const fastFeatures = {
   accessLog: fc.boolean(),
@@ -111,6 +133,15 @@ export const fastFeatures = {
   deny: networks,
   allow: networks,
   satisfy: one('all', 'any'),
+  apiKey: partial({ header: one('X-API-Key', 'X-A'), consumerHeader: trusted, forward: fc.boolean() }).map(
+    (rest) => ({
+      keys: [{ sha256: hash('sha256', 'own'), consumer: 'Ann' }],
+      ...rest,
+    }),
+  ),
+  // Public keys are lines of haproxy.cfg.
+  jwt: claimRules.map((rest) => ({ sharedSecrets: [key.base64], ...rest })),
+  oidc: claimRules.map((rest) => ({ ...oidc, ...rest })),
   proxyHeaders: fc.boolean(),
   rewrites: rarely(
     rewrite.map((only) => [only]),
@@ -167,15 +198,25 @@ export const question: fc.Arbitrary<Question> = fc
       x_c: one('own'),
       cookie: one('a=1'),
       'x-token': one('right', 'right', 'wrong'),
+      'x-user': one('root'),
+      x_user: one('root'),
     }),
+    credentials: rarely(
+      fc.record({
+        authorization: rarely(fc.constant(valid!), one(...others, valid!.slice(0, -1))),
+        'x-api-key': rarely(one('own'), one('other')),
+        cookie: one(SESSION, `a=1;${SESSION}; b=2`),
+      }),
+      fc.constant({}),
+    ),
   })
-  .map(({ path, query, bytes, isChunked, address, headers, ...rest }) => {
+  .map(({ path, query, bytes, isChunked, address, headers, credentials, ...rest }) => {
     const hasBody = rest.method === 'POST';
     const framing = hasBody && isChunked && { 'transfer-encoding': 'chunked' };
     return {
       ...rest,
       path: path + query,
-      headers: { ...headers, ...framing, 'x-forwarded-for': address },
+      headers: { ...headers, ...credentials, ...framing, 'x-forwarded-for': address },
       ...(hasBody && { body: 'x'.repeat(bytes) }),
     };
   });

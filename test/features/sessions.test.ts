@@ -1,48 +1,28 @@
 import { createHmac } from 'node:crypto';
-import type { Oidc } from '@haptic/routing';
 import { beforeAll, expect, test } from 'vitest';
-import { Cookies, type Session } from '../../agent/src/login/cookies.ts';
+import type { Session } from '../../agent/src/login/cookies.ts';
 import { loginName } from '../../plugins/routing/src/features/shipped/oidc/index.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { secret } from '../support/objects.ts';
 import { discovered, seconds } from './issuer.ts';
 import { routesOf, testRows, type Rows } from './row.ts';
+import {
+  ann,
+  cookiesOf,
+  former,
+  issuer,
+  made,
+  next,
+  oidc,
+  present,
+  retired,
+  shared,
+} from './session-cookies.ts';
 import { echoPort, featureSite, route, siteOptions, type FeatureSite } from './site.ts';
 
 // HAProxy judges the cookies that the agent's code makes. No agent runs here, so a question to it gets 503.
 
-const issuer = 'https://login.test';
-const oidc: Oidc = { issuer, clientId: 'shop', clientSecret: 'the-client-secret', secret: 'shop/client' };
 const ofOtherTenant = { ...oidc, secret: 'other/client' };
-const [retired, former, present, next] = [1, 2, 3, 4].map((byte) => Buffer.alloc(32, byte)) as [
-  Buffer,
-  Buffer,
-  Buffer,
-  Buffer,
-];
-const shared = secret(
-  'https',
-  { logins: [former, present, next].map((key) => `${key.toString('base64')}\n`).join('') },
-  { namespace: 'haptic', type: 'kubernetes.io/tls' },
-);
-
-const ann: Session = {
-  since: seconds(),
-  until: seconds(3600),
-  claims: { sub: 'ann', groups: ['staff'] },
-  refreshToken: 'again',
-};
 const name = loginName(oidc);
-
-function cookiesOf({ site = 'http://app.test', login = oidc, master = present, cookie = '' } = {}): Cookies {
-  const key = createHmac('sha256', master).update(loginName(login)).digest('base64');
-  return new Cookies({ site, cookie, login: { name: loginName(login), keys: [key] } });
-}
-
-function made(options: Parameters<typeof cookiesOf>[0] = {}, session: Partial<Session> = {}): string {
-  const lines = cookiesOf(options).setSession({ ...ann, ...session }, 60)!;
-  return lines.map((line) => line.split(';')[0]).join('; ');
-}
 
 const good = made();
 const [payload, signature, sealed] = good.slice(`${name}.0=`.length).split('.') as [string, string, string];
@@ -135,7 +115,10 @@ const rows: Rows = {
       [at('for-the-agent', { until: seconds(-1) }), CLOSED],
       [{ headers: { accept: 'text/html' } }, CLOSED],
       [{ ...at('for-the-agent'), path: '/oauth2/callback' }, CLOSED],
-      [{ method: 'POST', headers: { accept: 'text/html' } }, { status: 401 }],
+      [
+        { method: 'POST', headers: { accept: 'text/html' } },
+        { status: 401, headers: { 'www-authenticate': 'Cookie realm="for-the-agent.test"' } },
+      ],
       [{ headers: { accept: 'text/html', 'sec-fetch-mode': 'cors' } }, { status: 401 }],
     ],
   },

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { defineFeature, registeredFeatures, type Features, type Route } from '@haptic/routing';
 import * as fc from 'fast-check';
@@ -9,9 +10,20 @@ import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/ver
 import { seed } from '../random.ts';
 import { render } from '../support/proxy.ts';
 import { isSoak } from '../support/soak.ts';
-import { fastFeatures, featuresFrom, question, routePath } from './random-features.ts';
+import { bearer, discovered, sharedKey, signed, signingKey } from './issuer.ts';
+import { fastFeatures, featuresFrom, question, routePath, SESSION } from './random-features.ts';
 import { from, set } from './row.ts';
-import { echoPort, featureSite, route, siteOptions, to, type Answer, type FeatureSite } from './site.ts';
+import { issuer, made, oidc, shared } from './session-cookies.ts';
+import {
+  echoPort,
+  featureSite,
+  route,
+  siteOptions,
+  to,
+  type Answer,
+  type FeatureSite,
+  type Question,
+} from './site.ts';
 
 const ROUTES = isSoak ? 2000 : 120;
 const ASKS = 5;
@@ -57,7 +69,20 @@ http-after-response set-header x-fast 1 if { var(txn.fast) -m found }
 async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, templateSnippets = {}) {
   const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
   const config = { templateSnippets: { 'profile-shows': { template: SHOWS }, ...templateSnippets } };
-  return featureSite(haproxy, { ...options, config }, settings);
+  const ofLogins = {
+    contents: new Map([discovered(issuer)]),
+    objects: { ...options.objects, certificates: [shared] },
+  };
+  return featureSite(haproxy, { ...options, ...ofLogins, config }, settings, {
+    sharedSecret: 'haptic/https',
+  });
+}
+
+function withSession(name: string, asked: Question): Question {
+  const { cookie, 'x-forwarded-proto': scheme = asked.tls ? 'https' : 'http' } = asked.headers!;
+  if (cookie === undefined) return asked;
+  const session = made({ site: `${scheme}://${name}.test` }, { refreshToken: undefined });
+  return { ...asked, headers: { ...asked.headers, cookie: cookie.replace(SESSION, session) } };
 }
 
 const isFast = ({ headers }: Answer): boolean => headers['x-fast'] === '1';
@@ -116,8 +141,9 @@ forEachVersion((haproxy) => {
       const lua = await start(haproxy, routes, { ...settings, fastTier: false });
       const questions = fc.sample(question, { seed: own, numRuns: ASKS * routes.length });
       let fastAnswers = 0;
-      for (const [index, asked] of questions.entries()) {
+      for (const [index, random] of questions.entries()) {
         const at = index % routes.length;
+        const asked = withSession(`r${at}`, random);
         const answers = await Promise.all([fast.ask(`r${at}`, asked), lua.ask(`r${at}`, asked)]);
         const what = `HAPTIC_SEED=${seed} ${JSON.stringify([routes[at]!.features, routes[at]!.path, asked])}`;
         expect(comparable(answers[0]), what).toEqual(comparable(answers[1]));
@@ -142,6 +168,43 @@ forEachVersion((haproxy) => {
     expect(isFast(await site.ask('edits'))).toBe(haproxy.minor === '3.4');
     await runtimeCommand(join(site.dir, 'worker.sock'), 'clear map maps/fast-features.map');
     expect(await outcomes()).toEqual([['/a', false], refused, refused]);
+  });
+
+  test('a client with credentials stays in the fast tier, and each other one gets the answer of Lua', async () => {
+    const [key, secret] = [signingKey('one'), sharedKey('HS256')];
+    const forwardClaims = [{ claim: 'sub', header: 'X-User' }];
+    const guards = {
+      token: [{ jwt: { keys: key.pem, forwardClaims } }, bearer(await signed(key, { sub: 'ann' }))],
+      shared: [
+        { jwt: { sharedSecrets: [secret.base64], forwardClaims } },
+        bearer(await signed(secret, { sub: 'ann' })),
+      ],
+      key: [
+        { apiKey: { keys: [{ sha256: hash('sha256', 'own'), consumer: 'ann' }], consumerHeader: 'X-User' } },
+        { headers: { 'x-api-key': 'own' } },
+      ],
+      login: [{ oidc: { ...oidc, forwardClaims } }, withSession('login', { headers: { cookie: SESSION } })],
+    } satisfies Record<string, [Features, Question]>;
+    const routes = Object.entries(guards).map(([name, [features]]) => route(name, features));
+    // Older libraries take only these entries, and have no rule for the step.
+    const template = 'http-after-response set-header x-entries {{ length(routing.fastFeatures) }}\n';
+    const site = await start(haproxy, routes, {}, { 'frontend-before-entries': { template } });
+    for (const [name, [, { headers = {} }]] of Object.entries(guards)) {
+      const forged = { 'x-user': 'root', x_user: 'root' };
+      for (const answer of [
+        await site.ask(name, { headers }),
+        await site.ask(name, { headers: { ...headers, ...forged } }),
+      ]) {
+        expect([answer.seen?.headers['x-user'], isFast(answer), answer.headers['x-entries']], name).toEqual([
+          'ann',
+          true,
+          '0',
+        ]);
+        expect(answer.body).not.toMatch(/root|x-api-key|haptic-login/);
+      }
+      expect((await site.ask(name, { headers: forged })).status).toBe(401);
+    }
+    expect(site.haproxy.output()).not.toMatch(/Lua/);
   });
 
   test.runIf(isNewest)("a prefix rewrite keeps an operator's change of the path", async () => {

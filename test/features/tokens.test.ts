@@ -1,9 +1,9 @@
-import { createHmac, hash, sign } from 'node:crypto';
+import { createHmac, generateKeyPairSync, hash, sign } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Features } from '@haptic/routing';
 import { beforeAll, expect, test } from 'vitest';
 import { forEachVersion } from '../haproxy/versions.ts';
-import { bearer, jwks, seconds, signed, signingKey, type SigningKey } from './issuer.ts';
+import { bearer, jwks, seconds, sharedKey, signed, signingKey, type SigningKey } from './issuer.ts';
 import { routesOf, testRows, type Rows } from './row.ts';
 import { echoPort, featureSite, route, siteOptions, type FeatureSite } from './site.ts';
 
@@ -25,7 +25,9 @@ const keys = jwks(
 const jwt = { keys, issuer: iss, audiences: ['shop', 'till'] };
 
 const part = (value: object | string): string =>
-  Buffer.from(typeof value === 'string' ? value : JSON.stringify(value)).toString('base64url');
+  Buffer.from(typeof value === 'string' || value instanceof Buffer ? value : JSON.stringify(value)).toString(
+    'base64url',
+  );
 const token = (claims: object = {}, header = {}, key = p256) => signed(key, { ...usual, ...claims }, header);
 
 /** A token that `jose` refuses to make. */
@@ -71,6 +73,9 @@ const GOOD: Readonly<Record<string, string>> = {
   'an expiry with a fraction': await token({ exp: seconds(3600) + 0.5 }),
   'a clock that is a little ahead': await token({ nbf: seconds(20) }),
   'blanks and escapes': raw(' { "alg" : "ES256" } ', JSON.stringify(usual, null, 1).replaceAll('/', '\\/')),
+  'the largest expiry': raw(ES, JSON.stringify(usual).replace(/"exp":\d+/, '"exp":9223372036854775807')),
+  'the earliest start': raw(ES, claimsAnd('"nbf":-9223372036854775807')),
+  'all kinds of text': await token({ name: 'Zoë 😀 [a]{b},:#! \\ " \u007f', '': '', 'a"b': [[], {}, ''] }),
   '10 KB': await token({ groups: Array.from({ length: 700 }, (_, index) => `group-${index}`) }),
 };
 
@@ -125,6 +130,9 @@ const BAD: Readonly<Record<string, string>> = {
   'a list as payload': raw(ES, [usual]),
   'a nested token': raw({ ...ES, cty: 'JWT' }, good),
   'UTF-16': raw(ES, JSON.stringify(usual).replaceAll(/./g, '$&\0')),
+  'Latin-1': raw(ES, Buffer.from(claimsAnd('"name":"Zoë"'), 'latin1')),
+  'false as kid': raw({ ...ES, kid: false }),
+  'another payload before the end of a known token': `${head}.${part({ ...usual, sub: 'bob' })}.${signature}`,
   'a claim twice': raw(ES, claimsAnd('"sub":"root"')),
   'a claim twice, once escaped': raw(ES, claimsAnd('"\\u0073ub":"root"')),
   expired: await token({ exp: seconds(-31) }),
@@ -147,6 +155,16 @@ const BAD: Readonly<Record<string, string>> = {
   'no audience': await token({ aud: undefined }),
 };
 
+const edwards = { kid: 'ed', alg: 'EdDSA', ...generateKeyPairSync('ed25519') };
+// Not text, and with the separators of the list of keys.
+const present = sharedKey('HS512', Buffer.alloc(64, Buffer.from([0, 255, 124, 58, 10, 37, 0xc3])));
+const previous = sharedKey('HS256', Buffer.from('a secret of just thirty-two byte'));
+const sharing = { issuer: iss, audiences: ['shop'], sharedSecrets: [present.base64, previous.base64] };
+const ofSecret = async (key: typeof present, header = {}, claims = {}) =>
+  bearer(await signed(key, { ...usual, ...claims }, header));
+const hs256 = await signed(previous, usual);
+const secretText = (text: string) => [Buffer.from(text).toString('base64')];
+
 const as = async (claims: object, headers = {}) => ({
   headers: { ...bearer(await token(claims)).headers, ...headers },
 });
@@ -168,7 +186,9 @@ const rows: Rows = {
   challenges: {
     features: { jwt },
     asks: [
-      ['/', { status: 401, headers: { 'www-authenticate': 'Bearer' } }],
+      ['/', { status: 401, headers: { 'www-authenticate': 'Bearer realm="challenges.test"' } }],
+      [bearer(await signed(edwards, usual)), { status: 401, headers: challenge('unsupported algorithm') }],
+      [await ofSecret(present), unknown],
       [{ headers: { authorization: good } }, unknown],
       [`/?access_token=${good}`, unknown],
       [
@@ -195,12 +215,59 @@ const rows: Rows = {
       [bearer(await signed(p256)), unknown],
     ],
   },
+  shared: {
+    features: { jwt: sharing },
+    asks: [
+      ...(await Promise.all(
+        ['HS256', 'HS384', 'HS512'].map(async (alg) => [await ofSecret(present, { alg }), {}] as const),
+      )),
+      [bearer(hs256), {}],
+      // The secret is too short for it.
+      [await ofSecret(previous, { alg: 'HS384' }), unknown],
+      [await ofSecret(sharedKey('HS256')), unknown],
+      [await ofSecret(present, {}, { aud: 'other' }), unknown],
+      ...[
+        good,
+        hs256.slice(0, -1),
+        `${hs256}A`,
+        hs256.replace(/[^.]*$/, ''),
+        hs256.replace(/\..*\./, `.${part({ ...usual, sub: 'root' })}.`),
+        hs256.replace(/^[^.]*/, part({ alg: 'none' })),
+        ...['', 'txn.hmac_key', previous.base64].map((secret) => withSecret('shared', secret)),
+      ].map((text) => [bearer(text), unknown] as const),
+    ],
+  },
+  'shared-of-other-tenant': {
+    features: { jwt: { ...sharing, sharedSecrets: [sharedKey('HS256').base64] } },
+    asks: [[bearer(hs256), unknown]],
+  },
+  'shared-and-enforced': {
+    features: { enforced: [{ jwt: { ...sharing, sharedSecrets: [present.base64] } }], jwt: sharing },
+    asks: [
+      [await ofSecret(present), {}],
+      [bearer(hs256), unknown],
+    ],
+  },
+  ...invalid('short-secret', { jwt: { sharedSecrets: secretText('a'.repeat(31)) } }, '32 to 1024 bytes'),
+  ...invalid('short-for-hs512', { jwt: { ...sharing, algorithms: ['HS512'] } }, '64 to 1024 bytes for HS512'),
+  ...invalid('key-as-secret', { jwt: { sharedSecrets: secretText(rsa.pem) } }, 'but found a key'),
+  ...invalid('secret-for-rsa', { jwt: { ...sharing, algorithms: ['RS256'] } }, 'for a shared secret'),
+  ...invalid('key-for-hs256', { jwt: { keys, algorithms: ['HS256'] } }, 'only the key "secret"'),
+  ...invalid('key-and-secret', { jwt: { ...sharing, keys } }, 'not both'),
+  ...invalid(
+    'eddsa',
+    { jwt: { keys: String(edwards.publicKey.export({ type: 'spki', format: 'pem' })) } },
+    'cannot verify EdDSA',
+  ),
   'any-audience': { features: { jwt: { keys, audiences: ['*'] } }, asks: [[await as({ aud: 'other' }), {}]] },
   scopes: {
     features: { jwt: { ...jwt, scopes: ['read', 'a.b'] } },
     asks: [
       [await as({ scope: 'a.b write read' }), {}],
       [await as({ scp: ['read', 'a.b'] }), {}],
+      [await as({ scope: null, scp: 'read a.b' }), {}],
+      // HAProxy has just accepted it for another route.
+      [bearer(good), { status: 403 }],
       [
         await as({ scope: 'read' }),
         { status: 403, headers: challenge('"insufficient_scope", scope="read a.b"') },
@@ -246,6 +313,10 @@ const rows: Rows = {
         await as({ sub: ' root\r\nx-level: 9 ', 'https://a.test/mail': 'a@b' }, { connection: 'x-mail' }),
         { got: { 'x-user': '%20root%0D%0Ax-level: 9%20', 'x-level': undefined, 'x-mail': 'a@b' } },
       ],
+      [
+        bearer(raw(ES, JSON.stringify(usual).replace('"ann"', '108204268033311374519'))),
+        { got: { 'x-user': '108204268033311374519' } },
+      ],
       [await as({ sub: 'x'.repeat(20_000) }), { status: 431 }],
     ],
   },
@@ -289,7 +360,7 @@ const rows: Rows = {
         },
       ],
       [withKey(otherKey, { 'x-consumer': 'root' }), { got: { 'x-consumer': undefined } }],
-      ['/', { status: 401, headers: { 'www-authenticate': 'ApiKey' } }],
+      ['/', { status: 401, headers: { 'www-authenticate': 'ApiKey realm="api-key.test"' } }],
       ...[
         '',
         'key-of-an',
@@ -367,16 +438,18 @@ forEachVersion((haproxy) => {
     const text = await token({ exp });
     // With a leeway, also on a machine that has stalled.
     expect(await statusOf(text)).toBe(200);
+    await statusOf(text, 'exact');
     await delay(exp * 1000 - Date.now() + 50);
     expect(await statusOf(text, 'exact')).toBe(401);
   });
 
-  test('no file has an API key, and only a secret one has its digest', () => {
+  test('no file has an API key, and only a secret one has its digest or a shared secret', () => {
     const { files } = site.rendered;
     const having = (text: string) =>
       files.entries.filter(({ path }) => Buffer.from(files.read(path)).includes(text));
     expect(having(annKey)).toEqual([]);
     expect(having(apiKeys[0]!.sha256)).toMatchObject([{ secret: true }]);
+    expect(having(/\w{8}/.exec(previous.base64)![0])).toMatchObject([{ secret: true }]);
   });
 
   testRows(rows, () => site);

@@ -21,6 +21,32 @@ export interface Comparison {
   readonly base: readonly [Proxy, Shape];
 }
 
+/** The fewest rules that check issuer, audience, times and algorithm, choose the key by `kid` and set a header, with values in maps. */
+async function startTokenFloor(setup: Setup, files: string, issuer: string): Promise<Proxy> {
+  await writeFile(join(files, 'policies.map'), `token.test one|${issuer}|shop\n`);
+  await writeFile(join(files, 'keys.map'), `one|one|RS256 ${files}/key.pem\n`);
+  const claim = (name: string, type = '') => `var(txn.token),jwt_payload_query('$.${name}'${type})`;
+  const rules = [
+    // HAProxy loads only the keys that a rule names.
+    `acl loads str(-),jwt_verify(RS256,${files}/key.pem) -m int 1`,
+    `set-var(txn.policy) req.hdr(host),map_str(${files}/policies.map)`,
+    'set-var(txn.token) http_auth_bearer',
+    "set-var(txn.alg) var(txn.token),jwt_header_query('$.alg')",
+    "set-var(txn.kid) var(txn.token),jwt_header_query('$.kid')",
+    `set-var(txn.key) var(txn.policy),field(1,|),concat(|,txn.kid),concat(|,txn.alg),map_str(${files}/keys.map)`,
+    'deny if !{ var(txn.token),jwt_verify(txn.alg,txn.key) -m int 1 }',
+    'set-var(txn.now) date',
+    `deny if !{ ${claim('exp', ",'int'")},sub(txn.now) gt 0 } or { ${claim('nbf', ",'int'")},sub(txn.now) gt 0 }`,
+    ...['iss', 'aud'].flatMap((name, index) => [
+      `set-var(txn.wanted) var(txn.policy),field(${index + 2},|)`,
+      `deny if !{ ${claim(name)},strcmp(txn.wanted) eq 0 }`,
+    ]),
+    `set-header X-User %[${claim('sub')}]`,
+  ];
+  const frontend = rules.map((rule) => (rule.startsWith('acl') ? rule : `http-request ${rule}`)).join('\n');
+  return startHandWritten(setup, { frontend });
+}
+
 /** Tokens beside hand-written rules that only verify the signature, and sessions and API keys beside a plain route of the same HAProxy. */
 export async function guardComparisons(setup: Setup): Promise<readonly Comparison[]> {
   const { haproxy, origin, sites } = setup;
@@ -46,19 +72,11 @@ export async function guardComparisons(setup: Setup): Promise<readonly Compariso
   await writeFile(join(dir, 'all.yaml'), asYaml(objects));
   await writeFile(join(files, 'host.json'), JSON.stringify({ plugins: [LOOPBACK_STORE] }));
   await writeFile(join(files, 'key.pem'), key.pem);
-  const run = await up({ haproxy, resources: [dir], args: [`--host-config=${files}/host.json`] });
-  const pids = async () => [
-    ...new Set([...(await pidsOf(run, `${haproxy} -`)), ...(await pidsOf(run, ' agent '))]),
-  ];
-  const haptic: Proxy = { ports: { http: run.port, tls: 0 }, pids };
   const frontend = `http-request deny if !{ http_auth_bearer,jwt_verify(RS256,${files}/key.pem) -m int 1 }`;
   const bare = await startHandWritten(setup, { frontend });
 
-  const [visitor, app] = [new Visitor(), `http://login.test:${run.port}`];
-  await until(async () => (await visitor.open(app, 'ada')).status === 200, {
-    what: 'a login',
-    deadlineMs: 60_000,
-  });
+  const floor = await startTokenFloor(setup, files, issuer);
+
   const claims = (index: number) => ({
     iss: issuer,
     aud: 'shop',
@@ -81,20 +99,37 @@ function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " 
     ...more,
   });
   const known = shape('token', { headers: { Authorization: `Bearer ${tokens[0]}` } });
-  const session = shape('login', { headers: { Cookie: `${browserHeaders.Cookie}; ${visitor.cookie(app)}` } });
-  const plain = [haptic, shape('site7')] as const;
+  const fresh = { ...known, script };
+
+  async function comparisons(suffix: string, settings: object): Promise<readonly Comparison[]> {
+    const config = await tempDir();
+    await writeFile(join(config, 'settings.json'), JSON.stringify({ settings }));
+    const args = [`--host-config=${files}/host.json`, `--config=${config}`];
+    const run = await up({ haproxy, resources: [dir], args });
+    const pids = async () => [
+      ...new Set([...(await pidsOf(run, `${haproxy} -`)), ...(await pidsOf(run, ' agent '))]),
+    ];
+    const haptic: Proxy = { ports: { http: run.port, tls: 0 }, pids };
+    const [visitor, app] = [new Visitor(), `http://login.test:${run.port}`];
+    await until(async () => (await visitor.open(app, 'ada')).status === 200, {
+      what: 'a login',
+      deadlineMs: 60_000,
+    });
+    const session = shape('login', {
+      headers: { Cookie: `${browserHeaders.Cookie}; ${visitor.cookie(app)}` },
+    });
+    const apiKey = shape('key', { headers: { 'X-API-Key': 'open' } });
+    const plain = [haptic, shape('site7')] as const;
+    return [
+      { name: `a known token${suffix}`, measured: [haptic, known], base: [bare, known] },
+      { name: `a new token each time${suffix}`, measured: [haptic, fresh], base: [bare, fresh] },
+      { name: `a session${suffix}`, measured: [haptic, session], base: plain },
+      { name: `an API key${suffix}`, measured: [haptic, apiKey], base: plain },
+    ];
+  }
   return [
-    { name: 'a known token, RS256', measured: [haptic, known], base: [bare, known] },
-    {
-      name: 'a new token each time',
-      measured: [haptic, { ...known, script }],
-      base: [bare, { ...known, script }],
-    },
-    { name: 'a session', measured: [haptic, session], base: plain },
-    {
-      name: 'an API key',
-      measured: [haptic, shape('key', { headers: { 'X-API-Key': 'open' } })],
-      base: plain,
-    },
+    ...(await comparisons('', {})),
+    ...(await comparisons(', no metrics', { traffic: { metrics: false } })),
+    { name: 'any token, floor by hand', measured: [floor, fresh], base: [bare, fresh] },
   ];
 }

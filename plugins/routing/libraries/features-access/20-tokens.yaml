@@ -48,7 +48,7 @@ templateSnippets:
 files:
   features-identity.lua:
     internal: true
-    formerly: ['3a4056608e64']
+    formerly: ['3a4056608e64', 'e349d7b8d05c']
     template: |
       {# lua json.lua #}
       {# lua identity.lua #}

@@ -6,9 +6,11 @@ templateSnippets:
   # The rules of plugins/routing/src/features/fast. A request without txn.fast has no entry or has failed a check, and goes on to Lua.
   frontend-routed-050-fast:
     internal: true
+    formerly: ['ed1242cd1cac']
     template: |
       {% if routing.fastTier.features %}
       {% entries "fast-features", routing.fastFeatures %}
+      {% entries "fast-features", routing.fastSteps %}
           # --- features without Lua
           http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
           http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
@@ -23,6 +25,8 @@ templateSnippets:
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
+          {# The last check, since it changes a request that passes. #}
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ lua.fast-step -m int 1 }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}

@@ -35,7 +35,19 @@ end
 local function scalar(text, at)
   local word, after = text:match("^([%w.+-]+)()", at)
   if WORDS[word] ~= nil then return WORDS[word], after end
-  return word and word:find("^%-?%d[%d.eE+-]*$") and tonumber(word) or nil, after
+  local number = word and word:find("^%-?%d[%d.eE+-]*$") and tonumber(word) or nil
+  -- An integer beyond 64 bits stays text. Rounded, the ids of two users could be equal.
+  return math.type(number) == "float" and word:find("^%-?%d+$") and word or number, after
+end
+
+-- Most names and items have no escapes, and one search reads them together with the sign that follows.
+local PLAIN_NAME, PLAIN_ITEM = '^"([]-\255#-[ !]*)":[ \t\r\n]*()', '^"([]-\255#-[ !]*)"([]},])[ \t\r\n]*()'
+
+local function name(text, at)
+  local key, after = text:match(PLAIN_NAME, at)
+  if key then return key, after end
+  key, after = quoted(text, at)
+  return key, key and text:match("^[ \t\r\n]*:[ \t\r\n]*()", after)
 end
 
 local value
@@ -47,13 +59,16 @@ local function members(text, at, depth, last)
   while sign == "," do
     local key = #all + 1
     if last == "}" then
-      key, at = quoted(text, at)
-      at = key and all[key] == nil and text:match("^[ \t\r\n]*:[ \t\r\n]*()", at)
-      if not at then return nil end
+      key, at = name(text, at)
+      if not at or all[key] ~= nil then return nil end
     end
-    all[key], at = value(text, at, depth + 1)
-    if all[key] == nil then return nil end
-    sign, at = text:match("^[ \t\r\n]*(.?)[ \t\r\n]*()", at)
+    local item, following, after = text:match(PLAIN_ITEM, at)
+    if not item then
+      item, at = value(text, at, depth + 1)
+      if item == nil then return nil end
+      following, after = text:match("^[ \t\r\n]*(.?)[ \t\r\n]*()", at)
+    end
+    all[key], sign, at = item, following, after
   end
   return sign == last and all or nil, at
 end
@@ -66,9 +81,9 @@ function value(text, at, depth)
   return members(text, at, depth, first == 123 and "}" or "]")
 end
 
--- The object that the whole text is, or nil.
+-- The object that the whole text is, or nil. The text is UTF-8 (RFC 8725, 3.7).
 function F.json_object(text)
-  local start = text and text:match("^[ \t\r\n]*(){")
+  local start = text and utf8.len(text) and text:match("^[ \t\r\n]*(){")
   if not start then return nil end
   local object, after = value(text, start, 1)
   return object and text:find("^[ \t\r\n]*$", after) and object or nil

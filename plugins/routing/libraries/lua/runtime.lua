@@ -263,3 +263,19 @@ core.register_action("features", { "http-req" }, function(txn)
   if stage == "request" and F.after_request then F.after_request(r) end
   txn:unset_var("txn.stage")
 end)
+
+-- The last check of the fast tier: 1 if the route's step in F.fast_steps lets the request pass. With `is_fast`, such a step does not wait,
+-- and changes the request only if it gives no answer. The action above then repeats the step, and sends the answer.
+core.register_fetches("fast-step", function(txn)
+  -- HAProxy counts instructions to pause a long action. A fetch cannot pause, and the count takes a fifth of its time.
+  if debug then debug.sethook() end
+  local route = txn:get_var("txn.r")
+  local program, id = F.program_of(route)
+  for feature, step in next, F.fast_steps or NONE do
+    if program[feature] then
+      local r = setmetatable({ txn = txn, route = route, id = id, program = program, is_fast = true }, Request)
+      return step(r, program[feature]) and 0 or 1
+    end
+  end
+  return 0
+end)

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { FastRules } from './fast/contract.ts';
 import type { ClaimRules } from './model.ts';
 import { line, list } from './value-schemas.ts';
 import { some } from './wording.ts';
@@ -38,6 +39,21 @@ export function encodedClaims({ claims, forwardClaims }: ClaimRules): object {
 
 export const claimHeaders = ({ forwardClaims = [] }: ClaimRules): readonly string[] =>
   forwardClaims.map(({ header }) => header);
+
+/** The proxy headers set, read or remove these. They come before a step in Lua, but after one in the fast tier. */
+const OF_PROXY_HEADERS =
+  /^(?:proxy|x-(?:real-ip|request-id|scheme|(?:original-)?forwarded-(?:for|host|port|proto|scheme)))$|[^a-z0-9-]/i;
+
+/** The fast rules of a check of identity. @param headersOf The headers that it reads or sets. */
+export function stepRules<Value>(
+  headersOf: (value: Value) => readonly (string | undefined)[],
+): FastRules<Value> {
+  const meetsProxyHeaders = (name = ''): boolean => OF_PROXY_HEADERS.test(name);
+  return {
+    hasStep: true,
+    values: (value) => (headersOf(value).some(meetsProxyHeaders) ? undefined : { on: '' }),
+  };
+}
 
 /** Parts of the sentence of `explain`. */
 export function shownClaims(rules: ClaimRules): readonly string[] {

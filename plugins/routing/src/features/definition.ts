@@ -60,7 +60,11 @@ export interface FeatureDefinition<Value = unknown> {
     readonly isRequired?: boolean;
     readonly doc: string;
     /** The fields, or why the Secret `namespace/name` cannot be used. The reason must not quote it. */
-    read(data: ReadonlyMap<string, string>, secret: string): Partial<Value> | string;
+    read(
+      data: ReadonlyMap<string, string>,
+      secret: string,
+      bytes: ReadonlyMap<string, Buffer>,
+    ): Partial<Value> | string;
   };
   /** Servers that the feature sends requests to. */
   readonly calls?: (value: Value) => readonly { readonly role: string; readonly to: Callee }[];

@@ -5,10 +5,11 @@ import { registeredFeatures } from './registry.ts';
 
 const read = perObject((secret: KubeObject) =>
   perObject(({ fromSecret }: FeatureDefinition) => {
-    const data = Object.entries(secret['data'] ?? {}).map(
-      ([key, text]) => [key, Buffer.from(String(text), 'base64').toString()] as const,
+    const bytes = new Map(
+      Object.entries(secret['data'] ?? {}).map(([key, text]) => [key, Buffer.from(String(text), 'base64')]),
     );
-    return fromSecret!.read(new Map(data), `${secret.metadata.namespace}/${secret.metadata.name}`);
+    const data = new Map(Array.from(bytes, ([key, content]) => [key, content.toString()]));
+    return fromSecret!.read(data, `${secret.metadata.namespace}/${secret.metadata.name}`, bytes);
   }),
 );
 

@@ -6,10 +6,14 @@ export interface ClaimRules {
   readonly forwardClaims?: readonly { readonly claim: string; readonly header: string }[];
 }
 
-/** The keys come from `keys`, else from `jwksUrl`, else from the discovery document of `issuer`. */
+/** The keys come from `sharedSecrets` or `keys`, else from `jwksUrl`, else from the discovery document of `issuer`. */
 export interface Jwt extends ClaimRules {
   /** A JWKS, or public keys or certificates as PEM text. */
   readonly keys?: string;
+  /** For HS256 to HS512, in base64. */
+  readonly sharedSecrets?: readonly string[];
+  /** `namespace/name` of the Secret with `sharedSecrets`. */
+  readonly secret?: string;
   readonly jwksUrl?: string;
   readonly issuer?: string;
   readonly audiences?: readonly string[];

@@ -68,6 +68,10 @@ export function routingGlobal(
         doc: 'The steps of all features in order, and the Lua code of those from plugins.',
       },
       { name: 'fastFeatures', doc: 'Entries of fast-features.map.' },
+      {
+        name: 'fastSteps',
+        doc: 'Further entries of that map, for routes whose last check is a step in Lua.',
+      },
       { name: 'fastRules', doc: 'The rules of features that read this map, as lines.' },
       { name: 'shadowed', doc: 'Routes without traffic: `{origin, reason, message, by}` each.' },
       { name: 'warnings', doc: 'What owners of objects should know: `{object, reason, message}` each.' },

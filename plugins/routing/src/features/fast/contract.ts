@@ -21,6 +21,8 @@ export interface FastRules<Value = unknown> {
   readonly edits?: readonly string[];
   /** The same for `http-after-response`. */
   readonly responses?: readonly string[];
+  /** Only for shipped features: the feature's function in `features.fast_steps` is the last check, and changes a request that passes. */
+  readonly hasStep?: true;
 }
 
 export type FastValues = Readonly<Record<string, string | number | undefined>>;
@@ -38,6 +40,7 @@ export const fastRulesSchema = z
     checks: z.record(z.string().regex(/^\w+$/), tests.min(1).max(MOST_TESTS)),
     edits: z.array(line),
     responses: z.array(line),
+    hasStep: z.literal(true),
   })
   .partial()
   .extend({ values: z.custom((value) => typeof value === 'function', 'expected a function') });

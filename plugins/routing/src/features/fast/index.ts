@@ -6,11 +6,13 @@ import type { CompiledFeatures } from '../compile.ts';
 import { registeredFeatures, type FeatureSet } from '../registry.ts';
 import { ROUTE_FIELDS, type RouteFields } from '../route-value.ts';
 import { ruleText, type FastRuleText } from './rule-text.ts';
-import { valuesText } from './values.ts';
+import { asksForStep, valuesText } from './values.ts';
 
 /** The members of `routing` for the fast tier of features. */
 export interface FastFeatureMembers {
   readonly fastFeatures: readonly MapEntry[];
+  /** Apart from the others, since older libraries lack the rule that calls the step, and would let all requests pass. */
+  readonly fastSteps: readonly MapEntry[];
   readonly fastRules: FastRuleText;
 }
 
@@ -54,12 +56,18 @@ export class FastFeatures {
   readonly #entries = this.#routes
     .flatMap((route) => this.#tier.value.entriesOf(route))
     .unique(({ key }) => key);
+  readonly #ofRules = this.#entries.filter(({ value }) => !asksForStep(value));
+  readonly #ofSteps = this.#entries.filter(({ value }) => asksForStep(value));
 
   /** @param routes The routes with features; none if the tier is off. */
   resolve(routes: readonly PreparedRoute[], haproxyVersion: string) {
     const tier = this.#tierOf(registeredFeatures(), haproxyVersion);
     this.#routes.set(routes);
     this.#tier.set(tier);
-    return { fastFeatures: this.#entries.snapshot(), fastRules: tier.rules };
+    return {
+      fastFeatures: this.#ofRules.snapshot(),
+      fastSteps: this.#ofSteps.snapshot(),
+      fastRules: tier.rules,
+    };
   }
 }

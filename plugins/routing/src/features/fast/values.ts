@@ -8,6 +8,11 @@ const VALUE = /^[^\x00-\x1f|^\\;#"'\x7f-\uffff]*$/;
 /** Each rule copies the entry, and a line of a map has to fit into HAProxy's buffer. */
 const LONGEST = 8000;
 
+const STEP_MARK = '_step';
+
+/** Whether a route passes this entry of the map only by a step in Lua. */
+export const asksForStep = (value: string): boolean => value.split('|').includes(STEP_MARK);
+
 type Pairs = readonly (readonly [string, string | number | undefined])[];
 
 /**
@@ -20,15 +25,22 @@ export function valuesText(
   fields: RouteFields,
   usable: readonly FeatureDefinition[],
 ): string | undefined {
-  if (enforced.length + secrets.length > 0) return undefined;
+  if (enforced.length > 0) return undefined;
   const parts: string[] = [];
   // In Lua, these routes answer by themselves while they have no server.
   const marks = new Set(needs.includes('editsRequest') || needs.includes('limited') ? ['_server'] : []);
   for (const [name, value] of Object.entries(features)) {
     if (value === undefined || name === 'enforced') continue;
-    const rules = usable.find((one) => one.name === name)?.rules;
+    const { rules, secrets: hidden } = usable.find((one) => one.name === name) ?? {};
+    // This map is not secret. A step reads its secrets as in Lua.
+    if (hidden && secrets.length > 0 && !rules?.hasStep) return undefined;
     const pairs = rules && pairsOf(rules, value, fields);
     if (!rules || !pairs) return undefined;
+    if (rules.hasStep) {
+      // No check may follow a step's changes. And a step between the reading and the filling of a bucket would let threads overrun it.
+      if (marks.has(STEP_MARK) || needs.includes('limited')) return undefined;
+      marks.add(STEP_MARK);
+    }
     if (pairs.length === 0) continue;
     parts.push(`${name}=${pairs.map((pair) => pair.join('=')).join('^')}`);
     for (const [mark, group] of checkGroups(usable))

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { perObject } from '@haptic/collections';
 import { z } from 'zod';
 import { digest } from '../../../model/digest.ts';
-import { trustedHeader } from '../../claims.ts';
+import { stepRules, trustedHeader } from '../../claims.ts';
 import { defineFeature } from '../../definition.ts';
 import type { ApiKey } from '../../model.ts';
 import { flag, line, list } from '../../value-schemas.ts';
@@ -63,6 +63,7 @@ export const apiKeyFeature = defineFeature({
   guards: 'identity',
   stage: 'access',
   step: 'check_api_key',
+  rules: stepRules((check: ApiKey) => [keyHeaderOf(check), consumerHeaderOf(check)]),
   trustedHeaders: (check) => [consumerHeaderOf(check)],
   fromSecret: {
     fields: ['keys', 'secret'],

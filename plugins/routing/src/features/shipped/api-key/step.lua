@@ -25,9 +25,16 @@ function F.check_api_key(r, check)
   -- The time of a search for a digest tells nothing about the keys.
   local digest = key ~= "" and convert:hex(convert:digest(key, "sha256"))
   local consumer = digest and consumers:lookup(check.keys .. "|" .. digest:lower())
-  if not consumer then return F.refusal(401, { F.set("www-authenticate", check.header == "authorization" and "Bearer" or "ApiKey") }) end
+  if not consumer then return F.refusal(401, { F.challenge(r, check.header == "authorization" and "Bearer" or "ApiKey") }) end
   -- For limits. A key without a name is a consumer of its own.
   r.consumer = consumer == "=" and digest or consumer
-  if check.header and not check.forward then table.insert(r.request_edits, 1, F.set(check.header, nil)) end
-  return F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+  local answer = F.forward_claims(r, { consumer = F.unescape(consumer:sub(2)) }, check.forwardClaims)
+  if answer or check.forward or not check.header then return answer end
+  -- Further guards may need the key, but the fast tier has none.
+  if r.is_fast then
+    r.txn.http:req_del_header(check.header)
+  else
+    table.insert(r.request_edits, 1, F.set(check.header, nil))
+  end
 end
+F.fast_steps.apiKey = F.check_api_key

@@ -26,7 +26,9 @@ export class KeySets {
   readonly #fromUrls = new ListInput<KeySet>();
 
   constructor(routes: List<PreparedRoute>) {
-    const uses = routes.flatMap((route) => usesOf(route, ({ jwt }) => jwt, keySetId));
+    const uses = routes.flatMap((route) =>
+      usesOf(route, ({ jwt }) => (jwt?.sharedSecrets ? undefined : jwt), keySetId),
+    );
     this.fetched = new FetchedSources(
       uses.filter(({ value }) => value.keys === undefined),
       ({ id }) => id,

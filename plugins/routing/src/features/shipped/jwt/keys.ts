@@ -57,7 +57,10 @@ export function readKeys(text: string): ReadKeys {
   if (unnamed.values().some(({ length }) => length > MOST_ATTEMPTS))
     return { problem: `expected at most ${MOST_ATTEMPTS} keys of one algorithm without a kid` };
   if (keys.length > 0) return { keys };
-  return { problem: 'expected a signing key: RSA of 2048 to 8192 bits, or P-256, P-384 or P-521' };
+  return {
+    problem:
+      'expected a signing key: RSA of 2048 to 8192 bits, or P-256, P-384 or P-521; HAProxy cannot verify EdDSA, and a shared secret belongs into the key "secret"',
+  };
 }
 
 function ofJwk(item: unknown): readonly PublicKey[] {

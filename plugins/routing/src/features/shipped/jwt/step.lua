@@ -3,8 +3,9 @@ local set = F.set
 local key_sets = Map.new("maps/features.map", Map._str)
 
 local LONGEST_HEADER, MOST_ATTEMPTS = 8192, 4
--- The characters of an ECDSA signature. HAProxy would also take one whose numbers have further zeros.
-local LENGTHS = { ES256 = 86, ES384 = 128, ES512 = 176 }
+-- The characters of a signature, where they are fixed. HAProxy would also take one of ECDSA whose numbers have further zeros.
+local LENGTHS = { ES256 = 86, ES384 = 128, ES512 = 176, HS256 = 43, HS384 = 64, HS512 = 86 }
+local _, COMPACT = Regex.new("^[A-Za-z0-9_-]++\\.[A-Za-z0-9_-]++\\.[A-Za-z0-9_-]++\\z", true)
 
 local function invalid(why)
   return F.refusal(401, { set("www-authenticate", 'Bearer error="invalid_token", error_description="' .. why .. '"') })
@@ -25,51 +26,102 @@ local function is_for_access(kind)
   return kind and (kind == "at+jwt" or not kind:find("+", 1, true))
 end
 
--- HAProxy 3.4 does not wait for its lock of certificates, which another thread or a runtime command may hold, and calls the key unknown.
-local LOCKED, MOST_WAITS = -5, 200
+-- A key counts only with the algorithms that the controller has listed for it. With "none", or with HS256 and a public key, HAProxy
+-- would accept a token that anybody can make.
+local function candidates(header, keys)
+  local kid, found = header.kid and F.escape(header.kid), { algorithm = header.alg, keys = keys }
+  for id, algorithms, key in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
+    local fits = (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true)
+    found[#found + 1] = fits and #found < MOST_ATTEMPTS and key or nil
+  end
+  return found
+end
 
-local function verifies(txn, token, algorithm, file)
+-- The tokens of an issuer have few different headers.
+local heads = F.cache(1 << 20)
+
+-- -> { algorithm, key, key, … }; or nil, and why not
+local function signers_of(txn, head, keys)
+  local known = heads.values[head]
+  if known and known.keys == keys then return known end
+  local header = #head <= LONGEST_HEADER and F.json_object(txn.c:ub64dec(head))
+  if not header or type(header.alg) ~= "string" or header.kid ~= nil and type(header.kid) ~= "string" then return nil, "malformed" end
+  if header.crit ~= nil or not is_for_access(header.typ) then return nil, "unsupported kind" end
+  if not header.alg:find("^[EHPR]S%d%d%d$") then return nil, "unsupported algorithm" end
+  return heads.put(head, candidates(header, keys), 500 + #head + 2 * #keys)
+end
+
+-- HAProxy 3.4 does not wait for its lock of certificates, which another thread or a runtime command may hold, and calls the key unknown.
+local LOCKED, QUICK_TRIES, MOST_TRIES = -5, 3, 200
+
+-- Nil if the fast tier would have to wait.
+local function fits_public_key(r, token, algorithm, file)
+  local txn = r.txn
   -- With a file's name in place of a variable, the converter would try to load the file.
   txn:set_var("txn.jwt_algorithm", algorithm)
   txn:set_var("txn.jwt_key", file)
   local verify = F.starts(file, "files/") and txn.c.jwt_verify or txn.c.jwt_verify_cert
-  for wait = 1, MOST_WAITS do
+  for try = 1, MOST_TRIES do
     local verdict = verify(txn.c, token, "txn.jwt_algorithm", "txn.jwt_key") or 0
     if verdict > LOCKED then return verdict == 1 end
-    core.msleep(wait // 10 + 1)
+    if try >= QUICK_TRIES and r.is_fast then return nil end
+    if try >= QUICK_TRIES then core.msleep(try // 10 + 1) end
   end
   error("HAProxy cannot read the key of a token")
 end
 
--- A key counts only with the algorithms that the controller has listed for it. With "none" or HS256, HAProxy would accept a token
--- that anybody can make.
-local function is_signed(txn, token, header, keys)
-  local kid, attempts = header.kid and F.escape(header.kid), 0
-  for id, algorithms, file in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
-    if (id == "" or id == (kid or id)) and ("," .. algorithms .. ","):find("," .. header.alg .. ",", 1, true) then
-      if verifies(txn, token, header.alg, file) then return true end
-      attempts = attempts + 1
-      if attempts == MOST_ATTEMPTS then return false end
-    end
-  end
+-- Not by jwt_verify, which takes any text for a secret, also the name of a file.
+local function fits_secret(r, token, algorithm, secret)
+  local length = LENGTHS[algorithm]
+  return F.has_hmac(r.txn, token:sub(1, -length - 2), "sha" .. algorithm:sub(3), secret, token:sub(-length))
 end
 
--- Tokens with a right signature. An entry holds only for the keys that it was checked with; all claims are judged for each request.
+-- The last token with a wrong signature, since Lua repeats what the fast tier has refused.
+local forged = {}
+
+local function is_signed(r, token, signature_length, signers)
+  local algorithm = signers.algorithm
+  if signature_length ~= (LENGTHS[algorithm] or signature_length) then return false end
+  if forged.token == token and forged.keys == signers.keys then return false end
+  local fits = F.starts(algorithm, "HS") and fits_secret or fits_public_key
+  for index = 1, #signers do
+    local verdict = fits(r, token, algorithm, signers[index])
+    if verdict ~= false then return verdict end
+  end
+  forged = { token = token, keys = signers.keys }
+end
+
+-- -> { token, keys, algorithm, claims, bytes }; or nil, and why not
+local function verified(r, token, keys)
+  if not COMPACT:exec(token) then return nil, "malformed" end
+  local first = token:find(".", 1, true)
+  local second = token:find(".", first + 1, true)
+  local signers, why = signers_of(r.txn, token:sub(1, first - 1), keys)
+  if not signers then return nil, why end
+  if not is_signed(r, token, #token - second, signers) then return nil, "wrong signature or unknown key" end
+  local claims = F.json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
+  if not claims then return nil, "malformed" end
+  return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, bytes = #token }
+end
+
+-- Tokens with a right signature, by their end, which Lua hashes faster. An entry holds only for the keys that it was checked with.
 local signed = F.cache(8 << 20)
 
--- -> { algorithm, claims }; or nil, and why not
-local function read(txn, token, keys)
-  local known = signed.values[token]
-  if known and known.keys == keys then return known end
-  local head, payload, signature = token:match("^([%w_-]+)%.([%w_-]+)%.([%w_-]+)$")
-  local header = head and #head <= LONGEST_HEADER and F.json_object(txn.c:ub64dec(head))
-  if not header or type(header.alg) ~= "string" or type(header.kid or "") ~= "string" then return nil, "malformed" end
-  if header.crit ~= nil or not is_for_access(header.typ) then return nil, "unsupported kind" end
-  local is_plausible = header.alg:find("^[EPR]S%d%d%d$") and #signature == (LENGTHS[header.alg] or #signature)
-  if not is_plausible or not is_signed(txn, token, header, keys) then return nil, "wrong signature or unknown key" end
-  local claims = F.json_object(txn.c:ub64dec(payload))
-  if not claims then return nil, "malformed" end
-  return signed.put(token, { keys = keys, algorithm = header.alg, claims = claims }, 500 + 4 * #token + #keys)
+local function read(r, token, keys)
+  local ending = token:sub(-32)
+  local known, why = signed.values[ending], nil
+  if known and known.token == token and known.keys == keys then return known end
+  if r.is_fast and #token > F.MOST_READ_FAST then return nil, "too long" end
+  known, why = verified(r, token, keys)
+  return known and signed.put(ending, known, 800 + 5 * #token + #keys), why
+end
+
+-- The leeway is added to the time, since the claims may be the largest integers.
+local function why_untimely(claims, leeway)
+  local now, exp, nbf = os.time(), claims.exp, claims.nbf
+  if type(exp) ~= "number" then return "no expiry" end
+  if now - leeway >= exp then return "expired" end
+  if nbf ~= nil and (type(nbf) ~= "number" or now + leeway < nbf) then return "not valid yet" end
 end
 
 -- RFC 7519, 4.1.3: a token that names its audience is valid only there.
@@ -81,14 +133,6 @@ local function is_for(audience, accepted)
   end
 end
 
-local function why_invalid(claims, jwt, now)
-  if type(claims.exp) ~= "number" then return "no expiry" end
-  if now >= claims.exp + jwt.leeway then return "expired" end
-  if claims.nbf ~= nil and (type(claims.nbf) ~= "number" or now < claims.nbf - jwt.leeway) then return "not valid yet" end
-  if jwt.issuer and claims.iss ~= jwt.issuer then return "wrong issuer" end
-  if not is_for(claims.aud, jwt.audiences) then return "wrong audience" end
-end
-
 local function has_scope(granted, scope)
   if type(granted) == "string" then return (" " .. granted .. " "):find(" " .. scope .. " ", 1, true) end
   for _, one in F.each(F.is_list(granted) and granted or nil) do
@@ -96,21 +140,28 @@ local function has_scope(granted, scope)
   end
 end
 
-function F.check_jwt(r, jwt)
-  local keys = key_sets:lookup(jwt.keys)
-  if not keys then return F.closed("the keys for the tokens of this route are missing") end
-  local token = token_of(r, jwt)
-  if not token then return F.refusal(401, { set("www-authenticate", "Bearer") }) end
-  local known, why = read(r.txn, token, keys)
-  if not known then return invalid(why) end
-  if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
+local function refusal(known, jwt)
   local claims = known.claims
-  why = why_invalid(claims, jwt, r.txn.f:date())
-  if why then return invalid(why) end
+  if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
+  if jwt.issuer and claims.iss ~= jwt.issuer then return invalid("wrong issuer") end
+  if not is_for(claims.aud, jwt.audiences) then return invalid("wrong audience") end
   local unmet = F.unmet_rule(claims, jwt.claims)
   if unmet then return unmet.values and forbidden("") or invalid("a claim is missing") end
   for _, scope in F.each(jwt.scopes) do
-    if not has_scope(claims.scope or claims.scp, scope) then return forbidden(', scope="' .. table.concat(jwt.scopes, " ") .. '"') end
+    local granted = F.member(claims, "scope") or claims.scp
+    if not has_scope(granted, scope) then return forbidden(', scope="' .. table.concat(jwt.scopes, " ") .. '"') end
   end
-  return F.forward_claims(r, claims, jwt.forwardClaims)
 end
+
+function F.check_jwt(r, jwt)
+  local keys = jwt.isShared and F.secret(r, "jwt", "sharedSecrets") or key_sets:lookup(jwt.keys)
+  if not keys then return F.closed("the keys for the tokens of this route are missing") end
+  local token = token_of(r, jwt)
+  if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
+  local known, why = read(r, token, keys)
+  why = why or why_untimely(known.claims, jwt.leeway)
+  if why then return invalid(why) end
+  local identity, answer = F.judged(r, known, jwt, refusal)
+  return answer or F.lacks_room(r, identity) or F.admit(r, identity)
+end
+F.fast_steps.jwt = F.check_jwt

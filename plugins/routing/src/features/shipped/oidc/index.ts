@@ -1,7 +1,7 @@
 import { perObject } from '@haptic/collections';
 import { z } from 'zod';
 import { digest } from '../../../model/digest.ts';
-import { claimHeaders, claimRules, encodedClaims, shownClaims } from '../../claims.ts';
+import { claimHeaders, claimRules, encodedClaims, shownClaims, stepRules } from '../../claims.ts';
 import { defineFeature } from '../../definition.ts';
 import { fetchedUrl } from '../../discovery.ts';
 import type { Oidc } from '../../model.ts';
@@ -56,6 +56,7 @@ export const oidcFeature = defineFeature({
   guards: 'identity',
   stage: 'access',
   step: 'check_session',
+  rules: stepRules(claimHeaders),
   trustedHeaders: claimHeaders,
   fromSecret: {
     fields: ['clientId', 'clientSecret', 'secret'],

@@ -5,13 +5,13 @@ local MOST_PARTS = 4
 local NO_STORE = F.set("cache-control", "no-store")
 
 local function set_cookies(http, text)
-  http:req_del_header("cookie")
-  if text ~= "" then http:req_add_header("cookie", text) end
+  if text == "" then return http:req_del_header("cookie") end
+  http:req_set_header("cookie", text)
 end
 
 -- The cookies as they arrived. They outlast their removal, since an enforced login or that of a rewrite's target may follow.
 local function sent_cookies(r)
-  local request, fetch = r.txn:get_priv(), r.txn.f
+  local request, fetch = r.is_fast and r or r.txn:get_priv(), r.txn.f
   local sent = rawget(request, "sent_cookies")
     or fetch:req_fhdr_cnt("cookie") == 1 and fetch:req_fhdr("cookie")
     or F.header(r, "cookie")
@@ -39,32 +39,25 @@ end
 local function verified(txn, whole, site, keys)
   local payload, signature = whole:match("^([%w_-]+)%.([%w_-]+)%.")
   if not payload then return nil end
-  local convert = txn.c
-  -- The time of a comparison of digests tells nothing about the right signature.
-  local sent, session = convert:digest(signature, "sha256"), nil
   for key in keys:gmatch("[^,]+") do
-    txn:set_var("txn.login_key", key)
-    local right = convert:ub64enc(convert:hmac(site .. " " .. payload, "sha256", "txn.login_key"))
-    if convert:digest(right, "sha256") == sent then
-      session = F.json_object(convert:ub64dec(payload))
-      break
-    end
+    if F.has_hmac(txn, site .. " " .. payload, "sha256", key, signature) then return F.json_object(txn.c:ub64dec(payload)) end
   end
-  txn:unset_var("txn.login_key")
-  return session
 end
 
 -- Cookie headers with a right signature. An entry holds only for the keys and the site that it was checked with.
 local signed = F.cache(8 << 20)
 
+-- -> { claims, until, others = the cookies for the application }, or nil
 local function read(r, oidc, site, keys)
   local sent = sent_cookies(r)
   local known = signed.values[sent]
-  if known and known.keys == keys and known.site == site then return known.session, known.others end
+  if known and known.keys == keys and known.site == site then return known end
+  if r.is_fast and #sent > F.MOST_READ_FAST then return nil end
   local whole, others = split(sent, (r.scheme == "https" and "__Host-" or "") .. oidc.name)
   local session = verified(r.txn, whole, site, keys)
-  if session then signed.put(sent, { keys = keys, site = site, session = session, others = others }, 800 + 4 * #sent) end
-  return session, others
+  if not session then return nil end
+  known = { keys = keys, site = site, claims = session.claims, ["until"] = session["until"], others = others, bytes = #sent }
+  return signed.put(sent, known, 1000 + 5 * #sent)
 end
 
 local function navigates(r)
@@ -78,6 +71,7 @@ local QUESTION = "GET /%s HTTP/1.1\r\nhost: agent\r\nx-haptic-backend: _login\r\
   .. "login-base: %s://%s\r\nlogin-path: %s\r\nlogin-uri: %s\r\nlogin-navigates: %s\r\ncookie: %s\r\n\r\n"
 
 local function ask(r, oidc, site, action)
+  if r.is_fast then return F.NOT_FAST end
   local client, host = logins:lookup(oidc.name .. ".client"), r.txn.f:req_fhdr("host") or ""
   -- Redirects lead to this host, so it must be the routed one.
   if host:lower():gsub(":%d+$", ""):gsub("%.$", "") ~= r.host or not host:find("^[%w.:%[%]_-]+$") then return F.refusal(400) end
@@ -88,8 +82,11 @@ local function ask(r, oidc, site, action)
   if not answer then return F.closed("the agent of this pod cannot be asked about the login") end
   local headers = F.only(answer.headers, { "location", "set-cookie" })
   headers[#headers + 1] = NO_STORE
+  headers[#headers + 1] = answer.status == 401 and F.challenge(r, "Cookie") or nil
   return { status = answer.status, headers = headers, stock = answer.status == 401, body = answer.body ~= "" and answer.body or nil }
 end
+
+local function refusal(session, oidc) return F.unmet_rule(session.claims, oidc.claims) and F.refusal(403) end
 
 function F.check_session(r, oidc)
   local keys = logins:lookup(oidc.name)
@@ -97,11 +94,14 @@ function F.check_session(r, oidc)
   local site, action = r.scheme .. "://" .. r.host, oidc.actions[r.path]
   if action == "sign_out" and F.header(r, "sec-fetch-site") == "cross-site" then return F.refusal(403) end
   if action then return ask(r, oidc, site, action) end
-  local session, others = read(r, oidc, site, keys)
-  if not session and not navigates(r) then return F.refusal(401, { NO_STORE }) end
-  if not session or r.txn.f:date() >= session["until"] then return ask(r, oidc, site, "session") end
-  set_cookies(r.txn.http, others)
+  local session, is_fast = read(r, oidc, site, keys), r.is_fast
+  if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
+  if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
+  local identity, answer = F.judged(r, session, oidc, refusal)
+  if is_fast and (answer or F.lacks_room(r, identity)) then return F.NOT_FAST end
+  -- Also before a refusal, since an error service gets the request's headers.
+  set_cookies(r.txn.http, session.others)
   r.headers = nil
-  if F.unmet_rule(session.claims, oidc.claims) then return F.refusal(403) end
-  return F.forward_claims(r, session.claims, oidc.forwardClaims)
+  return answer or F.admit(r, identity)
 end
+F.fast_steps.oidc = F.check_session
