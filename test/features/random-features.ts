@@ -3,6 +3,7 @@ import type { Features, HeaderEdit, PathPattern, Rewrite, Text } from '@haptic/r
 import * as fc from 'fast-check';
 import { seconds, sharedKey, signed } from './issuer.ts';
 import { oidc } from './session-cookies.ts';
+import { isLight } from '../../plugins/routing/src/features/fast/light.ts';
 import type { Question } from './site.ts';
 
 const one = fc.constantFrom;
@@ -219,4 +220,39 @@ export const question: fc.Arbitrary<Question> = fc
       headers: { ...headers, ...credentials, ...framing, 'x-forwarded-for': address },
       ...(hasBody && { body: 'x'.repeat(bytes) }),
     };
+  });
+
+/** Features of light routes, half of them with the headers of nginx. */
+export const lightFeatures: fc.Arbitrary<Features> = fc
+  .tuple(
+    featuresFrom(Object.fromEntries(Object.entries(fastFeatures).filter(([name]) => isLight(name)))),
+    fc.boolean(),
+  )
+  .map(([features, proxyHeaders]) => ({ ...features, proxyHeaders }));
+
+/** The headers that the rules for nginx's headers remove, replace or keep, and near relatives. */
+const takenHeader = one(
+  'x-real-ip',
+  'x-request-id',
+  'x-scheme',
+  'x-forwarded-scheme',
+  'x-forwarded-for',
+  'x-forwarded-host',
+  'x-forwarded-port',
+  'x-forwarded-proto',
+  'x-forwarded-protocol',
+  'x-original-forwarded-for',
+  'forwarded',
+  'proxy',
+  'x_c',
+  'x.c',
+);
+
+/** Mostly a request of a client without a proxy before it. */
+export const lightQuestion: fc.Arbitrary<Question> = fc
+  .tuple(question, fc.boolean(), some(takenHeader, 1), one('https', 'http', 'http, https', '10.0.0.1', ''))
+  .map(([asked, tls, names, value]) => {
+    const kept = Object.entries(asked.headers!).filter(([name]) => !/forwarded|_/.test(name));
+    const taken = names.map((name) => [name, value] as const);
+    return { ...asked, tls, headers: { ...Object.fromEntries([...kept, ...taken]), 'x-trace': 'own' } };
   });

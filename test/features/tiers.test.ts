@@ -11,7 +11,7 @@ import { seed } from '../random.ts';
 import { render } from '../support/proxy.ts';
 import { isSoak } from '../support/soak.ts';
 import { bearer, discovered, sharedKey, signed, signingKey } from './issuer.ts';
-import { fastFeatures, featuresFrom, question, routePath, SESSION } from './random-features.ts';
+import { fastFeatures, featuresFrom, lightFeatures, lightQuestion, question, routePath, SESSION } from './random-features.ts';
 import { from, set } from './row.ts';
 import { issuer, made, oidc, shared } from './session-cookies.ts';
 import {
@@ -53,22 +53,26 @@ afterAll(registerFeature(token));
 
 const arbitraries = { ...fastFeatures, token: fc.constant('right') };
 
-function randomRoutes(count: number, own: number): readonly Route[] {
+function randomRoutes(count: number, own: number, features = featuresFrom(arbitraries)): readonly Route[] {
   const service = fc.constantFrom(...Array<string>(19).fill('app'), 'empty');
   return fc
-    .sample(fc.tuple(featuresFrom(arbitraries), routePath, service), { seed: own, numRuns: count })
-    .map(([features, path, name], index) => route(`r${index}`, features, { path, ...to(name) }));
+    .sample(fc.tuple(features, routePath, service), { seed: own, numRuns: count })
+    .map(([ofRoute, path, name], index) => route(`r${index}`, ofRoute, { path, ...to(name) }));
 }
 
-/** Shows what rules leave for the backend, and whether the request has stayed in the fast tier. */
+/** Shows what rules leave for the backend, and whether the request has stayed in the fast tier or left it early. */
 const SHOWS = `
 http-after-response set-header x-limits %[var(txn.server_timeout)]/%[var(txn.tunnel_timeout)]/%[var(txn.rid)] if { be_name -m end _80 }
-http-after-response set-header x-fast 1 if { var(txn.fast) -m found }
+http-after-response set-header x-fast %[var(txn.is_late,0)] if { var(txn.fast) -m found }
 `;
 
 async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, templateSnippets = {}) {
   const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
-  const config = { templateSnippets: { 'profile-shows': { template: SHOWS }, ...templateSnippets } };
+  const shows = {
+    'profile-shows': { template: SHOWS },
+    'frontend-light-passed': { template: 'http-request set-var(txn.is_late) int(1)\n' },
+  };
+  const config = { templateSnippets: { ...shows, ...templateSnippets } };
   const ofLogins = {
     contents: new Map([discovered(issuer)]),
     objects: { ...options.objects, certificates: [shared] },
@@ -85,7 +89,8 @@ function withSession(name: string, asked: Question): Question {
   return { ...asked, headers: { ...asked.headers, cookie: cookie.replace(SESSION, session) } };
 }
 
-const isFast = ({ headers }: Answer): boolean => headers['x-fast'] === '1';
+const isFast = ({ headers }: Answer): boolean => headers['x-fast'] !== undefined;
+const isLight = ({ headers }: Answer): boolean => headers['x-fast'] === '0';
 
 function comparable({ status, headers, body, seen }: Answer): unknown {
   const own = { date: undefined, 'x-fast': undefined };
@@ -132,25 +137,42 @@ forEachVersion((haproxy) => {
   const isNewest = versionsOfOwnLogic.includes(haproxy.minor);
   const variants = [{}, ...(isNewest ? [{ trustedProxies: 'any', limits: { body: 100 } }] : [])];
 
+  /** Asks both tiers the same, and returns the answers of the fast one. */
+  async function compare(routes: readonly Route[], settings: object, questions: readonly Question[]) {
+    const fast = await start(haproxy, routes, settings);
+    const lua = await start(haproxy, routes, { ...settings, fastTier: false });
+    const ofFast: Answer[] = [];
+    for (const [index, random] of questions.entries()) {
+      const at = index % routes.length;
+      const asked = withSession(`r${at}`, random);
+      const answers = await Promise.all([fast.ask(`r${at}`, asked), lua.ask(`r${at}`, asked)]);
+      const what = `HAPTIC_SEED=${seed} ${JSON.stringify([routes[at]!.features, routes[at]!.path, asked])}`;
+      expect(comparable(answers[0]), what).toEqual(comparable(answers[1]));
+      expect(isFast(answers[1])).toBe(false);
+      ofFast.push(answers[0]);
+    }
+    return ofFast;
+  }
+
   test.each(variants)(
     'both tiers give equal answers and equal requests, with the settings %j',
     async (settings) => {
       const own = seed + Object.keys(settings).length;
       const routes = randomRoutes(isNewest ? ROUTES : ROUTES / 3, own);
-      const fast = await start(haproxy, routes, settings);
-      const lua = await start(haproxy, routes, { ...settings, fastTier: false });
       const questions = fc.sample(question, { seed: own, numRuns: ASKS * routes.length });
-      let fastAnswers = 0;
-      for (const [index, random] of questions.entries()) {
-        const at = index % routes.length;
-        const asked = withSession(`r${at}`, random);
-        const answers = await Promise.all([fast.ask(`r${at}`, asked), lua.ask(`r${at}`, asked)]);
-        const what = `HAPTIC_SEED=${seed} ${JSON.stringify([routes[at]!.features, routes[at]!.path, asked])}`;
-        expect(comparable(answers[0]), what).toEqual(comparable(answers[1]));
-        expect(isFast(answers[1])).toBe(false);
-        fastAnswers += Number(isFast(answers[0]));
-      }
-      expect(fastAnswers).toBeGreaterThan(questions.length / 10);
+      const answers = await compare(routes, settings, questions);
+      expect(answers.filter(isFast).length).toBeGreaterThan(answers.length / 10);
+    },
+  );
+
+  test.each([{ trustedProxies: 'any' }, ...(isNewest ? [{ requestIdHeader: 'X-Trace' }] : [])])(
+    'so does the exit of light routes, with the settings %j',
+    async (settings) => {
+      const routes = randomRoutes(ROUTES / 3, seed, lightFeatures);
+      const questions = fc.sample(lightQuestion, { seed, numRuns: 2 * ASKS * routes.length });
+      const light = (await compare(routes, settings, questions)).filter(isLight);
+      const proxied = light.filter(({ seen }) => seen?.headers['x-scheme'] !== undefined);
+      expect(Math.min(proxied.length, light.length - proxied.length)).toBeGreaterThan(4);
     },
   );
 

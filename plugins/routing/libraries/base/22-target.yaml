@@ -13,24 +13,21 @@ templateSnippets:
       {% endif %}
           # --- normalise the target
           acl unusual var(txn.sent) -m found
-          http-request set-var(txn.sent) pathq if { pathq -m sub % /. // ; \\ }
-          http-request set-path '%[path,regsub("/%2e(?=/|$)",/.,gi),regsub("/(%2e|\.){2}(?=/|$)",/..,gi)]' if unusual { path -m sub -i %2e }
+          {# Every request meets each rule, so conditions set the variables. #}
+          acl keeps-sent pathq,set-var(txn.sent) -m found
+          http-request set-path '%[path,regsub("/%2e(?=/|$)",/.,gi),regsub("/(%2e|\.){2}(?=/|$)",/..,gi)]' if { pathq -m reg [%;\\\\]|/[./] } keeps-sent { path -m sub -i %2e }
           http-request normalize-uri path-strip-dot if unusual
           http-request normalize-uri path-strip-dotdot full if unusual
-          {% if settings.forwardedTarget === "sent" %}
-          http-request set-var(txn.sent) pathq if unusual
-          {% endif %}
           {# With a condition but without "strict", many releases of HAProxy merge slashes instead. "strict" refuses a stray "%". #}
           acl stray-percent var(txn.sent) -m reg %(?![0-9A-Fa-f]{2})
-          http-request set-pathq %[var(txn.normal)] if stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
+          http-request set-pathq %[var(txn.normal)] if unusual {% if settings.forwardedTarget === "sent" %}keeps-sent {% endif %}stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
           http-request normalize-uri percent-decode-unreserved strict if unusual !{ var(txn.normal) -m found }
           http-request normalize-uri percent-to-uppercase strict if unusual !{ var(txn.normal) -m found }
           {% if settings.forwardedTarget !== "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
-          http-request set-var(txn.normal) pathq if unusual
           http-request set-var(txn.lookup) path,set-var(txn.path)
-          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { path -m sub // }
+          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { pathq,set-var(txn.normal) -m found } { path -m sub // }
           {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
           http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
 

@@ -28,7 +28,7 @@ templateSnippets:
           acl path-known var(txn.hv),word(3,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
       {% endif %}
 
-  # No fetch takes the name of a header from a variable. So one fixed expression searches the text "<rules>\n<path>\n<method>\n<headers>"
+  # No fetch takes the name of a header from a variable. So one fixed expression searches the text "<method>\n<rules>\n<path>\n<headers>"
   # for the first rule whose conditions recur in the request. If it finds none, or fails, the text is no key of the map.
   base-fast-lists:
     internal: true
@@ -36,20 +36,19 @@ templateSnippets:
       {% if routing.fastTier.routes %}
       {% entries "fast-lists", routing.fastLists %}
       {% set line = "[^\\n]*+\\n" %}
-      {% set otherHeaders = "(?:(?!\\1)" + line + ")*+" %}
+      {% set otherHeaders = "(?:(?!\\2)" + line + ")*+" %}
       {% set conditions = [
-        "p([^&]++)&(?=" + line + "\\1)",
-        "i([^&]++)&(?=" + line + "(?i:\\1))",
-        "P([^&]++)&(?=" + line + "\\1[/\\n])",
-        "I([^&]++)&(?=" + line + "(?i:\\1)[/\\n])",
-        "m:([^&]++)&(?=" + line + line + "\\1\\n)",
-        "h([^:]++:)([^&]++)&(?=" + line + line + line + otherHeaders + "\\1.\\2\\r\\n" + otherHeaders + "\\z)"
+        "p([^&]++)&(?=" + line + "\\2)",
+        "i([^&]++)&(?=" + line + "(?i:\\2))",
+        "P([^&]++)&(?=" + line + "\\2[/\\n])",
+        "I([^&]++)&(?=" + line + "(?i:\\2)[/\\n])",
+        "m:\\1&",
+        "h([^:]++:)([^&]++)&(?=" + line + line + otherHeaders + "\\2.\\3\\r\\n" + otherHeaders + "\\z)"
       ] %}
       {# HAProxy cuts a text that exceeds its buffer, and a rule must not miss its header by that. #}
       {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
-      {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method),concat(,txn.fast_head)" %}
-      {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
-          {# As a text: HAProxy 3.0 reads a stored method that it has no constant for, such as PATCH, as OPTIONS. #}
-          http-request set-var(txn.fast_method) method,concat(\\n) if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
-          http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
+      {% set request = "method,concat(\\n,txn.fast_list,\\n),concat(,txn.lookup,\\n),concat(,txn.fast_head)" %}
+      {% set search = "^([^&\\n]++)\\n" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
+          http-request set-var(txn.fast_head) req.hdrs if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : }
+          http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\4),map_str(" + path("map", "fast-lists") + ")") | expr }} if { var(txn.fast_list) -m found }
       {% endif %}

@@ -14,7 +14,7 @@ templateSnippets:
   client-address:
     template: |
       {# One search of the names spares most requests the rules below. #}
-          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
+          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m reg forwarded|real }
           acl forwarded var(txn.arrived) -m found
       {% set ports = routing.portProxies %}
       {% if settings.trustedProxies !== "any" || length(ports) > 0 %}

@@ -15,12 +15,7 @@ templateSnippets:
           http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
           http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
           {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
-          {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
-          acl fast-served var(txn.fast),field(1,|),nbsrv gt 0
-          {% if !haproxy.supports.runtimeBackends %}
-          acl fast-served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
-          {% endif %}
-          acl fast-fits internal.htx.free gt 4000
+          {% include "features-fast-room" with {name: "fast"} %}
           http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast-served,fast-fits) } or { var(txn.secure) -m str yes }
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
@@ -43,6 +38,17 @@ templateSnippets:
           http-after-response strict-mode off
           {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
       {% endif %}
+
+  # Defines the ACLs NAME-served and NAME-fits.
+  features-fast-room:
+    internal: true
+    template: |
+      {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
+          acl {{ name | word }}-served var(txn.fast),field(1,|),nbsrv gt 0
+          {% if !haproxy.supports.runtimeBackends %}
+          acl {{ name | word }}-served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
+          {% endif %}
+          acl {{ name | word }}-fits internal.htx.free gt 4000
 
   features-fast-lines:
     internal: true

@@ -1,6 +1,7 @@
 import { perObject } from '@haptic/collections';
 import type { FeatureDefinition } from '../definition.ts';
 import { MOST_TESTS, type FastRules, type FastTest } from './contract.ts';
+import { isLight } from './light.ts';
 
 /** The lines of the frontend for the fast rules of all features, each part in the order of the features. */
 export interface FastRuleText {
@@ -9,6 +10,8 @@ export interface FastRuleText {
   readonly before: readonly string[];
   readonly after: readonly string[];
   readonly responses: readonly string[];
+  /** The edits of light routes, but for the proxy headers. */
+  readonly light: readonly string[];
 }
 
 function linesOf(
@@ -63,5 +66,6 @@ export function ruleText(definitions: readonly FeatureDefinition[]): FastRuleTex
     before: linesOf(definitions.slice(0, cut), ({ edits }) => edits),
     after: linesOf(definitions.slice(cut), ({ edits }) => edits),
     responses: linesOf(definitions, ({ responses }) => responses),
+    light: linesOf(definitions.slice(cut), ({ edits }, name) => (isLight(name) ? edits : [])),
   };
 }

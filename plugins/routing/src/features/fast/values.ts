@@ -2,6 +2,7 @@ import type { CompiledFeatures } from '../compile.ts';
 import type { FeatureDefinition } from '../definition.ts';
 import type { RouteFields } from '../route-value.ts';
 import type { FastRules } from './contract.ts';
+import { lightMark } from './light.ts';
 import { checkGroups } from './rule-text.ts';
 
 const VALUE = /^[^\x00-\x1f|^\\;#"'\x7f-\uffff]*$/;
@@ -26,7 +27,7 @@ export function valuesText(
   usable: readonly FeatureDefinition[],
 ): string | undefined {
   if (enforced.length > 0) return undefined;
-  const parts: string[] = [];
+  const parts = new Map<string, string>();
   // In Lua, these routes answer by themselves while they have no server.
   const marks = new Set(needs.includes('editsRequest') || needs.includes('limited') ? ['_server'] : []);
   for (const [name, value] of Object.entries(features)) {
@@ -41,14 +42,15 @@ export function valuesText(
       if (marks.has(STEP_MARK) || needs.includes('limited')) return undefined;
       marks.add(STEP_MARK);
     }
-    if (pairs.length === 0) continue;
-    parts.push(`${name}=${pairs.map((pair) => pair.join('=')).join('^')}`);
+    if (pairs.length === 0 && !rules.hasStep) continue;
+    parts.set(name, `${name}=${pairs.map((pair) => pair.join('=')).join('^')}`);
     for (const [mark, group] of checkGroups(usable))
       if (pairs.some(([key]) => group.includes(`${name}.${key}`))) marks.add(mark);
     if (rules.responses) marks.add('_responses');
   }
   // Each rule reads the entry up to its own part, so the long ones come last.
-  const text = [...marks, ...parts].sort((a, b) => a.length - b.length).join('|');
+  const sorted = [...marks, ...parts.values()].sort((a, b) => a.length - b.length);
+  const text = [...sorted, ...lightMark([...parts.keys()])].join('|');
   return text.length > LONGEST ? undefined : text;
 }
 
