@@ -93,7 +93,9 @@ const isFast = ({ headers }: Answer): boolean => headers['x-fast'] !== undefined
 const isLight = ({ headers }: Answer): boolean => headers['x-fast'] === '0';
 
 function comparable({ status, headers, body, seen }: Answer): unknown {
-  const own = { date: undefined, 'x-fast': undefined };
+  // A second may pass between the answers of the tiers.
+  const waits = { ratelimit: String(headers['ratelimit']).split(';t=')[0], 'retry-after': 'retry-after' in headers };
+  const own = { date: undefined, 'x-fast': undefined, ...waits };
   const got = seen && {
     ...seen,
     headers: { ...seen.headers, 'x-request-id': 'x-request-id' in seen.headers },

@@ -7,6 +7,7 @@ templateSnippets:
   # txn.path is the path with repeated slashes merged, and txn.lookup is txn.path as the keys of the maps spell it.
   base-normalise:
     internal: true
+    formerly: ['fd5d86174934']
     template: |
       {% if !["sent", "normalised"].includes(settings.forwardedTarget) %}
       {% do fail('settings.forwardedTarget must be "sent" or "normalised"') %}

@@ -32,6 +32,7 @@ templateSnippets:
   # for the first rule whose conditions recur in the request. If it finds none, or fails, the text is no key of the map.
   base-fast-lists:
     internal: true
+    formerly: ['aaa95321afee']
     template: |
       {% if routing.fastTier.routes %}
       {% entries "fast-lists", routing.fastLists %}
