@@ -252,6 +252,7 @@ templateSnippets:
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if samesni plain !special
           {% include "base-fast-lists" %}
+          {% include "frontend-light-*" %}
           # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
           acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
@@ -312,30 +313,28 @@ templateSnippets:
   # txn.path is the path with repeated slashes merged, and txn.lookup is txn.path as the keys of the maps spell it.
   base-normalise:
     internal: true
+    formerly: ['fd5d86174934']
     template: |
       {% if !["sent", "normalised"].includes(settings.forwardedTarget) %}
       {% do fail('settings.forwardedTarget must be "sent" or "normalised"') %}
       {% endif %}
           # --- normalise the target
           acl unusual var(txn.sent) -m found
-          http-request set-var(txn.sent) pathq if { pathq -m sub % /. // ; \\ }
-          http-request set-path '%[path,regsub("/%2e(?=/|$)",/.,gi),regsub("/(%2e|\.){2}(?=/|$)",/..,gi)]' if unusual { path -m sub -i %2e }
+          {# Every request meets each rule, so conditions set the variables. #}
+          acl keeps-sent pathq,set-var(txn.sent) -m found
+          http-request set-path '%[path,regsub("/%2e(?=/|$)",/.,gi),regsub("/(%2e|\.){2}(?=/|$)",/..,gi)]' if { pathq -m reg [%;\\\\]|/[./] } keeps-sent { path -m sub -i %2e }
           http-request normalize-uri path-strip-dot if unusual
           http-request normalize-uri path-strip-dotdot full if unusual
-          {% if settings.forwardedTarget === "sent" %}
-          http-request set-var(txn.sent) pathq if unusual
-          {% endif %}
           {# With a condition but without "strict", many releases of HAProxy merge slashes instead. "strict" refuses a stray "%". #}
           acl stray-percent var(txn.sent) -m reg %(?![0-9A-Fa-f]{2})
-          http-request set-pathq %[var(txn.normal)] if stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
+          http-request set-pathq %[var(txn.normal)] if unusual {% if settings.forwardedTarget === "sent" %}keeps-sent {% endif %}stray-percent { pathq,lua.normal-escapes,set-var(txn.normal) -m found }
           http-request normalize-uri percent-decode-unreserved strict if unusual !{ var(txn.normal) -m found }
           http-request normalize-uri percent-to-uppercase strict if unusual !{ var(txn.normal) -m found }
           {% if settings.forwardedTarget !== "sent" %}
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
-          http-request set-var(txn.normal) pathq if unusual
           http-request set-var(txn.lookup) path,set-var(txn.path)
-          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { path -m sub // }
+          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { pathq,set-var(txn.normal) -m found } { path -m sub // }
           {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
           http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
 
@@ -402,30 +401,30 @@ templateSnippets:
           acl path-known var(txn.hv),word(3,|),set-var(txn.k),concat(,txn.lookup,/?),map_beg({{ path("map", "paths") }}),set-var(txn.r) -m found
       {% endif %}
 
-  # No fetch takes the name of a header from a variable. So one fixed expression searches the text "<rules>\n<path>\n<method>\n<headers>"
+  # No fetch takes the name of a header from a variable. So one fixed expression searches the text "<method>\n<rules>\n<path>\n<headers>"
   # for the first rule whose conditions recur in the request. If it finds none, or fails, the text is no key of the map.
   base-fast-lists:
     internal: true
+    formerly: ['aaa95321afee']
     template: |
       {% if routing.fastTier.routes %}
       {% entries "fast-lists", routing.fastLists %}
       {% set line = "[^\\n]*+\\n" %}
-      {% set otherHeaders = "(?:(?!\\1)" + line + ")*+" %}
+      {% set otherHeaders = "(?:(?!\\2)" + line + ")*+" %}
       {% set conditions = [
-        "p([^&]++)&(?=" + line + "\\1)",
-        "i([^&]++)&(?=" + line + "(?i:\\1))",
-        "P([^&]++)&(?=" + line + "\\1[/\\n])",
-        "I([^&]++)&(?=" + line + "(?i:\\1)[/\\n])",
-        "m:([^&]++)&(?=" + line + line + "\\1\\n)",
-        "h([^:]++:)([^&]++)&(?=" + line + line + line + otherHeaders + "\\1.\\2\\r\\n" + otherHeaders + "\\z)"
+        "p([^&]++)&(?=" + line + "\\2)",
+        "i([^&]++)&(?=" + line + "(?i:\\2))",
+        "P([^&]++)&(?=" + line + "\\2[/\\n])",
+        "I([^&]++)&(?=" + line + "(?i:\\2)[/\\n])",
+        "m:\\1&",
+        "h([^:]++:)([^&]++)&(?=" + line + line + otherHeaders + "\\2.\\3\\r\\n" + otherHeaders + "\\z)"
       ] %}
       {# HAProxy cuts a text that exceeds its buffer, and a rule must not miss its header by that. #}
       {% set isWhole = "(?=[^:\\n]*+\\n|(?s:.*+)(?<=\\r\\n\\r\\n))" %}
-      {% set request = "var(txn.fast_list),concat(\\n,txn.lookup,\\n),concat(,txn.fast_method),concat(,txn.fast_head)" %}
-      {% set search = "^" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
-          {# As a text: HAProxy 3.0 reads a stored method that it has no constant for, such as PATCH, as OPTIONS. #}
-          http-request set-var(txn.fast_method) method,concat(\\n) if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : } { req.hdrs,set-var(txn.fast_head) -m found }
-          http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\3),map_str(" + path("map", "fast-lists") + ")") | expr }}
+      {% set request = "method,concat(\\n,txn.fast_list,\\n),concat(,txn.lookup,\\n),concat(,txn.fast_head)" %}
+      {% set search = "^([^&\\n]++)\\n" + isWhole + "(?:[^,\\n]*+,)*?(?|" + conditions.join("|") + ")*+>(\\w++)(?s:.*)" %}
+          http-request set-var(txn.fast_head) req.hdrs if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : }
+          http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\4),map_str(" + path("map", "fast-lists") + ")") | expr }} if { var(txn.fast_list) -m found }
       {% endif %}
 
   base-header-limits:
@@ -499,7 +498,7 @@ templateSnippets:
   client-address:
     template: |
       {# One search of the names spares most requests the rules below. #}
-          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m sub forwarded real }
+          http-request set-var(txn.arrived) req.hdrs if { req.hdr_names -m reg forwarded|real }
           acl forwarded var(txn.arrived) -m found
       {% set ports = routing.portProxies %}
       {% if settings.trustedProxies !== "any" || length(ports) > 0 %}
