@@ -25,7 +25,8 @@ const BY_HAND = 'HAProxy by hand';
 const SAME_WORK = 'HAProxy, same work';
 const proxies = {
   HAPTIC: startHaptic,
-  'HAPTIC, no metrics': (setup: Setup) => startHaptic(setup, { traffic: { metrics: false } }),
+  'HAPTIC, no metrics or sample': (setup: Setup) =>
+    startHaptic(setup, { traffic: { metrics: false }, requestShapes: false }),
   [BY_HAND]: startHandWritten,
   [SAME_WORK]: startSameWork,
   ...(VERSION === '3.4' && { 'HAProxy, values in maps': startFloor }),
