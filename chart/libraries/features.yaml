@@ -80,7 +80,7 @@ templateSnippets:
 
   # HAProxy cannot jump. So the common requests of light routes (plugins/routing/src/features/fast/light.ts) have an exit of their own,
   # before the rules that they do not need. Any other request goes on unchanged.
-  frontend-light-features:
+  base-exit-light-routes:
     internal: true
     template: |
       {% if routing.fastTier.features %}

@@ -70,7 +70,7 @@ async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, 
   const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
   const shows = {
     'profile-shows': { template: SHOWS },
-    'frontend-light-passed': { template: 'http-request set-var(txn.is_late) int(1)\n' },
+    'base-exit-passed': { template: 'http-request set-var(txn.is_late) int(1)\n' },
   };
   const config = { templateSnippets: { ...shows, ...templateSnippets } };
   const ofLogins = {

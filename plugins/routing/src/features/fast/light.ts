@@ -7,7 +7,7 @@ const LIGHT = ['maxBody', 'proxyHeaders', 'requestHeaders', 'timeouts', 'respons
 export const isLight = (name: string): boolean => LIGHT.includes(name);
 
 /**
- * The mark by which the snippet "frontend-light-features" knows a light route, and what to check for it. It ends the entry, where
+ * The mark by which the snippet "base-exit-light-routes" knows a light route, and what to check for it. It ends the entry, where
  * a test costs least.
  * @param names The features that have values for the route.
  */
