@@ -18,7 +18,7 @@ function ingress(
       name,
       creationTimestamp: `${year}-01-01T00:00:00Z`,
       annotations: Object.fromEntries(
-        Object.entries(annotations).map(([key, value]) => [NGINX + key, value]),
+        Object.entries(annotations).map(([key, value]) => [key.includes('/') ? key : NGINX + key, value]),
       ),
     },
     spec: {
@@ -35,6 +35,13 @@ function ingress(
     },
   };
 }
+
+const sources = (verb: string) => ({
+  [`haproxy-haptic.org/${verb}-countries`]: 'DE, ZW, 10.1.0.0/16',
+  [`haproxy-haptic.org/${verb}-list-url`]: 'https://lists.test/a',
+  [`haproxy-haptic.org/${verb}-list-config-map`]: 'offices',
+});
+const LISTED = ['10.1.0.0', 'DE', 'ZW', 'the list at URL 1', 'ConfigMap offices'];
 
 forNewestAnd('3.4', ({ binary: haproxy }) => {
   test('the same requests go through the Ingresses and through the Gateway, and the report has the differences', async () => {
@@ -61,6 +68,14 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
         }),
         ingress('a/site', 'site.test', {}),
         ingress('a/admin', 'site.test', { 'whitelist-source-range': '10.0.0.0/8' }, { path: '/admin' }),
+        ingress('a/only', 'only.test', sources('allow')),
+        ingress('a/not', 'not.test', sources('deny')),
+        {
+          apiVersion: 'v1',
+          kind: 'ConfigMap',
+          metadata: { namespace: 'a', name: 'offices' },
+          data: { all: 'fd00::/8' },
+        },
         ingress('a/plain', 'plain.test', {}, { tls: false }),
         // In Gateway API, a request that its host has no rule for goes on to the wildcard of any namespace.
         ingress('a/narrow', 'x.wide.test', {}, { path: '/only', tls: false }),
@@ -81,7 +96,9 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
       'plain: in Gateway API: plain.test has no certificate, so https is not served',
       'wide: in Gateway API: sample.wide.test has no certificate, so https is not served',
     ]);
-    expect(report.summary.blocked).toBeLessThanOrEqual(1);
+    // Their installation has no database of countries yet.
+    const blocked = report.ingresses.filter(({ verdict }) => verdict === 'blocked');
+    expect(blocked.map(({ name }) => name).toSorted()).toEqual(['not', 'only']);
     expect(objects.filter(({ metadata }) => metadata.name.startsWith('forgotten'))).toEqual([]);
     expect(Object.fromEntries(report.requests.map(({ request, answer }) => [request, answer]))).toMatchObject(
       {
@@ -89,6 +106,14 @@ forNewestAnd('3.4', ({ binary: haproxy }) => {
         'GET https://portal.test/ (from 10.0.0.0)': '200 from a/web:80 (GET /)',
         'GET https://login.test/ (not signed in)': expect.stringMatching(/^302 to https:..sso.test/),
         'GET https://login.test/ (signed in)': '200 from a/web:80 (GET /)',
+        ...Object.fromEntries(
+          LISTED.flatMap((client) => [
+            [`GET https://only.test/ (from ${client})`, '200 from a/web:80 (GET /)'],
+            [`GET https://not.test/ (from ${client})`, '403'],
+          ]),
+        ),
+        'GET https://only.test/ (from outside)': '403',
+        'GET https://not.test/': '200 from a/web:80 (GET /)',
         'GET https://site.test/adminx (from outside)': '403',
         'GET https://password.test/ (not signed in)': '401',
         'GET https://api.test/api/x/?q=1': '200 from a/web:80 (GET /x/?q=1)',

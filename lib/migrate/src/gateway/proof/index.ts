@@ -9,6 +9,7 @@ import { describeSeen, differenceOf, type Difference } from './differences.ts';
 import { sendAll, startPod, type Seen } from './exchange.ts';
 import { samplesOf, type Sample } from './samples.ts';
 import { whileServing, type ServeOptions } from './serve.ts';
+import { listsFor } from './sources.ts';
 import { standInsFor } from './stand-ins.ts';
 
 export interface Comparison {
@@ -37,8 +38,10 @@ export async function compareAnswers(
   const standIns = await standInsFor(candidates, all, inventory);
   const samples = samplesOf(routes);
   const answers = (api: 'ingress' | 'gateway', own: readonly KubeObject[]) =>
-    whileServing({ api, objects: [...standIns, ...own], settings, pod }, options, (ports) =>
-      sendAll(samples, ports, options.signal),
+    whileServing(
+      { api, objects: [...standIns, ...own], settings, pod, contents: listsFor(all) },
+      options,
+      (ports) => sendAll(samples, ports, options.signal),
     );
   const before = await answers('ingress', ingressObjects(candidates));
   // The objects as they are written: without undefined fields.

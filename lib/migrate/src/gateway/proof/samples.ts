@@ -1,4 +1,5 @@
 import type { HostPattern, Networks, PathPattern, Route } from '@haptic/routing';
+import { clientsIn, type Client } from './sources.ts';
 
 /** A request that is sent through the Ingresses and through the objects of Gateway API. */
 export interface Sample {
@@ -46,27 +47,28 @@ export function samplesOf(routes: ReadonlyMap<string, readonly Route[]>): readon
 }
 
 function variantsOf({ features = {}, conditions }: Route, paths: readonly string[]): readonly Variant[] {
-  const { allow, deny, basicAuth, externalAuth, cors, maxBody } = features;
+  const { allow, deny, allowSources, denySources, basicAuth, externalAuth, cors, maxBody } = features;
   const matching = conditions.flatMap((one) =>
     one.kind === 'header' && one.match === 'exact' ? [[one.name, one.value]] : [],
   );
   const signsIn = (basicAuth ?? externalAuth) !== undefined;
-  const [inside, denied] = [addressIn(allow), addressIn(deny)];
+  const allowed = [...clientIn(allow), ...clientsIn(allowSources)];
+  const [inside, listed] = [allowed[0], [...allowed.slice(1), ...clientIn(deny), ...clientsIn(denySources)]];
   const headers: Record<string, string> = { ...Object.fromEntries(matching), ...(signsIn && CREDENTIALS) };
-  const remark = [
-    inside && `from ${inside}`,
-    signsIn && 'signed in',
-    ...matching.map((one) => one.join(': ')),
-  ];
-  const welcome = { headers, ...(inside && { from: inside }), remark: remark.filter(Boolean).join(', ') };
+  const remark = [inside?.remark, signsIn && 'signed in', ...matching.map((one) => one.join(': '))];
+  const welcome = {
+    headers,
+    ...(inside && { from: inside.from }),
+    remark: remark.filter(Boolean).join(', '),
+  };
   const origin = cors?.origins[0]?.replace(/^\*$/, 'https://a.test').replace(/\*+/, 'a') ?? 'https://a.test';
   const everywhere = (variant: Variant): Variant[] =>
     paths.map((path, index) => ({ ...variant, path, isBeside: index > 0 }));
   return [
     ...everywhere(welcome),
     ...(signsIn ? everywhere({ ...welcome, headers: {}, remark: 'not signed in' }) : []),
-    ...(allow ? everywhere({ headers, remark: 'from outside' }) : []),
-    ...(denied ? [{ headers, from: denied, remark: `from ${denied}` }] : []),
+    ...((allow ?? allowSources) ? everywhere({ headers, remark: 'from outside' }) : []),
+    ...listed.map((client) => ({ headers, ...client })),
     ...(cors ? [{ method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'PUT' } }] : []),
     ...(cors ? [{ ...welcome, headers: { ...headers, origin }, remark: `for ${origin}` }] : []),
     ...(maxBody?.bytes
@@ -82,8 +84,8 @@ function variantsOf({ features = {}, conditions }: Route, paths: readonly string
   ];
 }
 
-function addressIn(networks: Networks | undefined): string | undefined {
-  return networks?.find((network) => !network.startsWith('!'))?.split('/')[0];
+function clientIn(networks: Networks = []): readonly Client[] {
+  return clientsIn({ networks: networks.filter((network) => !network.startsWith('!')) });
 }
 
 function hostOf(host: HostPattern): string {

@@ -5,6 +5,7 @@ import {
   isJsonObject,
   mergeJson,
   VALIDATOR_BINARY,
+  type Contents,
   type JsonObject,
   type KubeObject,
   type StandIn,
@@ -15,6 +16,7 @@ import { startNameServer } from '../../cases/name-server.ts';
 import { configOf, controllerOf, type SiteOptions } from '../../cases/site.ts';
 import { inputOf } from '../../rehearse.ts';
 import { BACKEND_HEADER, type Ports } from './exchange.ts';
+import { countryDatabase } from './sources.ts';
 
 export type ServeOptions = Pick<SiteOptions, 'haproxy' | 'log' | 'signal'>;
 
@@ -41,18 +43,21 @@ function without(settings: JsonObject, prefix = ''): JsonObject {
   );
 }
 
+interface Served {
+  /** Whose ports `use` gets. A Gateway's are 80 and 443. */
+  readonly api: 'ingress' | 'gateway';
+  readonly objects: readonly KubeObject[];
+  readonly settings: JsonObject;
+  readonly pod: StandIn;
+  readonly contents: Contents;
+}
+
 /**
  * Runs a HAProxy with the shipped libraries on these objects while `use` works. All its servers, names and calls lead to `pod`.
- * @param api Whose ports `use` gets. A Gateway's are 80 and 443.
  * @throws Refused if the objects do not render or HAProxy does not start
  */
 export async function whileServing<T>(
-  {
-    api,
-    objects,
-    settings,
-    pod,
-  }: { api: 'ingress' | 'gateway'; objects: readonly KubeObject[]; settings: JsonObject; pod: StandIn },
+  { api, objects, settings, pod, contents }: Served,
   options: ServeOptions,
   use: (ports: Ports) => Promise<T>,
 ): Promise<T> {
@@ -64,23 +69,23 @@ export async function whileServing<T>(
   const [plain = '', secure = '', ...spare] = haproxy.binds;
   const [ofIngresses, ofIngressesTls] = api === 'ingress' ? [plain, secure] : spare;
   const podAddress = `${pod.address}:${pod.port}`;
+  const folder = stack.use(await mkdtempDisposable(join(tmpdir(), 'haptic-proof-')));
+  const countries = join(folder.path, 'countries.mmdb');
+  await writeFile(countries, countryDatabase());
+  const { features } = settings;
+  const hasFirewall = isJsonObject(features) && isJsonObject(features['waf']) && features['waf']['agent'];
   const own = {
     listeners: { i80: { bind: ofIngresses! } },
     ssl: { listeners: { 'i80-tls': { bind: ofIngressesTls! } }, ocsp: 'none' },
     trustedProxies: ['127.0.0.1'],
     gateway: { addresses: ['127.0.0.1'], lowPortOffset: 0 },
     movedBinds: { '127.0.0.1:80': plain, '127.0.0.1:443': secure },
-    ...(isJsonObject(settings['features']) &&
-    isJsonObject(settings['features']['waf']) &&
-    settings['features']['waf']['agent']
-      ? { features: { waf: { agent: podAddress } } }
-      : {}),
+    features: { countryDatabase: countries, ...(hasFirewall ? { waf: { agent: podAddress } } : {}) },
   };
   const config = configOf(mergeJson(without(settings), own), names.address().port, {
     'features-external-address': { template: podAddress },
     'profile-sample': { template: `    http-request set-header ${BACKEND_HEADER} %[be_name]\n` },
   });
-  const folder = stack.use(await mkdtempDisposable(join(tmpdir(), 'haptic-proof-')));
   await writeFile(join(folder.path, 'config.yaml'), JSON.stringify(config));
   const { pipeline } = stack.use(
     await controllerOf(options, { config: folder.path, resources: [folder.path], annotations: DIALECTS }),
@@ -91,7 +96,7 @@ export async function whileServing<T>(
     paths: { base: '.', workerSocket: haproxy.workerSocket },
   };
   const input = inputOf(pipeline, pipeline.merge(await pipeline.load(context)), objects.map(withOwnAddress));
-  await haproxy.start(await pipeline.render({ ...input, fleet, standIn: pod }, context), signal);
+  await haproxy.start(await pipeline.render({ ...input, fleet, contents, standIn: pod }, context), signal);
   const portOf = (bind: string): number => Number(bind.split(':')[1]);
   return await use({ http: portOf(plain), https: portOf(secure) });
 }
