@@ -160,23 +160,32 @@ test('a full store goes on counting, and large namespaces shrink', async () => {
   expect([levels, await admin.zcard('haptic:large')]).toEqual([[0, 1, 2, 3, 4, 4, 4, 4, 4, 4], 1000]);
 });
 
-test('while the store takes no writes, a pod goes on from its own share', async () => {
+test('while the store takes no writes, a pod goes on from what the store has told it', async () => {
   const [store, table, buckets] = [await connected(), newTable(), [bucket('a', 2)]];
   const passes = async () =>
     admits(buckets, await count({ group: 'full', buckets }, { table, store, meter }));
-  expect([await passes(), await passes()]).toEqual([true, true]);
+  // Another pod.
+  await store.take('full', buckets);
+  expect(await passes()).toBe(true);
   await admin.config('SET', 'min-replicas-to-write', '1');
   expect([await passes(), await passes(), store.isUp]).toEqual([true, false, false]);
   await admin.config('SET', 'min-replicas-to-write', '0');
   await until(() => store.isUp);
 });
 
-test('only the requests in flight wait for a store that hangs', async () => {
-  const store = await connected({ timeout: 300 });
+test.each([
+  ['late answer keeps the connection', false],
+  ['missing answer ends the connection', true],
+])('only the requests in flight wait for a store that hangs, and a %s', async (_, ends) => {
+  const { store, warnings } = open({ timeout: 300 });
+  await until(() => store.isUp);
+  warnings.length = 0;
   await valkey.kill('SIGSTOP');
   expect(await store.take('hang', [bucket('a', 2)])).toBeUndefined();
   const turn = new Promise((resolve) => setImmediate(resolve, 'waited'));
   expect(await Promise.race([store.take('hang', [bucket('a', 2)]), turn])).toBeUndefined();
+  if (ends) await until(() => warnings.length > 0);
   await valkey.kill('SIGCONT');
   await until(() => store.isUp);
+  expect(warnings).toEqual(ends ? [expect.stringContaining('no answer within 2000 ms')] : []);
 });

@@ -1,3 +1,6 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { until } from '../haproxy/until.ts';
 import { countedSite, type CountedSite } from '../traffic/counted-site.ts';
 import type { Valkey } from './valkey.ts';
@@ -24,4 +27,18 @@ export async function limitedPod(
   const pod = await countedSite(binary, { objects, config: limitSettings({ url, ...store }), env, args });
   await untilStore(pod, 1);
   return pod;
+}
+
+export async function socketOf({ dir }: CountedSite, name: string): Promise<string> {
+  const paths = await readdir(dir, { recursive: true });
+  return join(
+    dir,
+    paths.find((path) => path.endsWith(`/${name}`))!,
+  );
+}
+
+/** How often the newest worker has asked the agent by HTTP. */
+export async function questionsByHttp(pod: CountedSite): Promise<number> {
+  const table = await runtimeCommand(await socketOf(pod, 'worker.sock'), 'show stat _limit_counter 2 -1');
+  return Number(table.split('\n')[1]!.split(',')[7]);
 }

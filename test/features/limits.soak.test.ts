@@ -9,25 +9,34 @@ import { limitedPod, untilStore } from './limited-pod.ts';
 import { ask, echoPort } from './site.ts';
 import { startValkey, type Valkey } from './valkey.ts';
 
-const [LIMIT, SECONDS] = [100, 8];
-const annotations = own({
-  'rate-limit-requests': `${LIMIT}`,
-  'rate-limit-key': 'header:X-Run',
-});
+const [LIMIT, BURST, SECONDS] = [100, 25, 8];
+const annotations = own({ 'rate-limit': `${LIMIT}/s burst ${BURST} by header:X-Run shared` });
 const objects = [...backend('app', await echoPort('app')), ingress('app', { annotations })];
 
 let runs = 0;
+
+/** What a perfect limit admits of requests at these milliseconds. A client that waits for a processor sends in bunches, and gets less. */
+function perfectCount(times: readonly number[]): number {
+  const interval = 1000 / LIMIT;
+  let [emptyAt, admitted] = [0, 0];
+  for (const time of times)
+    if (emptyAt - time <= BURST * interval)
+      [emptyAt, admitted] = [Math.max(emptyAt, time) + interval, admitted + 1];
+  return admitted;
+}
 
 /** Sends requests on a schedule, however long their answers take. */
 async function offer(pods: readonly CountedSite[], perSecond: number, halfway?: () => Promise<void>) {
   const headers = { 'x-run': `${runs++}` };
   const [start, total, answers] = [performance.now(), perSecond * SECONDS, [] as Promise<number>[]];
+  const times: number[] = [];
   let slowest = 0;
   for (let index = 0; index < total; index++) {
     const early = start + (1000 * index) / perSecond - performance.now();
     if (early > 0) await sleep(early);
     if (index === total / 2) await halfway?.();
     const sent = performance.now();
+    times.push(sent);
     const answer = ask(pods[index % pods.length]!.port, 'app', { headers });
     answers.push(
       answer
@@ -40,10 +49,8 @@ async function offer(pods: readonly CountedSite[], perSecond: number, halfway?: 
   }
   const statuses = await Promise.all(answers);
   const admitted = statuses.filter((status) => status === 200).length;
-  // The empty bucket takes the requests of one second at once.
-  const rate = (1000 * (admitted - LIMIT)) / (performance.now() - start);
   return {
-    rate,
+    perfect: perfectCount(times),
     admitted,
     total,
     slowest,
@@ -56,23 +63,34 @@ forEachVersion(({ binary, minor }) => {
   const pods: CountedSite[] = [];
   beforeAll(async () => {
     valkey = await startValkey();
-    // Five pods and the client share the machine with Valkey.
-    while (pods.length < 5) pods.push(await limitedPod(binary, objects, valkey, { timeout: '500ms' }));
+    while (pods.length < 5) pods.push(await limitedPod(binary, objects, valkey));
     // The first requests compile code and open connections.
     for (let round = 0; round < 20; round++) await Promise.all(pods.map(({ port }) => ask(port, 'app')));
   }, 300_000);
 
   test.each([1, 2, 5])('100 a second hold on %i pods, within 5 percent', async (count) => {
-    const { rate, slowest, failed } = await offer(pods.slice(0, count), 2 * LIMIT);
+    const { admitted, perfect, slowest, failed } = await offer(pods.slice(0, count), 2 * LIMIT);
     console.log(
-      `HAProxy ${minor}, ${count} pods: ${rate.toFixed(1)} a second, the slowest in ${slowest.toFixed(0)} ms`,
+      `HAProxy ${minor}, ${count} pods: ${admitted} admitted, ${perfect} by a perfect limit, the slowest in ${slowest.toFixed(0)} ms`,
     );
     expect(failed).toEqual([]);
-    expect(Math.abs(rate - LIMIT)).toBeLessThan(0.05 * LIMIT);
+    expect(Math.abs(admitted - perfect)).toBeLessThan(0.05 * perfect);
+  });
+
+  test('a store that stops for 200 ms costs no more than the requests of that time', async () => {
+    const pause = async () => {
+      await valkey.kill('SIGSTOP');
+      void sleep(200).then(() => valkey.kill('SIGCONT'));
+    };
+    const { admitted, perfect, failed } = await offer(pods, 2 * LIMIT, pause);
+    console.log(`HAProxy ${minor}, a pause: ${admitted} admitted, ${perfect} by a perfect limit`);
+    expect(failed).toEqual([]);
+    expect(Math.abs(admitted - perfect)).toBeLessThan(0.05 * perfect);
   });
 
   test.each(['SIGSTOP', 'SIGKILL'] as const)('%s to Valkey fails no request', async (signal) => {
-    const { admitted, total, slowest } = await offer(pods, LIMIT / 2, () => valkey.kill(signal));
+    // So few fit into the burst even if the client waits for a processor.
+    const { admitted, total, slowest } = await offer(pods, LIMIT / 5, () => valkey.kill(signal));
     console.log(
       `HAProxy ${minor}, ${signal}: ${admitted} of ${total}, the slowest in ${slowest.toFixed(0)} ms`,
     );

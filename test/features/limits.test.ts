@@ -1,4 +1,6 @@
+import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { Redis } from 'iovalkey';
 import { parseList } from 'structured-headers';
 import { beforeAll, expect, test } from 'vitest';
@@ -9,7 +11,7 @@ import { backend } from '../support/gateway-objects.ts';
 import { ingress, secret } from '../support/objects.ts';
 import type { CountedSite } from '../traffic/counted-site.ts';
 import { bearer, jwks, own, signed, signingKey } from './issuer.ts';
-import { limitedPod, limitSettings, untilStore } from './limited-pod.ts';
+import { limitedPod, limitSettings, questionsByHttp, socketOf, untilStore } from './limited-pod.ts';
 import { from } from './row.ts';
 import { ask, echoPort, listening, type Answer, type Question } from './site.ts';
 import { PASSWORD, startValkey, type Valkey } from './valkey.ts';
@@ -146,6 +148,8 @@ const OTHERS: Record<string, Record<string, string>> = {
   'kept-address': { 'rate-limit': '1/h' },
   'kept-key': by('path'),
   alone: by('path'),
+  crowd: { 'rate-limit': '5/h by path' },
+  'shared-crowd': { 'rate-limit': '5/h by path shared\n99/h by host,path' },
   open: {
     ...jwt,
     'jwt-forward-claims': 'sub:X-Auth-User',
@@ -294,6 +298,25 @@ forEachVersion(({ binary }) => {
       .toBe(1);
   });
 
+  test.each(['crowd', 'shared-crowd'])('each request of a %s gets its own count', async (name) => {
+    let paths = 0;
+    /** The requests that the client of a path has left, as twelve of its requests at once have learnt it. */
+    const crowd = async (): Promise<string> => {
+      const question = { path: `/${paths++}` };
+      const answers = await Promise.all(Array.from({ length: 12 }, () => ask(pod.port, name, question)));
+      const left = answers.map((one) =>
+        one.status === 429 ? '-' : /r=(\d)/.exec(String(one.headers['ratelimit']))![1]!,
+      );
+      return left.toSorted().join('');
+    };
+    // Once the threads have their connections for lines, no question goes by HTTP.
+    await until(async () => {
+      const before = await questionsByHttp(pod);
+      expect(new Set(await Promise.all(Array.from({ length: 8 }, crowd)))).toEqual(new Set(['-------01234']));
+      return (await questionsByHttp(pod)) === before;
+    });
+  });
+
   test('without the store each pod counts for itself, until it is back', async () => {
     await valkey.kill('SIGKILL');
     expect(await inTurn('shared', team('b'), [pod, pod, pod, pod, second])).toEqual([
@@ -305,6 +328,17 @@ forEachVersion(({ binary }) => {
     await valkey.start();
     for (const one of [pod, second]) await untilStore(one, 1);
     expect(await inTurn('shared', team('c'), [pod, second, pod, second])).toEqual([200, 200, 200, 429]);
+  });
+
+  test('an agent of release 0.6 has no socket for lines, and counts all the same', async () => {
+    await rm(await socketOf(pod, 'plugin-own-counts.sock'));
+    const before = await pod.reloads();
+    await pod.setConfig(limitSettings({ url: valkey.url, ...store }, { timeouts: { client: '46s' } }));
+    await until(async () => (await pod.reloads()) > before, { deadlineMs: 60_000 });
+    expect(await inTurn('crowd', { path: '/old' }, Array(6).fill(pod))).toEqual([
+      200, 200, 200, 200, 200, 429,
+    ]);
+    expect(await questionsByHttp(pod)).toBe(6);
   });
 
   test('counts survive a reload, and an enforced limit counts by the login of a route', async () => {
@@ -337,8 +371,16 @@ forEachVersion(({ binary }) => {
 
   test('while the agent hangs, HAProxy counts by the same keys', async () => {
     const [agent] = await pidsOf(second, ' agent ');
+    await Promise.all(Array.from({ length: 20 }, () => status('alone', {}, second)));
     process.kill(agent!, 'SIGSTOP');
     try {
+      // Clients that leave while their questions wait.
+      for (let index = 0; index < 20; index++) {
+        const socket = connect(second.port, '127.0.0.1').on('error', () => undefined);
+        socket.write(`GET /left-${index} HTTP/1.1\r\nhost: alone.test\r\n\r\n`, () =>
+          setTimeout(() => socket.resetAndDestroy(), 50),
+        );
+      }
       const statuses = [];
       for (const path of ['/a', '/a', '/b']) statuses.push(await status('alone', { path }, second));
       expect(statuses).toEqual([200, 429, 200]);

@@ -59,16 +59,16 @@ export class BucketTable {
   }
 
   add(name: string, buckets: readonly Bucket[], requests: 1 | -1): void {
+    const [group, now] = [this.#groups.get(name), this.#now()];
+    for (const { id, interval } of buckets)
+      this.#put(name, id, Math.max(now, group?.get(id) ?? now) + requests * interval, now);
+  }
+
+  /** Replaces what the buckets hold. */
+  set(name: string, buckets: readonly Bucket[], levels: Levels): void {
     const now = this.#now();
-    let group = this.#groups.get(name);
-    if (group === undefined) this.#groups.set(name, (group = new Group()));
-    for (const { id, interval } of buckets) {
-      if (!group.has(id)) {
-        if (this.#size >= this.capacity) this.#makeRoom(now);
-        this.#size++;
-      }
-      group.set(id, Math.max(now, group.get(id) ?? now) + requests * interval);
-    }
+    for (const [index, { id, interval }] of buckets.entries())
+      this.#put(name, id, now + levels[index]! * interval, now);
   }
 
   /** Drops the empty buckets. */
@@ -79,6 +79,16 @@ export class BucketTable {
       this.#size += group.size;
       if (group.size === 0) this.#groups.delete(name);
     }
+  }
+
+  #put(name: string, id: string, emptyAt: number, now: number): void {
+    let group = this.#groups.get(name);
+    if (group === undefined) this.#groups.set(name, (group = new Group()));
+    if (!group.has(id)) {
+      if (this.#size >= this.capacity) this.#makeRoom(now);
+      this.#size++;
+    }
+    group.set(id, emptyAt);
   }
 
   #makeRoom(now: number): void {

@@ -25,8 +25,9 @@ export async function count({ group, buckets }: Question, { table, store, meter 
   const stored = await store.take(group, shared);
   meter.count(SHARED_CHECKS, { counted: stored ? 'store' : 'pod' });
   const ofShared = stored ?? table.take(group, shared);
-  if (!admits(shared, ofShared)) table.add(group, own, -1);
-  // The pod keeps its own share, and goes on from there when the store fails.
-  else if (stored) table.add(group, shared, 1);
+  const passes = admits(shared, ofShared);
+  if (!passes) table.add(group, own, -1);
+  // The pod goes on from the store's last word when the store fails.
+  if (stored) table.set(group, shared, passes ? stored.map((level) => level + 1) : stored);
   return merged(ofShared);
 }

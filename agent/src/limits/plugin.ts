@@ -1,4 +1,3 @@
-import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { API_VERSION, type PluginDefinition } from '@haptic/core/contract';
 import { z } from 'zod';
@@ -8,6 +7,7 @@ import { BucketTable } from './bucket-table.ts';
 import { count } from './count.ts';
 import { KEYS, KEYS_DROPPED, MISSED_CHECKS, SHARED_CHECKS } from './definitions.ts';
 import { questionOf } from './question.ts';
+import { httpServer, lineServer, type Answer } from './servers.ts';
 import { Store } from './store.ts';
 
 const options = z.strictObject({});
@@ -63,25 +63,24 @@ const limits: PluginDefinition<typeof options, AgentHooks> = {
       store?.close();
     });
 
-    // HAProxy closes the connections that it no longer needs.
-    const server = createServer({ keepAliveTimeout: 0 }, ({ headers }, response) => {
-      const question = questionOf(String(headers['limit']));
-      if (question === undefined) return void response.writeHead(400).end();
-      const missed = Number(headers['missed']) || 0;
+    const answer: Answer = async (text, missed) => {
+      const question = questionOf(text);
+      if (question === undefined) return '';
       if (missed > 0 || !sweeper) meter.count(MISSED_CHECKS, {}, missed);
       sweeper ??= setInterval(sweep, SWEEP_EVERY_MS);
-      response.sendDate = false;
-      count(question, { table, store, meter }).then(
-        (levels) => response.end(levels.join(' ')),
-        (error: unknown) => {
-          log.error({ err: error }, 'cannot count a request');
-          response.writeHead(500).end();
-        },
-      );
-    });
-    await use(POD)
-      .listen(name, server)
-      .catch((error: unknown) => log.warn({ err: error }, 'HAProxy counts all limits of this pod by itself'));
+      try {
+        return (await count(question, { table, store, meter })).join(' ');
+      } catch (error) {
+        log.error({ err: error }, 'cannot count a request');
+        return '';
+      }
+    };
+    try {
+      await use(POD).listen(name, httpServer(answer));
+      await use(POD).listen('own-counts', lineServer(answer));
+    } catch (error) {
+      log.warn({ err: error }, 'HAProxy counts all limits of this pod by itself');
+    }
   },
 };
 export default limits;

@@ -24,15 +24,21 @@ type Client = Redis & { count(key: string, ...values: (string | number)[]): Prom
 
 const PROBE_EVERY_MS = 1_000;
 const CONNECT_MS = 3_000;
+const OVERDUE_MS = 2_000;
 /** A probe writes, so a store that has become a replica counts as away. */
 const PROBE: Bucket = { id: 'probe', interval: 1, burst: 1e9, isShared: true };
 
-/** Valkey or Redis. After one failure no request waits for it, until a probe has passed on a new connection. */
+/**
+ * Valkey or Redis. While an answer is overdue, no request waits for the store. After an error, or an answer that never comes, none does
+ * until a probe has passed on a new connection.
+ */
 export class Store {
   readonly #options: StoreOptions;
   readonly #closing = new AbortController();
-  /** Only while the store answers. */
+  /** Only while the connection works. */
   #client: Client | undefined;
+  /** The newest answer that is overdue. Answers come in order. */
+  #overdue: Promise<unknown> | undefined;
   #lastFailure: string | undefined;
 
   constructor(options: StoreOptions) {
@@ -42,16 +48,20 @@ export class Store {
   }
 
   get isUp(): boolean {
-    return this.#client !== undefined;
+    return this.#client !== undefined && this.#overdue === undefined;
   }
 
   /** Puts a request into all buckets, or into none if one is full. Undefined if the store is away. */
   async take(group: string, buckets: readonly Bucket[]): Promise<Levels | undefined> {
     const client = this.#client;
+    if (client === undefined || this.#overdue) return undefined;
+    const answer = this.#count(client, group, buckets);
     try {
-      return client && (await this.#count(client, group, buckets));
+      return await within(this.#options.timeout, answer);
     } catch (error) {
-      if (client === this.#client) this.#fail(client, error);
+      if (client !== this.#client) return undefined;
+      if (error instanceof NoAnswer) void this.#awaitOverdue(client, answer);
+      else this.#fail(client, error);
       return undefined;
     }
   }
@@ -64,18 +74,37 @@ export class Store {
   }
 
   async #count(client: Client, group: string, buckets: readonly Bucket[]): Promise<Levels> {
-    const { prefix, keysPerNamespace, timeout, meter } = this.#options;
+    const { prefix, keysPerNamespace, meter } = this.#options;
+    // The questions of one batch take one write.
+    if (client.stream.writableCorked === 0) {
+      client.stream.cork();
+      process.nextTick(() => client.stream.uncork());
+    }
     const values = buckets.flatMap(({ id, interval, burst }) => [id, interval, burst]);
     const answer = client.count(`${prefix}:${group}`, keysPerNamespace, Math.random(), ...values);
-    const [dropped, ...levels] = await within(timeout, answer);
+    const [dropped, ...levels] = await answer;
     if (dropped > 0) meter.count(KEYS_DROPPED, { place: 'store' }, dropped);
     return levels.map(Number);
+  }
+
+  /** A new connection would take a second, in which each pod admits the whole rate. */
+  async #awaitOverdue(client: Client, answer: Promise<unknown>): Promise<void> {
+    this.#overdue = answer;
+    this.#options.meter.gauge(STORE_UP, 0);
+    try {
+      await within(OVERDUE_MS, answer);
+    } catch (error) {
+      if (client === this.#client) this.#fail(client, error);
+    }
+    if (client !== this.#client || answer !== this.#overdue) return;
+    this.#overdue = undefined;
+    this.#options.meter.gauge(STORE_UP, 1);
   }
 
   async #watch(): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
-      await (this.isUp ? this.take('probe', [PROBE]) : this.#connect());
+      await (this.#client ? this.take('probe', [PROBE]) : this.#connect());
       await sleep(PROBE_EVERY_MS, undefined, { signal }).catch(() => {});
     }
   }
@@ -91,7 +120,7 @@ export class Store {
       client.on('error', (error) => (cause ??= error));
       client.defineCommand('count', { numberOfKeys: 1, lua: COUNT_SCRIPT });
       await within(CONNECT_MS, client.connect());
-      await this.#count(client, 'probe', [PROBE]);
+      await within(this.#options.timeout, this.#count(client, 'probe', [PROBE]));
       if (cause !== undefined) return this.#fail(client, cause);
       if (this.#closing.signal.aborted) return client.disconnect();
       [this.#client, this.#lastFailure] = [client, undefined];
@@ -105,7 +134,7 @@ export class Store {
   #fail(client: Client | undefined, error: unknown): void {
     const { log, meter, url } = this.#options;
     client?.disconnect();
-    this.#client = undefined;
+    [this.#client, this.#overdue] = [undefined, undefined];
     if (this.#closing.signal.aborted) return;
     meter.gauge(STORE_UP, 0);
     // Only the message: the error of a command has its arguments, such as the password.
@@ -143,10 +172,12 @@ function clientOptions({ url, secret }: StoreOptions): RedisOptions {
   };
 }
 
+class NoAnswer extends Error {}
+
 /** An answer that arrived while the agent was busy still counts: sockets are read between timers and immediates. */
 function within<T>(milliseconds: number, answer: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(new Error(`no answer within ${milliseconds} ms`));
+    const giveUp = (): void => reject(new NoAnswer(`no answer within ${milliseconds} ms`));
     const timer = setTimeout(() => setImmediate(giveUp), milliseconds);
     void answer.then(resolve, reject).finally(() => clearTimeout(timer));
   });

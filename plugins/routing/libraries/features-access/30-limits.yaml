@@ -37,8 +37,12 @@ templateSnippets:
 files:
   features-limits.lua:
     internal: true
+    formerly: ['b1db576da41e']
     template: |
+      local LINES_SOCKET = {{ json("unix@" + haproxy.paths.socketDir + "/plugin-own-counts.sock") }}
+      local LINES_SECONDS = {{ (routing.features.limitStore?.timeout ?? 0) + 500 }} / 1000
       {# lua limits/answers.lua #}
+      {# lua limits/lines.lua #}
       {# lua limits/keys.lua #}
       {# lua limits/keyed.lua #}
 

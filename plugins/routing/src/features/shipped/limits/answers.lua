@@ -6,27 +6,29 @@ local add = F.add
 local function seconds(rate, requests) return math.max(1, math.ceil(requests * rate.period / rate.requests / 1000)) end
 
 -- Names differ within a response. They do not reveal the names of claims and headers.
-local function name_of(r, rate)
-  local name = rate.requests .. "-in-" .. (rate.period % 1000 == 0 and rate.period // 1000 .. "s" or rate.period .. "ms")
-  local request = r.txn:get_priv()
-  request.limit_names = request.limit_names or {}
-  local count = (request.limit_names[name] or 0) + 1
-  request.limit_names[name] = count
-  return '"' .. name .. (count > 1 and "-" .. count or "") .. '"'
+local function name_of(request, rate)
+  rate.name = rate.name or rate.requests .. "-in-" .. (rate.period % 1000 == 0 and rate.period // 1000 .. "s" or rate.period .. "ms")
+  local counts = rawget(request, "limit_names") or {}
+  local count = (counts[rate.name] or 0) + 1
+  request.limit_names, counts[rate.name] = counts, count
+  return '"' .. rate.name .. (count > 1 and "-" .. count or "") .. '"'
 end
 
 -- A window is whole seconds.
 local function policy(name, rate)
-  local window = math.ceil(rate.period / 1000)
-  return add("ratelimit-policy", ("%s;q=%d;w=%d"):format(name, rate.requests * window * 1000 // rate.period, window))
+  if not rate.policy then
+    local window = math.ceil(rate.period / 1000)
+    rate.policy = (";q=%d;w=%d"):format(rate.requests * window * 1000 // rate.period, window)
+  end
+  return add("ratelimit-policy", name .. rate.policy)
 end
 
 -- The headers are added, so those of the application stay.
 function F.tell_quota(r, rates, levels)
   local request, edits = r.txn:get_priv(), r.response_edits
-  request.quotas = request.quotas or {}
+  request.quotas = rawget(request, "quotas") or {}
   for index, rate in ipairs(rates) do
-    local name, room = name_of(r, rate), rate.burst - levels[index]
+    local name, room = name_of(request, rate), rate.burst - levels[index]
     local quota = add("ratelimit", ("%s;r=%d;t=%d"):format(name, math.floor(room), seconds(rate, 1 - room % 1)))
     table.insert(edits, policy(name, rate))
     table.insert(edits, quota)
@@ -48,7 +50,7 @@ end
 function F.too_often(r, limits, rates, levels)
   local headers, longest = {}, 1
   for index, rate in ipairs(rates) do
-    local name = name_of(r, rate)
+    local name = name_of(r.txn:get_priv(), rate)
     headers[#headers + 1] = policy(name, rate)
     if levels[index] > rate.burst then
       local wait = seconds(rate, levels[index] - rate.burst)

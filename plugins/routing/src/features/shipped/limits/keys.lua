@@ -4,10 +4,10 @@ local F = features
 -- The first value that `read` finds. The limit's own scope comes first, then the enforced ones, then the route.
 local function in_scopes(r, read, name, without_route)
   local request, found = r.txn:get_priv(), read(r, name)
-  for _, scope in F.each(request.scopes) do
+  for _, scope in F.each(rawget(request, "scopes")) do
     found = found or read(scope, name)
   end
-  return found or not without_route and read(request, name)
+  return found or not without_route and request ~= r and read(request, name)
 end
 
 local function logs_in(r) return r.claims or r.program.basicAuth end
@@ -28,6 +28,7 @@ end
 
 -- What an auth service has answered is not in the request yet. A credential counts although the server does not get it.
 local function planned_header(r, name)
+  if not rawget(r, "request_edits") then return nil end
   local value
   local is_credential = name == "authorization" or r.program.apiKey and r.program.apiKey.header == name
   for _, edit in ipairs(r.request_edits) do
@@ -37,11 +38,14 @@ local function planned_header(r, name)
 end
 
 -- Of several headers, the server might read another one. CGI reads "_", "." and other signs in a name as "-".
+local repetitions = F.cache(1 << 20)
 local function sent_header(fetch, name)
-  local names = fetch:req_hdr_names():lower():gsub("[^%w,]", "-")
-  local list, wanted = "," .. names .. ",", "," .. name:gsub("%W", "-") .. ","
-  local _, last = list:find(wanted, 1, true)
-  return last and not list:find(wanted, last, true) and fetch:req_fhdr(name)
+  local repeated = repetitions.values[name]
+  if not repeated then
+    local spellings = "," .. name:gsub("%W", "[^a-z0-9,]") .. "(?=,)"
+    repeated = repetitions.put(name, select(2, Regex.new(spellings .. ".*" .. spellings, false)), 4000)
+  end
+  return not repeated:exec("," .. fetch:req_hdr_names() .. ",") and fetch:req_fhdr(name)
 end
 
 -- Each returns a text, or nothing if the request lacks it.
@@ -53,7 +57,7 @@ function sources.host(r) return r.host end
 function sources.route() return "all" end
 function sources.consumer(r) return identity(r, consumer) end
 function sources.claim(r, name) return identity(r, claim, name) end
-function sources.header(r, name) return in_scopes(r, planned_header, name, r.first_bucket) or sent_header(r.txn.f, name) end
+function sources.header(r, name) return in_scopes(r, planned_header, name, rawget(r, "first_bucket")) or sent_header(r.txn.f, name) end
 
 -- Spellings that some server reads as one path are one key.
 function sources.path(r)
@@ -71,8 +75,8 @@ end
 
 -- A digest of 32 bytes, so neither the length nor the text of a key leaves HAProxy. The address stands in for a part that is missing;
 -- the marks keep a client from naming the address of another.
-function F.limit_key(r, rate)
-  local text = ("s4s4I1"):pack(r.object:match("^[^/]*/[^/]*/[^/]*"), rate.id, r.first_bucket or 0)
+function F.limit_key(r, rate, owner)
+  local text = ("s4s4I1"):pack(owner.object, rate.id, owner.bucket)
   for _, part in ipairs(rate.key) do
     local value = sources[part.from](r, part.name)
     text = text .. ("s4"):pack(value and value ~= "" and "=" .. value or "@" .. sources.ip(r))

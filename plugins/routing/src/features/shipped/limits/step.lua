@@ -21,6 +21,7 @@ function F.check_limits(r, limits)
   if limits.exempt and F.is_from(r, limits.exempt) then return end
   local txn = r.txn
   if limits.concurrent and txn.f:sc_conn_cur(3) > limits.concurrent then return F.too_many_at_once(r, limits) end
+  if not limits.rates or not limits.rates[1] then return end
   -- The wall clock, as in rules.ts. F.microseconds() does not follow its steps.
   local microseconds = txn.f:date() * 1000000 + txn.f:date_us()
   local levels, is_full = {}, false
