@@ -75,6 +75,8 @@ templateSnippets:
           acl waf-cut var(txn.waf_cut) -m found
           acl waf-blocks var(txn.waf.action) -m str deny drop redirect
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if waf-denies !waf-mode-none or inspected !grpc-stream !waf-mode-none
+          {# A wait answers "Expect: 100-continue" and removes it. The Core Rule Set refuses that header, which curl sends with large uploads. #}
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} at-least 1 if inspected { req.fhdr(expect) -m str -i 100-continue }
           http-request set-var(txn.waf_application,ifnotset) str({{ settings.features.waf.application | arg }}) if inspected
           {# The request must fit into one frame, beside the names of the arguments and the rules of the route. A frame is one buffer. #}
           {% set buffer = waf.ownBufferBytes || $byteCount(settings.limits.headerBytes) + (routing.features.hasOwnBufferSize ? 1024 : 7168) %}
@@ -336,6 +338,7 @@ files:
         if limits.exempt and F.is_from(r, limits.exempt) then return end
         local txn = r.txn
         if limits.concurrent and txn.f:sc_conn_cur(3) > limits.concurrent then return F.too_many_at_once(r, limits) end
+        if not limits.rates or not limits.rates[1] then return end
         -- The wall clock, as in rules.ts. F.microseconds() does not follow its steps.
         local microseconds = txn.f:date() * 1000000 + txn.f:date_us()
         local levels, is_full = {}, false
@@ -1761,7 +1764,10 @@ files:
 
   features-limits.lua:
     internal: true
+    formerly: ['b1db576da41e']
     template: |
+      local LINES_SOCKET = {{ json("unix@" + haproxy.paths.socketDir + "/plugin-own-counts.sock") }}
+      local LINES_SECONDS = {{ (routing.features.limitStore?.timeout ?? 0) + 500 }} / 1000
       {% verbatim %}
       do -- limits/answers.lua
       -- What limits tell a client: Retry-After, and the headers of draft-ietf-httpapi-ratelimit-headers-11.
@@ -1772,27 +1778,29 @@ files:
       local function seconds(rate, requests) return math.max(1, math.ceil(requests * rate.period / rate.requests / 1000)) end
 
       -- Names differ within a response. They do not reveal the names of claims and headers.
-      local function name_of(r, rate)
-        local name = rate.requests .. "-in-" .. (rate.period % 1000 == 0 and rate.period // 1000 .. "s" or rate.period .. "ms")
-        local request = r.txn:get_priv()
-        request.limit_names = request.limit_names or {}
-        local count = (request.limit_names[name] or 0) + 1
-        request.limit_names[name] = count
-        return '"' .. name .. (count > 1 and "-" .. count or "") .. '"'
+      local function name_of(request, rate)
+        rate.name = rate.name or rate.requests .. "-in-" .. (rate.period % 1000 == 0 and rate.period // 1000 .. "s" or rate.period .. "ms")
+        local counts = rawget(request, "limit_names") or {}
+        local count = (counts[rate.name] or 0) + 1
+        request.limit_names, counts[rate.name] = counts, count
+        return '"' .. rate.name .. (count > 1 and "-" .. count or "") .. '"'
       end
 
       -- A window is whole seconds.
       local function policy(name, rate)
-        local window = math.ceil(rate.period / 1000)
-        return add("ratelimit-policy", ("%s;q=%d;w=%d"):format(name, rate.requests * window * 1000 // rate.period, window))
+        if not rate.policy then
+          local window = math.ceil(rate.period / 1000)
+          rate.policy = (";q=%d;w=%d"):format(rate.requests * window * 1000 // rate.period, window)
+        end
+        return add("ratelimit-policy", name .. rate.policy)
       end
 
       -- The headers are added, so those of the application stay.
       function F.tell_quota(r, rates, levels)
         local request, edits = r.txn:get_priv(), r.response_edits
-        request.quotas = request.quotas or {}
+        request.quotas = rawget(request, "quotas") or {}
         for index, rate in ipairs(rates) do
-          local name, room = name_of(r, rate), rate.burst - levels[index]
+          local name, room = name_of(request, rate), rate.burst - levels[index]
           local quota = add("ratelimit", ("%s;r=%d;t=%d"):format(name, math.floor(room), seconds(rate, 1 - room % 1)))
           table.insert(edits, policy(name, rate))
           table.insert(edits, quota)
@@ -1814,7 +1822,7 @@ files:
       function F.too_often(r, limits, rates, levels)
         local headers, longest = {}, 1
         for index, rate in ipairs(rates) do
-          local name = name_of(r, rate)
+          local name = name_of(r.txn:get_priv(), rate)
           headers[#headers + 1] = policy(name, rate)
           if levels[index] > rate.burst then
             local wait = seconds(rate, levels[index] - rate.burst)
@@ -1831,6 +1839,106 @@ files:
         })
       end
       end
+      do -- limits/lines.lua
+      -- Asks the agent over one connection of each thread, a line for each question. Questions that arrive while the agent answers go together.
+      -- luacheck: read globals LINES_SOCKET LINES_SECONDS
+      local F = features
+      local MOST_WAITING, PAUSE_MS = 1024, 1000
+      -- In place of a line: the question has to go another way; the agent hangs.
+      local NOT_ASKED, NO_ANSWER = 1, 2
+
+      -- -> the lines of the agent; or those that have arrived, and what the others get
+      local function exchange(socket, batch)
+        local lines, questions, start = {}, {}, F.microseconds()
+        for index = 1, #batch do
+          questions[index] = batch[index].question
+        end
+        questions[#batch + 1] = ""
+        local text = table.concat(questions, "\n")
+        local is_sent = socket:send(text) == #text
+        for index = 1, #batch do
+          lines[index] = is_sent and socket:receive("*l") or nil
+          -- A connection that was idle, or whose agent has ended, fails at once.
+          if not lines[index] then return lines, F.microseconds() - start > LINES_SECONDS * 900000 and NO_ANSWER or NOT_ASKED end
+        end
+        return lines
+      end
+
+      local function open()
+        local socket = core.tcp()
+        socket:settimeout(LINES_SECONDS)
+        if socket:connect(LINES_SOCKET) then return socket end
+        socket:close()
+      end
+
+      local function add_waiting(batch, queue)
+        for _ = 1, queue:size() do
+          batch[#batch + 1] = queue:pop()
+        end
+        return batch
+      end
+
+      local function serve(lane)
+        while true do
+          local batch = add_waiting({ lane.queue:pop_wait() }, lane.queue)
+          local lines, failure = {}, NOT_ASKED
+          lane.idle_since = nil
+          if lane.socket then
+            lines, failure = exchange(lane.socket, batch)
+          end
+          lane.is_connecting = failure ~= nil
+          if failure then add_waiting(batch, lane.queue) end
+          for index = 1, #batch do
+            batch[index].reply:push(lines[index] or failure)
+          end
+          if failure then
+            if lane.socket then lane.socket:close() end
+            -- HAProxy tries to connect four times, which no request waits for.
+            lane.socket = open()
+            if not lane.socket then core.msleep(PAUSE_MS) end
+            lane.is_connecting = false
+          end
+          lane.idle_since = core.now().sec
+        end
+      end
+
+      -- An open socket keeps a replaced worker alive, and its time-out holds only while it waits for an answer.
+      local function close_unused(lane)
+        while true do
+          core.msleep(PAUSE_MS)
+          local socket, since = lane.socket, lane.idle_since
+          if socket and since and core.now().sec > since + 1 then socket:close() end
+        end
+      end
+
+      -- Before 3.0.10 and 3.1.7, a queue may wake a request that has ended.
+      local version
+      local function has_unsafe_queues()
+        version = version or core.get_info().Version
+        return version:find("^3%.0%.%d%f[%D]") or version:find("^3%.1%.[0-6]%f[%D]")
+      end
+
+      -- Questions for the store have their own lane, so the others never wait for it.
+      local lanes = { [true] = { queue = core.queue() }, [false] = { queue = core.queue() } }
+      local spare_replies = {}
+
+      -- -> the agent's answer or nil, and whether that is final
+      function F.ask_by_line(question, is_shared)
+        local lane = lanes[is_shared]
+        if lane.is_connecting or lane.queue:size() >= MOST_WAITING then return nil, false end
+        if not lane.has_task then
+          if has_unsafe_queues() then return nil, false end
+          lane.has_task = true
+          core.register_task(function() serve(lane) end)
+          core.register_task(function() close_unused(lane) end)
+        end
+        local reply = table.remove(spare_replies) or core.queue()
+        lane.queue:push({ question = question, reply = reply })
+        local line = reply:pop_wait()
+        table.insert(spare_replies, reply)
+        return type(line) == "string" and line or nil, line ~= NOT_ASKED
+      end
+      end
       do -- limits/keys.lua
       -- The key by which a rate counts a request.
       local F = features
@@ -1838,10 +1946,10 @@ files:
       -- The first value that `read` finds. The limit's own scope comes first, then the enforced ones, then the route.
       local function in_scopes(r, read, name, without_route)
         local request, found = r.txn:get_priv(), read(r, name)
-        for _, scope in F.each(request.scopes) do
+        for _, scope in F.each(rawget(request, "scopes")) do
           found = found or read(scope, name)
         end
-        return found or not without_route and read(request, name)
+        return found or not without_route and request ~= r and read(request, name)
       end
 
       local function logs_in(r) return r.claims or r.program.basicAuth end
@@ -1862,6 +1970,7 @@ files:
 
       -- What an auth service has answered is not in the request yet. A credential counts although the server does not get it.
       local function planned_header(r, name)
+        if not rawget(r, "request_edits") then return nil end
         local value
         local is_credential = name == "authorization" or r.program.apiKey and r.program.apiKey.header == name
         for _, edit in ipairs(r.request_edits) do
@@ -1871,11 +1980,14 @@ files:
       end
 
       -- Of several headers, the server might read another one. CGI reads "_", "." and other signs in a name as "-".
+      local repetitions = F.cache(1 << 20)
       local function sent_header(fetch, name)
-        local names = fetch:req_hdr_names():lower():gsub("[^%w,]", "-")
-        local list, wanted = "," .. names .. ",", "," .. name:gsub("%W", "-") .. ","
-        local _, last = list:find(wanted, 1, true)
-        return last and not list:find(wanted, last, true) and fetch:req_fhdr(name)
+        local repeated = repetitions.values[name]
+        if not repeated then
+          local spellings = "," .. name:gsub("%W", "[^a-z0-9,]") .. "(?=,)"
+          repeated = repetitions.put(name, select(2, Regex.new(spellings .. ".*" .. spellings, false)), 4000)
+        end
+        return not repeated:exec("," .. fetch:req_hdr_names() .. ",") and fetch:req_fhdr(name)
       end
 
       -- Each returns a text, or nothing if the request lacks it.
@@ -1887,7 +1999,7 @@ files:
       function sources.route() return "all" end
       function sources.consumer(r) return identity(r, consumer) end
       function sources.claim(r, name) return identity(r, claim, name) end
-      function sources.header(r, name) return in_scopes(r, planned_header, name, r.first_bucket) or sent_header(r.txn.f, name) end
+      function sources.header(r, name) return in_scopes(r, planned_header, name, rawget(r, "first_bucket")) or sent_header(r.txn.f, name) end
 
       -- Spellings that some server reads as one path are one key.
       function sources.path(r)
@@ -1905,8 +2017,8 @@ files:
 
       -- A digest of 32 bytes, so neither the length nor the text of a key leaves HAProxy. The address stands in for a part that is missing;
       -- the marks keep a client from naming the address of another.
-      function F.limit_key(r, rate)
-        local text = ("s4s4I1"):pack(r.object:match("^[^/]*/[^/]*/[^/]*"), rate.id, r.first_bucket or 0)
+      function F.limit_key(r, rate, owner)
+        local text = ("s4s4I1"):pack(owner.object, rate.id, owner.bucket)
         for _, part in ipairs(rate.key) do
           local value = sources[part.from](r, part.name)
           text = text .. ("s4"):pack(value and value ~= "" and "=" .. value or "@" .. sources.ip(r))
@@ -1926,22 +2038,35 @@ files:
       -- Microseconds until all buckets have room.
       local function wait_of(rates, levels)
         local wait = 0
-        for index, rate in ipairs(rates) do
-          wait = math.max(wait, (levels[index] - rate.burst) * interval(rate))
+        for index = 1, #rates do
+          local excess = levels[index] - rates[index].burst
+          if excess > 0 then wait = math.max(wait, excess * interval(rates[index])) end
         end
         return wait
       end
 
+      -- HTTP serves while there is no connection for lines. It notices at once that the agent is gone, and reports the checks that it has missed.
+      local function answer_to(txn, question, is_shared, is_retry)
+        if not is_retry then
+          local line, is_final = F.ask_by_line(question, is_shared)
+          if is_final then return line end
+        end
+        local answer = F.call(QUESTION:format(question, is_retry and txn:get_var("proc.limits_missed") or 0), true)
+        return answer and answer.status == 200 and answer.body
+      end
+
       -- After a failure, one request a second tries the agent.
-      local function ask_agent(txn, question, count)
+      local function ask_agent(txn, question, count, is_shared)
         local retry = txn:get_var("proc.limits_retry")
         if retry and retry > F.microseconds() then return nil end
         if retry then txn:set_var("proc.limits_retry", F.microseconds() + SECOND) end
-        -- For the agent's metrics.
-        local missed = retry and txn:get_var("proc.limits_missed") or 0
-        local answer, levels = F.call(QUESTION:format(question, missed), true), {}
-        for level in (answer and answer.status == 200 and answer.body or ""):gmatch("%S+") do
-          levels[#levels + 1] = tonumber(level)
+        local answer = answer_to(txn, question, is_shared, retry) or ""
+        local levels = { tonumber(answer) }
+        if count > 1 then
+          levels = {}
+          for level in answer:gmatch("%S+") do
+            levels[#levels + 1] = tonumber(level)
+          end
         end
         if #levels ~= count then
           txn:set_var("proc.limits_retry", F.microseconds() + SECOND)
@@ -1968,18 +2093,32 @@ files:
         return levels
       end
 
+      -- Whose counts these are: the object, and the group of its namespace and scope.
+      local owners = F.cache(1 << 19)
+      local function owner_of(r)
+        local bucket = rawget(r, "first_bucket") or 0
+        local name = string.char(bucket) .. r.object
+        return owners.values[name]
+          or owners.put(
+            name,
+            { object = r.object:match("^[^/]*/[^/]*/[^/]*"), bucket = bucket, group = r.object:match("^[^/]*") .. "/" .. bucket },
+            500
+          )
+      end
+
       -- Only time empties a bucket, so a flood of one client needs few questions.
       local refused = F.cache(1 << 20)
 
       local function levels_of(r, rates)
-        local txn, keys, words = r.txn, {}, { r.object:match("^[^/]*") .. "/" .. (r.first_bucket or 0) }
-        for index, rate in ipairs(rates) do
-          keys[index] = F.limit_key(r, rate)
-          local id = txn.c:base64(keys[index]:sub(1, 15))
-          words[index + 1] = ("%s:%d:%d:%d:%d"):format(id, rate.requests, rate.period, rate.burst, rate.shared and 1 or 0)
+        local txn, keys, owner, is_shared = r.txn, {}, owner_of(r), false
+        local question = owner.group
+        for index = 1, #rates do
+          local rate = rates[index]
+          rate.words = rate.words or (":%d:%d:%d:%d"):format(rate.requests, rate.period, rate.burst, rate.shared and 1 or 0)
+          keys[index], is_shared = F.limit_key(r, rate, owner), is_shared or rate.shared == true
+          question = question .. " " .. txn.c:base64(keys[index]:sub(1, 15)) .. rate.words
         end
-        local question, now = table.concat(words, " "), F.microseconds()
-        local known = refused.values[question]
+        local known, now = refused.values[question], F.microseconds()
         if known and now - known.at < SECOND then
           local levels = {}
           for index, rate in ipairs(rates) do
@@ -1987,7 +2126,7 @@ files:
           end
           if wait_of(rates, levels) > 0 then return levels end
         end
-        local levels = ask_agent(txn, question, #rates) or count_alone(txn, rates, keys)
+        local levels = ask_agent(txn, question, #rates, is_shared) or count_alone(txn, rates, keys)
         if wait_of(rates, levels) > 0 then refused.put(question, { at = now, levels = levels }, 400 + #question) end
         return levels
       end

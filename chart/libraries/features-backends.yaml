@@ -306,12 +306,13 @@ templateSnippets:
     template: 0.0.0.0:0
 
   # HAProxy gives a filter to each backend of the file that inherits "compression", spare ones included. One that is added at run time
-  # gets none, and needs that of the frontend.
+  # gets none, and needs that of the frontend. "filter compression" would add a second filter, for requests.
   features-compression-filter:
     internal: true
+    formerly: ['da807ef73977']
     template: |
       {% if routing.features.sharesCompression && haproxy.supports.runtimeBackends %}
-          filter compression
+          filter comp-res
       {% endif %}
 
   frontend-before-features-compression:
@@ -961,6 +962,7 @@ files:
 
   features-cache.lua:
     internal: true
+    formerly: ['ba3b2d0de209']
     template: |
       local CHANGES = {{ json(path("file", "cache-changes")) }}
       {% verbatim %}
@@ -1158,6 +1160,8 @@ files:
         end
         for name in (header("vary") or ""):lower():gmatch("[^%s,]+") do
           if name == "*" or not F.is_in_cache_key(lookup, name) then return false end
+          -- The server gets the client's address in it, which the request lacks at the lookup.
+          if name == "x-forwarded-for" and not cache.source then return false end
         end
         return true
       end

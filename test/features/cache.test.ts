@@ -75,6 +75,12 @@ const routes: readonly Route[] = [
   }),
   route('keys', { cache: { ...cache, key: ['header:Accept-Language', 'cookie:lang', 'query:a'] } }),
   route('source', { cache: { ...cache, key: ['src'] } }),
+  route('forwarded', { cache: { ...cache, key: ['header:X-Forwarded-For'] } }),
+  route('listed', { cache, denySources: { networks: ['10.0.0.2'] } }),
+  route('limited', {
+    cache,
+    limits: { rates: [{ requests: 1, period: 86_400_000, burst: 1, key: ['header:X-Team'] }] },
+  }),
   route('consumer', { cache: consumer }),
   route('cookieless', { cache, requestHeaders: [{ kind: 'remove', name: 'Cookie' }] }),
   ...Object.entries<Features>({
@@ -358,6 +364,8 @@ forEachVersion((haproxy) => {
     ['header', [ann, bob, ann], 'aba'],
     ['tracing', [ann, bob, ann], 'aba'],
     ['rule', [ann, bob, ann, from('10.0.0.3')], 'abab'],
+    ['listed', [ann, bob, ann], 'a<403>a'],
+    ['limited', ['a', 'a', 'a', 'b'].map((team) => sent({ 'x-team': team })), 'aa<429>a'],
     ['guarded', [ann, bob, ann, ann], 'a<403>a<429>'],
     ['rewritten', [keyA, keyB, {}].map((one) => ({ ...one, path: '/en/admin' })), 'ab<401>'],
     ['snippet', [ann, bob, ann], 'a<403>b'],
@@ -390,6 +398,19 @@ forEachVersion((haproxy) => {
       headers: { host: 'consumer.test', authorization: 'a', 'x-forwarded-for': '10.0.0.1' },
     });
   });
+
+  test.each([
+    ['forwarded', {}, 'aba'],
+    ['forwarded', { vary: 'X-Forwarded-For' }, 'aba'],
+    ['consumer', { vary: 'X-Forwarded-For' }, 'abc'],
+    ['ttl', { vary: 'X-Forwarded-For' }, 'abc'],
+  ])(
+    'on the route %s, clients without a proxy get a response with %j as %s',
+    async (name, headers, wanted) => {
+      const clients = [2, 3, 2].map((last) => ({ localAddress: `127.0.0.${last}` }) as Question);
+      expect(await pattern(name, clients, fresh(headers))).toBe(wanted);
+    },
+  );
 
   test('a stripped cookie reaches no client', async () => {
     const path = fresh({ 'set-cookie': 'a=1' });

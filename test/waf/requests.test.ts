@@ -44,6 +44,8 @@ const FEATURES: Readonly<Record<string, Features>> = {
   uploads: deny({ wafBody: 'except-uploads' }),
   start: deny({ wafBody: 'start' }),
   none: deny({ wafBody: 'none' }),
+  packed: { ...excluding('920450'), wafBody: 'none' },
+  cached: deny({ cache: { ttl: 60_000 } }),
   id: excluding('942100'),
   range: excluding('942050-942149'),
   beside: excluding('942101-942999', '941000-942099'),
@@ -90,7 +92,11 @@ async function siteWith(haproxy: Haproxy, waf: object, settings = {}, templateSn
   });
   return featureSite(
     haproxy,
-    { ...options, config: { templateSnippets } },
+    // The cache is off beside rules of backends.
+    {
+      ...options,
+      config: { templateSnippets: { 'profile-name-backend': { template: '' }, ...templateSnippets } },
+    },
     { ...settings, features: { waf } },
   );
 }
@@ -187,6 +193,32 @@ forEachVersion((haproxy) => {
     expect(await once(stream, 'response').finally(() => session.destroy())).toMatchObject({
       0: { ':status': 200 },
     });
+  });
+
+  test.each<[string, Record<string, string>, number]>([
+    ...['deny', 'uploads', 'start', 'none'].map((name): [string, Record<string, string>, number] => [
+      name,
+      { expect: '100-Continue' },
+      200,
+    ]),
+    // The engine would read compressed bytes.
+    ['deny', { 'content-encoding': 'gzip' }, 403],
+    ['none', { 'content-encoding': 'gzip' }, 403],
+    ['packed', { 'content-encoding': 'gzip' }, 200],
+  ])('%s: a body with %j gets %i', async (name, more, status) => {
+    const { type, text: body } = json(10);
+    const headers = { 'content-type': type, ...more };
+    const answer = await site.ask(name, { method: 'POST', headers, body });
+    expect([answer.status, answer.seen?.body]).toEqual([status, status === 200 ? body : undefined]);
+  });
+
+  test('a request that the cache could answer is inspected', async () => {
+    const got = [];
+    for (const agent of ['test', 'sqlmap', 'test']) {
+      const { status, headers } = await site.ask('cached', { headers: { 'user-agent': agent } });
+      got.push(`${status} ${String(headers['x-cache'])}`);
+    }
+    expect(got).toEqual(['200 MISS', '403 undefined', '200 HIT']);
   });
 
   test('a route names the types of its bodies', async () => {

@@ -15,6 +15,8 @@ templateSnippets:
           acl waf-cut var(txn.waf_cut) -m found
           acl waf-blocks var(txn.waf.action) -m str deny drop redirect
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if waf-denies !waf-mode-none or inspected !grpc-stream !waf-mode-none
+          {# A wait answers "Expect: 100-continue" and removes it. The Core Rule Set refuses that header, which curl sends with large uploads. #}
+          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} at-least 1 if inspected { req.fhdr(expect) -m str -i 100-continue }
           http-request set-var(txn.waf_application,ifnotset) str({{ settings.features.waf.application | arg }}) if inspected
           {# The request must fit into one frame, beside the names of the arguments and the rules of the route. A frame is one buffer. #}
           {% set buffer = waf.ownBufferBytes || $byteCount(settings.limits.headerBytes) + (routing.features.hasOwnBufferSize ? 1024 : 7168) %}

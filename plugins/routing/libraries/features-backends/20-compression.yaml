@@ -1,11 +1,12 @@
 templateSnippets:
   # HAProxy gives a filter to each backend of the file that inherits "compression", spare ones included. One that is added at run time
-  # gets none, and needs that of the frontend.
+  # gets none, and needs that of the frontend. "filter compression" would add a second filter, for requests.
   features-compression-filter:
     internal: true
+    formerly: ['da807ef73977']
     template: |
       {% if routing.features.sharesCompression && haproxy.supports.runtimeBackends %}
-          filter compression
+          filter comp-res
       {% endif %}
 
   frontend-before-features-compression:

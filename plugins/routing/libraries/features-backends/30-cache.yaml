@@ -65,6 +65,7 @@ templateSnippets:
 files:
   features-cache.lua:
     internal: true
+    formerly: ['ba3b2d0de209']
     template: |
       local CHANGES = {{ json(path("file", "cache-changes")) }}
       {# lua cache/request.lua #}

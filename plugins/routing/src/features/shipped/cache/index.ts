@@ -42,7 +42,8 @@ export const cacheFeature = defineFeature({
     seconds: ttl === undefined ? undefined : Math.floor(ttl / 1000),
     excludeContentTypes: excludeContentTypes?.map((type) => type.toLowerCase()),
     consumer: key.includes('consumer'),
-    source: key.includes('src'),
+    // HAProxy adds the client's address to that header only after the lookup.
+    source: key.some((part) => part === 'src' || part.toLowerCase() === 'header:x-forwarded-for'),
     headers: new Set(namesOf('header', key).map((name) => name.toLowerCase())),
     cookies: new Set(namesOf('cookie', key)),
   }),

@@ -43,6 +43,8 @@ local function is_wanted(header, lookup)
   end
   for name in (header("vary") or ""):lower():gmatch("[^%s,]+") do
     if name == "*" or not F.is_in_cache_key(lookup, name) then return false end
+    -- The server gets the client's address in it, which the request lacks at the lookup.
+    if name == "x-forwarded-for" and not cache.source then return false end
   end
   return true
 end
