@@ -78,14 +78,16 @@ forEachVersion(({ binary, minor }) => {
   });
 
   test('a store that stops for 200 ms costs no more than the requests of that time', async () => {
+    let paused: Promise<number> | undefined;
     const pause = async () => {
+      const start = performance.now();
       await valkey.kill('SIGSTOP');
-      void sleep(200).then(() => valkey.kill('SIGCONT'));
+      paused = sleep(200).then(async () => (await valkey.kill('SIGCONT'), performance.now() - start));
     };
     const { admitted, perfect, failed } = await offer(pods, 2 * LIMIT, pause);
     console.log(`HAProxy ${minor}, a pause: ${admitted} admitted, ${perfect} by a perfect limit`);
     expect(failed).toEqual([]);
-    expect(Math.abs(admitted - perfect)).toBeLessThan(0.05 * perfect);
+    expect(admitted - perfect).toBeLessThan((2 * LIMIT * (await paused!)) / 1000 + 10);
   });
 
   test.each(['SIGSTOP', 'SIGKILL'] as const)('%s to Valkey fails no request', async (signal) => {
