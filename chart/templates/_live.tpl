@@ -14,14 +14,14 @@ The only templates that read the cluster. They keep an upgrade from changes that
 
 {{/*
 Whether the release has yet to create the namespace of one of its Roles, so that no hook can be there: (root, role). It asks for the Role,
-which Helm reads in any case, and not for the Namespace. Without a cluster, all those of `extraManifests` are missing.
+which Helm reads in any case, and not for the Namespace. Without a cluster no render is an upgrade, and nothing is missing.
 */}}
 {{- define "haptic.lacksNamespace" }}
   {{- $role := index . 1 }}
   {{- $ := index . 0 }}
   {{- range $.Values.extraManifests }}
     {{- if and $role.namespace (eq .kind "Namespace") (eq (dig "metadata" "name" "" .) $role.namespace) (ne $role.namespace $.Release.Namespace) }}
-      {{- if not (and $.Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "Role" $role.namespace (print $role.name "-controller"))) }}true{{ end }}
+      {{- if and $.Release.IsUpgrade (not (lookup "rbac.authorization.k8s.io/v1" "Role" $role.namespace (print $role.name "-controller"))) }}true{{ end }}
     {{- end }}
   {{- end }}
 {{- end }}

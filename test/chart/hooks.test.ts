@@ -35,12 +35,13 @@ test('definitions come before the check, and each Job after what it needs', asyn
   expect(JSON.stringify(hooks).length, 'values, and no rendered library').toBeLessThan(20_000);
 });
 
-test('without a cluster, no hook is in a namespace that the release creates', async () => {
+test.for([
+  ['an upgrade has no hook in a namespace that it creates', ['--is-upgrade'], ['ingress', 'old']],
+  ['a render for Argo CD has hooks in all watched namespaces', [], ['ingress', 'old', 'new']],
+] as const)('%s', async ([, args, namespaces]) => {
   const extraManifests = [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'new' } }];
-  const { hooks } = await render({ values: { watchNamespaces: ['old', 'new'], extraManifests } });
-  expect(new Set(hooks.flatMap(({ metadata }) => metadata.namespace ?? []))).toEqual(
-    new Set(['ingress', 'old']),
-  );
+  const { hooks } = await render({ args, values: { watchNamespaces: ['old', 'new'], extraManifests } });
+  expect(new Set(hooks.flatMap(({ metadata }) => metadata.namespace ?? []))).toEqual(new Set(namespaces));
 });
 
 test('values switch the hooks off, and the rights of the preparation with it', async () => {

@@ -75,13 +75,14 @@ beforeAll(async () => {
   judged.tap('own', (_plan, _verdict, { caller }) => void (caller !== 'reconcile' && validated.push(caller)));
 }, 120_000);
 
-function deletions(review?: DeletionReview['review']): Deletions {
+function deletions(review?: DeletionReview['review'], meanwhile = (): void => {}): Deletions {
   const { controller, log } = running;
   const shipped = controller.host.use(DELETION_REVIEW);
   return new Deletions({
     controller,
     log,
     deadlineMs: 240_000,
+    clock: { sleep: async () => meanwhile() },
     review: () => ({ ...shipped, ...(review && { review }) }),
   });
 }
@@ -94,9 +95,15 @@ async function answer(
   const [version = '', group = ''] = oldObject.apiVersion.split('/').toReversed();
   const { name, namespace } = oldObject.metadata;
   const resource = { group, version, resource: pluralOf(oldObject.kind) };
-  const request = { uid: 'u', operation: 'DELETE', resource, name, namespace, oldObject } as Parameters<
-    Deletions['answer']
-  >[0];
+  const request = {
+    uid: 'u',
+    operation: 'DELETE',
+    dryRun: true,
+    resource,
+    name,
+    namespace,
+    oldObject,
+  } as Parameters<Deletions['answer']>[0];
   const { allowed, message, warnings = [] } = await by.answer(request, signal);
   return allowed ? ['admitted', ...warnings].join(': ') : `denied: ${message}`;
 }
@@ -117,6 +124,11 @@ test.for<readonly [string, KubeObject, RegExp]>([
     DENIED,
   ],
   ['an Ingress of a Helm release', annotated(home, 'meta.helm.sh/release-name'), WARNED],
+  [
+    'an Ingress of Flux',
+    { ...home, metadata: { ...home.metadata, labels: { 'kustomize.toolkit.fluxcd.io/name': 'shop' } } },
+    WARNED,
+  ],
   ['a hook of Helm', annotated(home, 'helm.sh/hook'), WARNED],
   ['an Ingress under a promise without denyDeletions', ofBlog, WARNED],
   ['an Ingress under an overridden promise', ofFree, WARNED],
@@ -167,6 +179,25 @@ test('each of many deletions at once gets its own answer', { timeout: 120_000 },
   const all = Array.from({ length: MOST_OPEN }, (_, index) => (index % 2 === 0 ? home : unused));
   const answers = await Promise.all(all.map((one) => answer(one, by)));
   answers.forEach((text, index) => expect(text).toMatch(index % 2 === 0 ? DENIED : SILENT));
+});
+
+test('a denial does not rest on a promise whose deletion arrives late', { timeout: 120_000 }, async () => {
+  const going = { ...kept, metadata: { ...kept.metadata, deletionTimestamp: '2030-01-01T00:00:00Z' } };
+  expect(
+    await answer(
+      home,
+      deletions(undefined, () => running.put(going)),
+    ),
+  ).toMatch(WARNED);
+  running.put(kept);
+  const stop = new AbortController();
+  expect(
+    await answer(
+      home,
+      deletions(undefined, () => stop.abort()),
+      stop.signal,
+    ),
+  ).toMatch(DENIED);
 });
 
 test('a deletion sees the changes before it', { timeout: 120_000 }, async () => {

@@ -186,13 +186,11 @@ onNodes('what a change will break, in an installation by Helm', (cluster) => {
       'httproute/gate': /denied.* to gate\.test .* would get 404/,
       'haproxyroutepolicy/gate': /denied.* to gate\.test .* would no longer/,
       'listenerset/set': /denied.* to set\.test .* would get 404/,
-      'referencegrant/blog': /denied.* to a host of other namespaces/,
+      'referencegrant/blog': /^Warning: .* to a host of other namespaces/,
       'gateway/main': /denied.* to gate\.test .* would/,
     };
     for (const [what, effect] of Object.entries(effects)) {
-      const answer = await said(['delete', '--dry-run=server', what]);
-      console.log(answer);
-      expect.soft(answer).toMatch(effect);
+      expect.soft(await said(['delete', '--dry-run=server', what])).toMatch(effect);
     }
   });
 

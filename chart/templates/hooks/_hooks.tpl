@@ -26,7 +26,7 @@ annotations:
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
-{{/* The same for the rights to read what the controllers watch. A first installation has no use for them, and they must not stay: (root). */}}
+{{/* The same for the rights to read what the controllers watch. A first installation has no use for them. `hook-failed` is for Argo CD: (root). */}}
 {{- define "haptic.readerHook" -}}
   {{- $own := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
   {{- merge (dict "annotations" $own) (include "haptic.hook" (list . 0) | fromYaml) | toYaml }}

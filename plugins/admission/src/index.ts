@@ -71,6 +71,7 @@ export default definePlugin({
       controller,
       review: () => context.tryUse(DELETION_REVIEW),
       deadlineMs: deletionDeadline(deadline),
+      clock,
       log,
     });
     const server = createServer({
@@ -114,7 +115,6 @@ function registerWebhook(
     leads: () => (context.tryUse(TERM)?.current() ?? ALWAYS_LEADER).leader,
     own: {
       namespace,
-      name,
       names: ['ca', 'agent-tls', 'controller-tls', 'https', 'state'].map((use) => `${name}-${use}`),
     },
     deadlineMs,

@@ -1,4 +1,5 @@
 import type {
+  Clock,
   ControllerAccess,
   DeletionReview,
   KubeObject,
@@ -13,6 +14,7 @@ export interface DeletionsOptions {
   readonly controller: Pick<ControllerAccess, 'served'>;
   readonly review: () => DeletionReview | undefined;
   readonly deadlineMs: number;
+  readonly clock: Pick<Clock, 'sleep'>;
   readonly log: Log;
 }
 
@@ -20,6 +22,9 @@ const ALLOWED: ReviewAnswer = Object.freeze({ allowed: true });
 
 /** More are admitted at once, so that deletions leave the server's room to other changes. */
 export const MOST_OPEN = 64;
+
+/** Time for the watches to deliver what the client has done just before, such as the deletion of a promise. */
+const CATCH_UP_MS = 300;
 
 /** Answers requests about deletions. No validator is asked, and a deletion without a review is admitted. */
 export class Deletions {
@@ -30,7 +35,16 @@ export class Deletions {
     this.#options = options;
   }
 
+  /** A denial is confirmed by a second review, if there is time. */
   async answer(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
+    const first = await this.#review(request, signal);
+    if (first.allowed) return first;
+    await this.#options.clock.sleep(CATCH_UP_MS, signal).catch(() => undefined);
+    const second = await this.#review(request, signal);
+    return signal.aborted ? first : second;
+  }
+
+  async #review(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
     const { controller, deadlineMs, log } = this.#options;
     const [served, review] = [controller.served(), this.#options.review()];
     if (served === undefined || review === undefined || request.operation !== 'DELETE') return ALLOWED;

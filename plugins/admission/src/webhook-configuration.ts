@@ -22,8 +22,6 @@ export interface WebhookTarget {
   readonly deletions?: {
     readonly watches: readonly string[];
     readonly clientConfig: WebhookTarget['clientConfig'];
-    /** The installation's Services are not sent. Their names begin with `name`. */
-    readonly installation: { readonly namespace: string; readonly name: string };
   };
 }
 
@@ -117,7 +115,7 @@ export function webhookConfiguration(
 }
 
 function deletionWebhooks(
-  { deletions, ingressClasses, deadlineMs = 9_000 }: WebhookTarget,
+  { deletions, ingressClasses, own, deadlineMs = 9_000 }: WebhookTarget,
   watches: Readonly<Record<string, WatchContent>>,
 ) {
   if (deletions === undefined) return [];
@@ -136,7 +134,7 @@ function deletionWebhooks(
       ...selectors(watch),
       matchConditions: [
         CHOSEN_DELETION,
-        ...(watch.resources === 'services' ? [notOwnService(deletions.installation)] : []),
+        ...(own !== undefined && watch.resources === 'services' ? [notOwnService(own)] : []),
         ...(expression === undefined ? [] : [{ name: 'selected-fields', expression }]),
         ...(watch.resources === 'ingresses' ? [ownClasses(ingressClasses, true)] : []),
       ],
@@ -144,9 +142,9 @@ function deletionWebhooks(
   });
 }
 
-/** An uninstall deletes them while it deletes the controllers. */
-function notOwnService({ namespace, name }: { readonly namespace: string; readonly name: string }): object {
-  const expression = `request.namespace != ${celText(namespace)} || !(oldObject.metadata.name + '-').startsWith(${celText(`${name}-`)})`;
+/** An uninstall deletes the chart's Services while it deletes the controllers. */
+function notOwnService({ namespace }: NonNullable<WebhookTarget['own']>): object {
+  const expression = `request.namespace != ${celText(namespace)} || oldObject.metadata.?labels['app.kubernetes.io/name'].orValue('') != 'haptic'`;
   return { name: 'not-of-the-installation', expression };
 }
 

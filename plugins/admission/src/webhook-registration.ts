@@ -59,7 +59,7 @@ export interface WebhookRegistrationOptions {
   readonly credentials: () => Pick<Credentials, 'leaf'>;
   readonly leads: () => boolean;
   /** Objects of the installation itself, which are never sent to the webhook. */
-  readonly own: { readonly namespace: string; readonly name: string; readonly names: readonly string[] };
+  readonly own: { readonly namespace: string; readonly names: readonly string[] };
   readonly deadlineMs: number;
   readonly clock: Clock;
   readonly log: Log;
@@ -188,7 +188,6 @@ export class WebhookRegistration {
       deletions: {
         watches: deletions()?.watches(config) ?? [],
         clientConfig: { ...place.clientConfig(DELETIONS), caBundle },
-        installation: own,
       },
     };
     const made = webhookConfiguration(target, config.watchedResources);

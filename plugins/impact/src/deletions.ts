@@ -49,9 +49,12 @@ export function reviewedWatches({ watchedResources }: Pick<MergedConfig, 'watche
   return all.filter(([, watch]) => isValidated(watch) || isUnderRoutes(watch)).map(([name]) => name);
 }
 
-/** Helm goes on after a denied deletion, and leaves a release that is half removed. */
-export function mayBeKept({ metadata: { annotations = {} } }: KubeObject): boolean {
-  return !('meta.helm.sh/release-name' in annotations || 'helm.sh/hook' in annotations);
+/** Helm and Flux go on after a denied deletion, and forget the object. */
+const MARKS = ['meta.helm.sh/release-name', 'helm.sh/hook', 'kustomize.toolkit.fluxcd.io/name'];
+
+/** Whether the deletion of an object may be denied. The traffic of a guest must not keep its grant from being revoked. */
+export function mayBeKept({ kind, metadata: { annotations = {}, labels = {} } }: KubeObject): boolean {
+  return kind !== 'ReferenceGrant' && !MARKS.some((key) => key in annotations || key in labels);
 }
 
 /** Lets admission ask these reviews about deletions. */

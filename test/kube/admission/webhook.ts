@@ -76,9 +76,9 @@ export class WebhookPlace {
     const deletions = {
       watches: withDeletions ? Object.keys(watches) : [],
       clientConfig: { ...clientConfig, url: `${clientConfig.url}/deletion` },
-      installation: { namespace: Object.values(watches)[0]?.namespaces[0] ?? '', name: 'haptic' },
     };
-    const target = { name, clientConfig, ingressClasses: ['haptic'], deletions, deadlineMs };
+    const own = { namespace: Object.values(watches)[0]?.namespaces[0] ?? '', names: ['haptic-ca'] };
+    const target = { own, name, clientConfig, ingressClasses: ['haptic'], deletions, deadlineMs };
     const configuration = { ...webhookConfiguration(target, watches), metadata: { name } };
     await createObject(api, configurations, configuration);
     const remove = (): Promise<unknown> => deleteObject(api, { resource: configurations, name });

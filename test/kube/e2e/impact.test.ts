@@ -13,10 +13,14 @@ import { configObject, libraryObjects } from '../../support/config-objects.ts';
 import { Installation } from '../../support/installation.ts';
 import { ingress, ingressClass, service, slice } from '../../support/objects.ts';
 import { validatedWatch, WebhookPlace } from '../admission/webhook.ts';
+import { controllerRules } from '../rbac/controller-rules.ts';
 import { startOrigins, whyNoOrigins } from './origins.ts';
 
 const noOrigins = await whyNoOrigins();
 const WAIT = { deadlineMs: 120_000 };
+const LIBRARIES = 'base features features-access features-backends features-http ingress annotations'.split(
+  ' ',
+);
 const ACCEPT = 'impact.haproxy-haptic.org/accept';
 /** 25 requests, which HAProxy samples all. */
 const TRAFFIC = [
@@ -60,14 +64,15 @@ forEachCluster(
         const namespaces = [own.name, foreign.name];
         const { addresses, port } = await startOrigins(1);
         await shop.install();
-        const watches = libraryObjects(own.name).flatMap(({ spec }) =>
+        const libraries = libraryObjects(own.name, 'its own', LIBRARIES);
+        const watches = libraries.flatMap(({ spec }) =>
           Object.entries((spec as { watchedResources?: object }).watchedResources ?? {}),
         );
         const watchedResources = Object.fromEntries(
           watches.map(([name, watch]) => [name, { ...(watch as object), namespaces }]),
         );
         const settings = { listeners: { i80: { bind: `127.0.0.1:${shop.port}` } } };
-        await shop.apply(configObject(own.name, libraryObjects(own.name), { settings, watchedResources }));
+        await shop.apply(...libraries, configObject(own.name, libraries, { settings, watchedResources }));
         const site = (paths: readonly string[], annotations = {}) =>
           ingress('shop', { paths: Object.fromEntries(paths.map((path) => [path, 'web'])), annotations });
         await shop.apply(
@@ -88,7 +93,8 @@ forEachCluster(
             options: { host: '127.0.0.1', port: webhook.port, tls: webhook.tls, deadline: '29s' },
           },
         ];
-        const controller = await shop.startController([pod], { haproxy, plugins });
+        const kubeconfig = await shop.controllerKubeconfig(controllerRules(LIBRARIES));
+        const controller = await shop.startController([pod], { haproxy, plugins, kubeconfig });
         await shop.untilAnswers(pod, 'first.test', 404, controller);
         await webhook.register(
           cluster(),
@@ -155,6 +161,18 @@ forEachCluster(
         expect(await deleted(site([]))).toMatch(new RegExp(`^Warning: ${all(404)}$`));
         await shop.kubectlRun(['annotate', 'service/web', 'meta.helm.sh/release-name=shop']);
         expect(await deleted(service('web'))).toMatch(new RegExp(`^Warning: ${all(503)}$`));
+
+        const annotations = { 'haproxy-haptic.org/allow-list': '127.0.0.1' };
+        const guarded = ingress('rare', {
+          host: 'shop.test',
+          paths: { '/rare': 'web' },
+          pathType: 'Exact',
+          annotations,
+        });
+        await shop.apply(guarded);
+        const exposure = /denied the request: impact: 4 % .* would no longer .*; requests would lose a guard/;
+        await expect.poll(() => deleted(guarded), { timeout: WAIT.deadlineMs }).toMatch(exposure);
+        await shop.kubectlRun(['delete', 'ingress/rare', '--force']);
 
         const takeover = await dryRun(
           blog,

@@ -5,7 +5,7 @@ import type { Served } from '@haptic/inspect/why';
 import { compare, compareProposal, type Comparison } from '../compare.ts';
 import { mayBeKept, type Change } from '../deletions.ts';
 import { readSample } from '../sample/agents.ts';
-import { predict, type Impact } from './predict.ts';
+import { predict, type HostImpact, type Impact } from './predict.ts';
 import { statementsOf } from './statements.ts';
 
 /** Its value is a reason. It counts for the change that adds or alters it, so a forgotten one lets no later change pass. */
@@ -58,12 +58,24 @@ export async function reviewProposal(
     texts.push(`and ${statements.length - MOST_WARNINGS} more; \`haptic diff\` lists all`);
   if (!impact.isWhole && impact.hosts.length > 0)
     texts.push('only a part of the sampled requests could be checked');
-  const wayOut = exceeds(impact, denyAbovePercent) && missingAcceptance(change, comparison.before.input.view);
+  const objection = objectionTo(change, impact, denyAbovePercent);
+  const wayOut = objection && missingAcceptance(change, comparison.before.input.view);
   if (wayOut) {
-    const advice = `more than ${denyAbovePercent} % of a host's requests would be harmed. ${wayOut}`;
+    const advice = `${objection}. ${wayOut}`;
     return findings.add({ judge: context.name, severity: 'error', message: [...texts, advice].join('; ') });
   }
   for (const message of texts) findings.add({ judge: context.name, severity: 'warning', message });
+}
+
+function objectionTo({ deletion }: Change, impact: Impact, percent: number): string | undefined {
+  if (exceeds(impact, percent)) return `more than ${percent} % of a host's requests would be harmed`;
+  // A client that deletes several objects goes on after a denial. A route that is kept must keep its guards, however small their share.
+  const isExposed = ({ sampled, effects }: HostImpact): boolean =>
+    sampled >= LEAST_SAMPLED.ofHost &&
+    effects.some(({ result, tone }) => result.kind === 'unguarded' && tone === 'harm');
+  return deletion && percent < 100 && impact.hosts.some(isExposed)
+    ? 'requests would lose a guard'
+    : undefined;
 }
 
 function exceeds({ hosts }: Impact, percent: number): boolean {

@@ -85,7 +85,8 @@ function isBinding(
   if (result.state === 'Undecided' || isOverridden(before.input.config, promised.object)) return false;
   if ('delete' in proposal) {
     const { denyDeletions = false } = promised.object['spec'] as { readonly denyDeletions?: boolean };
-    return denyDeletions && promised.namespace === namespace && !!deletion && mayBeKept(deletion.object);
+    const isKept = denyDeletions && !('deletionTimestamp' in promised.object.metadata);
+    return isKept && promised.namespace === namespace && !!deletion && mayBeKept(deletion.object);
   }
   const { object, watch } = proposal;
   const former = before.input.view.watch(watch).get(namespace, object.metadata.name);
