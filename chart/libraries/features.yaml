@@ -101,9 +101,13 @@ templateSnippets:
           acl light-taken req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-(?!proto)|scheme|real-ip|request-id
           acl light acl(light-proxied,light-whole,light-empty,!light-secure,light-scheme,!light-taken)
           acl light acl(light-edits,light-whole,light-empty,!light-secure,light-name,light-served,light-fits)
+          {# The step is last, since it changes a request that passes. #}
+          acl light-stepped var(txn.fast) -m end |_stepped
+          acl light-step lua.fast-step,set-var(txn.fast_step) -m int 1
+          acl light acl(light-stepped,light-whole,light-empty,!light-secure,light-name,light-served,light-fits,light-step)
           http-request unset-var(txn.fast) if { var(txn.r),map_str({{ path("map", "fast-features") }}),set-var(txn.fast) -m found } !light
           {% include "features-fast-lines" with {rules: routing.fastRules.light} %}
-          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found } { var(txn.r),field(2,|),set-var(txn.rid) -m found } light-edits
+          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found } { var(txn.r),field(2,|),set-var(txn.rid) -m found } { var(txn.fast) -m end |_light |_stepped }
           {# Only proxied requests still have the variable. #}
           acl light-left var(txn.fast) -m found
           http-request add-header X-Real-IP %[src] if light-left
@@ -133,8 +137,10 @@ templateSnippets:
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
-          {# The last check, since it changes a request that passes. #}
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ lua.fast-step -m int 1 }
+          {# The last check, since it changes a request that passes. It may have failed at the exit of light routes. #}
+          acl fast-step-failed var(txn.fast_step) -m found
+          acl fast-step lua.fast-step -m int 1
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast-step-failed,fast-step) }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}

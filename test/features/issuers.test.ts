@@ -128,7 +128,7 @@ forEachVersion(({ binary, minor }) => {
     const share = (data: object) => write('secrets', [{ ...secret('keys', {}), data }]);
     await share({ secret: recent.base64, 'previous-secret': old.base64 });
     for (const token of [ofOld, ofRecent]) await status('secret', token).toBe(200);
-    await share({ secret: recent.base64 });
+    await share({ secret: recent.base64, 'previous-secret': '' });
     await status('secret', ofOld).toBe(401);
     await status('secret', ofRecent).toBe(200);
     await share({ secret: recent.base64, 'pubkey.pem': btoa(third.pem) });

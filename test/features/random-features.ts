@@ -94,7 +94,7 @@ const [valid, ...others] = await Promise.all(
   ),
 );
 const trusted = rarely(
-  one('X-User', 'X-A'),
+  one('X-User', 'X-A', 'X-Token'),
   one('X-Real-IP', 'X-Request-ID', 'Cookie', 'Authorization', 'X-API-Key'),
 );
 const claimRules = partial({

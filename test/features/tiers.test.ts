@@ -178,6 +178,15 @@ forEachVersion((haproxy) => {
     },
   );
 
+  test.runIf(isNewest)('and so does that exit after a step', async () => {
+    const { apiKey, jwt, oidc } = fastFeatures;
+    const steps = fc.oneof(fc.record({ apiKey }), fc.record({ jwt }), fc.record({ oidc }));
+    const features = fc.tuple(lightFeatures, steps).map(([light, step]) => ({ ...light, ...step }) as Features);
+    const routes = randomRoutes(ROUTES / 2, seed, features);
+    const answers = await compare(routes, {}, fc.sample(lightQuestion, { seed, numRuns: ASKS * routes.length }));
+    expect(answers.filter(isLight).length).toBeGreaterThan(4);
+  });
+
   test('common features need no Lua, and hold without their entry in the map', async () => {
     const site = await start(haproxy, [route('usual', usual), route('edits', headerEdits)]);
     const outcomes = async (): Promise<unknown[]> => {
@@ -217,6 +226,7 @@ forEachVersion((haproxy) => {
       const forged = { 'x-user': 'root', x_user: 'root' };
       for (const answer of [
         await site.ask(name, { headers }),
+        await site.ask(name, { headers, method: 'POST', body: 'not light' }),
         await site.ask(name, { headers: { ...headers, ...forged } }),
       ]) {
         expect([answer.seen?.headers['x-user'], isFast(answer), answer.headers['x-entries']], name).toEqual([
@@ -229,6 +239,26 @@ forEachVersion((haproxy) => {
       expect((await site.ask(name, { headers: forged })).status).toBe(401);
     }
     expect(site.haproxy.output()).not.toMatch(/Lua/);
+  });
+
+  test.runIf(isNewest)("a plugin's check sees the claim, and long searches are left to Lua", async () => {
+    const secret = sharedKey('HS256');
+    const jwt = { sharedSecrets: [secret.base64], forwardClaims: [{ claim: 'sub', header: 'X-Token' }] };
+    const apiKey = { keys: [{ sha256: hash('sha256', 'own') }], query: 'key' };
+    const site = await start(haproxy, [route('both', { jwt, token: 'right' } as Features), route('key', { apiKey })]);
+    const as = async (sub: string, sent: string) => {
+      const { headers } = bearer(await signed(secret, { sub }));
+      return (await site.ask('both', { headers: { ...headers, 'x-token': sent } })).status;
+    };
+    expect([await as('wrong', 'right'), await as('right', 'wrong')]).toEqual([401, 200]);
+    const many = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`odd_${index}`, '1']));
+    const questions = [{ path: '/?key=own' }, { path: `/?key=own${'&'.repeat(5000)}` }, { path: '/?key=own', headers: many }];
+    const answers = await Promise.all(questions.map((asked) => site.ask('key', asked)));
+    expect(answers.map((answer) => [answer.status, isLight(answer), isFast(answer)])).toEqual([
+      [200, true, true],
+      [200, false, false],
+      [200, false, false],
+    ]);
   });
 
   test.runIf(isNewest)("a prefix rewrite keeps an operator's change of the path", async () => {

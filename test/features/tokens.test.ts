@@ -1,4 +1,4 @@
-import { createHmac, generateKeyPairSync, hash, sign } from 'node:crypto';
+import { createHmac, createPublicKey, generateKeyPairSync, hash, sign } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Features } from '@haptic/routing';
 import { beforeAll, expect, test } from 'vitest';
@@ -74,6 +74,7 @@ const GOOD: Readonly<Record<string, string>> = {
   'a clock that is a little ahead': await token({ nbf: seconds(20) }),
   'blanks and escapes': raw(' { "alg" : "ES256" } ', JSON.stringify(usual, null, 1).replaceAll('/', '\\/')),
   'the largest expiry': raw(ES, JSON.stringify(usual).replace(/"exp":\d+/, '"exp":9223372036854775807')),
+  'an expiry beyond 64 bits': raw(ES, JSON.stringify(usual).replace(/"exp":\d+/, '"exp":18446744073709551615')),
   'the earliest start': raw(ES, claimsAnd('"nbf":-9223372036854775807')),
   'all kinds of text': await token({ name: 'Zoë 😀 [a]{b},:#! \\ " \u007f', '': '', 'a"b': [[], {}, ''] }),
   '10 KB': await token({ groups: Array.from({ length: 700 }, (_, index) => `group-${index}`) }),
@@ -163,7 +164,10 @@ const sharing = { issuer: iss, audiences: ['shop'], sharedSecrets: [present.base
 const ofSecret = async (key: typeof present, header = {}, claims = {}) =>
   bearer(await signed(key, { ...usual, ...claims }, header));
 const hs256 = await signed(previous, usual);
-const secretText = (text: string) => [Buffer.from(text).toString('base64')];
+const secretText = (text: string | Buffer) => [Buffer.from(text).toString('base64')];
+
+const der = (type: 'spki' | 'pkcs1') => createPublicKey(rsa.pem).export({ type, format: 'der' });
+const KEYS_AS_SECRETS = [rsa.pem, btoa(rsa.pem), jwks(p256), der('spki'), der('pkcs1'), `${der('spki').toString('base64')}\n`];
 
 const as = async (claims: object, headers = {}) => ({
   headers: { ...bearer(await token(claims)).headers, ...headers },
@@ -250,7 +254,11 @@ const rows: Rows = {
   },
   ...invalid('short-secret', { jwt: { sharedSecrets: secretText('a'.repeat(31)) } }, '32 to 1024 bytes'),
   ...invalid('short-for-hs512', { jwt: { ...sharing, algorithms: ['HS512'] } }, '64 to 1024 bytes for HS512'),
-  ...invalid('key-as-secret', { jwt: { sharedSecrets: secretText(rsa.pem) } }, 'but found a key'),
+  ...Object.fromEntries(
+    KEYS_AS_SECRETS.flatMap((key, index) =>
+      Object.entries(invalid(`key-as-secret-${index}`, { jwt: { sharedSecrets: secretText(key) } }, 'but found a key')),
+    ),
+  ),
   ...invalid('secret-for-rsa', { jwt: { ...sharing, algorithms: ['RS256'] } }, 'for a shared secret'),
   ...invalid('key-for-hs256', { jwt: { keys, algorithms: ['HS256'] } }, 'only the key "secret"'),
   ...invalid('key-and-secret', { jwt: { ...sharing, keys } }, 'not both'),

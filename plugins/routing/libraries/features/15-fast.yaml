@@ -20,8 +20,10 @@ templateSnippets:
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
-          {# The last check, since it changes a request that passes. #}
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ lua.fast-step -m int 1 }
+          {# The last check, since it changes a request that passes. It may have failed at the exit of light routes. #}
+          acl fast-step-failed var(txn.fast_step) -m found
+          acl fast-step lua.fast-step -m int 1
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast-step-failed,fast-step) }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}

@@ -11,13 +11,13 @@ F.NOT_FAST = F.refusal(503)
 
 -- The fast tier cannot pause for other requests, so it reads no more bytes of a new credential, and searches no more for claims.
 F.MOST_READ_FAST = 4096
-local MOST_SEARCHED = 16384
+local MOST_SEARCHED, MOST_NAME_BYTES = 16384, 1024
 
 -- Whether the signature, in base64url, is that of the text with this key, which is in base64.
 function F.has_hmac(txn, text, algorithm, key, signature)
   local convert = txn.c
   txn:set_var("txn.hmac_key", key)
-  local right = convert:ub64enc(convert:hmac(text, algorithm, "txn.hmac_key"))
+  local right = convert:ub64enc((assert(convert:hmac(text, algorithm, "txn.hmac_key"))))
   txn:unset_var("txn.hmac_key")
   -- The time of a comparison of digests tells nothing about the right signature.
   return assert(convert:digest(right, "sha256")) == convert:digest(signature, "sha256")
@@ -110,9 +110,12 @@ local function remove_lookalikes(http, names, identity)
   end
 end
 
--- The fast tier has to know before the first change that all of them fit.
+-- The fast tier has to know before the first change that all of them fit, and that the names are few.
 function F.lacks_room(r, identity)
-  return r.is_fast and identity[1] and r.txn.f:internal_htx_free() <= ROOM_OF_FAST_RULES + identity.bytes and F.NOT_FAST
+  if not r.is_fast or not identity[1] then return nil end
+  local fetch = r.txn.f
+  r.names = fetch:req_hdr_names()
+  return (#r.names > MOST_NAME_BYTES or fetch:internal_htx_free() <= ROOM_OF_FAST_RULES + identity.bytes) and F.NOT_FAST
 end
 
 -- Replaces the client's headers by claims, at once, so that all later steps see the true values. Returns an answer if they do not fit.
@@ -123,7 +126,7 @@ function F.admit(r, identity)
     r.claims, r.headers = identity.claims, nil
   end
   if not identity[1] then return nil end
-  local names = fetch:req_hdr_names()
+  local names = is_fast and r.names or fetch:req_hdr_names()
   if not PLAIN_NAMES:exec(names) then remove_lookalikes(http, names, identity) end
   for index = 1, #identity, 2 do
     local name, value = identity[index], identity[index + 1]

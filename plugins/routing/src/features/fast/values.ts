@@ -1,6 +1,7 @@
 import type { CompiledFeatures } from '../compile.ts';
 import type { FeatureDefinition } from '../definition.ts';
 import type { RouteFields } from '../route-value.ts';
+import { shippedFeatures } from '../shipped/index.ts';
 import type { FastRules } from './contract.ts';
 import { lightMark } from './light.ts';
 import { checkGroups } from './rule-text.ts';
@@ -37,20 +38,23 @@ export function valuesText(
     if (hidden && secrets.length > 0 && !rules?.hasStep) return undefined;
     const pairs = rules && pairsOf(rules, value, fields);
     if (!rules || !pairs) return undefined;
-    if (rules.hasStep) {
-      // No check may follow a step's changes. And a step between the reading and the filling of a bucket would let threads overrun it.
-      if (marks.has(STEP_MARK) || needs.includes('limited')) return undefined;
-      marks.add(STEP_MARK);
-    }
     if (pairs.length === 0 && !rules.hasStep) continue;
     parts.set(name, `${name}=${pairs.map((pair) => pair.join('=')).join('^')}`);
     for (const [mark, group] of checkGroups(usable))
       if (pairs.some(([key]) => group.includes(`${name}.${key}`))) marks.add(mark);
     if (rules.responses) marks.add('_responses');
   }
+  const own = usable.filter(({ name }) => parts.has(name));
+  const [step, second] = own.filter(({ rules }) => rules!.hasStep);
+  if (step) {
+    // No check can follow a step's changes, and the rules of a plugin may depend on them. A step between the reading and the filling of a
+    // bucket would let threads overrun it.
+    if (second || needs.includes('limited') || own.some((one) => !shippedFeatures.includes(one))) return undefined;
+    marks.add(STEP_MARK);
+  }
   // Each rule reads the entry up to its own part, so the long ones come last.
   const sorted = [...marks, ...parts.values()].sort((a, b) => a.length - b.length);
-  const text = [...sorted, ...lightMark([...parts.keys()])].join('|');
+  const text = [...sorted, ...lightMark([...parts.keys()], step?.name)].join('|');
   return text.length > LONGEST ? undefined : text;
 }
 

@@ -21,6 +21,7 @@ local function key_of(r, check)
 end
 
 function F.check_api_key(r, check)
+  if check.query and r.is_fast and #r.query > F.MOST_READ_FAST then return F.NOT_FAST end
   local key, convert = key_of(r, check) or "", r.txn.c
   -- The time of a search for a digest tells nothing about the keys.
   local digest = key ~= "" and convert:hex(convert:digest(key, "sha256"))

@@ -95,8 +95,8 @@ export const jwtFeature = defineFeature({
     read(data, secret, bytes) {
       const keys = data.get('jwks.json') ?? data.get('pubkey.pem');
       if (keys !== undefined) return keysProblem(keys) ?? { keys };
-      if (!data.has('secret')) return 'it has none of the keys "jwks.json", "pubkey.pem" and "secret"';
-      const secrets = SECRET_KEYS.flatMap((key) => bytes.get(key)?.toString('base64') ?? []);
+      if (!data.get('secret')) return 'it has none of the keys "jwks.json", "pubkey.pem" and "secret"';
+      const secrets = SECRET_KEYS.flatMap((key) => bytes.get(key)?.toString('base64') || []);
       return secretsProblem(secrets) ?? { sharedSecrets: secrets, secret };
     },
   },

@@ -1,3 +1,4 @@
+import { createPublicKey, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 
 /** RFC 7518, 3.2: a secret has at least as many bytes as the algorithm's digest. */
@@ -16,6 +17,26 @@ export function algorithmsOfSecret(base64: string): readonly string[] {
   return OF_SECRETS.filter((algorithm) => bytes >= LEAST_BYTES[algorithm]);
 }
 
+const READERS_OF_DER: readonly ((key: Buffer) => unknown)[] = [
+  (key) => createPublicKey({ key, format: 'der', type: 'spki' }),
+  (key) => createPublicKey({ key, format: 'der', type: 'pkcs1' }),
+  (key) => new X509Certificate(key),
+];
+
+/** As PEM, JWK or DER, also in base64, as some issuers show theirs. Anybody who has a public key could sign with it. */
+function isKey(bytes: Buffer): boolean {
+  const isRead = (form: Buffer) => (read: (key: Buffer) => unknown) => {
+    try {
+      return Boolean(read(form));
+    } catch {
+      return false;
+    }
+  };
+  return [bytes, Buffer.from(bytes.toString('latin1'), 'base64')].some(
+    (form) => /-----BEGIN |"kty"\s*:/.test(form.toString('latin1')) || READERS_OF_DER.some(isRead(form)),
+  );
+}
+
 /** Why these secrets cannot be used with these algorithms. It never quotes them. */
 export function secretsProblem(
   secrets: readonly string[],
@@ -23,13 +44,11 @@ export function secretsProblem(
 ): string | undefined {
   const shortest = OF_SECRETS.find((algorithm) => algorithms.includes(algorithm));
   if (shortest === undefined) return `expected one of ${OF_SECRETS.join(', ')} for a shared secret`;
-  for (const secret of secrets) {
-    const bytes = Buffer.from(secret, 'base64');
-    // Anybody who has the public key could sign with it.
-    if (/-----BEGIN |"kty"\s*:/.test(bytes.toString('latin1')))
-      return 'expected a shared secret, but found a key; public keys belong into "pubkey.pem" or "jwks.json"';
+  for (const [index, secret] of secrets.entries()) {
+    const [bytes, expected] = [Buffer.from(secret, 'base64'), `expected in "${SECRET_KEYS[index]}" a shared secret`];
+    if (isKey(bytes)) return `${expected}, but found a key; public keys belong into "pubkey.pem" or "jwks.json"`;
     if (bytes.length < LEAST_BYTES[shortest] || bytes.length > MOST_BYTES)
-      return `expected a shared secret of ${LEAST_BYTES[shortest]} to ${MOST_BYTES} bytes for ${shortest}`;
+      return `${expected} of ${LEAST_BYTES[shortest]} to ${MOST_BYTES} bytes for ${shortest}`;
   }
   return undefined;
 }

@@ -116,9 +116,18 @@ local function read(r, token, keys)
   return known and signed.put(ending, known, 800 + 5 * #token + #keys), why
 end
 
+-- json.lua keeps an integer beyond 64 bits as text.
+local function time_of(claim)
+  local number = type(claim) == "string" and claim:find("^%-?%d+$") and tonumber(claim)
+  return math.type(number) == "float" and number or claim
+end
+
 -- The leeway is added to the time, since the claims may be the largest integers.
 local function why_untimely(claims, leeway)
   local now, exp, nbf = os.time(), claims.exp, claims.nbf
+  if type(exp) == "string" or type(nbf) == "string" then
+    exp, nbf = time_of(exp), time_of(nbf)
+  end
   if type(exp) ~= "number" then return "no expiry" end
   if now - leeway >= exp then return "expired" end
   if nbf ~= nil and (type(nbf) ~= "number" or now + leeway < nbf) then return "not valid yet" end
