@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Log, Meter } from '@haptic/core/contract';
 import * as fc from 'fast-check';
@@ -11,6 +12,7 @@ import { Store, type StoreOptions } from '../../agent/src/limits/store.ts';
 import { onCleanup } from '../haproxy/cleanup.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { until } from '../haproxy/until.ts';
+import { listening } from './site.ts';
 import { PASSWORD, startValkey, type Valkey } from './valkey.ts';
 
 const HOUR = 3_600_000;
@@ -188,4 +190,26 @@ test.each([
   await valkey.kill('SIGCONT');
   await until(() => store.isUp);
   expect(warnings).toEqual(ends ? [expect.stringContaining('no answer within 2000 ms')] : []);
+});
+
+test('a store that stays slow is away, and the log says so', async () => {
+  let delay = 0;
+  const relay = createServer((client) => {
+    const server = connect(valkey.port, '127.0.0.1');
+    client.pipe(server).on('data', (bytes: Buffer) => setTimeout(() => client.write(bytes), delay));
+    for (const one of [client, server]) one.on('error', nothing).on('close', () => server.destroy());
+  });
+  const { store, warnings } = open({ url: `redis://127.0.0.1:${await listening(relay as never)}`, timeout: 200 });
+  await until(() => store.isUp);
+  [delay, warnings.length] = [400, 0];
+  expect(await store.take('slow', [bucket('a', 2)])).toBeUndefined();
+  await until(() => warnings.length > 0 || store.isUp);
+  expect([store.isUp, warnings]).toEqual([false, [expect.stringContaining('no answer within 200 ms')]]);
+});
+
+test('a refused request leaves no empty buckets in the pod', async () => {
+  const [store, table] = [await connected(), newTable()];
+  for (const path of 'abc')
+    await count({ group: 'refused', buckets: [bucket('all', 0), bucket(path, 5)] }, { table, store, meter });
+  expect(table.size).toBe(2);
 });

@@ -5,6 +5,7 @@ import { Redis } from 'iovalkey';
 import { parseList } from 'structured-headers';
 import { beforeAll, expect, test } from 'vitest';
 import { pidsOf } from '../e2e/haptic-process.ts';
+import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { until } from '../haproxy/until.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { backend } from '../support/gateway-objects.ts';
@@ -309,12 +310,14 @@ forEachVersion(({ binary }) => {
       );
       return left.toSorted().join('');
     };
+    const seen = new Set<string>();
     // Once the threads have their connections for lines, no question goes by HTTP.
     await until(async () => {
       const before = await questionsByHttp(pod);
-      expect(new Set(await Promise.all(Array.from({ length: 8 }, crowd)))).toEqual(new Set(['-------01234']));
+      for (const left of await Promise.all(Array.from({ length: 8 }, crowd))) seen.add(left);
       return (await questionsByHttp(pod)) === before;
     });
+    expect([...seen]).toEqual(['-------01234']);
   });
 
   test('without the store each pod counts for itself, until it is back', async () => {
@@ -330,18 +333,10 @@ forEachVersion(({ binary }) => {
     expect(await inTurn('shared', team('c'), [pod, second, pod, second])).toEqual([200, 200, 200, 429]);
   });
 
-  test('an agent of release 0.6 has no socket for lines, and counts all the same', async () => {
-    await rm(await socketOf(pod, 'plugin-own-counts.sock'));
-    const before = await pod.reloads();
-    await pod.setConfig(limitSettings({ url: valkey.url, ...store }, { timeouts: { client: '46s' } }));
-    await until(async () => (await pod.reloads()) > before, { deadlineMs: 60_000 });
-    expect(await inTurn('crowd', { path: '/old' }, Array(6).fill(pod))).toEqual([
-      200, 200, 200, 200, 200, 429,
-    ]);
-    expect(await questionsByHttp(pod)).toBe(6);
-  });
-
   test('counts survive a reload, and an enforced limit counts by the login of a route', async () => {
+    // The first worker waits up to ten seconds for a table, and hands none over meanwhile.
+    const uptime = async () => /Uptime_sec: (\d+)/.exec(await runtimeCommand(await socketOf(pod, 'worker.sock'), 'show info'))![1];
+    await until(async () => Number(await uptime()) > 10, { deadlineMs: 60_000 });
     expect([await status('kept-address'), await status('kept-key')]).toEqual([200, 200]);
     const before = await pod.reloads();
     await pod.setConfig(limitSettings({ url: valkey.url, ...store }, { timeouts: { client: '47s' } }));
@@ -371,7 +366,11 @@ forEachVersion(({ binary }) => {
 
   test('while the agent hangs, HAProxy counts by the same keys', async () => {
     const [agent] = await pidsOf(second, ' agent ');
-    await Promise.all(Array.from({ length: 20 }, () => status('alone', {}, second)));
+    await until(async () => {
+      const before = await questionsByHttp(second);
+      await Promise.all(Array.from({ length: 20 }, (_, at) => status('crowd', { path: `/${before}/${at}` }, second)));
+      return (await questionsByHttp(second)) === before;
+    });
     process.kill(agent!, 'SIGSTOP');
     try {
       // Clients that leave while their questions wait.
@@ -391,6 +390,31 @@ forEachVersion(({ binary }) => {
       await status('alone', { path: `/${performance.now()}` }, second);
       return (await second.scrape()).sum('haptic_limit_missed_checks_total') >= 2;
     });
+  });
+
+  test('a question after a pause counts once', async () => {
+    const before = await second.reloads();
+    const templateSnippets = { 'global-one-thread': { template: 'nbthread 1\n' } };
+    await second.setConfig({ templateSnippets });
+    await until(async () => (await second.reloads()) > before, { deadlineMs: 60_000 });
+    const left = [];
+    for (const pause of [0, 100, 560, 800, 1100, 100]) {
+      await new Promise((resolve) => setTimeout(resolve, pause));
+      left.push(items(await ask(second.port, 'crowd', { path: `/after-${left.length}` }), 'ratelimit'));
+    }
+    expect(left).toMatchObject(Array(6).fill({ '5-in-3600s': { r: 4 } }));
+    expect(await questionsByHttp(second)).toBeLessThan(6);
+  });
+
+  test('an agent of release 0.6 has no socket for lines, and counts all the same', async () => {
+    await rm(await socketOf(second, 'plugin-own-counts.sock'));
+    const before = await second.reloads();
+    await second.setConfig(limitSettings({ url: valkey.url, ...store }, { timeouts: { client: '46s' } }));
+    await until(async () => (await second.reloads()) > before, { deadlineMs: 60_000 });
+    expect(await inTurn('crowd', { path: '/old' }, Array(6).fill(second))).toEqual([
+      200, 200, 200, 200, 200, 429,
+    ]);
+    expect(await questionsByHttp(second)).toBe(6);
   });
 
   test('the last worker does not wait for a successor to take its table', async () => {

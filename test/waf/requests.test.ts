@@ -212,6 +212,12 @@ forEachVersion((haproxy) => {
     expect([answer.status, answer.seen?.body]).toEqual([status, status === 200 ? body : undefined]);
   });
 
+  test.each(['deny', 'none'])('%s: the pod gets Expect if no body was awaited', async (name) => {
+    const headers = { expect: '100-continue', 'content-length': '0' };
+    const answer = await site.ask(name, { method: 'PUT', headers });
+    expect([answer.status, answer.seen?.headers.expect]).toEqual([200, '100-continue']);
+  });
+
   test('a request that the cache could answer is inspected', async () => {
     const got = [];
     for (const agent of ['test', 'sqlmap', 'test']) {

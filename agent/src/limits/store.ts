@@ -93,12 +93,18 @@ export class Store {
     this.#options.meter.gauge(STORE_UP, 0);
     try {
       await within(OVERDUE_MS, answer);
+      // A store that stays slow is away.
+      if (answer === this.#overdue) await this.#probe(client);
     } catch (error) {
       if (client === this.#client) this.#fail(client, error);
     }
     if (client !== this.#client || answer !== this.#overdue) return;
     this.#overdue = undefined;
     this.#options.meter.gauge(STORE_UP, 1);
+  }
+
+  #probe(client: Client): Promise<Levels> {
+    return within(this.#options.timeout, this.#count(client, 'probe', [PROBE]));
   }
 
   async #watch(): Promise<void> {
@@ -120,7 +126,7 @@ export class Store {
       client.on('error', (error) => (cause ??= error));
       client.defineCommand('count', { numberOfKeys: 1, lua: COUNT_SCRIPT });
       await within(CONNECT_MS, client.connect());
-      await within(this.#options.timeout, this.#count(client, 'probe', [PROBE]));
+      await this.#probe(client);
       if (cause !== undefined) return this.#fail(client, cause);
       if (this.#closing.signal.aborted) return client.disconnect();
       [this.#client, this.#lastFailure] = [client, undefined];

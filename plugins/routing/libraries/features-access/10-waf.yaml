@@ -15,8 +15,8 @@ templateSnippets:
           acl waf-cut var(txn.waf_cut) -m found
           acl waf-blocks var(txn.waf.action) -m str deny drop redirect
           http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} if waf-denies !waf-mode-none or inspected !grpc-stream !waf-mode-none
-          {# A wait answers "Expect: 100-continue" and removes it. The Core Rule Set refuses that header, which curl sends with large uploads. #}
-          http-request wait-for-body time {{ settings.timeouts.client | haproxyTime }} at-least 1 if inspected { req.fhdr(expect) -m str -i 100-continue }
+          {# The Core Rule Set refuses this header, which curl and clients of S3 send with uploads. A wait has answered and removed it. #}
+          http-request del-header expect if { req.fhdr(expect),set-var(txn.waf_expects) -m str -i 100-continue } inspected
           http-request set-var(txn.waf_application,ifnotset) str({{ settings.features.waf.application | arg }}) if inspected
           {# The request must fit into one frame, beside the names of the arguments and the rules of the route. A frame is one buffer. #}
           {% set buffer = waf.ownBufferBytes || $byteCount(settings.limits.headerBytes) + (routing.features.hasOwnBufferSize ? 1024 : 7168) %}
@@ -32,6 +32,7 @@ templateSnippets:
           http-request set-var(txn.waf_body) req.body,bytes(0,8192) if waf-cut
           {% endif %}
           http-request send-spoe-group waf request if inspected !{ acl(waf-denies,waf-too-large) }
+          http-request set-header expect %[var(txn.waf_expects)] if { var(txn.waf_expects) -m str -i 100-continue } inspected
           {% include "features-waf-result" %}
           {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
           http-request set-var(txn.cause) str(waf) if waf-denies waf-blocks or waf-denies waf-too-large

@@ -1,71 +1,79 @@
 -- Asks the agent over one connection of each thread, a line for each question. Questions that arrive while the agent answers go together.
 -- luacheck: read globals LINES_SOCKET LINES_SECONDS
 local F = features
-local MOST_WAITING, PAUSE_MS = 1024, 1000
--- In place of a line: the question has to go another way; the agent hangs.
+local MOST_WAITING, PAUSE_MS, TICK_MS = 1024, 1000, 50
+-- HAProxy 3.0 stalls in a write that exceeds a buffer.
+local LONGEST_BATCH = 12000
+-- In place of a line: the question has to go another way; the agent may have counted it, so it must not be repeated.
 local NOT_ASKED, NO_ANSWER = 1, 2
 
--- -> the lines of the agent; or those that have arrived, and what the others get
-local function exchange(socket, batch)
-  local lines, questions, start = {}, {}, F.microseconds()
+-- Fills `lines` with the answers. -> what the questions without one get, if there are any
+local function exchange(socket, batch, lines)
+  local questions = {}
   for index = 1, #batch do
     questions[index] = batch[index].question
   end
   questions[#batch + 1] = ""
   local text = table.concat(questions, "\n")
-  local is_sent = socket:send(text) == #text
+  if socket:send(text) ~= #text then return NOT_ASKED end
   for index = 1, #batch do
-    lines[index] = is_sent and socket:receive("*l") or nil
-    -- A connection that was idle, or whose agent has ended, fails at once.
-    if not lines[index] then return lines, F.microseconds() - start > LINES_SECONDS * 900000 and NO_ANSWER or NOT_ASKED end
+    lines[index] = socket:receive("*l")
+    if not lines[index] then return NO_ANSWER end
   end
-  return lines
 end
 
 local function open()
   local socket = core.tcp()
-  socket:settimeout(LINES_SECONDS)
+  -- This time runs from the last answer, also into the next question. So `watch` keeps the time.
+  socket:settimeout(60)
   if socket:connect(LINES_SOCKET) then return socket end
   socket:close()
 end
 
-local function add_waiting(batch, queue)
-  for _ = 1, queue:size() do
-    batch[#batch + 1] = queue:pop()
+local function add_waiting(batch, queue, bytes)
+  while bytes > 0 do
+    local item = queue:pop()
+    if not item then break end
+    batch[#batch + 1], bytes = item, bytes - #item.question - 1
   end
   return batch
 end
 
 local function serve(lane)
   while true do
-    local batch = add_waiting({ lane.queue:pop_wait() }, lane.queue)
-    local lines, failure = {}, NOT_ASKED
-    lane.idle_since = nil
-    if lane.socket then
-      lines, failure = exchange(lane.socket, batch)
+    local batch, lines, failure = add_waiting({ lane.queue:pop_wait() }, lane.queue, LONGEST_BATCH), {}, NOT_ASKED
+    local socket = lane.socket
+    lane.ticks_left = LINES_SECONDS * 1000 / TICK_MS
+    if socket then
+      local is_done, outcome = pcall(exchange, socket, batch, lines)
+      failure = not is_done and NO_ANSWER or outcome
     end
-    lane.is_connecting = failure ~= nil
-    if failure then add_waiting(batch, lane.queue) end
+    lane.ticks_left, lane.is_connecting = PAUSE_MS / TICK_MS, failure ~= nil
+    if failure then add_waiting(batch, lane.queue, math.huge) end
     for index = 1, #batch do
       batch[index].reply:push(lines[index] or failure)
     end
     if failure then
-      if lane.socket then lane.socket:close() end
+      lane.socket = nil
+      if socket then socket:close() end
       -- HAProxy tries to connect four times, which no request waits for.
       lane.socket = open()
       if not lane.socket then core.msleep(PAUSE_MS) end
       lane.is_connecting = false
     end
-    lane.idle_since = core.now().sec
   end
 end
 
--- An open socket keeps a replaced worker alive, and its time-out holds only while it waits for an answer.
-local function close_unused(lane)
+-- Closes a socket whose answers are overdue, and an unused one, which would keep a replaced worker alive.
+local function watch(lane)
   while true do
-    core.msleep(PAUSE_MS)
-    local socket, since = lane.socket, lane.idle_since
-    if socket and since and core.now().sec > since + 1 then socket:close() end
+    core.msleep(TICK_MS)
+    local socket = lane.socket
+    if socket then lane.ticks_left = lane.ticks_left - 1 end
+    if socket and lane.ticks_left < 0 then
+      lane.socket = nil
+      socket:close()
+    end
   end
 end
 
@@ -88,7 +96,7 @@ function F.ask_by_line(question, is_shared)
     if has_unsafe_queues() then return nil, false end
     lane.has_task = true
     core.register_task(function() serve(lane) end)
-    core.register_task(function() close_unused(lane) end)
+    core.register_task(function() watch(lane) end)
   end
   local reply = table.remove(spare_replies) or core.queue()
   lane.queue:push({ question = question, reply = reply })
