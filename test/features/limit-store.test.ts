@@ -199,7 +199,10 @@ test('a store that stays slow is away, and the log says so', async () => {
     client.pipe(server).on('data', (bytes: Buffer) => setTimeout(() => client.write(bytes), delay));
     for (const one of [client, server]) one.on('error', nothing).on('close', () => server.destroy());
   });
-  const { store, warnings } = open({ url: `redis://127.0.0.1:${await listening(relay as never)}`, timeout: 200 });
+  const { store, warnings } = open({
+    url: `redis://127.0.0.1:${await listening(relay)}`,
+    timeout: 200,
+  });
   await until(() => store.isUp);
   [delay, warnings.length] = [400, 0];
   expect(await store.take('slow', [bucket('a', 2)])).toBeUndefined();

@@ -68,7 +68,8 @@ export class BucketTable {
   set(name: string, buckets: readonly Bucket[], levels: Levels): void {
     const now = this.#now();
     for (const [index, { id, interval }] of buckets.entries())
-      if (levels[index]! > 0 || this.#groups.get(name)?.has(id)) this.#put(name, id, now + levels[index]! * interval, now);
+      if (levels[index]! > 0 || this.#groups.get(name)?.has(id))
+        this.#put(name, id, now + levels[index]! * interval, now);
   }
 
   /** Drops the empty buckets. */
