@@ -20,7 +20,7 @@ export interface Previews {
   /** Returns `input` with the same `view` object that plugins got in its render, so that results cached for that view are found. */
   asRendered(input: RenderInput): RenderInput;
   /** An input with other settings or snippets, and exactly these objects. Its render shares no cache with that of `base`. @throws Refused */
-  variant(base: RenderInput, changes: ConfigVariant, objects: Fixtures): RenderInput;
+  variant?(base: RenderInput, changes: ConfigVariant, objects: Fixtures): RenderInput;
   plan(input: PlanInput): DeployPlan;
 }
 export const PREVIEWS: ServiceKey<Previews> = serviceKey('previews');

@@ -1,5 +1,4 @@
 import {
-  Cancelled,
   isOfRetainedProfile,
   Refused,
   type ConfigVersion,
@@ -8,11 +7,10 @@ import {
   type Hooks,
   type MergedConfig,
   type Problem,
-  type RenderedInput,
   type RenderInput,
   type ReviewCollector,
 } from '../contract/index.ts';
-import { verdictError, type Evaluation } from '../pipeline/index.ts';
+import { renderLazily, verdictError, type Evaluation } from '../pipeline/index.ts';
 import {
   evaluateAround,
   evaluating,
@@ -144,12 +142,7 @@ export async function passReview(
   { input, evaluation }: GatePassed,
   context: HookContext,
 ): Promise<void> {
-  let known: Promise<RenderedInput | undefined> | undefined;
-  const before = () =>
-    (known ??= pipeline.render(live, context).then(
-      (rendered) => ({ input: live, rendered }),
-      (error: unknown) => (error instanceof Cancelled ? Promise.reject(error) : undefined),
-    ));
+  const before = renderLazily(pipeline, live, context);
   const problems: Problem[] = [];
   const findings: ReviewCollector = {
     add({ judge, severity, message }) {

@@ -33,7 +33,7 @@ export interface PipelineOptions {
   readonly hooks: Hooks;
   /** Pure. @throws Refused */
   readonly merge: (set: ConfigSet) => MergedConfig;
-  readonly renderer: Pick<Renderer, 'prepare'>;
+  readonly renderer: Pick<Renderer, 'prepare' | 'droppedOf'>;
   readonly clock: Clock;
   /** Warnings about the HAProxy that validates, such as a version that differs from the pods'. They are added to every verdict. */
   readonly remarks?: () => Promise<readonly Finding[]>;
@@ -71,7 +71,6 @@ function check({ signal }: HookContext): void {
  */
 export class Pipeline {
   readonly #parts: PipelineOptions;
-  readonly #dropped = new WeakMap<MergedConfig, readonly Dropped[]>();
 
   constructor(parts: PipelineOptions) {
     this.#parts = parts;
@@ -107,16 +106,14 @@ export class Pipeline {
   prepare(merged: MergedConfig, served: Served): Prepared {
     const { config, dropped } = resolveRequires(merged, served, sha256);
     this.#parts.renderer.prepare(config, dropped);
-    this.#dropped.set(config, dropped);
     return { config, dropped };
   }
 
   /** Prepares a variant of a prepared configuration. It must not be deployed. @throws Refused */
   vary(prepared: MergedConfig, changes: ConfigVariant): MergedConfig {
-    const dropped = this.#dropped.get(prepared) ?? [];
+    const dropped = this.#parts.renderer.droppedOf?.(prepared) ?? [];
     const { config } = resolveRequires({ ...prepared, ...changes }, () => true, sha256);
     this.#parts.renderer.prepare(config, dropped);
-    this.#dropped.set(config, dropped);
     return config;
   }
 

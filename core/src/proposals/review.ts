@@ -1,15 +1,13 @@
 import {
-  Cancelled,
   Refused,
   type Finding,
   type HookContext,
   type Hooks,
   type Proposal,
   type ProposalAnswer,
-  type RenderedInput,
   type ReviewCollector,
 } from '../contract/index.ts';
-import type { Pipeline } from '../pipeline/index.ts';
+import { renderLazily, type Pipeline } from '../pipeline/index.ts';
 import type { Checked } from './validate-proposal.ts';
 
 interface Reviewers {
@@ -31,21 +29,14 @@ export async function reviewed(
   context: HookContext,
 ): Promise<ProposalAnswer> {
   if (!validated.allowed || review === undefined || review.taps.length === 0) return validated;
-  const renderLive = async (): Promise<RenderedInput | undefined> => {
-    try {
-      const rendered = base ?? (await pipeline.renderCandidate(served, context)).candidate.rendered;
-      return { input: served, rendered };
-    } catch (error) {
-      if (error instanceof Cancelled) throw error;
-      return undefined;
-    }
-  };
-  let live: ReturnType<typeof renderLive> | undefined;
+  const before = base
+    ? () => Promise.resolve({ input: served, rendered: base })
+    : renderLazily(pipeline, served, context);
   const { view, rendered } = rendering.candidate;
   const after = { input: { ...served, view }, rendered };
   const findings: Finding[] = [];
   const collector: ReviewCollector = { add: (finding) => findings.push({ ...finding, phase: 'custom' }) };
-  await review.promise({ proposal, since, before: () => (live ??= renderLive()), after }, collector, context);
+  await review.promise({ proposal, since, before, after }, collector, context);
   const errors = findings.filter(({ severity }) => severity === 'error');
   if (errors.length === 0) return { ...validated, findings: [...validated.findings, ...findings] };
   return {

@@ -115,7 +115,7 @@ async function unlessEnforced(
   const previews = context.use(PREVIEWS);
   const requests = breaches.map(({ promised }) => promised);
   const objects = objectsAbout(after, new Set(requests.map(({ host }) => host)));
-  const input = previews.variant(
+  const input = previews.variant!(
     after.input,
     { settings: withEnforced(after.input.config, enforcedOf(before)) },
     objects,

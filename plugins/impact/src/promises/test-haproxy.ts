@@ -77,7 +77,7 @@ async function start(
     paths: { base: '.', workerSocket: site.workerSocket },
   };
   const variant = {
-    ...previews.variant(input, changes, objectsAbout(served, hosts)),
+    ...previews.variant!(input, changes, objectsAbout(served, hosts)),
     fleet,
     standIn,
     assignsSpares: false,
