@@ -29,7 +29,7 @@ export interface ProbeSite extends AsyncDisposable {
    */
   start(rendered: Rendered, signal: AbortSignal, only?: StandIn): Promise<void>;
   /**
-   * Sends one request at a time. With `skipsBackends` it does not wait for others, and the answer names no backends.
+   * Sends one request at a time. With `skipsBackends` it does not wait for others, may reuse a connection, and the answer names no backends.
    * @throws Refused for a request that cannot be sent; Cancelled
    */
   ask(

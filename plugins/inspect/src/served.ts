@@ -1,4 +1,3 @@
-import { perObject } from '@haptic/collections';
 import {
   backendOf,
   describeRef,
@@ -24,13 +23,7 @@ import {
   type SourcePort,
   type Table,
 } from '@haptic/routing';
-
-export interface MapHit {
-  readonly key: string;
-  readonly value: string;
-  /** The first line is 1. */
-  readonly line: number;
-}
+import { lookUp, tablesByHost, type MapHit } from './lookups.ts';
 
 export interface ServedOptions {
   readonly input: RenderInput;
@@ -38,13 +31,6 @@ export interface ServedOptions {
   readonly compiled: Compilation | undefined;
   readonly files?: ObjectFiles | undefined;
 }
-
-/** The position of each key of a map, and the lengths of its keys, the longest first. */
-const indexOf = perObject(({ entries }: MapFile) => {
-  const positions = new Map(entries.map(([key], position) => [key, position] as const).toReversed());
-  const lengths = [...new Set(positions.keys().map((key) => key.length))].toSorted((a, b) => b - a);
-  return { positions, lengths };
-});
 
 /** One render, with the routes and objects that it was made from. */
 export class Served {
@@ -54,6 +40,7 @@ export class Served {
   readonly tables: readonly Table[];
   readonly ports: readonly SourcePort[];
   readonly #files: ObjectFiles | undefined;
+  readonly #maps = new Map<string, MapFile | undefined>();
 
   constructor({ input, rendered, compiled, files }: ServedOptions) {
     this.input = input;
@@ -65,22 +52,19 @@ export class Served {
   }
 
   map(name: string): MapFile | undefined {
-    return this.plan.maps[filePath('map', name)];
+    if (!this.#maps.has(name)) this.#maps.set(name, this.plan.maps[filePath('map', name)]);
+    return this.#maps.get(name);
   }
 
   /** Looks a key up as HAProxy would: exactly, or by longest prefix in a `beg` map. Never returns entries of secret maps. */
   lookup(name: string, key: string): MapHit | undefined {
     const map = this.map(name);
-    if (map === undefined || map.secret) return undefined;
-    const { positions, lengths } = indexOf(map);
-    let position = positions.get(key);
-    for (const length of map.match === 'beg' ? lengths : []) {
-      if (position !== undefined) break;
-      if (length < key.length) position = positions.get(key.slice(0, length));
-    }
-    if (position === undefined) return undefined;
-    const [own, value] = map.entries[position]!;
-    return { key: own, value, line: position + 1 };
+    return map === undefined || map.secret ? undefined : lookUp(map, key);
+  }
+
+  /** The tables of all listeners for a host pattern as in `hosts.map`: `shop.test`, `*.test` or `*`. */
+  tablesOf(host: string): readonly Table[] {
+    return tablesByHost(this.tables)(host);
   }
 
   /** Finds a backend by name. If it was added without a reload, returns the placeholder backend that serves it (`spares.map`). */

@@ -1,11 +1,11 @@
 import type { Shape, Shapes } from '@haptic/agent/protocol';
 import { perObject } from '@haptic/collections';
-import { Regexes, type Served } from '@haptic/inspect/why';
-import { coveringTables, guardsOf, servedRoute, type Route } from '@haptic/routing';
+import { Regexes, type Outcome, type Served } from '@haptic/inspect/why';
+import { coveringKeys, guardsOf, servedRoute, type Route } from '@haptic/routing';
 import type { Comparison } from '../compare.ts';
 import { rulesOf } from '../sample/rules.ts';
 import { differencesOf, type Difference, type Result } from './differences.ts';
-import { judgesIds, plainRequest, requestsOf, walkRequest, type HostRoutes } from './requests.ts';
+import { judgesIds, likenessOf, plainRequest, requestsOf, walkRequest, type HostRoutes } from './requests.ts';
 import { ruleText } from './wording.ts';
 
 const SLICE_MS = 5;
@@ -46,20 +46,19 @@ export interface Impact {
   readonly isWhole: boolean;
 }
 
-const tablesByName = perObject(({ tables }: Served) =>
-  Map.groupBy(tables, ({ name }) => name.split('^')[0]!),
-);
-
 /** The routes that may serve a host, those of the most specific pattern first. */
 function routesAt(served: Served, listener: string, host: string): readonly Route[] {
-  return coveringTables(listener, { kind: 'exact', name: host })
-    .flatMap((name) => tablesByName(served).get(name) ?? [])
+  return coveringKeys({ kind: 'exact', name: host })
+    .flatMap((key) => served.tablesOf(key))
+    .filter(({ name }) => name.startsWith(`${listener}/`))
     .flatMap(({ routes }) => routes.map(({ route }) => route));
 }
 
 interface Site extends HostRoutes {
   readonly label: string;
   readonly namespaces: readonly string[];
+  /** The outcomes before and after, by `likenessOf`. */
+  readonly walked: Map<string, readonly [Outcome, Outcome]>;
 }
 
 function siteOf({ before, after }: Comparison, listener: string, host: string): Site {
@@ -75,7 +74,7 @@ function siteOf({ before, after }: Comparison, listener: string, host: string): 
   const picky = routes.filter(
     (route) => judgesIds(route) && had!.has(contentOf(route)) !== has!.has(contentOf(route)),
   );
-  return { routes, picky, named: rulesOf(old), label, namespaces };
+  return { routes, picky, named: rulesOf(old), label, namespaces, walked: new Map() };
 }
 
 const contentOf = perObject(({ path, conditions, targets, features }: Route) =>
@@ -168,10 +167,12 @@ function effectsOf(
   let isKnown = isWhole && !mayBeRefused;
   let from: string | undefined;
   const found = requests.flatMap((request) => {
-    const [old, next] = [
+    const likeness = likenessOf(shape, request, site);
+    const [old, next] = site.walked.get(likeness ?? '') ?? [
       walkRequest(before, shape, request, regexes),
       walkRequest(after, shape, request, regexes),
     ];
+    if (likeness !== undefined) site.walked.set(likeness, [old, next]);
     isKnown &&= old.cannotTell === undefined && next.cannotTell === undefined;
     from ??= old.object?.namespace;
     const about = {

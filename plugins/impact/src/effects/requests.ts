@@ -1,4 +1,5 @@
 import { isWord, MASK, type HostRules, type Shape } from '@haptic/agent/protocol';
+import { perObject } from '@haptic/collections';
 import { Refused } from '@haptic/core/contract';
 import { outcomeOf, type HttpRequest, type Outcome, type Regexes, type Served } from '@haptic/inspect/why';
 import type { Route } from '@haptic/routing';
@@ -121,6 +122,28 @@ function meeting({ conditions }: Route, shape: Shape, request: HttpRequest, name
     headers: [...headers],
     target: request.target + (query.length > 0 ? `?${query.join('&')}` : ''),
   };
+}
+
+/** Without escapes, a query, or segments that are empty or begin with a dot, such as `.well-known`. */
+const SIMPLE_PATH = /^(?:\/[\w~-][\w.~-]*)*\/?$/;
+
+const pathOf = perObject((route: Route): string => segmentsOf(route).join('/'));
+
+/**
+ * A text that is equal for requests of one host that get the same status, Service and guards: the path counts only a little further than
+ * the rules follow it. Undefined if the whole path may matter.
+ */
+export function likenessOf(shape: Shape, request: HttpRequest, { routes }: HostRoutes): string | undefined {
+  const { target, method, headers } = request;
+  if (!SIMPLE_PATH.test(target)) return undefined;
+  let followed = 0;
+  for (const route of routes) {
+    if (route.path.kind === 'regex') return undefined;
+    const path = pathOf(route);
+    if (path.startsWith(target.slice(0, followed)))
+      while (followed < path.length && path[followed] === target[followed]) followed++;
+  }
+  return JSON.stringify([shape.scheme, method, target.slice(0, followed + 2), headers]);
 }
 
 const NO_LISTENER: Outcome = {

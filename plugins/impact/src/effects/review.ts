@@ -22,11 +22,13 @@ const LIMITS_MS = { admission: 500, operator: 10_000 };
 function hostsToRead({ before, touched }: Comparison): 'all' | readonly string[] {
   const { keys } = touched;
   if (keys.has('*')) return 'all';
-  const known = new Set(before.tables.values().map(({ name }) => name.slice(name.indexOf('/') + 1)));
-  if (keys.values().some((key) => /^[~*]/.test(key)))
+  if (keys.values().some((key) => /^[~*]/.test(key))) {
+    const known = new Set(before.tables.values().map(({ name }) => name.slice(name.indexOf('/') + 1)));
     return ['*', ...known.values().filter((host) => touched.has(host))];
+  }
+  const hasRules = (host: string): boolean => before.tablesOf(host).some(({ name }) => !name.includes('^'));
   // A wildcard or the default backend may have served a host before it had rules.
-  return keys.values().every((key) => known.has(key)) ? [...keys] : [...keys, '*'];
+  return keys.values().every(hasRules) ? [...keys] : [...keys, '*'];
 }
 
 async function impactOf(

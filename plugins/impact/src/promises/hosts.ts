@@ -1,18 +1,11 @@
-import { perObject } from '@haptic/collections';
 import type { Served } from '@haptic/inspect/why';
-import { coveringKeys, hostKey, type Route, type Table } from '@haptic/routing';
-
-const tablesByHost = perObject((served: Served): ReadonlyMap<string, readonly Table[]> =>
-  Map.groupBy(
-    served.tables.filter(({ routes }) => routes.length > 0),
-    ({ routes }) => hostKey(routes[0]!.route.host),
-  ),
-);
+import { coveringKeys, type Route, type Table } from '@haptic/routing';
 
 /** The tables of all listeners with routes that may serve a host. */
 export function tablesOf(served: Served, host: string): readonly Table[] {
-  const tables = tablesByHost(served);
-  return coveringKeys({ kind: 'exact', name: host }).flatMap((key) => tables.get(key) ?? []);
+  return coveringKeys({ kind: 'exact', name: host })
+    .flatMap((key) => served.tablesOf(key))
+    .filter(({ routes }) => routes.length > 0);
 }
 
 /** False for a wildcard and for a rule without a host, which serve a host only until it gets rules of its own. A listener may name it for a route. */
@@ -21,11 +14,7 @@ export function namesItsHost({ host }: Route): boolean {
 }
 
 export function hasRuleFor(served: Served, host: string, namespace: string): boolean {
-  return (
-    tablesByHost(served)
-      .get(host)
-      ?.some(({ namespaces }) => namespaces.includes(namespace)) ?? false
-  );
+  return served.tablesOf(host).some(({ namespaces }) => namespaces.includes(namespace));
 }
 
 /** The namespace whose rules for the host of this route are older than all others. Undefined if several have the oldest. */

@@ -1,5 +1,5 @@
 import { perObject } from '@haptic/collections';
-import { Refused, type Server } from '@haptic/core/contract';
+import { backendOf, Refused, type Server } from '@haptic/core/contract';
 import { sha256 } from '@haptic/core/tools';
 import {
   outcomeOf,
@@ -120,7 +120,7 @@ function walked(served: Served, { endings, guards, doubts, cannotTell }: Outcome
     !ofOperator.includes(doubt) && !harmless.some((one) => one.doubt === doubt);
   const asksIdentity = guards.some(({ kind }) => kind === 'identity');
   const profiles = endings
-    .map(({ backend = '' }) => served.plan.backends[backend])
+    .map(({ backend = '' }) => backendOf(served.plan, backend))
     .map((one) => [one?.profile, one?.directives]);
   const answers = endings.map((ending) => answerOf(ending, isClosed, asksIdentity));
   return {

@@ -9,13 +9,8 @@ import { answer, type Ending, type Trace } from './trace.ts';
 /** The outcome of a request that no rule matches, with hints about likely mistakes. */
 export function notFound(trace: Trace, portKey: string, tables: readonly string[]): Ending {
   const { host, path } = trace;
-  const rules = tables.flatMap((table) => routesOf(trace, table)).map(({ route }) => matchText(route));
-  const isNamed = trace.isQuiet || addObjectsOfHost(trace);
-  if (rules.length > 0)
-    trace.hints.push(
-      `the rules are ${listed(rules, 8)}; a path without * is exact, and * continues only after a slash`,
-    );
-  else if (!isNamed) trace.hints.push(hostHint(trace, portKey));
+  const hasRules = tables.some((table) => routesOf(trace, table).length > 0);
+  if (!trace.isQuiet) addHints(trace, portKey, tables);
   const fallback = trace.lookup('default-backend', portKey)
     ? undefined
     : trace.lookup('default-backend', '_404');
@@ -25,8 +20,18 @@ export function notFound(trace: Trace, portKey: string, tables: readonly string[
   }
   return answer(
     404,
-    rules.length > 0 ? `no rule of ${host} matches ${path}` : `no rule is served for the host ${host}`,
+    hasRules ? `no rule of ${host} matches ${path}` : `no rule is served for the host ${host}`,
   );
+}
+
+function addHints(trace: Trace, portKey: string, tables: readonly string[]): void {
+  const rules = tables.flatMap((table) => routesOf(trace, table)).map(({ route }) => matchText(route));
+  const isNamed = addObjectsOfHost(trace);
+  if (rules.length > 0)
+    trace.hints.push(
+      `the rules are ${listed(rules, 8)}; a path without * is exact, and * continues only after a slash`,
+    );
+  else if (!isNamed) trace.hints.push(hostHint(trace, portKey));
 }
 
 /** Finds objects of any kind that name the host and have a warning, such as an Ingress of an unknown class. */

@@ -1,5 +1,6 @@
 import { perObject } from '@haptic/collections';
-import { coveringTables, ruleOf, type PreparedRoute, type Route, type Table } from '@haptic/routing';
+import { coveringTables, ruleOf, type PreparedRoute, type Route } from '@haptic/routing';
+import { hostOfTable } from '../lookups.ts';
 import { matchText } from '../routes.ts';
 import type { Entry, Trace } from './trace.ts';
 
@@ -22,10 +23,8 @@ export function hostsOf(key: string): string {
 }
 
 export function routesOf({ served }: Trace, table: string): readonly PreparedRoute[] {
-  return byName(served.tables).get(table)?.routes ?? [];
+  return served.tablesOf(hostOfTable(table)).find(({ name }) => name === table)?.routes ?? [];
 }
-
-const byName = perObject((tables: readonly Table[]) => new Map(tables.map((table) => [table.name, table])));
 
 /** The routes with their texts in `lists.map`, the longest path first. */
 const withRules = perObject((routes: readonly PreparedRoute[]) =>

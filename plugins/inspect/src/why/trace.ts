@@ -1,7 +1,8 @@
 import { filePath, type ObjectRef } from '@haptic/core/contract';
 import type { Route } from '@haptic/routing';
 import type { Certificate } from '../certs.ts';
-import type { MapHit, Served } from '../served.ts';
+import type { MapHit } from '../lookups.ts';
+import type { Served } from '../served.ts';
 import { Regexes } from './regex.ts';
 import type { HttpRequest } from './request.ts';
 

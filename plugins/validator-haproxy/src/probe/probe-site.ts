@@ -20,7 +20,7 @@ import { ONE_THREAD, withOneThread } from '../one-thread.ts';
 import type { Staging } from '../staging.ts';
 import { startProcess, type HaproxyProcess } from './haproxy-process.ts';
 import { LOOPBACK, releasePorts, type HeldPort } from './held-ports.ts';
-import { sendRequest } from './send-request.ts';
+import { KeptConnections, sendRequest } from './send-request.ts';
 
 /** HAProxy usually starts within milliseconds. A busy machine takes longer. */
 const START_MS = 20_000;
@@ -51,6 +51,7 @@ export class HaproxySite implements ProbeSite {
   readonly #socket: string;
   readonly #extra: string;
   readonly #over = Promise.withResolvers<void>();
+  readonly #kept = new KeptConnections();
   #running: Promise<unknown> | undefined;
   #process: HaproxyProcess | undefined;
   #only: StandIn | undefined;
@@ -87,7 +88,7 @@ export class HaproxySite implements ProbeSite {
     signal: AbortSignal,
     { skipsBackends = false } = {},
   ): Promise<ProbeAnswer> {
-    if (skipsBackends) return this.#send(bind, request, signal);
+    if (skipsBackends) return this.#send(bind, request, signal, this.#kept);
     const asked = this.#asking.then(() => this.#ask(bind, request, signal));
     this.#asking = asked.catch(() => undefined);
     return asked;
@@ -164,8 +165,8 @@ export class HaproxySite implements ProbeSite {
     return { ...answer, backends: backends.map(([name]) => name) };
   }
 
-  async #send(bind: number, request: RouteRequest, signal: AbortSignal): Promise<ProbeAnswer> {
-    const answer = await sendRequest(this.#options.ports[bind]!.port, request, signal);
+  async #send(bind: number, request: RouteRequest, signal: AbortSignal, kept?: KeptConnections): Promise<ProbeAnswer> {
+    const answer = await sendRequest(this.#options.ports[bind]!.port, request, signal, kept);
     if (signal.aborted) throw new Cancelled('the test was cancelled', { cause: signal.reason });
     if (this.#process?.running === false)
       throw new Refused(`HAProxy ended: ${lastWords(this.#process.output())}`);
