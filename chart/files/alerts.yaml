@@ -48,6 +48,13 @@ groups:
         annotations:
           summary: '{{ $value }} {{ $labels.watch }} are in quarantine'
           description: HAProxy or another validator refuses them. All other objects are served.
+      - alert: HapticPromiseBroken
+        expr: max by (namespace, name) (haptic_promise_lost_requests{job="CONTROLLERS"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The promise {{ $labels.namespace }}/{{ $labels.name }} does not hold any more
+          description: Its status has the expected and the actual answers. `haptic why --at now URL` names the change.
       - alert: HapticCertificateExpires
         expr: >-
           min(

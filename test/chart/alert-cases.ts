@@ -77,6 +77,13 @@ export const cases: readonly AlertCase[] = [
     words: { value: '3', watch: 'ingresses' },
   },
   {
+    alert: 'HapticPromiseBroken',
+    fault: { [of('haptic_promise_lost_requests', 'a', ',namespace="shop",name="cart"')]: '1' },
+    healthy: { [of('haptic_promise_lost_requests', 'a', ',namespace="shop",name="cart"')]: '0' },
+    labels: { namespace: 'shop', name: 'cart' },
+    words: { namespace: 'shop', name: 'cart' },
+  },
+  {
     alert: 'HapticCertificateExpires',
     fault: { [expiry]: String(40 * DAY), [own]: String(6 * DAY) },
     healthy: { [expiry]: String(40 * DAY), [own]: String(31 * DAY) },

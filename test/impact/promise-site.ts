@@ -6,6 +6,7 @@ import {
   definePlugin,
   mergeJson,
   RESOURCE_SOURCE,
+  STATE_STORE,
   z,
   type JsonObject,
   type KubeObject,
@@ -17,6 +18,7 @@ import {
 import { enabledPlugins, readHostConfig } from '@haptic/core/host';
 import { startController, type Controller } from '@haptic/core/runtime';
 import { memoryLog } from '@haptic/core/testing';
+import type { Occurrence } from '@haptic/kube';
 import { onceOnlyPreset } from '@haptic/presets';
 import { shippedLibraries } from '@haptic/presets/shipped-libraries';
 import { PUBLICATIONS, type Publication } from '@haptic/publish';
@@ -65,6 +67,8 @@ export interface SiteOptions {
   readonly objects: readonly KubeObject[];
   readonly config?: object;
   readonly without?: string;
+  /** The documents of the state store, which outlive a controller. */
+  readonly state?: Map<string, string>;
 }
 
 /** A running controller with the shipped plugins and libraries and a real HAProxy as validator. Objects and pods are in memory. */
@@ -72,7 +76,9 @@ export class PromiseSite {
   readonly log = memoryLog();
   /** A loaded machine must not leave a promise undecided. */
   readonly limits = { deadlineMs: 240_000, skipsUnchangedCertificates: false };
+  readonly events: Occurrence[] = [];
   controller!: Controller;
+  stop!: () => Promise<void>;
   readonly #objects: readonly KubeObject[];
   readonly #publications: Publication[] = [];
   #spec: object;
@@ -90,18 +96,19 @@ export class PromiseSite {
     const preset = onceOnlyPreset({ haproxy: options.haproxy }, { resources: [] });
     const shipped = await enabledPlugins(preset, await readHostConfig({ folder: await tempDir() }));
     const plugins = [
-      { plugin: await site.#source() },
+      { plugin: await site.#source(options.state) },
       ...shipped.filter(({ plugin: { name } }) => name !== 'source-file' && name !== options.without),
       fleetPlugin(memoryFleet(), { current: ALWAYS_LEADER }),
     ];
     const controller = (site.controller = await startController({ plugins, log: site.log }));
     const stop = new AbortController();
     const running = controller.run(stop.signal);
-    onCleanup(async () => {
+    let stopped: Promise<void> | undefined;
+    site.stop = () => {
       stop.abort();
-      await running;
-      await controller.close();
-    });
+      return (stopped ??= running.then(() => controller.close()));
+    };
+    onCleanup(site.stop);
     const verdict = await site.#verdict.promise;
     if (verdict !== 'accepted') throw new Error(verdict);
     await until(() => controller.status().rendered !== undefined, WAIT);
@@ -116,12 +123,19 @@ export class PromiseSite {
   /** The answer of admission: `denied: …`, `warned: …` or `admitted`. */
   async propose(
     object: KubeObject,
-    { deletes = false, ...options }: ProposalOptions & { deletes?: boolean } = {},
+    {
+      deletes = false,
+      isReal = false,
+      ...options
+    }: ProposalOptions & { deletes?: boolean; isReal?: boolean } = {},
   ): Promise<string> {
     const [watch = ''] = this.#watchesOf(object);
     const { namespace = '', name } = object.metadata;
     const proposal = deletes ? { watch, delete: { namespace, name } } : { watch, object };
-    const answer = await this.controller.validateProposal(proposal, new AbortController().signal, options);
+    const end = Promise.withResolvers<boolean>();
+    const given = { ...options, ...(isReal && { admitted: end.promise }) };
+    const answer = await this.controller.validateProposal(proposal, new AbortController().signal, given);
+    end.resolve(answer.allowed);
     if (!answer.allowed) return `denied: ${answer.error.message}`;
     const warnings = answer.findings.filter(({ judge }) => judge === 'promise').map(({ message }) => message);
     return warnings.length === 0 ? 'admitted' : `warned: ${warnings.join('\n')}`;
@@ -160,7 +174,7 @@ export class PromiseSite {
     return Object.entries(this.#store.watches).flatMap(([name, watch]) => (isOf(watch, object) ? name : []));
   }
 
-  async #source() {
+  async #source(state: SiteOptions['state']) {
     const libraries = await Promise.all(shippedLibraries.map((path) => library(basename(path, '.yaml'))));
     const lean = libraries.map((one) => ({ ...one, spec: { ...(one.spec as object), validationTests: {} } }));
     return definePlugin({
@@ -177,7 +191,15 @@ export class PromiseSite {
         );
         hooks.configAccepted.tap(name, () => this.#verdict.resolve('accepted'));
         hooks.configRejected.tap(name, ({ message }) => this.#verdict.resolve(message));
-        provide(PUBLICATIONS, { add: (one) => void this.#publications.push(one) });
+        provide(PUBLICATIONS, {
+          add: (one) => void this.#publications.push(one),
+          record: (one) => void this.events.push(one),
+        });
+        if (state !== undefined)
+          provide(STATE_STORE, {
+            read: async (key) => state.get(key),
+            write: async (key, document) => void state.set(key, document),
+          });
         provide(ADMISSION_LIMITS, this.limits);
         provide(RESOURCE_SOURCE, {
           watch: (watches, sink) => {

@@ -19,6 +19,9 @@ const OF_THE_CONFIG: Readonly<Record<RejectionReason | 'ValidationSucceeded', st
 const OF_RESOURCES = `[Declared resources](../operate/kubernetes.md#declared-resources) cause two more Events on the config: \`ResourceConflict\` if another writer owns the
 object or a field, and \`ResourceNotWritten\` if it is forbidden or its kind is not served.`;
 
+const OF_PROMISES =
+  'A [promise](../guides/promises.md) gets `PromiseBroken` when one of its requests has held and does not hold any more.';
+
 const LIMITS = `Repetitions are counted in one Event, also across leaders. An object gets ten different Events at once, then one a minute, and all objects 1,000 in ten minutes.
 Further ones wait (\`haptic_events_waiting\`), and are written if they still apply. Events that the API server refuses are retried, with pauses from 30 seconds to ten minutes.`;
 
@@ -41,6 +44,8 @@ export function eventsPage(): string {
       Object.entries(OF_THE_CONFIG).map(([name, meaning]) => [code(name), meaning]),
     ),
     OF_RESOURCES,
+    '## Promises',
+    OF_PROMISES,
     '## Limits',
     LIMITS,
   ]);

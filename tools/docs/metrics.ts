@@ -31,7 +31,7 @@ export function definedIn(path: RegExp): readonly Metric[] {
 const INTRODUCTION = `Controllers serve \`/metrics\` on port 9090, agents on port 5557. \`haptic up\` takes a free port, which \`--log-level info\` prints.
 [Prometheus and Grafana](../guides/prometheus.md) shows the setup, and [Alerts](../operate/alerts.md) what to watch.
 
-Only the [metrics by route](#traffic) and the expiry of certificates have objects, hosts or paths as labels, so the number of all other series does not grow with the routes. The series of a deleted pod are removed.
+Only the [metrics by route](#traffic), the expiry of certificates and broken promises have objects, hosts or paths as labels, so the number of all other series does not grow with the routes. The series of a deleted pod are removed.
 The other histograms have the same buckets, from a millisecond to a minute.`;
 
 const HISTOGRAMS = {

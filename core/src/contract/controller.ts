@@ -71,6 +71,8 @@ export interface ProposedChange extends ValidatedChange {
   readonly proposal: Proposal;
   /** When it arrived, by `clock.now()`. */
   readonly since: number;
+  /** Resolves with the answer: whether the change was admitted, and so may be stored. Absent for a dry run. */
+  readonly admitted?: Promise<boolean> | undefined;
 }
 
 /** Collects the findings of a `review` or `reviewConfig` tap. An error denies the change. */
@@ -81,6 +83,8 @@ export interface ReviewCollector {
 export interface ProposalOptions {
   /** Lets `haproxy -c` load only the certificates that the proposal changes. The render gate still checks all. */
   readonly skipUnchangedCertificates?: boolean;
+  /** The caller's final answer, for a change that is no dry run. The reviews of later changes then take it into account. */
+  readonly admitted?: Promise<boolean> | undefined;
 }
 
 export type ProposalAnswer =

@@ -46,7 +46,7 @@ export interface Hooks {
   readonly validate: HookMap<AsyncSeriesHook<[Candidate, FindingCollector, HookContext]>>;
   /** Compares a proposal with the live state, after the validators. Only admission calls it, so it never holds up a deployment. */
   readonly review: AsyncSeriesHook<[ProposedChange, ReviewCollector, HookContext]>;
-  /** Compares a new configuration with the serving one, on the live objects. The load gate and preflight call it, but never a start. */
+  /** Compares a new configuration with the serving one, on the live objects. The load gate and preflight call it; a start only for one that it has refused before. */
   readonly reviewConfig: AsyncSeriesHook<[ValidatedChange, ReviewCollector, HookContext]>;
   readonly plan: SyncBailHook<[PlanInput], DeployPlan>;
   readonly deploy: AsyncSeriesHook<[Deployment, OutcomeCollector, HookContext]>;

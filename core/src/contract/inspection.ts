@@ -127,6 +127,8 @@ export interface ProposedDeletion {
   readonly object: KubeObject;
   /** The client asks for a grace period of 0, as `kubectl delete --force` does. */
   readonly isForced: boolean;
+  /** Resolves with the answer: whether the deletion was admitted. Absent for a dry run. */
+  readonly admitted?: Promise<boolean> | undefined;
   /** After this time the deletion is admitted. */
   readonly deadlineMs: number;
 }

@@ -20,7 +20,7 @@ import {
 } from '../quarantine/index.ts';
 import { refuseFailures, testConfig } from '../validation-tests/index.ts';
 import type { FetchedContents } from './contents.ts';
-import { ConfigRefusal } from './errors.ts';
+import { ConfigRefusal, ReviewRefusal } from './errors.ts';
 import type { LoopOptions } from './state.ts';
 import type { Watching } from '../store/index.ts';
 
@@ -30,6 +30,8 @@ export interface LoadedConfig {
   readonly watching: Watching;
   /** The version of the Kubernetes object that holds the configuration, if there is one. */
   readonly version?: ConfigVersion | undefined;
+  /** It served before this start, and stands in for a newer one that a review had refused. */
+  readonly isResumed?: boolean;
 }
 
 /** A new configuration, compiled for the resource kinds that the API server serves. */
@@ -155,7 +157,7 @@ export async function passReview(
     findings,
     context,
   );
-  if (problems.length > 0) throw new ConfigRefusal('LoadGateFailed', problems);
+  if (problems.length > 0) throw new ReviewRefusal(problems);
 }
 
 interface Evaluated {

@@ -19,7 +19,7 @@ import {
 } from './config-gate.ts';
 import { ConfigReports, type Stage } from './config-reports.ts';
 import { dependsOnObjects, trialOf, type Trial } from './config-trial.ts';
-import { ConfigRefusal } from './errors.ts';
+import { ConfigRefusal, ReviewRefusal } from './errors.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type LoopContext } from './state.ts';
 import { Watching } from '../store/index.ts';
@@ -30,6 +30,9 @@ import type { RequeueAfter } from './work-queue.ts';
  * held back until it is validated, or a busy cluster could delay it for ever.
  */
 const BACKGROUND_REPEATS = 3;
+
+/** How often a start validates the former configuration again when it gets no verdict. */
+const RESUME_RETRIES = 2;
 
 /** Interval at which object changes trigger re-validation of a refused configuration, while the previous one serves. */
 const RETRY_MS = 5_000;
@@ -71,18 +74,21 @@ export class Configurations {
 
   /** Loads the newest configuration and fills its store. */
   load(): RequeueAfter {
-    const { pipeline, validator, jobs, state } = this.#context;
+    const { pipeline, validator, withheld, jobs, state } = this.#context;
     let version: ConfigVersion | undefined;
     jobs.cancel('load');
     jobs.start('load', {
       signal: state.stopping,
       run: async (signal) => {
         const set = await pipeline.load({ signal, caller: 'load-gate' }, (reported) => (version = reported));
-        return { merged: pipeline.merge(set), validatorVersion: await validator.version() };
+        const merged = pipeline.merge(set);
+        const former = this.serving === undefined ? await withheld.formerOf(merged, signal) : undefined;
+        return { merged, former, validatorVersion: await validator.version() };
       },
-      done: ({ merged, validatorVersion }) => {
+      done: ({ merged, former, validatorVersion }) => {
         state.validatorVersion = validatorVersion;
-        return this.#fill(merged, version);
+        if (former === undefined) return this.#fill({ merged, version });
+        return { ...this.#fill({ merged: former, isResumed: true }), load: withheld.leftMs };
       },
       failed: (error) => this.#loadFailed(error, version),
     });
@@ -147,14 +153,18 @@ export class Configurations {
     return { ...input, view: quarantine.effective(input) };
   }
 
-  #fill(merged: MergedConfig, version: ConfigVersion | undefined): RequeueAfter {
+  #fill(loaded: Omit<LoadedConfig, 'watching'>): RequeueAfter {
+    const { merged, version, isResumed } = loaded;
     const { jobs, clock, state } = this.#context;
     const watching = this.#watch(merged.watchedResources);
     jobs.start('load', {
       signal: state.stopping,
       run: (signal) => withDeadline(() => watching.synced(), { ms: Infinity, signal, clock }),
-      done: () => this.#loaded({ merged, watching, version }),
-      failed: (error) => this.#loadFailed(error, version),
+      done: () => this.#loaded({ ...loaded, watching }),
+      failed: (error) =>
+        isResumed && error instanceof Refused
+          ? this.#giveUpResuming(error)
+          : this.#loadFailed(error, version),
     });
     return {};
   }
@@ -172,7 +182,7 @@ export class Configurations {
   }
 
   #passed(trial: Trial, result: GatePassed, job: number, since: number): RequeueAfter {
-    const { state, jobs, quarantine } = this.#context;
+    const { state, jobs, quarantine, withheld } = this.#context;
     const { prepared, evaluation, input, draft } = result;
     // A result that waits in the queue is not cancelled with its trial.
     if (trial !== this.#trial) return {};
@@ -192,14 +202,27 @@ export class Configurations {
     state.problem = undefined;
     this.#failures.config = 0;
     this.#trial = undefined;
-    this.#stopUnused(prepared);
+    this.#stopUnused({ ...prepared, isResumed: false });
+    withheld.accepted(prepared.merged);
     quarantine.keep(draft);
     const contents = state.contents.adopt(evaluation, input.contents);
     this.#reports.accepted(prepared);
     const origin = { input: { ...input, contents }, trigger: { changes: [], since }, job };
     this.#rollout.deployValidated(evaluation, origin);
     const isBehind = prepared.watching.view().revision !== draft.subject.view.revision;
-    return { contents: 0, recheck: RECHECK_MS, ...(isBehind && { reconcile: 0 }) };
+    return {
+      contents: 0,
+      recheck: RECHECK_MS,
+      ...(isBehind && { reconcile: 0 }),
+      ...(prepared.isResumed && { load: 0 }),
+    };
+  }
+
+  #giveUpResuming(error: Error): RequeueAfter {
+    this.#failures.config = 0;
+    this.#context.withheld.giveUp(error);
+    this.#replaceCandidate(undefined);
+    return { load: 0 };
   }
 
   #loadFailed(error: Error, version: ConfigVersion | undefined): RequeueAfter {
@@ -213,6 +236,10 @@ export class Configurations {
   /** Schedules a retry if one may help. The serving configuration stays. */
   #validationFailed(trial: Trial, error: Error): RequeueAfter {
     if (trial !== this.#trial) return {};
+    if (trial.config.isResumed && (error instanceof Refused || this.#failures.config >= RESUME_RETRIES))
+      return this.#giveUpResuming(error);
+    if (error instanceof ReviewRefusal)
+      this.#context.withheld.refused(trial.config.merged, this.serving!.merged);
     trial.stale = 0;
     trial.since = undefined;
     this.#report('config', error, trial.config.version);

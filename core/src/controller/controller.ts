@@ -27,6 +27,7 @@ import { Quarantine, type SecurityFieldsOfKinds } from '../quarantine/index.ts';
 import { FormerConfig, Proposals } from '../proposals/index.ts';
 import { validateOnce, type Validated, type ValidateOptions } from '../validation-tests/index.ts';
 import { Loop } from './loop.ts';
+import { WithheldConfig } from './withheld-config.ts';
 
 export interface ControllerOptions {
   /** The plugins with their options, in the order in which `createController` sets them up. */
@@ -85,9 +86,11 @@ export class Controller implements AsyncDisposable {
     const terms = host.tryUse(TERM);
     const [source, store] = [host.use(RESOURCE_SOURCE), host.tryUse(STATE_STORE)];
     const former = new FormerConfig({ ...this.#once, hooks: host.hooks, source, store }, signal);
+    const withheld = new WithheldConfig({ store, clock, log });
     const options = {
       quarantine: this.#newQuarantine(),
       former,
+      withheld,
       renderer: host.use(RENDERER),
       hooks: host.hooks,
       pipeline,
@@ -109,7 +112,7 @@ export class Controller implements AsyncDisposable {
     try {
       await loop.run();
     } finally {
-      await former.close();
+      await Promise.all([former.close(), withheld.close()]);
       stopListening?.();
       this.#ending = 'stopped';
     }

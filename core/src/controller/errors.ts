@@ -10,6 +10,13 @@ export class ConfigRefusal extends Refused {
   }
 }
 
+/** A valid configuration that the hook `reviewConfig` has refused. */
+export class ReviewRefusal extends ConfigRefusal {
+  constructor(problems: readonly Problem[]) {
+    super('LoadGateFailed', problems);
+  }
+}
+
 /** @param stage `load`: the configuration could not be loaded or merged. `config`: its validation failed. */
 export function rejectionReason(stage: 'load' | 'config', error: Error): RejectionReason {
   if (error instanceof Held || error instanceof ConfigRefusal) return error.reason;

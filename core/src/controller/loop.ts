@@ -56,12 +56,13 @@ export class Loop {
   }
 
   get status(): ControllerStatus {
-    const { quarantine, renderer, state } = this.#context;
+    const { quarantine, renderer, withheld, state } = this.#context;
     const { releases, checks, problem: ofRender } = state;
     const { serving, problem: ofConfig } = this.#configurations;
     const { accepted, deployed } = releases;
     // Report an unreachable state store only until a configuration serves. After that it no longer blocks renders.
-    const ofStore = serving === undefined ? (quarantine.unread ?? renderer.profiles.unread) : undefined;
+    const ofStore =
+      serving === undefined ? (quarantine.unread ?? renderer.profiles.unread ?? withheld.unread) : undefined;
     const problem = ofConfig ?? ofRender ?? ofStore;
     return {
       phase: serving === undefined ? 'waiting' : 'serving',

@@ -26,6 +26,7 @@ import { LateChecks } from './late-checks.ts';
 import { Releases, type Release } from './releases.ts';
 import type { Watching } from '../store/index.ts';
 import type { RequeueAfter, WorkQueue } from './work-queue.ts';
+import type { WithheldConfig } from './withheld-config.ts';
 
 export interface LoopOptions {
   readonly hooks: Hooks;
@@ -38,6 +39,7 @@ export interface LoopOptions {
   readonly validator: ValidatorBinary;
   /** The configuration accepted before the restart. Admission validates against it until a current one is accepted. */
   readonly former: Pick<FormerConfig, 'current'>;
+  readonly withheld: WithheldConfig;
   readonly term: () => Term;
   readonly clock: Clock;
   readonly log: Log;

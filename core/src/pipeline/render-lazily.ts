@@ -1,9 +1,4 @@
-import {
-  Cancelled,
-  type HookContext,
-  type RenderedInput,
-  type RenderInput,
-} from '../contract/index.ts';
+import { Cancelled, type HookContext, type RenderedInput, type RenderInput } from '../contract/index.ts';
 import type { Pipeline } from './pipeline.ts';
 
 /** The `before` of a review: renders `input` at the first call, and gives undefined if it does not render. */

@@ -83,6 +83,7 @@ export class Proposals {
     if (this.#open >= MOST_OPEN) throw new Retry(`${MOST_OPEN} other changes wait to be validated`);
     this.#open += 1;
     const since = this.#options.clock.now();
+    const { admitted } = options;
     try {
       const context = { signal, caller: 'admission' } as const;
       const { promise, resolve } = Promise.withResolvers<Checked | Error>();
@@ -99,7 +100,7 @@ export class Proposals {
           answerOf(this.#options.pipeline, proposal, checked, context),
         );
         // A review takes no slot, so that a slow one holds up no other proposal.
-        return await reviewed(this.#options, { proposal, checked, validated, since }, context);
+        return await reviewed(this.#options, { proposal, checked, validated, since, admitted }, context);
       };
       return await unlessAborted(answer(), signal);
     } finally {

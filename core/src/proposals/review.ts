@@ -20,12 +20,13 @@ interface Validated {
   readonly checked: Checked;
   readonly validated: ProposalAnswer;
   readonly since: number;
+  readonly admitted: Promise<boolean> | undefined;
 }
 
 /** Adds the findings of the hook `review` to the answer of the validators. @throws Cancelled, and the error of a tap */
 export async function reviewed(
   { pipeline, review }: Reviewers,
-  { proposal, checked: { served, base, rendering }, validated, since }: Validated,
+  { proposal, checked: { served, base, rendering }, validated, since, admitted }: Validated,
   context: HookContext,
 ): Promise<ProposalAnswer> {
   if (!validated.allowed || review === undefined || review.taps.length === 0) return validated;
@@ -36,7 +37,7 @@ export async function reviewed(
   const after = { input: { ...served, view }, rendered };
   const findings: Finding[] = [];
   const collector: ReviewCollector = { add: (finding) => findings.push({ ...finding, phase: 'custom' }) };
-  await review.promise({ proposal, since, before, after }, collector, context);
+  await review.promise({ proposal, since, admitted, before, after }, collector, context);
   const errors = findings.filter(({ severity }) => severity === 'error');
   if (errors.length === 0) return { ...validated, findings: [...validated.findings, ...findings] };
   return {

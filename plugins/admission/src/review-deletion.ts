@@ -8,7 +8,7 @@ import type {
   ReviewCollector,
 } from '@haptic/core/contract';
 import { unlessAborted } from '@haptic/core/tools';
-import { apiVersionOf, type ReviewAnswer, type ReviewRequest } from './review.ts';
+import { apiVersionOf, withOutcome, type ReviewAnswer, type ReviewRequest } from './review.ts';
 
 export interface DeletionsOptions {
   readonly controller: Pick<ControllerAccess, 'served'>;
@@ -37,14 +37,20 @@ export class Deletions {
 
   /** A denial is confirmed by a second review, if there is time. */
   async answer(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
-    const first = await this.#review(request, signal);
+    const first = await withOutcome(request, (admitted) => this.#review(request, admitted, signal));
     if (first.allowed) return first;
     await this.#options.clock.sleep(CATCH_UP_MS, signal).catch(() => undefined);
-    const second = await this.#review(request, signal);
-    return signal.aborted ? first : second;
+    return await withOutcome(request, async (admitted) => {
+      const second = await this.#review(request, admitted, signal);
+      return signal.aborted ? first : second;
+    });
   }
 
-  async #review(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
+  async #review(
+    request: ReviewRequest,
+    admitted: Promise<boolean> | undefined,
+    signal: AbortSignal,
+  ): Promise<ReviewAnswer> {
     const { controller, deadlineMs, log } = this.#options;
     const [served, review] = [controller.served(), this.#options.review()];
     if (served === undefined || review === undefined || request.operation !== 'DELETE') return ALLOWED;
@@ -54,7 +60,14 @@ export class Deletions {
     if (this.#open >= MOST_OPEN) return unreviewed('too many wait');
     const findings: Parameters<ReviewCollector['add']>[0][] = [];
     const isForced = request.options?.gracePeriodSeconds === 0;
-    const deletion = { served, watches, object: request.oldObject as KubeObject, isForced, deadlineMs };
+    const deletion = {
+      served,
+      watches,
+      object: request.oldObject as KubeObject,
+      isForced,
+      deadlineMs,
+      admitted,
+    };
     this.#open += 1;
     try {
       await unlessAborted(review.review(deletion, { add: (one) => findings.push(one) }, signal), signal);

@@ -19,6 +19,7 @@ const asked = z.looseObject({
   object: object.nullish(),
   oldObject: object.nullish(),
   options: z.looseObject({ gracePeriodSeconds: z.number().nullish() }).nullish(),
+  dryRun: z.boolean().optional(),
 });
 
 /** For a Namespace, the API server sends its own name as its namespace. */
@@ -42,6 +43,22 @@ export interface ReviewAnswer {
   /** HTTP status of a denial: 403 if the change is invalid, 503 if validation could not be completed. */
   readonly code?: number;
   readonly warnings?: readonly string[];
+}
+
+/** Tells `work` in advance how to learn its own final answer. A dry run gets undefined, since nothing is stored. */
+export async function withOutcome(
+  { dryRun }: ReviewRequest,
+  work: (admitted: Promise<boolean> | undefined) => Promise<ReviewAnswer>,
+): Promise<ReviewAnswer> {
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const answer = work(dryRun === true ? undefined : promise);
+  resolve(
+    answer.then(
+      ({ allowed }) => allowed,
+      () => false,
+    ),
+  );
+  return await answer;
 }
 
 export function apiVersionOf({ resource: { group, version } }: ReviewRequest): string {

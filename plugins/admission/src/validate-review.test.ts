@@ -5,6 +5,7 @@ import {
   type KubeObject,
   type Proposal,
   type ProposalAnswer,
+  type ProposalOptions,
   type RenderInput,
 } from '@haptic/core/contract';
 import { describe, expect, test } from 'vitest';
@@ -65,6 +66,27 @@ async function ask(
   const said = await validateReview(parts, review, signal ?? new AbortController().signal);
   return { said, proposals };
 }
+
+test.for<[string, object, readonly boolean[], readonly (boolean | undefined)[]]>([
+  ['an admitted change', {}, [true, true], [true, true]],
+  ['a change that a second watch denies', {}, [true, false], [false, false]],
+  ['a dry run', { dryRun: true }, [true, true], [undefined, undefined]],
+])('reviews learn the final answer to %s', async ([, more, answers, expected]) => {
+  const outcomes: (Promise<boolean> | undefined)[] = [];
+  const controller = {
+    served: () => serving({ one: watch, two: watch }),
+    async validateProposal(
+      _: Proposal,
+      _signal: AbortSignal,
+      options?: ProposalOptions,
+    ): Promise<ProposalAnswer> {
+      const isAllowed = answers[outcomes.push(options?.admitted) - 1];
+      return isAllowed ? { allowed: true, findings: [] } : { allowed: false, error: new Refused('no') };
+    },
+  };
+  await validateReview({ controller, interests: undefined }, request(more), new AbortController().signal);
+  expect(await Promise.all(outcomes.map(async (outcome) => await outcome))).toEqual(expected);
+});
 
 describe('a review', () => {
   test('is validated for the watch with admission: true', async () => {

@@ -12,7 +12,13 @@ import {
   type StoreView,
 } from '@haptic/core/contract';
 import { withOwnFaults } from './gateway-api.ts';
-import { apiVersionOf, proposedObject, type ReviewAnswer, type ReviewRequest } from './review.ts';
+import {
+  apiVersionOf,
+  proposedObject,
+  withOutcome,
+  type ReviewAnswer,
+  type ReviewRequest,
+} from './review.ts';
 import { isSelected, namesItsSecret } from './selection.ts';
 
 export interface ReviewValidator {
@@ -43,13 +49,16 @@ export async function validateReview(
     const isSeen = isOurs && proposed !== undefined && isSelected(content, proposed);
     return proposal(watch, request, isSeen ? proposed : undefined, view);
   });
-  let warnings: readonly string[] = [];
-  for (const one of proposals) {
-    const answer = await validate(request, () => controller.validateProposal(one, signal, options), signal);
-    if (!answer.allowed) return answer;
-    warnings = [...warnings, ...(answer.warnings ?? [])];
-  }
-  return warnings.length === 0 ? ALLOWED : { allowed: true, warnings: [...new Set(warnings)] };
+  return await withOutcome(request, async (admitted) => {
+    let warnings: readonly string[] = [];
+    for (const one of proposals) {
+      const ask = () => controller.validateProposal(one, signal, { ...options, admitted });
+      const answer = await validate(request, ask, signal);
+      if (!answer.allowed) return answer;
+      warnings = [...warnings, ...(answer.warnings ?? [])];
+    }
+    return warnings.length === 0 ? ALLOWED : { allowed: true, warnings: [...new Set(warnings)] };
+  });
 }
 
 /** Watches of this kind and namespace with `admission: true`. */

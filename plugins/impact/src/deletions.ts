@@ -75,7 +75,8 @@ export function setupDeletions({ provide, use, clock }: PluginContext, reviews: 
         const before = use(PREVIEWS)
           .render(served, [], signal)
           .catch(() => undefined);
-        const change = { proposal: proposals[0]!, since, before: () => before, after, deletion };
+        const { admitted } = deletion;
+        const change = { proposal: proposals[0]!, since, admitted, before: () => before, after, deletion };
         for (const review of reviews) await review(change, findings, { signal });
       });
     },

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { chunksOf, rowChunksOf, type Backend, type Chunks } from '@haptic/core/contract';
 import type { Served } from '@haptic/inspect/why';
 import { coveringKeys, type Table } from '@haptic/routing';
@@ -28,9 +29,17 @@ function* touchedKeys(before: Served, after: Served): Generator<string> {
   const backends = changedBackends(before, after);
   if (backends.has(after.lookup('default-backend', '_404')?.value ?? '')) return yield '*';
   for (const map of BY_HOST) yield* changedEntries(before, after, map).map(hostKeyIn);
-  const tables = unshared([before.tables], [after.tables]).flat();
+  const tables = changedTables(before, after);
   if (backends.size > 0) tables.push(...after.tables.filter((table) => usesOneOf(table, backends)));
   for (const { name } of tables) yield hostKeyIn(name);
+}
+
+/** A render between the two, such as that of another proposal, leaves equal tables that are not shared. */
+function changedTables(before: Served, after: Served): Table[] {
+  return Map.groupBy(unshared([before.tables], [after.tables]).flat(), ({ name }) => name)
+    .values()
+    .flatMap((pair) => (isDeepStrictEqual(pair[0], pair[1]) ? [] : pair))
+    .toArray();
 }
 
 /** The host in the name of a table, or in the key of a map. */

@@ -1,6 +1,6 @@
 import type { MapFile } from '@haptic/core/contract';
 import type { Table } from '@haptic/routing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { lookUp, tablesByHost } from './lookups.ts';
 

@@ -74,12 +74,20 @@ export function hostOfTable(name: string): string {
   return name.slice(name.indexOf('/') + 1, end < 0 ? undefined : end);
 }
 
-export const tablesByHost = perObject((tables: readonly Table[]) =>
-  searchFirst<readonly Table[]>(
-    (host) => tables.filter(({ name }) => name.includes(host) && hostOfTable(name) === host),
-    () => {
-      const groups = Map.groupBy(tables, ({ name }) => hostOfTable(name));
-      return (host) => groups.get(host) ?? [];
-    },
-  ),
-);
+const indexed = (tables: readonly Table[]): ((host: string) => readonly Table[]) => {
+  const groups = Map.groupBy(tables, ({ name }) => hostOfTable(name));
+  return (host) => groups.get(host) ?? [];
+};
+
+const isWide = (pattern: string, at = 0): boolean => pattern[at] === '*' || pattern[at] === '~';
+
+/** Each host brings several wildcards, which share one search. */
+export const tablesByHost = perObject((tables: readonly Table[]) => {
+  const wide = indexed(tables.filter(({ name }) => isWide(name, name.indexOf('/') + 1)));
+  const exact = searchFirst(
+    (host): readonly Table[] =>
+      tables.filter(({ name }) => name.includes(host) && hostOfTable(name) === host),
+    () => indexed(tables),
+  );
+  return (host: string) => (isWide(host) ? wide(host) : exact(host));
+});

@@ -43,6 +43,7 @@ export default definePlugin({
     const publications: Publication[] = [];
     context.provide(PUBLICATIONS, {
       add: (publication) => void publications.push(publication),
+      record: (occurrence) => publisher.record(occurrence),
       statusesChanged: () => publisher.statusesChanged(),
     });
     const publisher = new Publisher({

@@ -216,6 +216,10 @@ export class Publisher {
     this.#pluginStatuses.touch();
   }
 
+  record(occurrence: Occurrence): void {
+    this.#events.record(occurrence);
+  }
+
   applied(outcomes: readonly Outcome[]): void {
     this.#haproxyCfg.applied(outcomes);
     this.#cfg.touch();

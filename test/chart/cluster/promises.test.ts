@@ -89,11 +89,9 @@ forEachCluster(
       const [node, ...program] = leanCommand;
       const haproxy = `--haproxy=${await haproxyBinary('3.4')}`;
       const args = podSpec(release.one('Deployment', `${name}-controller`))!.containers[0]!.args.map(local);
-      const controller = start(
-        node,
-        [...program, ...args, await kubeconfigOf('controller'), haproxy],
-        installation.at,
-      );
+      const run = async () =>
+        start(node, [...program, ...args, await kubeconfigOf('controller'), haproxy], installation.at);
+      let controller = await run();
 
       const read = (what: string, path: string) =>
         installation.kubectlRun(['get', what, `--output=jsonpath={${path}}`]);
@@ -127,6 +125,21 @@ forEachCluster(
       );
       expect(await answer(other, site('blog', '/blog'))).toBe('admitted');
 
+      // Either rule may change while the other leads /cart to the Service.
+      const rule = (id: string, path: string, to: string) =>
+        ingress(id, { host: 'shop.test', paths: { [path]: to }, spec: { ingressClassName: name } });
+      await installation.apply(service('next'), rule('cart', '/cart', 'web'));
+      const pair = [rule('web', '/', 'next'), rule('cart', '/basket', 'web')];
+      for (const one of pair)
+        await expect
+          .poll(
+            () => installation.kubectlRun(['apply', '--dry-run=server', '-f', '-'], JSON.stringify(one)),
+            POLL,
+          )
+          .toContain('dry run');
+      const ends = await Promise.allSettled(pair.map((one) => installation.apply(one)));
+      expect(ends.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+
       const config = {
         templateSnippets: {
           'frontend-before-own': { template: 'http-request deny if { path_beg /cart }\n' },
@@ -158,8 +171,37 @@ forEachCluster(
       await expect
         .poll(() => read(`htplcfg/${name}`, '.status.conditions[0].message'), POLL)
         .toContain(breach);
+      expect(controller.stdout()).not.toMatch(/forbidden/);
+      process.kill(controller.pid, 'SIGTERM');
+      await controller.ended;
+      // Both statuses must come from the next controller.
+      await installation.kubectlRun([
+        'patch',
+        `htplcfg/${name}`,
+        '--subresource=status',
+        '--type=merge',
+        '-p',
+        '{"status":{"conditions":null}}',
+      ]);
+      await installation.kubectlRun([
+        'patch',
+        'hpromise/cart',
+        '--subresource=status',
+        '--type=merge',
+        '-p',
+        '{"status":{"conditions":null}}',
+      ]);
+      controller = await run();
+      await expect
+        .poll(() => read(`htplcfg/${name}`, '.status.conditions[0].message'), POLL)
+        .toContain(breach);
+      await expect.poll(() => read('hpromise/cart', '.status.conditions[0].reason'), POLL).toBe('Holds');
+
       await patch({ promises: { override: [`${shop.name}/cart`] } });
       await expect.poll(() => read('hpromise/cart', '.status.conditions[0].reason'), POLL).toBe('Broken');
+      await expect
+        .poll(() => read('events', '.items[?(@.reason=="PromiseBroken")].message'), POLL)
+        .toContain('GET http://shop.test/cart does not hold any more');
       expect(controller.stdout()).not.toMatch(/forbidden/);
       process.kill(controller.pid, 'SIGTERM');
       await controller.ended;

@@ -37,7 +37,7 @@ function standIn(mask: string, isSecond: boolean): string {
 }
 
 const filled = (text: string, isSecond = false): string =>
-  text.replaceAll(MASK, (mask) => standIn(mask, isSecond));
+  text.includes('{') ? text.replaceAll(MASK, (mask) => standIn(mask, isSecond)) : text;
 
 /** A request of this shape whose unknown parts match no rule. */
 export function plainRequest({ listener, scheme, host, method, path, headers }: Shape): HttpRequest {

@@ -45,7 +45,12 @@ export async function breachesOf(
   });
 }
 
-async function changedWays(old: Ways, after: Pair['after'], tried: Steps, signal: AbortSignal): Promise<Ways> {
+async function changedWays(
+  old: Ways,
+  after: Pair['after'],
+  tried: Steps,
+  signal: AbortSignal,
+): Promise<Ways> {
   const served = old.keys().filter((promised) => old.get(promised) !== undefined);
   const changed = new Map<Promised, Walked | undefined>();
   for (const [promised, walked] of await waysOf(after, served, signal)) {

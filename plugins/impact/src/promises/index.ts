@@ -49,7 +49,7 @@ export function setupPromises(context: PluginContext): Review {
   const reviewChange: Review = async (change, findings, { signal }) => {
     const { input } = change.after;
     if (
-      !hasPromises(input) ||
+      !(hasPromises(input) || loaded?.expectsPromises()) ||
       NEVER_HELD.includes(input.config.watchedResources[change.proposal.watch]!.resources)
     )
       return;

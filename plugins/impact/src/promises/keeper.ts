@@ -1,4 +1,5 @@
 import {
+  CONTROLLER,
   WORKERS,
   type HookContext,
   type KubeObject,
@@ -11,8 +12,10 @@ import {
 import { servedOf } from '@haptic/inspect/why';
 import type { PluginStatus } from '@haptic/publish';
 import { SAMPLE } from '../sample/service.ts';
+import { AdmittedChanges } from './admitted.ts';
 import { Checker, waysOf } from './checker.ts';
 import { objectsIn, WATCH } from './kind.ts';
+import { Losses } from './losses.ts';
 import { Monitor } from './monitor.ts';
 import { countedRequests, readPromise } from './promised.ts';
 import { reviewConfig } from './review-config.ts';
@@ -25,16 +28,38 @@ import { suggest } from './suggest.ts';
 export class Keeper implements Promises {
   readonly #context: PluginContext;
   readonly #checker: Checker;
+  readonly #changes: AdmittedChanges;
+  readonly #losses: Losses;
   #monitor: Monitor | undefined;
   statuses: readonly PluginStatus[] = [];
 
   constructor(context: PluginContext) {
     this.#context = context;
     this.#checker = new Checker(context);
+    this.#changes = new AdmittedChanges(
+      context.clock,
+      () => context.use(CONTROLLER).served()?.view,
+      context.signal,
+    );
+    this.#losses = new Losses(context);
+  }
+
+  /** Whether a promise is stored or admitted by now, which the state of a running validation may lack. */
+  expectsPromises(): boolean {
+    const live = this.#context.use(CONTROLLER).served();
+    if (live === undefined) return false;
+    const isAdmitted = this.#changes.unseenIn(live.view).some(({ proposal }) => proposal.watch === WATCH);
+    return isAdmitted || objectsIn(live, WATCH).length > 0;
   }
 
   reviewProposal(change: ProposedChange, findings: ReviewCollector, signal: AbortSignal): Promise<void> {
-    return reviewProposal(this.#context, this.#checker, change, findings, signal);
+    return reviewProposal(
+      this.#context,
+      { checker: this.#checker, changes: this.#changes },
+      change,
+      findings,
+      signal,
+    );
   }
 
   reviewConfig(change: ValidatedChange, findings: ReviewCollector, call: HookContext): Promise<void> {
@@ -45,6 +70,7 @@ export class Keeper implements Promises {
   async follow(render: RenderedInput, objects: readonly KubeObject[], signal: AbortSignal): Promise<boolean> {
     const monitor = (this.#monitor ??= new Monitor(this.#context, this.#checker));
     if (!(await monitor.update(render, objects, signal))) return false;
+    this.#losses.update(objects, (one) => monitor.resultOf(one));
     const installation = installationOf(this.#context);
     this.statuses = objects.map((object) =>
       statusOf(object, (one) => monitor.resultOf(one), render.input.config, installation),
@@ -55,6 +81,7 @@ export class Keeper implements Promises {
   /** Drops the results, and the render that they are about. */
   forget(): void {
     this.#monitor = undefined;
+    this.#losses.update([], () => undefined);
     this.statuses = [];
   }
 

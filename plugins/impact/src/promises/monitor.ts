@@ -1,10 +1,4 @@
-import {
-  describeRef,
-  refOf,
-  type KubeObject,
-  type PluginContext,
-  type RenderedInput,
-} from '@haptic/core/contract';
+import { type KubeObject, type PluginContext, type RenderedInput } from '@haptic/core/contract';
 import { TimeLimit } from '@haptic/core/tools';
 import { servedOf, type Served } from '@haptic/inspect/why';
 import { touchedHosts } from '../touched-hosts.ts';
@@ -48,7 +42,7 @@ export class Monitor {
 
   /** @returns Whether a result or a promise has changed. */
   async update(render: RenderedInput, objects: readonly KubeObject[], signal: AbortSignal): Promise<boolean> {
-    const { clock, log } = this.#context;
+    const { clock } = this.#context;
     const last = this.#last;
     const retries = clock.now() >= this.#retryAt;
     const isOutdated =
@@ -79,15 +73,6 @@ export class Monitor {
     using limit = new TimeLimit(LONGEST_CHECK_MS, signal);
     const results = await this.#checker.check(served, changed, { signal: limit.signal, queue: 'status' });
     signal.throwIfAborted();
-    for (const [promised, result] of results) {
-      if (result.state === 'Holds' || this.resultOf(promised)?.state !== 'Holds') continue;
-      const fields = {
-        promise: describeRef(refOf(promised.object)),
-        host: promised.host,
-        reason: result.state,
-      };
-      log.warn(fields, 'a promise does not hold any more');
-    }
     const knownOf = (promised: Promised): Known =>
       results.has(promised)
         ? { walked: ways.get(promised), result: results.get(promised)! }

@@ -1,5 +1,6 @@
 import {
   ADMISSION_LIMITS,
+  CONTROLLER,
   describeRef,
   refOf,
   type KubeObject,
@@ -11,19 +12,26 @@ import { TimeLimit } from '@haptic/core/tools';
 import { servedOf } from '@haptic/inspect/why';
 import { compareProposal, type Comparison } from '../compare.ts';
 import { mayBeKept, type Change } from '../deletions.ts';
-import { breachesOf, shortList, type Breach } from './breaches.ts';
+import type { AdmittedChanges } from './admitted.ts';
+import { breachesOf, shortList, type Breach, type Steps } from './breaches.ts';
 import { waysOf, type Checker, type CheckOptions } from './checker.ts';
 import { hasRuleFor, namesItsHost, ownerOf } from './hosts.ts';
 import { isOverridden, objectsIn, WATCH } from './kind.ts';
 import { byHost, countedRequests, readPromise, type Promised } from './promised.ts';
 import { rulesKey } from './own-rules.ts';
+import { reviewTogether, type Verdict } from './together.ts';
 
 const judge = 'promise';
 
-/** Holds a change of an object against the promises about the hosts that it touches. */
+export interface Reviewers {
+  readonly checker: Checker;
+  readonly changes: AdmittedChanges;
+}
+
+/** Holds a change of an object against the promises about the hosts that it touches: by itself, and then with simultaneous changes. */
 export async function reviewProposal(
   context: PluginContext,
-  checker: Checker,
+  { checker, changes }: Reviewers,
   change: ProposedChange,
   findings: ReviewCollector,
   signal: AbortSignal,
@@ -35,21 +43,55 @@ export async function reviewProposal(
   if (proposal.watch === WATCH) {
     if ('object' in proposal)
       await reviewPromise(context, checker, change, proposal.object, findings, options);
+    const live = context.use(CONTROLLER).served();
+    if (live?.view.watches.includes(WATCH) && !changes.changesNothing(change, live.view))
+      changes.enter(change, live.view);
     return;
   }
   const comparison = await compareProposal(context, change);
   if (comparison === undefined) return;
+  const tried: Steps = new Map();
+  const verdicts = [await verdictOf(checker, change, comparison, options, tried)];
+  if (verdicts[0]!.errors.length === 0) {
+    const { errors, warnings } = await reviewTogether(context, change, {
+      changes,
+      alone: comparison,
+      hosts: [...new Set(touchedRequests(comparison, namespace).map(({ host }) => host))],
+      verdictOn: (joint, end) =>
+        verdictOf(checker, change, joint, { ...options, signal: end }, new Map(tried)),
+      limitMs: timeLeft(context, change),
+      signal,
+    });
+    verdicts.push({
+      errors: errors.map((text) => `together with another change of this moment, ${text}`),
+      warnings,
+    });
+  }
+  for (const message of shortList(verdicts.flatMap(({ errors }) => errors)))
+    findings.add({ judge, severity: 'error', message });
+  for (const message of shortList(verdicts.flatMap(({ warnings }) => warnings)))
+    findings.add({ judge, severity: 'warning', message });
+}
+
+async function verdictOf(
+  checker: Checker,
+  change: ProposedChange,
+  comparison: Comparison,
+  options: CheckOptions,
+  tried: Steps,
+): Promise<Verdict> {
+  const { proposal } = change;
+  const { namespace = '' } = 'object' in proposal ? proposal.object.metadata : proposal.delete;
   const requests = touchedRequests(comparison, namespace);
-  const breaches = await breachesOf(checker, comparison, requests, options);
+  const breaches = await breachesOf(checker, comparison, requests, options, tried);
   const isDenied = (breach: Breach): boolean => isBinding(breach, change, comparison, namespace);
   const errors = breaches.filter(isDenied).map((breach) => denial(breach, namespace));
   if (errors.length === 0 && 'object' in proposal)
     errors.push(...(await takeovers(checker, comparison, requests, namespace, options)));
   const warnings = breaches.filter((breach) => !isDenied(breach)).map((breach) => warning(breach, namespace));
-  if (limit.expired && requests.length > 0)
+  if (options.signal.aborted && requests.length > 0)
     warnings.push('there was no time to hold the change against all promises');
-  for (const message of shortList(errors)) findings.add({ judge, severity: 'error', message });
-  for (const message of shortList(warnings)) findings.add({ judge, severity: 'warning', message });
+  return { errors, warnings };
 }
 
 /** The webhook denies a change that is not answered in time, so promises get half of what is left. */

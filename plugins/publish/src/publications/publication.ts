@@ -5,6 +5,7 @@ import {
   type RenderInput,
   type ServiceKey,
 } from '@haptic/core/contract';
+import type { Occurrence } from '@haptic/kube';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -47,5 +48,7 @@ export interface Publications {
   add(publication: Publication): void;
   /** Has `statuses` asked again, because a status has changed without a render. */
   statusesChanged?(): void;
+  /** Writes an Event about something that no render reports. Only the leader does. */
+  record?(occurrence: Occurrence): void;
 }
 export const PUBLICATIONS: ServiceKey<Publications> = serviceKey('publications');

@@ -165,7 +165,12 @@ export class HaproxySite implements ProbeSite {
     return { ...answer, backends: backends.map(([name]) => name) };
   }
 
-  async #send(bind: number, request: RouteRequest, signal: AbortSignal, kept?: KeptConnections): Promise<ProbeAnswer> {
+  async #send(
+    bind: number,
+    request: RouteRequest,
+    signal: AbortSignal,
+    kept?: KeptConnections,
+  ): Promise<ProbeAnswer> {
     const answer = await sendRequest(this.#options.ports[bind]!.port, request, signal, kept);
     if (signal.aborted) throw new Cancelled('the test was cancelled', { cause: signal.reason });
     if (this.#process?.running === false)

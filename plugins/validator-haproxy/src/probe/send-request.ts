@@ -97,7 +97,12 @@ function answerOf({ statusCode, headers: all }: IncomingMessage): Answer {
  *
  * @throws Refused for a request that cannot be sent
  */
-export async function sendRequest(port: number, asked: RouteRequest, signal: AbortSignal, kept?: KeptConnections): Promise<Answer> {
+export async function sendRequest(
+  port: number,
+  asked: RouteRequest,
+  signal: AbortSignal,
+  kept?: KeptConnections,
+): Promise<Answer> {
   using limit = new TimeLimit(TIMEOUT_MS, signal);
   return await new Promise((resolve, reject) => {
     let client: ClientRequest;
@@ -114,9 +119,14 @@ export async function sendRequest(port: number, asked: RouteRequest, signal: Abo
     const drained = (response: IncomingMessage): void => {
       response.resume().on('close', () => resolve(answerOf(response)));
     };
-    client.on('response', kept ? drained : answered).on('upgrade', answered).on('connect', answered);
+    client
+      .on('response', kept ? drained : answered)
+      .on('upgrade', answered)
+      .on('connect', answered);
     // HAProxy may have closed a kept connection because of the request before.
-    client.on('error', () => resolve(client.reusedSocket && !limit.signal.aborted ? sendRequest(port, asked, signal) : {}));
+    client.on('error', () =>
+      resolve(client.reusedSocket && !limit.signal.aborted ? sendRequest(port, asked, signal) : {}),
+    );
     client.end();
   });
 }
