@@ -252,7 +252,6 @@ templateSnippets:
           http-request set-var(txn.sni) ssl_fc_sni,lower,rtrim(.) if tls
           http-request allow if samesni plain !special
           {% include "base-fast-lists" %}
-          {% include "base-exit-*" %}
           # --- slow path: whatever the lookups leave undecided
           http-request set-var-fmt(txn.sg) "%[var(txn.p)]\t%[method]\t%[var(txn.lookup)]?%[query]\n%[var(txn.host)]\n%[req.hdrs]" if !plain or { var(txn.r) -m beg ? } or tls !samesni
           acl routed var(txn.sg),lua.route,set-var(txn.rt),word(2,' '),set-var(txn.k) -m found
@@ -426,6 +425,7 @@ templateSnippets:
           http-request set-var(txn.fast_head) req.hdrs if { var(txn.r) -m beg ? } { var(txn.r),map_str({{ path("map", "fast-lists") }}),set-var(txn.fast_list) -m sub : }
           http-request set-var(txn.r) {{ (request + ",regsub('" + search + "',\\4),map_str(" + path("map", "fast-lists") + ")") | expr }} if { var(txn.fast_list) -m found }
       {% endif %}
+      {% include "base-exit-*" %}
 
   base-header-limits:
     template: |

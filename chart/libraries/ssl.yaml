@@ -138,7 +138,7 @@ templateSnippets:
           acl secure-host var(txn.secure) -m str yes
           {# The lookup stores its result, so that the conditions before it are tested once. #}
           acl tls-listed var(txn.host),map_str({{ path("map", "secure-hosts") }}),set-var(txn.secure) -m found
-          http-request set-var(txn.secure) var(txn.host),regsub(^.*?\\.,*.),map_str({{ path("map", "secure-hosts") }}) if !{ req.hdr(X-Forwarded-Proto) -m str https } tls-paired !tls-listed
+          http-request set-var(txn.secure) var(txn.host),regsub(^.*?\\.,*.),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !tls-listed
           acl redirect-waits str(/features),map_str({{ path("map", "secure-hosts") }}) -m found
           acl special acl(secure-host,redirect-waits)
           {% include "ssl-default-redirect" with {isRouted: false} %}

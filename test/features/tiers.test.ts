@@ -268,6 +268,19 @@ forEachVersion((haproxy) => {
     expect((await site.ask('prefix', { path: '/a' })).seen?.url).toBe('/new/a/own');
   });
 
+  test.runIf(isNewest)("an operator's ACLs with common names open no guard", async () => {
+    const template = ['light', 'exit', 'proxied', 'fast'].map((name) => `acl ${name} always_true\n`).join('');
+    const site = await start(haproxy, [route('usual', usual)], {}, { 'frontend-before-own': { template } });
+    expect((await askUsual(site, '11.0.0.1')).status).toBe(403);
+  });
+
+  test.runIf(isNewest)('an internal snippet before the fast rules sees the requests of light routes', async () => {
+    const own = { internal: true, template: 'http-request set-header x-own 1\n' };
+    const routes = [route('light', { proxyHeaders: true })];
+    const answer = await (await start(haproxy, routes, {}, { 'frontend-routed-020-own': own })).ask('light');
+    expect([answer.seen?.headers['x-own'], isFast(answer)]).toEqual(['1', true]);
+  });
+
   test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(
     "an operator's snippet %s sees the requests of all features",
     async (name) => {

@@ -16,7 +16,7 @@ templateSnippets:
           http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
           {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
           {% include "features-fast-room" with {name: "fast"} %}
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast-served,fast-fits) } or { var(txn.secure) -m str yes }
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast.served,fast.fits) } or { var(txn.secure) -m str yes }
           {% if $byteCount(settings.limits.body) > 0 %}
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
@@ -41,16 +41,16 @@ templateSnippets:
           {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
       {% endif %}
 
-  # Defines the ACLs NAME-served and NAME-fits.
+  # Defines the ACLs NAME.served and NAME.fits.
   features-fast-room:
     internal: true
     template: |
       {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
-          acl {{ name | word }}-served var(txn.fast),field(1,|),nbsrv gt 0
+          acl {{ name | word }}.served var(txn.fast),field(1,|),nbsrv gt 0
           {% if !haproxy.supports.runtimeBackends %}
-          acl {{ name | word }}-served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
+          acl {{ name | word }}.served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
           {% endif %}
-          acl {{ name | word }}-fits internal.htx.free gt 4000
+          acl {{ name | word }}.fits internal.htx.free gt 4000
 
   features-fast-lines:
     internal: true

@@ -6,9 +6,15 @@ export interface FastTier {
   /** Wildcard hosts, routes without a host, and common conditions. */
   readonly routes: boolean;
   readonly features: boolean;
+  /** The exit of light routes, which stands before all snippets `frontend-routed-*`. */
+  readonly light: boolean;
 }
 
 const ROUTED = /^frontend-routed-(?!(?:100-features|200-ssl|300-features)$)/;
+
+/** Snippets before the fast rules, other than those of which a light route needs nothing. */
+const isEarly = (name: string): boolean =>
+  name < 'frontend-routed-050-fast' && /^frontend-routed-(?!(?:010-traces|030-forwarded-host|040-rewrites)$)/.test(name);
 
 /** The snippets and files whose work the fast rules of features repeat or skip. */
 const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$)/;
@@ -32,8 +38,10 @@ export function fastTier(config: MergedConfig, setting: JsonObject[string] | und
   const names = config.overrides.map(({ name }) => name);
   const replaces = (pattern: RegExp): boolean =>
     isReplaced(config, ...names.filter((name) => pattern.test(name)));
+  const features = isOn && !readsVariables && !replaces(OF_FEATURES);
   return {
     routes: isOn && !replaces(/^(?:router\.lua$|route-maps$|frontend-routed-)/),
-    features: isOn && !readsVariables && !replaces(OF_FEATURES),
+    features,
+    light: features && !Object.keys(config.templateSnippets).some(isEarly),
   };
 }

@@ -1,7 +1,7 @@
 import { perObject } from '@haptic/collections';
 import type { FeatureDefinition } from '../definition.ts';
 import { MOST_TESTS, type FastRules, type FastTest } from './contract.ts';
-import { isLight } from './light.ts';
+import { isLight, schemeHeaders } from './light.ts';
 
 /** The lines of the frontend for the fast rules of all features, each part in the order of the features. */
 export interface FastRuleText {
@@ -12,6 +12,7 @@ export interface FastRuleText {
   readonly responses: readonly string[];
   /** The edits of light routes, but for the proxy headers. */
   readonly light: readonly string[];
+  readonly schemeHeaders: readonly string[];
 }
 
 function linesOf(
@@ -67,5 +68,6 @@ export function ruleText(definitions: readonly FeatureDefinition[]): FastRuleTex
     after: linesOf(definitions.slice(cut), ({ edits }) => edits),
     responses: linesOf(definitions, ({ responses }) => responses),
     light: linesOf(definitions.slice(cut), ({ edits }, name) => (isLight(name) ? edits : [])),
+    schemeHeaders: schemeHeaders(definitions.some(({ name }) => name === 'requestHeaders')),
   };
 }

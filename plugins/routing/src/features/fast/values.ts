@@ -54,7 +54,7 @@ export function valuesText(
   }
   // Each rule reads the entry up to its own part, so the long ones come last.
   const sorted = [...marks, ...parts.values()].sort((a, b) => a.length - b.length);
-  const text = [...sorted, ...lightMark([...parts.keys()], step?.name)].join('|');
+  const text = [...sorted, ...lightMark([...parts.keys()], step?.name, marks.has('_server'))].join('|');
   return text.length > LONGEST ? undefined : text;
 }
 
