@@ -83,10 +83,10 @@ async function guardCosts(comparisons: readonly Comparison[]): Promise<readonly 
       bases.push(await cost(...base));
     }
   }
-  return rows.flatMap(({ name, own, bases }): BenchResult[] => [
+  return rows.flatMap(({ name, column = 'HAPTIC', own, bases }): BenchResult[] => [
     {
       name,
-      column: 'HAPTIC',
+      column,
       value: middleOf(own),
       unit: 'µs',
       ratio: middleOf(own.map((time, round) => time / bases[round]!)),

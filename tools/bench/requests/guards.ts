@@ -17,6 +17,8 @@ const TOKENS = 8000;
 
 export interface Comparison {
   readonly name: string;
+  /** What is measured. Default: HAPTIC. */
+  readonly column?: string;
   readonly measured: readonly [Proxy, Shape];
   readonly base: readonly [Proxy, Shape];
 }
@@ -130,6 +132,6 @@ function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " 
   return [
     ...(await comparisons('', {})),
     ...(await comparisons(', no metrics', { traffic: { metrics: false } })),
-    { name: 'any token, floor by hand', measured: [floor, fresh], base: [bare, fresh] },
+    { name: 'any token', column: 'values in maps', measured: [floor, fresh], base: [bare, fresh] },
   ];
 }
