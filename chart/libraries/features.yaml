@@ -137,9 +137,9 @@ templateSnippets:
           http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
           {% endif %}
           {# The last check, since it changes a request that passes. It may have failed at the exit of light routes. #}
-          acl fast-step-failed var(txn.fast_step) -m found
-          acl fast-step lua.fast-step -m int 1
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast-step-failed,fast-step) }
+          acl fast.failed var(txn.fast_step) -m found
+          acl fast.step lua.fast-step -m int 1
+          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast.failed,fast.step) }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
