@@ -1235,7 +1235,7 @@ files:
       -- Most names and items have no escapes, and one search reads them together with the sign that follows.
       local PLAIN_NAME, PLAIN_ITEM = '^"([]-\255#-[ !]*)":[ \t\r\n]*()', '^"([]-\255#-[ !]*)"([]},])[ \t\r\n]*()'
 
-      local function name(text, at)
+      local function member_name(text, at)
         local key, after = text:match(PLAIN_NAME, at)
         if key then return key, after end
         key, after = quoted(text, at)
@@ -1251,7 +1251,7 @@ files:
         while sign == "," do
           local key = #all + 1
           if last == "}" then
-            key, at = name(text, at)
+            key, at = member_name(text, at)
             if not at or all[key] ~= nil then return nil end
           end
           local item, following, after = text:match(PLAIN_ITEM, at)
@@ -1556,11 +1556,11 @@ files:
 
       local function read(r, token, keys)
         local ending = token:sub(-32)
-        local known, why = signed.values[ending], nil
+        local known = signed.values[ending]
         if known and known.token == token and known.keys == keys then return known end
         if r.is_fast and #token > F.MOST_READ_FAST then return nil, "too long" end
-        known, why = verified(r, token, keys)
-        return known and signed.put(ending, known, 800 + 5 * #token + #keys), why
+        local new, why = verified(r, token, keys)
+        return new and signed.put(ending, new, 800 + 5 * #token + #keys), why
       end
 
       -- json.lua keeps an integer beyond 64 bits as text.

@@ -43,7 +43,7 @@ end
 -- Most names and items have no escapes, and one search reads them together with the sign that follows.
 local PLAIN_NAME, PLAIN_ITEM = '^"([]-\255#-[ !]*)":[ \t\r\n]*()', '^"([]-\255#-[ !]*)"([]},])[ \t\r\n]*()'
 
-local function name(text, at)
+local function member_name(text, at)
   local key, after = text:match(PLAIN_NAME, at)
   if key then return key, after end
   key, after = quoted(text, at)
@@ -59,7 +59,7 @@ local function members(text, at, depth, last)
   while sign == "," do
     local key = #all + 1
     if last == "}" then
-      key, at = name(text, at)
+      key, at = member_name(text, at)
       if not at or all[key] ~= nil then return nil end
     end
     local item, following, after = text:match(PLAIN_ITEM, at)

@@ -109,11 +109,11 @@ local signed = F.cache(8 << 20)
 
 local function read(r, token, keys)
   local ending = token:sub(-32)
-  local known, why = signed.values[ending], nil
+  local known = signed.values[ending]
   if known and known.token == token and known.keys == keys then return known end
   if r.is_fast and #token > F.MOST_READ_FAST then return nil, "too long" end
-  known, why = verified(r, token, keys)
-  return known and signed.put(ending, known, 800 + 5 * #token + #keys), why
+  local new, why = verified(r, token, keys)
+  return new and signed.put(ending, new, 800 + 5 * #token + #keys), why
 end
 
 -- json.lua keeps an integer beyond 64 bits as text.
