@@ -137,9 +137,9 @@ async function measure(haproxy: string, { features, beside = [], edit, requests 
     if (folder) await copyFile(profile, join(folder, name.replaceAll(/\W+/g, '-')));
     results.push({
       name,
-      column: 'thousand instructions',
-      value: Math.round(instructions / 100) / 10,
-      unit: '',
+      column: 'instructions',
+      value: instructions / 1000,
+      unit: 'k',
     });
   }
   return results;
