@@ -1,5 +1,6 @@
-import { createSecretKey, generateKeyPairSync, randomBytes, type KeyObject } from 'node:crypto';
+import { createSecretKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { SignJWT } from 'jose';
+import { noise } from '../random.ts';
 
 export interface SigningKey {
   readonly kid: string;
@@ -20,7 +21,10 @@ export function signingKey(kid: string, alg = 'ES256', modulusLength = 2048): Si
   return { kid, alg, privateKey, pem, jwk: { ...publicKey.export({ format: 'jwk' }), kid } };
 }
 
-export function sharedKey(alg: string, bytes = randomBytes(Number(alg.slice(2)) / 8)) {
+let sharedKeys = 0;
+
+/** By default another one at each call. */
+export function sharedKey(alg: string, bytes = noise(Number(alg.slice(2)) / 8, `${(sharedKeys += 1)}`)) {
   return { kid: 'shared', alg, privateKey: createSecretKey(bytes), base64: bytes.toString('base64') };
 }
 

@@ -14,3 +14,13 @@ export type Variable = { readonly escape?: boolean } & (
 /** `host` has no port, `uri` is path and query, `search` is the query with its `?`, `source` is the client's address. */
 export type RequestPart =
   'scheme' | 'host' | 'port' | 'method' | 'uri' | 'path' | 'query' | 'search' | 'source' | 'requestId';
+
+/** `set` with a value that is empty removes the header. */
+export type HeaderEdit =
+  | { readonly kind: 'set' | 'add'; readonly name: string; readonly value: Text }
+  | {
+      readonly kind: 'remove';
+      readonly name: string;
+      /** Only in `requestHeaders`: also the names that CGI reads as this one, such as X_User and X.User for X-User. `*` is any text. */
+      readonly lookalikes?: boolean;
+    };
