@@ -11,7 +11,15 @@ import { seed } from '../random.ts';
 import { render } from '../support/proxy.ts';
 import { isSoak } from '../support/soak.ts';
 import { bearer, discovered, sharedKey, signed, signingKey } from './issuer.ts';
-import { fastFeatures, featuresFrom, lightFeatures, lightQuestion, question, routePath, SESSION } from './random-features.ts';
+import {
+  fastFeatures,
+  featuresFrom,
+  lightFeatures,
+  lightQuestion,
+  question,
+  routePath,
+  SESSION,
+} from './random-features.ts';
 import { from, set } from './row.ts';
 import { issuer, made, oidc, shared } from './session-cookies.ts';
 import {
@@ -94,7 +102,10 @@ const isLight = ({ headers }: Answer): boolean => headers['x-fast'] === '0';
 
 function comparable({ status, headers, body, seen }: Answer): unknown {
   // A second may pass between the answers of the tiers.
-  const waits = { ratelimit: String(headers['ratelimit']).split(';t=')[0], 'retry-after': 'retry-after' in headers };
+  const waits = {
+    ratelimit: String(headers['ratelimit']).split(';t=')[0],
+    'retry-after': 'retry-after' in headers,
+  };
   const own = { date: undefined, 'x-fast': undefined, ...waits };
   const got = seen && {
     ...seen,
@@ -181,9 +192,15 @@ forEachVersion((haproxy) => {
   test.runIf(isNewest)('and so does that exit after a step', async () => {
     const { apiKey, jwt, oidc } = fastFeatures;
     const steps = fc.oneof(fc.record({ apiKey }), fc.record({ jwt }), fc.record({ oidc }));
-    const features = fc.tuple(lightFeatures, steps).map(([light, step]) => ({ ...light, ...step }) as Features);
+    const features = fc
+      .tuple(lightFeatures, steps)
+      .map(([light, step]) => ({ ...light, ...step }));
     const routes = randomRoutes(ROUTES / 2, seed, features);
-    const answers = await compare(routes, {}, fc.sample(lightQuestion, { seed, numRuns: ASKS * routes.length }));
+    const answers = await compare(
+      routes,
+      {},
+      fc.sample(lightQuestion, { seed, numRuns: ASKS * routes.length }),
+    );
     expect(answers.filter(isLight).length).toBeGreaterThan(4);
   });
 
@@ -245,14 +262,21 @@ forEachVersion((haproxy) => {
     const secret = sharedKey('HS256');
     const jwt = { sharedSecrets: [secret.base64], forwardClaims: [{ claim: 'sub', header: 'X-Token' }] };
     const apiKey = { keys: [{ sha256: hash('sha256', 'own') }], query: 'key' };
-    const site = await start(haproxy, [route('both', { jwt, token: 'right' } as Features), route('key', { apiKey })]);
+    const site = await start(haproxy, [
+      route('both', { jwt, token: 'right' } as Features),
+      route('key', { apiKey }),
+    ]);
     const as = async (sub: string, sent: string) => {
       const { headers } = bearer(await signed(secret, { sub }));
       return (await site.ask('both', { headers: { ...headers, 'x-token': sent } })).status;
     };
     expect([await as('wrong', 'right'), await as('right', 'wrong')]).toEqual([401, 200]);
     const many = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`odd_${index}`, '1']));
-    const questions = [{ path: '/?key=own' }, { path: `/?key=own${'&'.repeat(5000)}` }, { path: '/?key=own', headers: many }];
+    const questions = [
+      { path: '/?key=own' },
+      { path: `/?key=own${'&'.repeat(5000)}` },
+      { path: '/?key=own', headers: many },
+    ];
     const answers = await Promise.all(questions.map((asked) => site.ask('key', asked)));
     expect(answers.map((answer) => [answer.status, isLight(answer), isFast(answer)])).toEqual([
       [200, true, true],
@@ -274,12 +298,17 @@ forEachVersion((haproxy) => {
     expect((await askUsual(site, '11.0.0.1')).status).toBe(403);
   });
 
-  test.runIf(isNewest)('an internal snippet before the fast rules sees the requests of light routes', async () => {
-    const own = { internal: true, template: 'http-request set-header x-own 1\n' };
-    const routes = [route('light', { proxyHeaders: true })];
-    const answer = await (await start(haproxy, routes, {}, { 'frontend-routed-020-own': own })).ask('light');
-    expect([answer.seen?.headers['x-own'], isFast(answer)]).toEqual(['1', true]);
-  });
+  test.runIf(isNewest)(
+    'an internal snippet before the fast rules sees the requests of light routes',
+    async () => {
+      const own = { internal: true, template: 'http-request set-header x-own 1\n' };
+      const routes = [route('light', { proxyHeaders: true })];
+      const answer = await (
+        await start(haproxy, routes, {}, { 'frontend-routed-020-own': own })
+      ).ask('light');
+      expect([answer.seen?.headers['x-own'], isFast(answer)]).toEqual(['1', true]);
+    },
+  );
 
   test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(
     "an operator's snippet %s sees the requests of all features",

@@ -74,7 +74,10 @@ const GOOD: Readonly<Record<string, string>> = {
   'a clock that is a little ahead': await token({ nbf: seconds(20) }),
   'blanks and escapes': raw(' { "alg" : "ES256" } ', JSON.stringify(usual, null, 1).replaceAll('/', '\\/')),
   'the largest expiry': raw(ES, JSON.stringify(usual).replace(/"exp":\d+/, '"exp":9223372036854775807')),
-  'an expiry beyond 64 bits': raw(ES, JSON.stringify(usual).replace(/"exp":\d+/, '"exp":18446744073709551615')),
+  'an expiry beyond 64 bits': raw(
+    ES,
+    JSON.stringify(usual).replace(/"exp":\d+/, '"exp":18446744073709551615'),
+  ),
   'the earliest start': raw(ES, claimsAnd('"nbf":-9223372036854775807')),
   'all kinds of text': await token({ name: 'Zoë 😀 [a]{b},:#! \\ " \u007f', '': '', 'a"b': [[], {}, ''] }),
   '10 KB': await token({ groups: Array.from({ length: 700 }, (_, index) => `group-${index}`) }),
@@ -167,7 +170,14 @@ const hs256 = await signed(previous, usual);
 const secretText = (text: string | Buffer) => [Buffer.from(text).toString('base64')];
 
 const der = (type: 'spki' | 'pkcs1') => createPublicKey(rsa.pem).export({ type, format: 'der' });
-const KEYS_AS_SECRETS = [rsa.pem, btoa(rsa.pem), jwks(p256), der('spki'), der('pkcs1'), `${der('spki').toString('base64')}\n`];
+const KEYS_AS_SECRETS = [
+  rsa.pem,
+  btoa(rsa.pem),
+  jwks(p256),
+  der('spki'),
+  der('pkcs1'),
+  `${der('spki').toString('base64')}\n`,
+];
 
 const as = async (claims: object, headers = {}) => ({
   headers: { ...bearer(await token(claims)).headers, ...headers },
@@ -256,7 +266,9 @@ const rows: Rows = {
   ...invalid('short-for-hs512', { jwt: { ...sharing, algorithms: ['HS512'] } }, '64 to 1024 bytes for HS512'),
   ...Object.fromEntries(
     KEYS_AS_SECRETS.flatMap((key, index) =>
-      Object.entries(invalid(`key-as-secret-${index}`, { jwt: { sharedSecrets: secretText(key) } }, 'but found a key')),
+      Object.entries(
+        invalid(`key-as-secret-${index}`, { jwt: { sharedSecrets: secretText(key) } }, 'but found a key'),
+      ),
     ),
   ),
   ...invalid('secret-for-rsa', { jwt: { ...sharing, algorithms: ['RS256'] } }, 'for a shared secret'),

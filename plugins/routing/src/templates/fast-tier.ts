@@ -14,7 +14,8 @@ const ROUTED = /^frontend-routed-(?!(?:100-features|200-ssl|300-features)$)/;
 
 /** Snippets before the fast rules, other than those of which a light route needs nothing. */
 const isEarly = (name: string): boolean =>
-  name < 'frontend-routed-050-fast' && /^frontend-routed-(?!(?:010-traces|030-forwarded-host|040-rewrites)$)/.test(name);
+  name < 'frontend-routed-050-fast' &&
+  /^frontend-routed-(?!(?:010-traces|030-forwarded-host|040-rewrites)$)/.test(name);
 
 /** The snippets and files whose work the fast rules of features repeat or skip. */
 const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$)/;

@@ -50,7 +50,10 @@ export function routingGlobal(
         doc: 'What features of routes add to maps and files; the library features reads it.',
       },
       { name: 'portProxies', doc: 'Ports with trusted proxies of their own: `{portKey, networks}` each.' },
-      { name: 'fastTier', doc: '`{routes, features, light}`: whether rules of HAProxy may run in place of Lua.' },
+      {
+        name: 'fastTier',
+        doc: '`{routes, features, light}`: whether rules of HAProxy may run in place of Lua.',
+      },
       {
         name: 'logFormat',
         doc: '`settings.accessLogFormat` or `accessLogFields` as a format of HAProxy, or undefined.',

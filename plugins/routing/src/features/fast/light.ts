@@ -15,7 +15,11 @@ export const isLight = (name: string): boolean => LIGHT.includes(name);
  * @param step The one among them that has a step in Lua.
  * @param needsServer Whether the route answers by itself while it has no server.
  */
-export function lightMark(names: readonly string[], step: string | undefined, needsServer: boolean): readonly string[] {
+export function lightMark(
+  names: readonly string[],
+  step: string | undefined,
+  needsServer: boolean,
+): readonly string[] {
   if (!names.every((name) => isLight(name) || name === step)) return [];
   if (!names.includes('proxyHeaders')) return [step ? '_stepped' : '_light'];
   return step || needsServer ? [] : ['_proxied'];
@@ -30,7 +34,10 @@ const OF_SCHEME = [
 /** The rules that add those of nginx's headers that depend only on the scheme. */
 export function schemeHeaders(canAddLists: boolean): readonly string[] {
   if (!canAddLists)
-    return OF_SCHEME.map(({ name, tls, plain }) => `http-request add-header ${name} %[ssl_fc,iif(${tls},${plain})] if light.left`);
+    return OF_SCHEME.map(
+      ({ name, tls, plain }) =>
+        `http-request add-header ${name} %[ssl_fc,iif(${tls},${plain})] if light.left`,
+    );
   return (['tls', 'plain'] as const).map((side) => {
     const { add } = headerLists(OF_SCHEME.map((one) => ({ kind: 'add', name: one.name, value: one[side] })))!;
     const list = Buffer.from(add!, 'base64').toString('hex');

@@ -49,7 +49,8 @@ export function valuesText(
   if (step) {
     // No check can follow a step's changes, and the rules of a plugin may depend on them. A step between the reading and the filling of a
     // bucket would let threads overrun it.
-    if (second || needs.includes('limited') || own.some((one) => !shippedFeatures.includes(one))) return undefined;
+    if (second || needs.includes('limited') || own.some((one) => !shippedFeatures.includes(one)))
+      return undefined;
     marks.add(STEP_MARK);
   }
   // Each rule reads the entry up to its own part, so the long ones come last.

@@ -45,8 +45,12 @@ export function secretsProblem(
   const shortest = OF_SECRETS.find((algorithm) => algorithms.includes(algorithm));
   if (shortest === undefined) return `expected one of ${OF_SECRETS.join(', ')} for a shared secret`;
   for (const [index, secret] of secrets.entries()) {
-    const [bytes, expected] = [Buffer.from(secret, 'base64'), `expected in "${SECRET_KEYS[index]}" a shared secret`];
-    if (isKey(bytes)) return `${expected}, but found a key; public keys belong into "pubkey.pem" or "jwks.json"`;
+    const [bytes, expected] = [
+      Buffer.from(secret, 'base64'),
+      `expected in "${SECRET_KEYS[index]}" a shared secret`,
+    ];
+    if (isKey(bytes))
+      return `${expected}, but found a key; public keys belong into "pubkey.pem" or "jwks.json"`;
     if (bytes.length < LEAST_BYTES[shortest] || bytes.length > MOST_BYTES)
       return `${expected} of ${LEAST_BYTES[shortest]} to ${MOST_BYTES} bytes for ${shortest}`;
   }
