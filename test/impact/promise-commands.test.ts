@@ -7,8 +7,11 @@ import { freePort } from '../haproxy/free-port.ts';
 import { rawRequest } from '../haproxy/raw-request.ts';
 import { tempDir } from '../haproxy/temp-dir.ts';
 import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
+import { renameIntoPlace } from '../e2e/site.ts';
+import { command } from '../inspect/shop.ts';
 import { leanCommand } from '../program/index.ts';
 import { asYaml, ingress, service } from '../support/objects.ts';
+import { promise } from './promise-site.ts';
 
 forEachVersion(({ binary }) => {
   test('haptic validate keeps the promises that haptic promises suggest has written', async () => {
@@ -41,12 +44,14 @@ forEachVersion(({ binary }) => {
     });
   });
 
-  test('a running controller suggests the methods that clients use', async () => {
+  test('a running controller suggests the methods that clients use, and tells diff and doctor of broken promises', async () => {
     const resources = await tempDir();
     await writeFile(
       join(resources, 'app.yaml'),
       asYaml([service('web'), ingress('web', { paths: { '/cart': 'web' } })]),
     );
+    const promised = promise('default/cart', { 'http://web.test/cart?key=1': { service: 'web' } });
+    await writeFile(join(resources, 'promise.yaml'), asYaml([promised]));
     const run = await up({ haproxy: binary, resources: [resources], port: await freePort() });
     const suggested = async (): Promise<string> => {
       await rawRequest(run.port, 'DELETE /cart/17 HTTP/1.1\r\nhost: web.test\r\nconnection: close\r\n\r\n');
@@ -63,5 +68,19 @@ forEachVersion(({ binary }) => {
     await expect
       .poll(suggested, { timeout: 60_000, interval: 1_000 })
       .toContain('{"url":"http://web.test/cart","method":"DELETE","expect":{"service":"web"}}');
+
+    const controller = `--controller=${String(run.events().find(({ event }) => event === 'serving')!['page'])}`;
+    const ask = async (name: string, ...args: string[]) => (await command(name, controller, ...args)).out;
+    const [next, moved] = [await tempDir(), asYaml([service('web'), ingress('web', { paths: { '/basket': 'web' } })])];
+    await writeFile(join(next, 'app.yaml'), moved);
+    const broken = /PromiseBroken.*HAProxyPromise default\/cart.*GET http:\/\/web\.test\/cart\S*: no route/s;
+    expect(await ask('diff', next)).toMatch(broken);
+    expect(await ask('diff', resources)).not.toContain('Promise');
+    expect(await ask('doctor')).not.toContain('Promise');
+    const before = new Date().toISOString();
+    await renameIntoPlace(resources, 'app.yaml', moved);
+    await expect.poll(() => ask('doctor'), { timeout: 60_000, interval: 500 }).toMatch(broken);
+    // The file has the present text, so none of its lines is that of the former rule.
+    expect(await ask('why', `--at=${before}`, 'web.test/cart')).toMatch(/Ingress default\/web rule 0, maps/);
   });
 }, versionsOfOwnLogic);

@@ -157,7 +157,7 @@ forEachVersion(({ binary: haproxy }) => {
         {
           regarding: { kind: 'HAProxyPromise', name: 'past' },
           reason: 'PromiseBroken',
-          note: 'GET http://past.test/cart does not hold any more: expected Service web, found Service next',
+          note: 'it does not hold any more: GET http://past.test/cart: expected Service web, found Service next',
         },
       ]);
     });

@@ -1,4 +1,5 @@
 import { serviceKey, type ServiceKey } from '@haptic/core/contract';
+import type { Diagnosis } from './doctor/diagnosis.ts';
 import type { Served } from './served.ts';
 import type { HttpRequest } from './why/request.ts';
 
@@ -28,6 +29,15 @@ export interface TrafficImpact {
 export const TRAFFIC_IMPACT: ServiceKey<
   (before: Served, after: Served, signal: AbortSignal) => Promise<TrafficImpact | undefined>
 > = serviceKey('traffic-impact');
+
+/** Tells `haptic doctor`, the page and `haptic diff` about promises. */
+export interface PromiseProblems {
+  /** The promises that have stopped holding. */
+  now(): readonly Diagnosis[];
+  /** The promises that a change would break. */
+  ofChange(before: Served, after: Served, signal: AbortSignal): Promise<readonly Diagnosis[]>;
+}
+export const PROMISE_PROBLEMS: ServiceKey<PromiseProblems> = serviceKey('promise-problems');
 
 /** A deployment that altered the answer to a request. */
 export interface PastChange {

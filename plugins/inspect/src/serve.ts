@@ -16,7 +16,7 @@ import { parsed, questions, serving } from './answers.ts';
 import { API_PATH } from './client.ts';
 import { diff, type DiffReport } from './diff/diff.ts';
 import { proposalsOf, proposedSchema } from './diff/proposals.ts';
-import { PAST, TRAFFIC_IMPACT } from './extensions.ts';
+import { PAST, PROMISE_PROBLEMS, TRAFFIC_IMPACT } from './extensions.ts';
 import { page } from './page/page.ts';
 import type { Records } from './records.ts';
 import { servedOf } from './served.ts';
@@ -75,6 +75,7 @@ function subjectOf(context: PluginContext, records: Records, signal: AbortSignal
       admission: tryUse(ADMISSION_LIMITS),
       checkMs: tryUse(VALIDATOR_BINARY)?.checkMs?.(),
       past: tryUse(PAST),
+      promises: tryUse(PROMISE_PROBLEMS),
       health: () => controller.health(),
     },
   };
@@ -90,5 +91,7 @@ async function preview(context: PluginContext, subject: Subject, asked: unknown)
   const before = servedOf(context, await previews.render(base, [], signal));
   const after = servedOf(context, await previews.render(base, proposalsOf(objects, base.view), signal));
   const traffic = await context.tryUse(TRAFFIC_IMPACT)?.(before, after, signal);
-  return { ...diff({ before, after, previews, pods: live?.pods ?? [], text }), ...(traffic && { traffic }) };
+  const broken = (await context.tryUse(PROMISE_PROBLEMS)?.ofChange(before, after, signal)) ?? [];
+  const report = diff({ before, after, previews, pods: live?.pods ?? [], text });
+  return { ...report, newProblems: [...report.newProblems, ...broken], ...(traffic && { traffic }) };
 }

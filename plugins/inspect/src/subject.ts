@@ -8,7 +8,7 @@ import type {
   Workers,
 } from '@haptic/core/contract';
 import type { DatedEdit } from './changes/edit-log.ts';
-import type { PastState } from './extensions.ts';
+import type { PastState, PromiseProblems } from './extensions.ts';
 import type { Change } from './history.ts';
 import type { Served } from './served.ts';
 import type { TrafficHistory } from './traffic/history.ts';
@@ -43,6 +43,7 @@ export interface Live {
   readonly checkMs?: number | undefined;
   /** Undefined without the plugin `impact`. */
   readonly past?: ((at: number, signal: AbortSignal) => Promise<PastState>) | undefined;
+  readonly promises?: Pick<PromiseProblems, 'now'> | undefined;
   readonly health: () => Promise<readonly HealthReport[]>;
 }
 

@@ -201,7 +201,7 @@ forEachCluster(
       await expect.poll(() => read('hpromise/cart', '.status.conditions[0].reason'), POLL).toBe('Broken');
       await expect
         .poll(() => read('events', '.items[?(@.reason=="PromiseBroken")].message'), POLL)
-        .toContain('GET http://shop.test/cart does not hold any more');
+        .toContain('does not hold any more: GET http://shop.test/cart');
       expect(controller.stdout()).not.toMatch(/forbidden/);
       process.kill(controller.pid, 'SIGTERM');
       await controller.ended;

@@ -1,14 +1,16 @@
 import {
   describeRef,
+  OBJECT_FILES,
   PREVIEWS,
   Refused,
   RENDERER,
   type MergedConfig,
+  type ObjectFiles,
   type PluginContext,
   type Proposal,
 } from '@haptic/core/contract';
 import { servedOf, type PastChange, type PastState } from '@haptic/inspect';
-import { outcomeOf, type HttpRequest, type Outcome, type Served } from '@haptic/inspect/why';
+import { outcomeOf, type HttpRequest, type Outcome, Served } from '@haptic/inspect/why';
 import { coveringKeys } from '@haptic/routing';
 import type { FormerConfig, LoggedChange, ObjectChange } from './change-log.ts';
 import { manifestOf } from './manifest.ts';
@@ -66,7 +68,15 @@ class States {
       before ? { watch, object: before } : { watch, delete: { namespace, name } },
     );
     const base = { ...input, config: former ? this.#prepared(former) : input.config };
-    return servedOf(this.#context, await this.#context.use(PREVIEWS).render(base, undone, this.#signal));
+    const past = servedOf(this.#context, await this.#context.use(PREVIEWS).render(base, undone, this.#signal));
+    const files = this.#context.tryUse(OBJECT_FILES);
+    if (files === undefined) return past;
+    // The files have the present text of these objects, so their lines would mislead.
+    const changed = new Set(earliest.values().map(({ namespace, name }) => `${namespace}/${name}`));
+    const locate: ObjectFiles['locate'] = (object, field) =>
+      changed.has(`${object.namespace}/${object.name}`) ? undefined : files.locate(object, field);
+    const { rendered, tables, ports } = past;
+    return new Served({ input: past.input, rendered, compiled: { tables, ports }, files: { locate, problems: () => [] } });
   }
 
   /** The last change that gave a request the answer that it had at a position, and the first one that gave it another. */

@@ -8,6 +8,7 @@ import {
   type RenderInput,
   type ReviewCollector,
 } from '@haptic/core/contract';
+import { PROMISE_PROBLEMS } from '@haptic/inspect';
 import { PUBLICATIONS } from '@haptic/publish';
 import { objectCheck } from '@haptic/routing';
 import { NEVER_HELD, type Review } from '../deletions.ts';
@@ -67,6 +68,11 @@ export function setupPromises(context: PluginContext): Review {
   context.provide(PROMISES, {
     check: async (...asked) => (await keeper()).check(...asked),
     suggest: async (...asked) => (await keeper()).suggest(...asked),
+  });
+  context.provide(PROMISE_PROBLEMS, {
+    now: () => loaded?.problems ?? [],
+    ofChange: async (before, after, signal) =>
+      hasPromises(after.input) ? await (await keeper()).problemsOfChange(before, after, signal) : [],
   });
   context.tryUse(PUBLICATIONS)?.add({ statuses: () => loaded?.statuses ?? [], resources: () => undefined });
   let following: Promise<void> | undefined;

@@ -9,7 +9,8 @@ import {
   type ReviewCollector,
   type ValidatedChange,
 } from '@haptic/core/contract';
-import { servedOf } from '@haptic/inspect/why';
+import type { Diagnosis } from '@haptic/inspect/client';
+import { servedOf, type Served } from '@haptic/inspect/why';
 import type { PluginStatus } from '@haptic/publish';
 import { SAMPLE } from '../sample/service.ts';
 import { AdmittedChanges } from './admitted.ts';
@@ -17,6 +18,7 @@ import { Checker, waysOf } from './checker.ts';
 import { objectsIn, WATCH } from './kind.ts';
 import { Losses } from './losses.ts';
 import { Monitor } from './monitor.ts';
+import { problemsOfChange } from './problems.ts';
 import { countedRequests, readPromise } from './promised.ts';
 import { reviewConfig } from './review-config.ts';
 import { reviewProposal } from './review-proposal.ts';
@@ -64,6 +66,14 @@ export class Keeper implements Promises {
 
   reviewConfig(change: ValidatedChange, findings: ReviewCollector, call: HookContext): Promise<void> {
     return reviewConfig(this.#context, this.#checker, change, findings, call);
+  }
+
+  get problems(): readonly Diagnosis[] {
+    return this.#losses.problems;
+  }
+
+  problemsOfChange(before: Served, after: Served, signal: AbortSignal): Promise<readonly Diagnosis[]> {
+    return problemsOfChange(this.#checker, before, after, signal);
   }
 
   /** Brings `statuses` up to date. Returns whether they may have changed. */

@@ -6,8 +6,10 @@ import {
   type MetricDefinition,
   type PluginContext,
 } from '@haptic/core/contract';
+import type { Diagnosis } from '@haptic/inspect/client';
 import { PUBLICATIONS } from '@haptic/publish';
 import type { Result } from './answers.ts';
+import { brokenPromise } from './problems.ts';
 import { readPromise, type Promised } from './promised.ts';
 
 const LOST: MetricDefinition = {
@@ -20,13 +22,14 @@ const LOST: MetricDefinition = {
 const idOf = perObject(({ request, expect }: Promised): string => JSON.stringify([request, expect]));
 
 interface Known {
-  readonly labels: { readonly namespace: string; readonly name: string };
-  /** For each request that has held: whether it is lost now. */
-  readonly requests: ReadonlyMap<string, boolean>;
+  readonly object: KubeObject;
+  /** For each request that has held: why it is lost, or null while it holds. */
+  readonly requests: ReadonlyMap<string, string | null>;
 }
 
-const lostOf = (known: Known | undefined): number =>
-  [...(known?.requests.values() ?? [])].filter(Boolean).length;
+const lostOf = (known: Known | undefined): readonly string[] =>
+  [...(known?.requests.values() ?? [])].filter((text) => text !== null);
+const labelsOf = ({ object: { metadata } }: Known) => ({ namespace: metadata.namespace ?? '', name: metadata.name });
 
 /** Reports requests that stop holding, by an Event, the log and a metric. A request that has never held is no loss. */
 export class Losses {
@@ -37,21 +40,23 @@ export class Losses {
     this.#context = context;
   }
 
+  get problems(): readonly Diagnosis[] {
+    return [...this.#known.values()]
+      .filter((known) => lostOf(known).length > 0)
+      .map((known) => brokenPromise(known.object, lostOf(known), '`haptic why --at now URL` names the change'));
+  }
+
   update(objects: readonly KubeObject[], resultOf: (promised: Promised) => Result | undefined): void {
     const { meter } = this.#context;
     const known = new Map<string, Known>();
     for (const object of objects) {
-      const { namespace = '', name } = object.metadata;
-      const key = `${namespace}/${name}`;
-      const now = {
-        labels: { namespace, name },
-        requests: this.#follow(object, this.#known.get(key), resultOf),
-      };
+      const key = describeRef(refOf(object));
+      const now = { object, requests: this.#follow(object, this.#known.get(key), resultOf) };
       known.set(key, now);
-      if (lostOf(now) > 0) meter.gauge(LOST, lostOf(now), now.labels);
+      if (lostOf(now).length > 0) meter.gauge(LOST, lostOf(now).length, labelsOf(now));
     }
     for (const [key, former] of this.#known)
-      if (lostOf(former) > 0 && lostOf(known.get(key)) === 0) meter.remove(LOST, former.labels);
+      if (lostOf(former).length > 0 && lostOf(known.get(key)).length === 0) meter.remove(LOST, labelsOf(former));
     this.#known = known;
   }
 
@@ -60,31 +65,29 @@ export class Losses {
     former: Known | undefined,
     resultOf: (promised: Promised) => Result | undefined,
   ): Known['requests'] {
-    const requests = new Map<string, boolean>();
+    const requests = new Map<string, string | null>();
     const news: string[] = [];
     for (const promised of readPromise(object).requests) {
       const [id, result] = [idOf(promised), resultOf(promised)];
-      const wasLost = former?.requests.get(id);
-      if (result?.state === 'Holds') requests.set(id, false);
-      else if (wasLost === undefined || result === undefined) continue;
-      else if (result.state === 'Undecided') requests.set(id, wasLost);
+      const before = former?.requests.get(id);
+      if (result?.state === 'Holds') requests.set(id, null);
+      else if (before === undefined || result === undefined) continue;
+      else if (result.state === 'Undecided') requests.set(id, before);
       else {
-        requests.set(id, true);
-        if (wasLost) continue;
-        news.push(`${promised.text.slice(0, 300)} does not hold any more: ${result.message}`);
-        const fields = { promise: describeRef(refOf(object)), host: promised.host, reason: result.state };
+        // Logs have more readers than the promise has, so they get no query.
+        const text = `${promised.text.split('?')[0]!.slice(0, 300)}: ${result.message.replaceAll(/\?\S*/g, '')}`;
+        requests.set(id, text);
+        if (before !== null) continue;
+        news.push(text);
+        const promise = describeRef(refOf(object));
+        const fields = { promise, host: promised.host, reason: result.state, problem: `${promise}: ${text}` };
         this.#context.log.warn(fields, 'a promise does not hold any more');
       }
     }
     if (news.length > 0) {
-      const note = news[0] + (news.length > 1 ? `; and ${news.length - 1} more` : '');
-      this.#context.tryUse(PUBLICATIONS)?.record?.({
-        regarding: refOf(object),
-        type: 'Warning',
-        reason: 'PromiseBroken',
-        action: 'Check',
-        note,
-      });
+      const note = `it does not hold any more: ${news[0]}${news.length > 1 ? `; and ${news.length - 1} more` : ''}`;
+      const regarding = refOf(object);
+      this.#context.tryUse(PUBLICATIONS)?.record?.({ regarding, type: 'Warning', reason: 'PromiseBroken', action: 'Check', note });
     }
     return requests;
   }

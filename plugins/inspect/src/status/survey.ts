@@ -49,8 +49,9 @@ export async function survey(subject: Subject, backends: readonly string[] = [])
   const traffic = history?.hasCounts ? history : undefined;
   const general = ofInstallation(subject, readings, health).toSorted(bySeverity);
   const { troubles = [], routes = [] } = served ? ofRoutes({ ...subject, served }, readings, traffic) : {};
+  const ofNoRoute = [...general, ...(live?.promises?.now() ?? [])];
   return {
-    troubles: [...general.map((diagnosis) => ({ diagnosis, entries: [] })), ...troubles].sort((a, b) =>
+    troubles: [...ofNoRoute.map((diagnosis) => ({ diagnosis, entries: [] })), ...troubles].sort((a, b) =>
       bySeverity(a.diagnosis, b.diagnosis),
     ),
     ofInstallation: general,
