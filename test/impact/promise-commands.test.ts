@@ -71,7 +71,10 @@ forEachVersion(({ binary }) => {
 
     const controller = `--controller=${String(run.events().find(({ event }) => event === 'serving')!['page'])}`;
     const ask = async (name: string, ...args: string[]) => (await command(name, controller, ...args)).out;
-    const [next, moved] = [await tempDir(), asYaml([service('web'), ingress('web', { paths: { '/basket': 'web' } })])];
+    const [next, moved] = [
+      await tempDir(),
+      asYaml([service('web'), ingress('web', { paths: { '/basket': 'web' } })]),
+    ];
     await writeFile(join(next, 'app.yaml'), moved);
     const broken = /PromiseBroken.*HAProxyPromise default\/cart.*GET http:\/\/web\.test\/cart\S*: no route/s;
     expect(await ask('diff', next)).toMatch(broken);

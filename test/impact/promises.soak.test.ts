@@ -3,7 +3,7 @@ import { haproxyBinary } from '../../tools/haproxy/index.ts';
 import { ingress, service, slice } from '../support/objects.ts';
 import { promise, PromiseSite } from './promise-site.ts';
 
-const [SITES, PROMISES, ROUNDS] = [3_000, 1_000, 15];
+const [SITES, PROMISES, ROUNDS] = [3_000, 1_000, 45];
 
 const namespaceOf = (index: number) => ({ namespace: `team-${index % 300}` });
 const site = (index: number, paths: object = {}) =>

@@ -68,7 +68,10 @@ class States {
       before ? { watch, object: before } : { watch, delete: { namespace, name } },
     );
     const base = { ...input, config: former ? this.#prepared(former) : input.config };
-    const past = servedOf(this.#context, await this.#context.use(PREVIEWS).render(base, undone, this.#signal));
+    const past = servedOf(
+      this.#context,
+      await this.#context.use(PREVIEWS).render(base, undone, this.#signal),
+    );
     const files = this.#context.tryUse(OBJECT_FILES);
     if (files === undefined) return past;
     // The files have the present text of these objects, so their lines would mislead.
@@ -76,7 +79,12 @@ class States {
     const locate: ObjectFiles['locate'] = (object, field) =>
       changed.has(`${object.namespace}/${object.name}`) ? undefined : files.locate(object, field);
     const { rendered, tables, ports } = past;
-    return new Served({ input: past.input, rendered, compiled: { tables, ports }, files: { locate, problems: () => [] } });
+    return new Served({
+      input: past.input,
+      rendered,
+      compiled: { tables, ports },
+      files: { locate, problems: () => [] },
+    });
   }
 
   /** The last change that gave a request the answer that it had at a position, and the first one that gave it another. */

@@ -29,7 +29,10 @@ interface Known {
 
 const lostOf = (known: Known | undefined): readonly string[] =>
   [...(known?.requests.values() ?? [])].filter((text) => text !== null);
-const labelsOf = ({ object: { metadata } }: Known) => ({ namespace: metadata.namespace ?? '', name: metadata.name });
+const labelsOf = ({ object: { metadata } }: Known) => ({
+  namespace: metadata.namespace ?? '',
+  name: metadata.name,
+});
 
 /** Reports requests that stop holding, by an Event, the log and a metric. A request that has never held is no loss. */
 export class Losses {
@@ -43,7 +46,9 @@ export class Losses {
   get problems(): readonly Diagnosis[] {
     return [...this.#known.values()]
       .filter((known) => lostOf(known).length > 0)
-      .map((known) => brokenPromise(known.object, lostOf(known), '`haptic why --at now URL` names the change'));
+      .map((known) =>
+        brokenPromise(known.object, lostOf(known), '`haptic why --at now URL` names the change'),
+      );
   }
 
   update(objects: readonly KubeObject[], resultOf: (promised: Promised) => Result | undefined): void {
@@ -56,7 +61,8 @@ export class Losses {
       if (lostOf(now).length > 0) meter.gauge(LOST, lostOf(now).length, labelsOf(now));
     }
     for (const [key, former] of this.#known)
-      if (lostOf(former).length > 0 && lostOf(known.get(key)).length === 0) meter.remove(LOST, labelsOf(former));
+      if (lostOf(former).length > 0 && lostOf(known.get(key)).length === 0)
+        meter.remove(LOST, labelsOf(former));
     this.#known = known;
   }
 
@@ -87,7 +93,9 @@ export class Losses {
     if (news.length > 0) {
       const note = `it does not hold any more: ${news[0]}${news.length > 1 ? `; and ${news.length - 1} more` : ''}`;
       const regarding = refOf(object);
-      this.#context.tryUse(PUBLICATIONS)?.record?.({ regarding, type: 'Warning', reason: 'PromiseBroken', action: 'Check', note });
+      this.#context
+        .tryUse(PUBLICATIONS)
+        ?.record?.({ regarding, type: 'Warning', reason: 'PromiseBroken', action: 'Check', note });
     }
     return requests;
   }

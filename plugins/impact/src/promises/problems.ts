@@ -13,7 +13,13 @@ const LONGEST_MS = 20_000;
 
 export function brokenPromise(object: KubeObject, failures: readonly string[], next: string): Diagnosis {
   const subject = describeRef(refOf(object));
-  return { severity: 'warning', reason: 'PromiseBroken', subject, message: shortList(failures).join('; '), next };
+  return {
+    severity: 'warning',
+    reason: 'PromiseBroken',
+    subject,
+    message: shortList(failures).join('; '),
+    next,
+  };
 }
 
 /** For `haptic diff`, whose reader may see all namespaces. */
@@ -25,9 +31,14 @@ export async function problemsOfChange(
 ): Promise<readonly Diagnosis[]> {
   const { touched } = compare(before, after);
   const isWide = rulesKey(before) !== rulesKey(after);
-  const requests = countedRequests(objectsIn(after.input, WATCH)).filter(({ host }) => isWide || touched.has(host));
+  const requests = countedRequests(objectsIn(after.input, WATCH)).filter(
+    ({ host }) => isWide || touched.has(host),
+  );
   using limit = new TimeLimit(LONGEST_MS, signal);
-  const breaches = await breachesOf(checker, { before, after }, requests, { signal: limit.signal, queue: 'diff' });
+  const breaches = await breachesOf(checker, { before, after }, requests, {
+    signal: limit.signal,
+    queue: 'diff',
+  });
   return Array.from(
     Map.groupBy(breaches, ({ promised }) => promised.object),
     ([object, own]) =>
