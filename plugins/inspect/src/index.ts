@@ -1,6 +1,7 @@
 import { definePlugin, LOCAL_PAGES, serviceKey, z, type ServiceKey } from '@haptic/core/contract';
 import { Records } from './records.ts';
 
+export type { Diagnosis } from './doctor/diagnosis.ts';
 export * from './extensions.ts';
 export { servedOf } from './served.ts';
 

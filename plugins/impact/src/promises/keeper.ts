@@ -9,7 +9,7 @@ import {
   type ReviewCollector,
   type ValidatedChange,
 } from '@haptic/core/contract';
-import type { Diagnosis } from '@haptic/inspect/client';
+import type { Diagnosis } from '@haptic/inspect';
 import { servedOf, type Served } from '@haptic/inspect/why';
 import type { PluginStatus } from '@haptic/publish';
 import { SAMPLE } from '../sample/service.ts';

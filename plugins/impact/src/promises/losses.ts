@@ -6,7 +6,7 @@ import {
   type MetricDefinition,
   type PluginContext,
 } from '@haptic/core/contract';
-import type { Diagnosis } from '@haptic/inspect/client';
+import type { Diagnosis } from '@haptic/inspect';
 import { PUBLICATIONS } from '@haptic/publish';
 import type { Result } from './answers.ts';
 import { brokenPromise } from './problems.ts';

@@ -1,6 +1,6 @@
 import { describeRef, refOf, type KubeObject } from '@haptic/core/contract';
 import { TimeLimit } from '@haptic/core/tools';
-import type { Diagnosis } from '@haptic/inspect/client';
+import type { Diagnosis } from '@haptic/inspect';
 import type { Served } from '@haptic/inspect/why';
 import { compare } from '../compare.ts';
 import { breachesOf, shortList } from './breaches.ts';
