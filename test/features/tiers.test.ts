@@ -192,9 +192,7 @@ forEachVersion((haproxy) => {
   test.runIf(isNewest)('and so does that exit after a step', async () => {
     const { apiKey, jwt, oidc } = fastFeatures;
     const steps = fc.oneof(fc.record({ apiKey }), fc.record({ jwt }), fc.record({ oidc }));
-    const features = fc
-      .tuple(lightFeatures, steps)
-      .map(([light, step]) => ({ ...light, ...step }));
+    const features = fc.tuple(lightFeatures, steps).map(([light, step]) => ({ ...light, ...step }));
     const routes = randomRoutes(ROUTES / 2, seed, features);
     const answers = await compare(
       routes,
