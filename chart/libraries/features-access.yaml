@@ -1766,7 +1766,8 @@ files:
         if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
         if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
         local identity, answer = F.judged(r, session, oidc, refusal)
-        if is_fast and (answer or F.lacks_room(r, identity)) then return F.NOT_FAST end
+        -- Cookies that arrive without blanks grow when they are joined, and could take the room of the claims.
+        if is_fast and (answer or #session.others > session.bytes or F.lacks_room(r, identity)) then return F.NOT_FAST end
         -- Also before a refusal, since an error service gets the request's headers.
         set_cookies(r.txn.http, session.others)
         r.headers = nil
@@ -1941,16 +1942,16 @@ files:
       end
 
       -- Questions for the store have their own lane, so the others never wait for it.
-      local lanes = { [true] = { queue = core.queue() }, [false] = { queue = core.queue() } }
+      local lanes = { [true] = { queue = core.queue(), starts = { true } }, [false] = { queue = core.queue(), starts = { true } } }
       local spare_replies = {}
 
       -- -> the agent's answer or nil, and whether that is final
       function F.ask_by_line(question, is_shared)
         local lane = lanes[is_shared]
         if lane.is_connecting or lane.queue:size() >= MOST_WAITING then return nil, false end
-        if not lane.has_task then
-          if has_unsafe_queues() then return nil, false end
-          lane.has_task = true
+        if lane.starts[1] and has_unsafe_queues() then return nil, false end
+        -- HAProxy may pause a request between a test and an assignment, but not within a call of C.
+        if lane.starts[1] and table.remove(lane.starts) then
           core.register_task(function() serve(lane) end)
           core.register_task(function() watch(lane) end)
         end

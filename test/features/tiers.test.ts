@@ -218,6 +218,14 @@ forEachVersion((haproxy) => {
     expect(await outcomes()).toEqual([['/a', false], refused, refused]);
   });
 
+  test.runIf(isNewest)('cookies that grow when the session is taken out leave the fast tier', async () => {
+    const features = { oidc: { ...oidc, forwardClaims: [{ claim: 'sub', header: 'X-User' }] } };
+    const site = await start(haproxy, [route('login', features)]);
+    const asked = withSession('login', { headers: { cookie: `${SESSION}${';a'.repeat(1200)}` } });
+    const answer = await site.ask('login', asked);
+    expect([answer.seen?.headers['x-user'], isFast(answer)]).toEqual(['ann', false]);
+  });
+
   test('a client with credentials stays in the fast tier, and each other one gets the answer of Lua', async () => {
     const [key, secret] = [signingKey('one'), sharedKey('HS256')];
     const forwardClaims = [{ claim: 'sub', header: 'X-User' }];

@@ -11,6 +11,14 @@ import { countedRequests } from './promised.ts';
 
 const LONGEST_MS = 20_000;
 
+const NO_TIME: Diagnosis = {
+  severity: 'warning',
+  reason: 'PromisesUnchecked',
+  subject: 'promises',
+  message: 'there was no time to hold the change against all of them',
+  next: 'try again, or run `haptic validate` on the folder',
+};
+
 export function brokenPromise(object: KubeObject, failures: readonly string[], next: string): Diagnosis {
   const subject = describeRef(refOf(object));
   return {
@@ -39,13 +47,19 @@ export async function problemsOfChange(
     signal: limit.signal,
     queue: 'diff',
   });
-  return Array.from(
+  const broken = Array.from(
     Map.groupBy(breaches, ({ promised }) => promised.object),
     ([object, own]) =>
       brokenPromise(
         object,
-        own.map(({ promised, result }) => `${promised.text}: ${result.message}`),
-        'keep the answer, or change the promise first',
+        own.map(
+          ({ promised, result }) =>
+            `${promised.text}${result.state === 'Undecided' ? ' may break' : ''}: ${result.message}`,
+        ),
+        own.every(({ result }) => result.state === 'Undecided')
+          ? NO_TIME.next
+          : 'keep the answer, or change the promise first',
       ),
   );
+  return limit.signal.aborted ? [...broken, NO_TIME] : broken;
 }

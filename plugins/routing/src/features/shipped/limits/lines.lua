@@ -85,16 +85,16 @@ local function has_unsafe_queues()
 end
 
 -- Questions for the store have their own lane, so the others never wait for it.
-local lanes = { [true] = { queue = core.queue() }, [false] = { queue = core.queue() } }
+local lanes = { [true] = { queue = core.queue(), starts = { true } }, [false] = { queue = core.queue(), starts = { true } } }
 local spare_replies = {}
 
 -- -> the agent's answer or nil, and whether that is final
 function F.ask_by_line(question, is_shared)
   local lane = lanes[is_shared]
   if lane.is_connecting or lane.queue:size() >= MOST_WAITING then return nil, false end
-  if not lane.has_task then
-    if has_unsafe_queues() then return nil, false end
-    lane.has_task = true
+  if lane.starts[1] and has_unsafe_queues() then return nil, false end
+  -- HAProxy may pause a request between a test and an assignment, but not within a call of C.
+  if lane.starts[1] and table.remove(lane.starts) then
     core.register_task(function() serve(lane) end)
     core.register_task(function() watch(lane) end)
   end

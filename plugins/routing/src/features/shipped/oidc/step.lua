@@ -98,7 +98,8 @@ function F.check_session(r, oidc)
   if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
   if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
   local identity, answer = F.judged(r, session, oidc, refusal)
-  if is_fast and (answer or F.lacks_room(r, identity)) then return F.NOT_FAST end
+  -- Cookies that arrive without blanks grow when they are joined, and could take the room of the claims.
+  if is_fast and (answer or #session.others > session.bytes or F.lacks_room(r, identity)) then return F.NOT_FAST end
   -- Also before a refusal, since an error service gets the request's headers.
   set_cookies(r.txn.http, session.others)
   r.headers = nil
