@@ -221,7 +221,9 @@ onNodes('a real Prometheus that scrapes an installation', (cluster) => {
     await scale('controller', 1);
     await fires('HapticNoPods');
     await fires('HapticChangesBlocked');
-    // This installation has no store for limits. test/chart/alert-cases.ts fires that alert with promtool.
-    expect([...fired, 'HapticLimitStoreAway'].sort()).toEqual(prometheus.alerts.toSorted());
+    // This installation has no store for limits and no promise. test/chart/alert-cases.ts fires their alerts with promtool.
+    expect([...fired, 'HapticLimitStoreAway', 'HapticPromiseBroken'].sort()).toEqual(
+      prometheus.alerts.toSorted(),
+    );
   });
 });

@@ -34,11 +34,11 @@ test('the metrics that the manual speaks of exist', () => {
   expect(spokenOf.filter((name) => !names.has(name))).toEqual([]);
 });
 
-test('only labels of the metrics by route and site have as many values as there are objects, hosts, paths or plans', () => {
+test('only labels of the metrics by route, site and promise have as many values as there are objects, hosts, paths or plans', () => {
   const unbounded =
     /^(?:.*_)?(?:host|path|route|url|object|name|namespace|plan|digest|uid|revision|backend|server)$/;
   const labels = new Set(
-    all.flatMap(({ name, labels }) => (/^haptic_(?:route|site)_/.test(name) ? [] : labels)),
+    all.flatMap(({ name, labels }) => (/^haptic_(?:route|site|promise)_/.test(name) ? [] : labels)),
   );
   expect([...labels].filter((label) => unbounded.test(label))).toEqual([]);
 });
