@@ -18,6 +18,8 @@ import { patternOf, type Step } from './steps.ts';
 /** The ports on which HAProxy listens in the guides. The test takes free ones instead. */
 const PORTS = [8080, 8443, 10_443, 8405, 5557, 5433, 5300, 5556];
 const SETTINGS = 'playground/config/settings.yaml';
+const OBJECTS = 'playground/objects';
+const MARK = 'mark.yaml';
 const POLL = { timeout: 60_000, interval: 200 };
 
 export interface ReaderOptions {
@@ -76,16 +78,16 @@ export class Reader {
 
   /** Removes what the last guide has left: first its routes, which would miss the rest. */
   async reset(): Promise<void> {
-    const objects = join(this.#dir, 'playground/objects');
-    await rm(join(objects, 'app.yaml'), { force: true });
-    await this.#settle();
-    for (const name of await readdir(objects)) await rm(join(objects, name));
+    await this.#remove((name) => name === 'app.yaml');
+    await this.#remove(() => true);
     if (this.#settings !== NO_SETTINGS) await this.#configure(NO_SETTINGS);
     await this.#setUpCurl();
     this.#logStart = this.#run.log().length;
   }
 
   async take(step: Step): Promise<void> {
+    // Files that are written within milliseconds may be read in another order. A route would then miss its Secret.
+    if (step.kind === 'save' && this.#isChanged) await this.#settle();
     if (step.kind === 'save' && step.path === SETTINGS) await this.#configure(this.#local(step.text));
     else if (step.kind === 'save') await this.#save(step.path, this.#local(step.text));
     else if (step.kind === 'run') await this.#type(this.#local(step.command), this.#local(step.answer));
@@ -136,19 +138,31 @@ export class Reader {
     await this.#untilServed(host);
   }
 
-  /** Waits until HAProxy serves an Ingress that was written after the reader's files. */
-  async #settle(): Promise<void> {
+  /** Waits until HAProxy serves an Ingress that was written after the reader's files, and returns its host. */
+  async #settle(): Promise<string> {
     const host = `mark-${++this.#marks}.localhost`;
-    await this.#save('playground/objects/mark.yaml', asYaml([ingress('mark', { host, service: 'shop' })]));
+    await this.#save(`${OBJECTS}/${MARK}`, asYaml([ingress('mark', { host, service: 'shop' })]));
     await this.#untilServed(host);
     this.#isChanged = false;
+    return host;
   }
 
-  async #untilServed(host: string): Promise<void> {
+  /** Deletes files of objects. A deletion takes longer to count than a new file, so the mark for it is a deletion too. */
+  async #remove(isMeant: (name: string) => boolean): Promise<void> {
+    const host = await this.#settle();
+    const objects = join(this.#dir, OBJECTS);
+    const names = (await readdir(objects)).filter((name) => name !== MARK && isMeant(name));
+    for (const name of [...names, MARK]) await rm(join(objects, name));
+    await this.#untilServed(host, false);
+  }
+
+  async #untilServed(host: string, isWanted = true): Promise<void> {
     const isServed = async () => (await request(this.#run.port, { host, path: '/' })).status === 200;
-    await until(isServed, { deadlineMs: POLL.timeout }).catch((error: unknown) => {
-      throw new Error(`the change is not served: ${JSON.stringify(this.problems())}`, { cause: error });
-    });
+    await until(async () => (await isServed()) === isWanted, { deadlineMs: POLL.timeout }).catch(
+      (error: unknown) => {
+        throw new Error(`the change is not served: ${JSON.stringify(this.problems())}`, { cause: error });
+      },
+    );
   }
 
   async #type(command: string, answer: string): Promise<void> {
