@@ -5,6 +5,22 @@ import { ingress, nginx, own, read, service, tables, tablesWith, type Annotation
 
 const withSettings = (annotations: object) => tablesWith({ settings: { annotations } });
 
+test.each<Annotations>([
+  own({ 'api-key-secret': 'gone', 'api-key-header': 'X-Key' }),
+  own({ 'api-key-secret': 'gone' }),
+  own({ 'jwt-secret': 'gone', 'jwt-audience': 'shop' }),
+  own({ 'oidc-secret': 'gone', 'oidc-issuer': 'https://login.test' }),
+  own({ 'auth-secret': 'gone', 'auth-realm': 'Staff' }),
+  own({ 'backend-tls': 'true', 'backend-tls-ca-secret': 'gone', 'backend-tls-verify-host': 'a.test' }),
+  nginx({ 'auth-type': 'basic', 'auth-secret': 'gone' }),
+])('a Secret that comes after its Ingress makes no annotation invalid: %o', (annotations) => {
+  const { outcomes, closed } = read(annotations);
+  expect(new Set(outcomes.filter(({ closes }) => closes).map(({ kind }) => kind))).toEqual(
+    new Set(['missing']),
+  );
+  expect(closed).toBeTruthy();
+});
+
 test.each<[Annotations, string, RegExp, boolean]>([
   [own({ 'timeout-server': '30' }), 'invalid', /such as 500ms, 30s/, false],
   [own({ 'allow-list': '' }), 'invalid', /empty/, true],

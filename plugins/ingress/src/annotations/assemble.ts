@@ -111,14 +111,19 @@ function dropRefused(evaluated: readonly Evaluated<unknown>[], model: Model): vo
     for (const [field, value] of Object.entries(model[part] ?? {})) {
       const message = problemOf({ [part]: { [field]: value } });
       if (message === undefined) continue;
-      for (const entry of evaluated.filter(
-        ({ row, result }) => result !== undefined && row.field[0] === part && row.field[1] === field,
-      )) {
-        entry.problem = { kind: 'invalid', message };
+      const entries = evaluated.filter(({ row }) => row.field[0] === part && row.field[1] === field);
+      // The other annotations of a guard are not at fault if its Secret is missing, and admission lets a Secret come later.
+      const isExplained = entries.some(lacksObjectOfGuard);
+      for (const entry of entries.filter(({ result }) => result !== undefined)) {
+        if (!isExplained) entry.problem = { kind: 'invalid', message };
         delete entry.result;
       }
     }
   }
+}
+
+function lacksObjectOfGuard({ row, problem }: Evaluated<unknown>): boolean {
+  return row.content.security && problem?.kind === 'missing' && !problem.isPartial;
 }
 
 /** The fields besides guards of routes that check a request. */
