@@ -92,7 +92,7 @@ export type { SourcePort, StreamRoute } from './model/source-port.ts';
 export { canonicalPath, forwardedPath, normalPath, sentPath } from './model/path.ts';
 export { prepareRoute, ruleOf, type PreparedRoute } from './match/prepared-route.ts';
 export type { Table } from './match/table.ts';
-export { isWellFormedRegex } from './model/regex-structure.ts';
+export { isWellFormedRegex, widenedRegex } from './model/regex-structure.ts';
 export { quoted } from './model/quoted.ts';
 export { SERVED_ROUTES, servedRoute, type ServedRoute, type ServedRoutes } from './served-routes.ts';
 export { serversOf } from './backends/servers.ts';

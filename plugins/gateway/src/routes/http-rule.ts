@@ -12,6 +12,7 @@ import {
   type Listener,
   type Route,
   type Target,
+  widenedRegex,
 } from '@haptic/routing';
 import { ageOf } from '../api/common.ts';
 import type { FilterFields, RuleSpec } from '../api/route.ts';
@@ -19,7 +20,7 @@ import type { ParentListener } from '../gateways/route-parents.ts';
 import { addsCheck, layered, withScopes, type Effective } from '../policies/precedence.ts';
 import type { Place } from './attachment.ts';
 import { combine, effectOf, withAuthStatuses, type Effect } from './filters.ts';
-import { checkedMatches, checksAccess, widenedRegex } from './invalid-regexes.ts';
+import { checkedMatches, checksAccess } from './invalid-regexes.ts';
 import { matchOf } from './matches.ts';
 import { originOf } from './origin.ts';
 import type { References } from './references.ts';

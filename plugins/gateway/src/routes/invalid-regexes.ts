@@ -1,4 +1,4 @@
-import { isWellFormedRegex, quoted } from '@haptic/routing';
+import { isWellFormedRegex, quoted, widenedRegex } from '@haptic/routing';
 import type { Match, RuleSpec } from '../api/route.ts';
 
 /**
@@ -42,11 +42,6 @@ export function checkedMatches(
   return invalid.length === 0
     ? { matches }
     : { matches, problem: `${quoted(invalid[0]!)} is no regular expression` };
-}
-
-/** A regex that matches everything starting with the literal prefix of an invalid regex. */
-export function widenedRegex(text: string): string {
-  return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/-]{0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
 }
 
 export function checksAccess(rule: RuleSpec): boolean {

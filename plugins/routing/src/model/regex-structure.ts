@@ -9,3 +9,8 @@ export function isWellFormedRegex(text: string): boolean {
     return false;
   }
 }
+
+/** A regex that matches everything starting with the literal prefix of an invalid regex. */
+export function widenedRegex(text: string): string {
+  return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/-]{0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
+}

@@ -1,9 +1,9 @@
-import { protects, quoted, type PathPattern } from '@haptic/routing';
+import { protects, quoted, widenedRegex, type PathPattern } from '@haptic/routing';
 import type { ReadRule } from '../readings.ts';
 import { valueTypes } from '../value-types.ts';
 import { escapeRegex } from '../value.ts';
 import type { Hosts } from './hosts.ts';
-import { annotatedType, prefixOf, type Prefix } from './protections.ts';
+import { annotatedType, ownPathType, prefixOf, type Prefix } from './protections.ts';
 import type { Work } from './work.ts';
 
 /** The route compiler refuses longer regexes and the rule then answers 503, so `protectedPrefixes` stops collecting at this length. */
@@ -41,6 +41,20 @@ export function pathOf(rule: ReadRule, isRegexHost: boolean, { ask, warn }: Work
   }
   if (spared === '') return { kind: 'regex', value: regex };
   return { kind: 'regex', value: `(?!(?:${spared})(?:/|$))(?:${regex})`, writtenLength: regex.length };
+}
+
+/** For a guarded rule whose own annotations make its path a regular expression, but an invalid one: all paths that it may have meant. */
+export function widenedPath(rule: ReadRule): PathPattern | undefined {
+  const { value } = rule.route.path;
+  const type = ownPathType(rule) === 'host-regex' ? 'host-regex' : annotatedType(rule);
+  if (
+    rule.written === undefined ||
+    !type?.endsWith('regex') ||
+    valueTypes['regex']!.parse(value) !== undefined
+  )
+    return undefined;
+  if (!rule.effect.closed && !protects(rule.effect.model.route ?? {})) return undefined;
+  return { kind: 'regex', value: `(?i)${widenedRegex(value)}`, writtenLength: value.length };
 }
 
 const alternativeOf = ({ path, isPartial }: Prefix): string => escapeRegex(path) + (isPartial ? '[^/]*' : '');

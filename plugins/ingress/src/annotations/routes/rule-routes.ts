@@ -3,7 +3,7 @@ import { prepareRoute, protects, quoted, type Route, type Target } from '@haptic
 import type { ReadRule } from '../readings.ts';
 import { withHostRules } from './host-rules.ts';
 import { isCanary } from './hosts.ts';
-import { pathOf } from './paths.ts';
+import { pathOf, widenedPath } from './paths.ts';
 import { onTcpPort, withPlainBackends } from './protocols.ts';
 import { backendFeaturesOf, featuresOf, withBackendFeatures } from './rule-features.ts';
 import { withCanary, withPodGroups } from './split.ts';
@@ -35,6 +35,14 @@ function wantedRoutes(rule: ReadRule, work: Work): readonly Route[] {
   }
   const { route: plain, effect } = rule;
   const { conditions = plain.conditions, podGroups } = effect.model.rules ?? {};
+  const widened = widenedPath(rule);
+  if (widened !== undefined) {
+    work.warn(
+      ANNOTATION_INVALID,
+      `path ${quoted(plain.path.value)} answers 503: it is no regular expression`,
+    );
+    return [{ ...plain, path: widened, conditions, targets: UNAVAILABLE, security: true }];
+  }
   const path = pathOf(rule, work.impact !== 'none' && work.ask((hosts) => hosts.hasRegexes(plain)), work);
   if (work.ingress.isQuarantined) return [{ ...plain, path, conditions }];
   if (effect.closed) return [{ ...plain, path, conditions, targets: UNAVAILABLE, security: true }];
