@@ -27,6 +27,8 @@ interface Case {
   /** `HOST` stands for the host `NAME-login.test`. */
   readonly url: string;
   readonly byOperator?: true;
+  /** The guarded route is for `*.NAME.test`. */
+  readonly wildcard?: 'one-label' | 'suffix';
   /** Routes beside the guarded one, `NAME.test/`. */
   readonly beside?: (own: string, login: string) => readonly Route[];
   /** The Service and URL that get the call, or the status for the client, or a part of the warning of a route that answers 503. */
@@ -37,7 +39,45 @@ interface Case {
 
 const notListed = { warning: 'otherNamespaces' };
 const users = [{ name: 'a', hash: '{PLAIN}b' }];
+const below = (name: string, kind: 'one-label' | 'suffix' = 'one-label'): Partial<Route> => ({
+  host: { kind, parent: `${name}.test` },
+});
 const cases: Readonly<Record<string, Case>> = {
+  'own-wildcard': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'one-label',
+    beside: (own) => [serving(`${own}/oauth2`, 'shop/login', {}, below(own))],
+    expected: 'shop/login /oauth2/auth',
+  },
+  'listed-wildcard': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'suffix',
+    byOperator: true,
+    beside: (own) => [serving(`${own}/oauth2`, 'sso/listed', {}, below(own, 'suffix'))],
+    expected: 'sso/listed /oauth2/auth',
+  },
+  'unlisted-wildcard': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'one-label',
+    beside: (own) => [serving(`${own}/oauth2`, 'evil/login', {}, below(own))],
+    expected: notListed,
+  },
+  'wildcard-without-route': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'one-label',
+    beside: (own) => [serving(`a.${own}/oauth2`, 'shop/login')],
+    expected: { warning: 'no route for the same hosts' },
+  },
+  'wildcard-on-other-port': {
+    url: 'https://$host:4180/oauth2/auth',
+    wildcard: 'one-label',
+    expected: { warning: 'needs a rule with an exact host' },
+  },
+  'final-dot': {
+    url: 'https://HOST./a',
+    beside: (_, login) => [serving(`${login}/`, 'shop/login')],
+    expected: 'shop/login /a',
+  },
   'own-host': {
     url: 'https://$host/oauth2/auth',
     beside: (own) => [serving(`${own}/oauth2`, 'shop/login')],
@@ -161,13 +201,17 @@ const cases: Readonly<Record<string, Case>> = {
   'service-of-operator': { url: 'http://unlisted.sso.svc/a', byOperator: true, expected: 'sso/unlisted /a' },
 };
 
-function routesOf(name: string, { url, byOperator, beside }: Case): readonly Route[] {
+function routesOf(name: string, { url, byOperator, wildcard, beside }: Case): readonly Route[] {
   // The service refuses, so that the client sees which one was asked.
   const parts = `${url.replace('HOST', `${name}-login.test`)}${url.includes('?') ? '&' : '?'}status=402`
     .split(/(\$host|\$uri)/)
     .map((part) => (part.startsWith('$') ? ({ from: part === '$host' ? 'host' : 'path' } as const) : part));
   const to: Callee = { url: parts, ...(byOperator && { byOperator }) };
-  const guarded = route(name, { externalAuth: { to, refusalHeaders: ['*'] } });
+  const guarded = route(
+    name,
+    { externalAuth: { to, refusalHeaders: ['*'] } },
+    wildcard && below(name, wildcard),
+  );
   return [guarded, ...(beside?.(name, `${name}-login`) ?? [])];
 }
 
@@ -189,8 +233,8 @@ forEachVersion((haproxy) => {
     site = await featureSite(haproxy, { ...siteOptions(routes, {}), objects }, { features });
   });
 
-  test.each(Object.entries(cases))('%s', async (name, { expected, warning }) => {
-    const { status, seen } = await site.ask(name);
+  test.each(Object.entries(cases))('%s', async (name, { expected, warning, wildcard }) => {
+    const { status, seen } = await site.ask(wildcard ? `a.${name}` : name);
     const warnings = site.rendered.plan.events
       .filter(({ object }) => object.name === name)
       .map(({ message }) => message);

@@ -22,6 +22,8 @@ export type Callee = (
   readonly byOperator?: true;
   /** The URL never leads to a route. For features that hold for routes of other namespaces, which could then answer the call. */
   readonly direct?: true;
+  /** Set by the compiler on a route for many hosts: the key of their pattern, whose routes alone answer calls to the request's host. */
+  readonly hosts?: string;
 };
 
 /** Asks a service before each request; 2xx lets it pass. In lists of header names, `*` matches any text. */

@@ -6,7 +6,7 @@ import { canonicalPath, prefixKey } from '../model/path.ts';
 import { compareAge, compareRegexes } from '../match/precedence.ts';
 import type { PreparedRoute } from '../match/prepared-route.ts';
 import type { BackendRef, Target } from '../model/route.ts';
-import { fixedPath, hasVariablePath, type Call } from './callee.ts';
+import { fixedPath, hasVariablePath, serverName, type Call } from './callee.ts';
 import { featuredValue } from './route-features.ts';
 
 /** The settings that decide where calls may go. */
@@ -38,10 +38,11 @@ export function routeOfCall(called: CalledRoute): PreparedRoute | undefined {
 
 export function hostCallOf(caller: PreparedRoute, call: Call): HostCall | undefined {
   const { host: own } = caller.route;
-  const name = call.external?.name;
+  const name = serverName(call);
   const host = typeof name === 'string' ? name : own.kind === 'exact' ? own.name : undefined;
   if (call.served === undefined || host === undefined) return undefined;
-  return { key: `@${namespaceOf(caller)}|${host}|${call.served}`, host, call, caller };
+  const shown = call.hosts?.replace('~', '*') ?? host;
+  return { key: `@${namespaceOf(caller)}|${host}|${call.served}`, host: shown, call, caller };
 }
 
 export function hostCallsOf(caller: PreparedRoute): readonly HostCall[] {
@@ -64,7 +65,10 @@ export function calledRoute(
   const { key, host, call, caller } = calls[0]!;
   const path = canonicalPath(fixedPath(call.uri));
   // A catch-all rule is no sign that the URL means it, and its application might answer 200 to every question.
-  const [exact = NONE, ...wider] = coveringKeys({ kind: 'exact', name: host }).slice(0, -1).map(routesOf);
+  const [exact = NONE, ...wider] =
+    call.hosts === undefined
+      ? coveringKeys({ kind: 'exact', name: host }).slice(0, -1).map(routesOf)
+      : [NONE, routesOf(call.hosts)];
   const tables = [exact, ...wider.map((routes) => routes.filter(({ pathKey }) => pathKey !== '/'))];
   const isListed = (one: PreparedRoute): boolean => leadsToListed(one, policy);
   const isOwn = (one: PreparedRoute): boolean => namespaceOf(one) === namespaceOf(caller);

@@ -12,6 +12,8 @@ export interface Call {
   /** Tells the calls to one host apart, if HAPTIC may serve that host itself: a digest of the path, and of `byOperator`. */
   readonly served?: string;
   readonly byOperator?: true;
+  /** See `Callee.hosts`. */
+  readonly hosts?: string;
   readonly host: Text;
   readonly uri: Text;
 }
@@ -46,10 +48,16 @@ export function callOf(callee: Callee): Call | undefined {
     ...(mayBeServed && {
       served: digest(`${byOperator ?? false} ${hasVariablePath(uri)} ${fixedPath(uri)}`),
     }),
+    ...(mayBeServed && name === marks.host && callee.hosts !== undefined && { hosts: callee.hosts }),
     ...(byOperator && { byOperator }),
     host: callee.host ?? joined(host),
     uri: joined(uri),
   };
+}
+
+/** The name by which Lua looks up the route of a call. That of a pattern is no name in DNS, so no client chooses a server outside. */
+export function serverName({ external, hosts }: Call): Text | undefined {
+  return hosts === undefined ? external?.name : `${hosts}.invalid`;
 }
 
 /** Parts without a variable as one text, which Lua need not put together for each call. */
@@ -77,7 +85,7 @@ function serverOf(scheme: string, name: string, port: number | undefined): Omit<
   return {
     external: {
       scheme: scheme === marks.scheme ? [{ from: 'scheme' }] : scheme,
-      name: name === marks.host ? requestHost : name.replace(/[[\]]/g, ''),
+      name: name === marks.host ? requestHost : name.replace(/[[\]]|(?<=.)\.$/g, ''),
       ...(port !== undefined && { port }),
     },
   };

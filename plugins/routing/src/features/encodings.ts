@@ -1,5 +1,5 @@
 import { backendName } from '../backends/backend.ts';
-import { callOf } from './callee.ts';
+import { callOf, serverName } from './callee.ts';
 import type { Callee } from './model.ts';
 
 // Forms in which Lua reads values that several features have.
@@ -13,7 +13,8 @@ export function setOf(statuses: readonly number[]): ReadonlySet<string> {
 
 export function encodedCallee(callee: Callee): object {
   const call = callOf(callee);
-  return { ...call, backend: call?.backend && backendName(call.backend) };
+  const external = call?.external && { external: { ...call.external, name: serverName(call) } };
+  return { ...call, ...external, backend: call?.backend && backendName(call.backend) };
 }
 
 /** For a feature of which a route has only one value. */

@@ -36,7 +36,7 @@ test.each<[Features, string]>([
   [asks('http://a.test@b.test'), 'expected http(s)'],
   [asks(['http://a.test', { from: 'query' }]), 'expected http(s)'],
   [asks(['http://', { from: 'header', name: 'x' }]), 'expected http(s)'],
-  [asks(['http://', { from: 'host' }]), 'needs a rule with an exact host'],
+  [asks(['http://', { from: 'host' }, ':81']), 'needs a rule with an exact host'],
   [users('password'), 'user 1 has an unknown hash'],
   [users(`$2y$13$${'a'.repeat(53)}`), 'too slow'],
   [users(`$5$rounds=999999$a$${'a'.repeat(43)}`), 'too slow'],

@@ -1,7 +1,7 @@
 import { segmentCount } from '../model/path.ts';
 import type { BackendRef, Route, Target } from '../model/route.ts';
 import { backendFeaturesProblem } from './backend-schema.ts';
-import type { Call } from './callee.ts';
+import { callingWithin, goesToRequestHost } from './calls-of-wildcards.ts';
 import { compileFeatures, type CompiledFeatures } from './compile.ts';
 import { FLAGS } from './flags.ts';
 import type { Features } from './model.ts';
@@ -39,7 +39,7 @@ export function routeFeatures(route: Route): RouteFeatures | undefined {
     const target = route.targets[index]!;
     const features = featuresOf(route, target);
     if (features?.closed !== undefined) return closed;
-    const result = features && compileFeatures(features);
+    const result = features && compiledFor(route, features);
     if (result && 'problem' in result) return { ...closed, ...result };
     const ofBackend = backendOf(target)?.features;
     const problem = (ofBackend && backendFeaturesProblem(ofBackend)) ?? (result && misfit(route, result));
@@ -49,6 +49,13 @@ export function routeFeatures(route: Route): RouteFeatures | undefined {
   if (haveSecretsInConflict(compiled))
     return { ...closed, problem: 'its targets differ only in the secret of a feature' };
   return { isClosed: false, protects: compiled.some((one) => one?.protects), compiled };
+}
+
+function compiledFor({ host }: Route, features: Features): ReturnType<typeof compileFeatures> {
+  const result = compileFeatures(features);
+  if (host.kind === 'exact' || !result || 'problem' in result || !result.calls.some(goesToRequestHost))
+    return result;
+  return compileFeatures(callingWithin(features, host));
 }
 
 /** The key of a secret names the route and the program, but not the target. */
@@ -71,13 +78,9 @@ function isPlain(target: Target): boolean {
 function misfit({ host, path }: Route, { replacesPrefix, calls }: CompiledFeatures): string | undefined {
   if (path.kind === 'regex' && replacesPrefix) return 'a regular expression has no prefix to rewrite';
   if (host.kind !== 'exact' && calls.some(goesToRequestHost)) {
-    return "a URL with the request's host needs a rule with an exact host, or clients could choose the server";
+    return "a URL with the request's host that cannot lead to a route needs a rule with an exact host, or clients could choose the server";
   }
   return undefined;
-}
-
-function goesToRequestHost({ external }: Call): boolean {
-  return typeof external?.name === 'object';
 }
 
 /** The map value of a route target with features such as auth or rewrites. */

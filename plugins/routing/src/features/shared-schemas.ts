@@ -43,6 +43,7 @@ export const callee = z
       host: text.optional(),
       byOperator: z.literal(true).optional(),
       direct: z.literal(true).optional(),
+      hosts: line.optional(),
     }),
     z.strictObject({
       backend,

@@ -124,11 +124,12 @@ function whyRefused(
 }
 
 function whyUnreachable(
-  { backend, namespace, byOperator }: Call,
+  { backend, namespace, byOperator, hosts }: Call,
   from: string,
   permissions: Permissions,
   services: Services,
 ): string | undefined {
+  if (hosts !== undefined) return 'no route for the same hosts has a path other than / for its URL';
   const { otherNamespaces: others } = permissions;
   const name = `${namespace}/${backend?.service}`;
   const isAllowed = byOperator ?? (typeof others === 'boolean' ? others : others.includes(name));
