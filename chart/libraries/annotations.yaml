@@ -495,6 +495,8 @@ validationTests:
             metadata: { name: login, namespace: shop, annotations: { haproxy-haptic.org/oidc-secret: 'clients', haproxy-haptic.org/oidc-issuer: 'https://issuer.test' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: asked.test, http: *web }] },
             metadata: { name: asked, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://web.shop.svc/' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: refused.test, http: *web }] },
+            metadata: { name: refused, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://password.test/' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: unanswered.test, http: *web }] },
             metadata: { name: unanswered, namespace: shop, annotations: { haproxy-haptic.org/auth-url: 'http://down.shop.svc/' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: rate.test, http: *web }] },
@@ -538,6 +540,7 @@ validationTests:
       - { type: routes, request: { host: login.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: login.test, path: /oauth2/callback }, expect: { served: false } }
       - { type: routes, request: { host: asked.test, path: / }, expect: { served: true }, needs: *features }
+      - { type: routes, request: { host: refused.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: unanswered.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: rate.test, path: / }, expect: { served: true }, needs: *features }
       - { type: routes, request: { host: rate.test, path: / }, expect: { served: false } }
@@ -548,6 +551,7 @@ validationTests:
       - { type: routes, request: { host: firewall.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: mutual.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: mutual.test, path: /, tls: true }, expect: { served: false }, needs: { frontend-bind-ssl: '' } }
+      - { type: routes, request: { host: mutual.test, path: /, tls: { sni: inside.test } }, expect: { served: false }, needs: { frontend-bind-ssl: '' } }
       - { type: routes, request: { host: https.test, path: / }, expect: { served: false } }
       - { type: routes, request: { host: moved.test, path: / }, expect: { redirect: 'https://shop.test/new' }, needs: *features }
       - { type: routes, request: { host: edited.test, path: '/api/cart?id=1', headers: { origin: 'https://a.test' } }, expect: { forwarded: '/v2/cart?id=1', headers: { x-shop: open, access-control-allow-origin: '*' } }, needs: *features }

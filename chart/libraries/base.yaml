@@ -230,7 +230,8 @@ templateSnippets:
           {% include "base-error-pages" %}
           {% include "base-access-log" %}
           {% include "base-request-id" %}
-          http-request deny status 405 if METH_CONNECT
+          {# Some applications read "post" as POST, which a guard for that method would miss. #}
+          http-request deny deny_status 405 if !{ method GET POST } { method -m reg ^CONNECT$|[a-z] }
           {% include "base-client-headers" %}
           {% include "client-address" %}
           {% include "base-normalise" %}
@@ -480,7 +481,7 @@ templateSnippets:
   profile-base-body-limit:
     template: |
       {% if $byteCount(settings.limits.body) > 0 %}
-          http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
+          http-request deny deny_status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 
   base-client-headers:
@@ -792,6 +793,26 @@ templateSnippets:
   # than that of the status.
   base-error-pages:
     template: |
+      {% set usual = ["500", "502", "503", "504", "404"] %}
+      {% set further = ["400", "401", "403", "405", "407", "408", "410", "413", "421", "422", "425", "429", "501"] %}
+      {% set always = routing.features.hasOwnErrorFiles ? usual : usual.concat(further) %}
+      {% include "base-error-lines" with {statuses: always} %}
+      {% for status, page in settings.errorPages %}
+          {% if length(page) > 12000 %}
+          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
+          {% endif %}
+          {% memo status, page %}
+          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
+          {% endmemo %}
+          {% if !always.includes(status) %}
+          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
+          {% endif %}
+      {% endfor %}
+
+  # Makes HAProxy take its errors with these statuses from the map.
+  base-error-lines:
+    internal: true
+    template: |
       {% set stock = {
         "500": ["Internal Server Error", "An internal server error occurred."],
         "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
@@ -812,25 +833,13 @@ templateSnippets:
         "429": ["Too Many Requests", "You have sent too many requests in a given amount of time."],
         "501": ["Not Implemented", "The server does not support the functionality required to fulfill the request."]
       } %}
-      {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
-      {% for status in always %}
+      {% for status in statuses %}
       {% set title = stock[status][0] %}
       {% set cause = stock[status][1] %}
       {% memo status, title, cause %}
       {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
           http-error status {{ status | word }} content-type text/html hdr cache-control no-cache{% if status === "503" %} hdr haptic-reason %[be_name,nbsrv,bool,iif(,no-endpoints)]{% endif %} lf-string %[var(txn.own_page,{{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endmemo %}
-      {% endfor %}
-      {% for status, page in settings.errorPages %}
-          {% if length(page) > 12000 %}
-          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
-          {% endif %}
-          {% memo status, page %}
-          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
-          {% endmemo %}
-          {% if !always.includes(status) %}
-          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
-          {% endif %}
       {% endfor %}
 
   own-answer:
@@ -967,6 +976,7 @@ templateSnippets:
 files:
   tables.lua:
     internal: true
+    formerly: ['27ea5df9cfed']
     template: |
       {% verbatim %}
       do -- tables.lua
@@ -1024,6 +1034,8 @@ files:
           c.x = dec(x)
         end
         c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
+        -- The frontend has decoded only letters, digits and "._~-".
+        c.escaped_name = kind == "q" and name:find("[^%w._~-]") and name
         return c
       end
 
@@ -1068,6 +1080,11 @@ files:
         local _, b = q:find(key, 1, true)
         return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1)) -- the first parameter of that name
       end
+      local function escaped_query_value(name, req)
+        for own, value in ("&" .. req.query):gmatch("&([^&=]*)=([^&]*)") do
+          if #own >= #name and #own <= 3 * #name and (own == name or qdec(own) == name) then return qdec(value) end
+        end
+      end
       local function header_value(key, req)
         local sig = req.sig
         local _, b = sig:find(key, req.headers, true)
@@ -1087,6 +1104,8 @@ files:
           v = req.method
         elseif c.kind == "p" then
           v = req.path
+        elseif c.escaped_name then
+          v = escaped_query_value(c.escaped_name, req)
         elseif c.kind == "q" then
           v = query_value(c.key, req)
         else
@@ -1538,6 +1557,11 @@ validationTests:
       - { type: contains, target: haproxy.cfg, pattern: '^    acl trusted-proxy src .*fd00::/8$', needs: { frontend: client-address }, description: settings.trustedProxies takes effect. }
       - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ', needs: { builtin-backends: own-answer }, description: Requests without a route get the error page. }
       - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$', needs: { frontend: error-page }, description: settings.errorPages takes effect. }
+      - type: routes
+        description: settings.limits.body takes effect.
+        needs: { frontend: frontend-before-, backends: profile-, builtin-backends: profile- }
+        request: { host: nobody.test, path: /, method: POST, headers: { content-length: '1048577' } }
+        expect: { status: 413 }
       - type: routes
         request: { path: /, bind: ':8404' }
         expect: { status: 200 }

@@ -96,8 +96,10 @@ templateSnippets:
           {% include "features-waf-result" %}
           {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
           http-request set-var(txn.cause) str(waf) if waf-denies waf-blocks or waf-denies waf-too-large
-          http-request deny status 403 if waf-denies waf-blocks
-          http-request deny status 413 if waf-denies waf-too-large
+          http-request lua.refuse 403 if waf-denies waf-blocks replaces-errors
+          http-request lua.refuse 413 if waf-denies waf-too-large replaces-errors
+          http-request deny deny_status 403 if waf-denies waf-blocks
+          http-request deny deny_status 413 if waf-denies waf-too-large
       {% else %}
           {% include "base-closed" with {when: "waf-denies"} %}
       {% endif %}
@@ -508,9 +510,17 @@ files:
         return answer
       end
 
+      local function call(r, auth, body)
+        local message = question(r, auth, body)
+        local answer = F.call(message, true)
+        -- The question has the URL four times. An operator's copy of features-calls.lua may lack the function.
+        if not (F.was_too_long and F.was_too_long(message, answer)) then return without_hop_headers(answer) end
+        r.asked_too_much = true
+      end
+
       local function ask(r, auth, body)
-        if not auth.cache then return without_hop_headers(F.call(question(r, auth, body), true)) end
-        return F.cached_verdict(r, auth, function() return without_hop_headers(F.call(question(r, auth, body), true)) end)
+        if not auth.cache then return call(r, auth, body) end
+        return F.cached_verdict(r, auth, function() return call(r, auth, body) end)
       end
 
       -- CGI and its heirs read "_", "." and other signs in a name as "-".
@@ -585,7 +595,7 @@ files:
         if body == nil or body and #body > auth.maxBody then return F.refusal(413) end
         if auth.protocol == "grpc" then return F.check_by_grpc(r, auth, body) end
         local answer = ask(r, auth, body)
-        if not answer then return unanswered(auth.errorStatus or 503) end
+        if not answer then return r.asked_too_much and F.refusal(431) or unanswered(auth.errorStatus or 503) end
         if auth.cookies then
           r.auth_cookies = {}
           for _, edit in ipairs(answer.headers) do

@@ -54,7 +54,7 @@ templateSnippets:
           {% if features.serverNames %}
           {% if features.probesNames %}
           http-request lua.choose-named-server if !{ var(txn.named) -m found }
-          http-request deny status 502 if !{ var(txn.named) -m found }
+          http-request deny deny_status 502 if !{ var(txn.named) -m found }
           use-server %[var(txn.named)] if !{ var(txn.named) -m str * }
           {% endif %}
           http-response deny deny_status 502 unless { ssl_s_der,hex,lua.has-name({{ features.serverNames | word }}) -m str yes }
@@ -177,6 +177,7 @@ templateSnippets:
           {% include "features-compression-filter" %}
           {% endif %}
           timeout client 12d
+          {% include "base-error-lines" with {statuses: ["502", "503", "504"]} %}
           http-request set-src req.hdr_ip(x-haptic-source,-1)
           http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
           http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
@@ -266,7 +267,7 @@ templateSnippets:
           http-request set-var(txn.name) var(txn.server),word(2,' ')
           http-request set-var(txn.address) var(txn.name),ipmask(32,128) if { var(txn.name) -m reg :|^[0-9.]+$ }
           http-request do-resolve(txn.address,system,ipv4) var(txn.name) if !{ var(txn.address) -m found }
-          http-request deny status 503 if !{ var(txn.address) -m found }
+          http-request deny deny_status 503 if !{ var(txn.address) -m found }
           http-request set-dst var(txn.address)
           http-request set-dst-port var(txn.server),word(3,' ')
           use-server https if { var(txn.server) -m beg https }
@@ -539,6 +540,12 @@ files:
       }
 
       function F.has_servers(r, backend) return (r.txn.c:nbsrv(spares and spares:lookup(backend) or backend) or 0) > 0 end
+
+      -- Whether _internal or the server has refused a message for the size of its headers.
+      function F.was_too_long(message, answer)
+        if answer and answer.status ~= 400 and answer.status ~= 414 and answer.status ~= 431 then return false end
+        return message and message:find("\r\n\r\n", 1, true) > REQUEST_ROOM
+      end
 
       -- Headers as HAProxy lists them -> edits that set them in another message
       function F.edits_of(headers)
@@ -1090,7 +1097,7 @@ files:
         local route, method = txn:get_var("txn.r"), txn.f:method()
         local program, id = F.program_of(route)
         local target = txn:get_var("txn.target")
-        local url = txn:get_var("txn.host") .. txn.f:pathq()
+        local url = (txn:get_var("txn.host") or "") .. (txn.f:pathq() or "")
         local slot = tostring(txn.c:crc32(url) % SLOTS)
         if not SAFE[method] then return txn:set_var("txn.cache_slot", slot) end
         -- A fallback is no answer to keep.

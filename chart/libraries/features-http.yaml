@@ -179,7 +179,7 @@ files:
 
       local function set_variable(r, action) r.variables[action.name] = expand(r, action.value) end
 
-      -- The answer of the rules if they deny the request with this path. No rule changes anything.
+      -- The answer of the rules if they deny the request with this path, and whether they skip the auth service. No rule changes anything.
       -- After a rewrite, the target that the client sent stays what it was, and the query is the new one.
       function F.denial(r, rules, path, is_rewritten)
         local uri = path .. r.search
@@ -192,14 +192,17 @@ files:
         end
         reading.variables = setmetatable({}, { __index = r.variables })
         if reading.normalised then reading.normalised.variables = reading.variables end
+        local skips_auth = false
         for _, rule in ipairs(rules) do
           local action = rule.action
           if action.kind == "set" and all_hold(reading, rule.when) then set_variable(reading, action) end
+          skips_auth = skips_auth or action.kind == "skipAuth" and all_hold(reading, rule.when)
           local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
           if is_final and all_hold(reading, rule.when) then
-            return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil
+            return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil, skips_auth
           end
         end
+        return nil, skips_auth
       end
 
       -- r.sent_query stays what the request has in its buffer.
@@ -220,9 +223,12 @@ files:
 
       function F.run_rules(r, rules)
         r.variables = r.variables or {}
+        -- A rule that opens *.css must not open /admin;.css.
+        local may_skip_auth = true
         for path in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
-          local denial = F.denial(r, rules, path)
+          local denial, skips_auth = F.denial(r, rules, path)
           if denial then return denial end
+          may_skip_auth = may_skip_auth and skips_auth
         end
         for _, rule in ipairs(rules) do
           local action = rule.action
@@ -241,7 +247,7 @@ files:
           elseif kind == "set" then
             set_variable(r, action)
           elseif kind == "skipAuth" then
-            r.skips_auth = true
+            r.skips_auth = r.skips_auth or may_skip_auth
           elseif kind == "headers" then
             plan_headers(r, action)
           end
@@ -322,7 +328,10 @@ files:
         if not r or r.uses_fallback then return end
         r.txn = txn
         local answer = F.error_answer(r, txn.f:status(), txn:get_var("txn.own_error"))
-        if answer then F.send(r, answer) end
+        if not answer then return end
+        local reason = txn:get_var("txn.own_error") and txn.f:res_fhdr("haptic-reason")
+        if reason then table.insert(answer.headers, set("haptic-reason", reason)) end
+        F.send(r, answer)
       end)
       end
       do -- fallback/step.lua

@@ -649,7 +649,7 @@ files:
 
   features-target.lua:
     internal: true
-    formerly: ['c3366e7a271a']
+    formerly: ['c3366e7a271a', '47487170204a']
     template: |
       {% verbatim %}
       do -- arrived.lua
@@ -705,6 +705,30 @@ files:
         return id
       end
       end
+      do -- refusals.lua
+      -- Refusals that other parts of HAPTIC give by rules, with the error pages and the error service of the route.
+      local F = features
+
+      local UNAVAILABLE = {
+        closed = "closed: a guard of this route is invalid or cannot run\n",
+        quarantined = "quarantined: the definition of this route was refused\n",
+        ["no-endpoints"] = "no backend: the route has no endpoints\n",
+      }
+
+      -- The answer that the backend _503 gives for this cause.
+      function F.unavailable(cause)
+        local answer = F.refusal(503, { F.set("haptic-reason", cause) })
+        answer.text, answer.cause = UNAVAILABLE[cause], cause
+        return answer
+      end
+
+      core.register_action("refuse", { "http-req" }, function(txn, status)
+        local r = txn:get_priv()
+        if not r then return end
+        r.txn = txn
+        F.send(r, F.refusal(tonumber(status)))
+      end, 1)
+      end
       do -- rewrites/guards.lua
       -- A rewrite that leads to the path of another route of its namespace meets the guards of that route.
       -- luacheck: read globals readings
@@ -743,7 +767,7 @@ files:
 
       local function meet(r, other, names, path)
         for name in pairs(names) do
-          if NOT_IN_LUA[name] or other.route == "" then return F.refusal(503) end
+          if NOT_IN_LUA[name] or other.route == "" then return F.unavailable("closed") end
         end
         r.met_guards = true
         -- Passwords are looked up by the id of the route.
@@ -876,7 +900,7 @@ files:
         local target = value:match("^[^|]*|[^|]*|[^|]*|([^|]*)")
         -- The value of a route without features begins with its target, and that of a closed one has its cause in this place.
         if (value:match("^[^|]*|[^|]*|([^|]*)") or "") == "" then target = value:match("^[^|]*") end
-        if target == "_503" then return F.refusal(503) end
+        if target == "_503" then return F.unavailable(value:match("||(%a+)$") or "no-endpoints") end
         -- A tenant's rules never run before the route of another.
         if namespace_of(target) ~= namespace_of(r.txn:get_var("txn.target")) or target:find("^_") then return F.refusal(404) end
         enter(r, value, target, paths)

@@ -220,12 +220,12 @@ templateSnippets:
     template: |
       {% if routing.tls.checksClients %}
           {% include "ssl-checked-name" %}
-          http-request deny status 403 if { var(txn.tls) -m beg closed| }
+          http-request deny deny_status 403 if { var(txn.tls) -m beg closed| }
           {# "ssl-bind-options" makes the handshake ignore invalid certificates. That must not undo a "verify" in an operator's copy of it. #}
           acl client-invalid ssl_c_verify gt 0
           acl client-invalid ssl_c_err gt 0
           acl client-invalid ssl_c_ca_err gt 0
-          http-request deny status 403 if { ssl_c_used } !tls-checked client-invalid {% include "ssl-own-port" %}
+          http-request deny deny_status 403 if { ssl_c_used } !tls-checked client-invalid {% include "ssl-own-port" %}
           http-request set-var(txn.client) str(NONE) if tls-checked
           http-request set-var(txn.client) str(FAILED) if tls-checked { ssl_c_used }
           http-request set-var(txn.client) str(SUCCESS) if tls-checked { ssl_c_used } { ssl_c_verify 0 } { ssl_c_err 0 } { ssl_c_ca_err 0 } !{ ssl_fc_is_resumed }
@@ -242,7 +242,7 @@ templateSnippets:
           http-request return status 400 content-type text/plain lf-string "invalid client certificate: %[ssl_c_verify,x509_v_err_str]\n" if client-refused
           acl client-subject var(txn.tls),field(3,|) -m len gt 0
           http-request set-var-fmt(txn.subject) "%[ssl_c_s_dn(,0,rfc2253)]\t%[var(txn.tls),field(3,|),b64dec]" if client-subject
-          http-request deny status 403 if client-subject !{ var(txn.subject),lua.subject -m str yes }
+          http-request deny deny_status 403 if client-subject !{ var(txn.subject),lua.subject -m str yes }
           {% include "ssl-client-headers" %}
       {% endif %}
 

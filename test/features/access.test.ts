@@ -133,6 +133,25 @@ const rows: Rows = {
       ['/open/admin', { status: 401 }],
     ],
   },
+  'skipped-auth': {
+    features: {
+      externalAuth: { to: { backend: backend('auth'), uri: '/?status=401' } },
+      rules: [
+        { when: [{ text: [{ from: 'path' }], regex: '\\.css$' }], action: { kind: 'skipAuth' } },
+        { when: [{ text: [{ from: 'uri' }], regex: '^/open/|\\.js$' }], action: { kind: 'skipAuth' } },
+      ],
+    },
+    asks: [
+      ...['/a.css', '/a%2Fb.css', '/open/a;b', '/%61.js'].map((path) => [path, {}] as const),
+      ...[';', '%3B', '%00', '%3F', '%23', '%253B'].flatMap((sign) =>
+        ['css', 'js'].map((end) => [`/admin${sign}.${end}`, { status: 401 }] as const),
+      ),
+    ],
+  },
+  'long-question': {
+    features: auth(),
+    asks: [[{ path: `/?${'a'.repeat(8000)}`, headers: { cookie: 'a'.repeat(12_000) } }, { status: 431 }]],
+  },
   external: {
     features: auth({
       copyHeaders: ['X-User', 'X-Group-*'],
@@ -240,6 +259,13 @@ const rows: Rows = {
   'firewall-application': {
     features: { waf: 'deny', wafApplication: 'attack' },
     asks: [['/', { status: 403 }]],
+  },
+  'firewall-with-page': {
+    features: { waf: 'deny', errorPages: { 403: { body: 'blocked' } } },
+    asks: [
+      ['/?attack', { status: 403, body: 'blocked' }],
+      ['/', {}],
+    ],
   },
   'detecting-firewall': { features: { waf: 'detect' }, asks: [['/?attack', {}]] },
   'missing-service': {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { entriesOf, present } from '../releases/copies.ts';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { requestBytes, type Rule } from './case-table.ts';
@@ -13,20 +14,26 @@ const rules: readonly Rule[] = [
   { listener: 'ingress', host: 'wrong.test', status: 500, order: 2 },
 ];
 
+// HAProxy gives "deny status" an empty body, and only "deny deny_status" the page.
+test('no shipped rule refuses a client without the page of its status', () => {
+  const templates = Object.values(entriesOf(present, 'templateSnippets')).map(({ template }) => template);
+  expect(templates.join('\n').match(/deny status .*/g)).toBeNull();
+});
+
 forEachVersion((haproxy) => {
   test('answers of HAProxy itself have the pages of the settings', async () => {
     const site = await startSite(haproxy, {
       sources: [ruleSource(rules)],
       objects: { services: [serviceObject({ namespace, name: 'empty' })] },
       config: {
-        settings: { errorPages: pages },
+        settings: { errorPages: { ...pages, 405: 'no', 413: 'large' }, limits: { body: 1 } },
         templateSnippets: {
           'frontend-before-deny': { template: 'http-request deny if { hdr(host) denied.test }\n' },
         },
       },
     });
-    const get = async (host: string): Promise<string> => {
-      const bytes = requestBytes({ method: 'GET', host, path: '/' });
+    const get = async (host: string, method = 'GET', length = '0'): Promise<string> => {
+      const bytes = requestBytes({ method, host, path: '/', headers: [['Content-Length', length]] });
       const { status, body, header } = await site.send('i80', bytes);
       return `${status} ${header('content-type')} ${body.toString()}`;
     };
@@ -34,6 +41,8 @@ forEachVersion((haproxy) => {
     expect(await get('empty.test')).toBe(`503 text/html ${pages[503]}`);
     expect(await get('none.test')).toBe(`503 text/html ${pages[503]}`);
     expect(await get('wrong.test')).toBe('500 text/plain invalid backend reference\n');
+    expect(await get('empty.test', 'get')).toBe('405 text/html no');
+    expect(await get('empty.test', 'POST', '2')).toBe('413 text/html large');
     await runtimeCommand(join(site.dir, 'worker.sock'), `set map maps/error-pages.map 503 ${btoa('later')}`);
     expect(await get('empty.test')).toBe('503 text/html later');
     await runtimeCommand(join(site.dir, 'worker.sock'), `add map maps/error-pages.map 403 ${btoa('first')}`);

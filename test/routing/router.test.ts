@@ -138,6 +138,14 @@ forNewestAnd('3.0', (haproxy) => {
     expect((await site.send('i80', bytes)).status).toBe(405);
   });
 
+  test('methods in lower case are refused, as by nginx, and other unknown ones are served', async () => {
+    const site = await start(haproxy, [rule(0, '/')]);
+    const statuses = [];
+    for (const method of ['get', 'Post', 'pATCH', 'connect', 'PROPFIND', 'M-SEARCH', 'PUT'])
+      statuses.push((await site.send('i80', `${method} / HTTP/1.1\r\nHost: a.test\r\n\r\n`)).status);
+    expect(statuses).toEqual([405, 405, 405, 405, 200, 200, 200]);
+  });
+
   test('the memory of the list cache is bounded', async () => {
     // Compiled, these lists take about 20 MB; with this limit two threads keep less than 2 MB of them.
     const editBase = (text: string): string => replaceOnce(text, '8 * 1024 * 1024', '1024 * 1024');

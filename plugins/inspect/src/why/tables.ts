@@ -119,8 +119,13 @@ function partOf(trace: Trace, kind: string, name: string): string | undefined {
     const value = trace.header(name);
     return value && Buffer.from(value).toString('latin1');
   }
-  const parameter = trace.query.split('&').find((part) => part.startsWith(`${name}=`));
-  return parameter && bytes(parameter.slice(name.length + 1).replaceAll('+', ' '));
+  const decoded = (text: string): string => bytes(text.replaceAll('+', ' '));
+  const [, value] =
+    trace.query
+      .split('&')
+      .map((part) => part.split(/=(.*)/s))
+      .find(([own = '', given]) => given !== undefined && (own === name || decoded(own) === name)) ?? [];
+  return value && decoded(value);
 }
 
 /** Decodes percent escapes to one character for each byte, because HAProxy compares bytes. */

@@ -20,6 +20,7 @@ export function walk(trace: Trace): readonly Ending[] {
   const whole = connection(trace, entrance);
   if (whole !== undefined) return whole;
   if (request.method === 'CONNECT') return [answer(405, 'CONNECT is not served')];
+  if (/[a-z]/.test(request.method)) return [answer(405, 'a method in lower case is not served')];
   const path = canonicalPath(trace.path);
   if (path !== trace.path) trace.step('normalise', `${trace.path} is matched as ${path}`);
 

@@ -17,7 +17,8 @@ templateSnippets:
           {% include "base-error-pages" %}
           {% include "base-access-log" %}
           {% include "base-request-id" %}
-          http-request deny status 405 if METH_CONNECT
+          {# Some applications read "post" as POST, which a guard for that method would miss. #}
+          http-request deny deny_status 405 if !{ method GET POST } { method -m reg ^CONNECT$|[a-z] }
           {% include "base-client-headers" %}
           {% include "client-address" %}
           {% include "base-normalise" %}

@@ -25,6 +25,7 @@ templateSnippets:
 files:
   tables.lua:
     internal: true
+    formerly: ['27ea5df9cfed']
     template: |
       {# lua tables.lua #}
 

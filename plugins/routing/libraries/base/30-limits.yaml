@@ -52,7 +52,7 @@ templateSnippets:
   profile-base-body-limit:
     template: |
       {% if $byteCount(settings.limits.body) > 0 %}
-          http-request deny status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
+          http-request deny deny_status 413 if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
       {% endif %}
 
 files:

@@ -3,6 +3,26 @@ templateSnippets:
   # than that of the status.
   base-error-pages:
     template: |
+      {% set usual = ["500", "502", "503", "504", "404"] %}
+      {% set further = ["400", "401", "403", "405", "407", "408", "410", "413", "421", "422", "425", "429", "501"] %}
+      {% set always = routing.features.hasOwnErrorFiles ? usual : usual.concat(further) %}
+      {% include "base-error-lines" with {statuses: always} %}
+      {% for status, page in settings.errorPages %}
+          {% if length(page) > 12000 %}
+          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
+          {% endif %}
+          {% memo status, page %}
+          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
+          {% endmemo %}
+          {% if !always.includes(status) %}
+          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
+          {% endif %}
+      {% endfor %}
+
+  # Makes HAProxy take its errors with these statuses from the map.
+  base-error-lines:
+    internal: true
+    template: |
       {% set stock = {
         "500": ["Internal Server Error", "An internal server error occurred."],
         "502": ["Bad Gateway", "The server returned an invalid or incomplete response."],
@@ -23,25 +43,13 @@ templateSnippets:
         "429": ["Too Many Requests", "You have sent too many requests in a given amount of time."],
         "501": ["Not Implemented", "The server does not support the functionality required to fulfill the request."]
       } %}
-      {% set always = routing.features.hasOwnErrorFiles ? ["404", "500", "502", "503", "504"] : keys(stock) %}
-      {% for status in always %}
+      {% for status in statuses %}
       {% set title = stock[status][0] %}
       {% set cause = stock[status][1] %}
       {% memo status, title, cause %}
       {% set page = "<html><body><h1>" + status + " " + title + "</h1> " + cause + " </body></html>" %}
           http-error status {{ status | word }} content-type text/html hdr cache-control no-cache{% if status === "503" %} hdr haptic-reason %[be_name,nbsrv,bool,iif(,no-endpoints)]{% endif %} lf-string %[var(txn.own_page,{{ status | word }}),map_str({{ path("map", "error-pages") }},{{ b64encode(page) | arg }}),b64dec]
       {% endmemo %}
-      {% endfor %}
-      {% for status, page in settings.errorPages %}
-          {% if length(page) > 12000 %}
-          {% do fail("settings.errorPages." + status + " is longer than 12000 characters") %}
-          {% endif %}
-          {% memo status, page %}
-          {% entry "error-pages", status, b64encode(page.trim().replaceAll("\n", " ")) %}
-          {% endmemo %}
-          {% if !always.includes(status) %}
-          http-error status {{ status | word }} content-type text/html lf-string {% include "error-page" with {status} %}
-          {% endif %}
       {% endfor %}
 
   own-answer:

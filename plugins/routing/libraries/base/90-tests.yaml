@@ -46,6 +46,11 @@ validationTests:
       - { type: contains, target: haproxy.cfg, pattern: '^    http-request return status 404 content-type text/html ', needs: { builtin-backends: own-answer }, description: Requests without a route get the error page. }
       - { type: contains, target: 'map:error-pages', pattern: '^404 PHA\+Tm90IGhlcmU8L3A\+$', needs: { frontend: error-page }, description: settings.errorPages takes effect. }
       - type: routes
+        description: settings.limits.body takes effect.
+        needs: { frontend: frontend-before-, backends: profile-, builtin-backends: profile- }
+        request: { host: nobody.test, path: /, method: POST, headers: { content-length: '1048577' } }
+        expect: { status: 413 }
+      - type: routes
         request: { path: /, bind: ':8404' }
         expect: { status: 200 }
       - type: routes

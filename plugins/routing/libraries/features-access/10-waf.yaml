@@ -36,8 +36,10 @@ templateSnippets:
           {% include "features-waf-result" %}
           {% include "base-closed" with {when: "waf-denies { var(txn.waf.error) -m found }"} %}
           http-request set-var(txn.cause) str(waf) if waf-denies waf-blocks or waf-denies waf-too-large
-          http-request deny status 403 if waf-denies waf-blocks
-          http-request deny status 413 if waf-denies waf-too-large
+          http-request lua.refuse 403 if waf-denies waf-blocks replaces-errors
+          http-request lua.refuse 413 if waf-denies waf-too-large replaces-errors
+          http-request deny deny_status 403 if waf-denies waf-blocks
+          http-request deny deny_status 413 if waf-denies waf-too-large
       {% else %}
           {% include "base-closed" with {when: "waf-denies"} %}
       {% endif %}

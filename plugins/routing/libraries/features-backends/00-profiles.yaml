@@ -50,7 +50,7 @@ templateSnippets:
           {% if features.serverNames %}
           {% if features.probesNames %}
           http-request lua.choose-named-server if !{ var(txn.named) -m found }
-          http-request deny status 502 if !{ var(txn.named) -m found }
+          http-request deny deny_status 502 if !{ var(txn.named) -m found }
           use-server %[var(txn.named)] if !{ var(txn.named) -m str * }
           {% endif %}
           http-response deny deny_status 502 unless { ssl_s_der,hex,lua.has-name({{ features.serverNames | word }}) -m str yes }

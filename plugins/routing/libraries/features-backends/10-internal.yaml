@@ -16,6 +16,7 @@ templateSnippets:
           {% include "features-compression-filter" %}
           {% endif %}
           timeout client 12d
+          {% include "base-error-lines" with {statuses: ["502", "503", "504"]} %}
           http-request set-src req.hdr_ip(x-haptic-source,-1)
           http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
           http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
@@ -105,7 +106,7 @@ templateSnippets:
           http-request set-var(txn.name) var(txn.server),word(2,' ')
           http-request set-var(txn.address) var(txn.name),ipmask(32,128) if { var(txn.name) -m reg :|^[0-9.]+$ }
           http-request do-resolve(txn.address,system,ipv4) var(txn.name) if !{ var(txn.address) -m found }
-          http-request deny status 503 if !{ var(txn.address) -m found }
+          http-request deny deny_status 503 if !{ var(txn.address) -m found }
           http-request set-dst var(txn.address)
           http-request set-dst-port var(txn.server),word(3,' ')
           use-server https if { var(txn.server) -m beg https }

@@ -26,8 +26,9 @@ templateSnippets:
 files:
   features-target.lua:
     internal: true
-    formerly: ['c3366e7a271a']
+    formerly: ['c3366e7a271a', '47487170204a']
     template: |
       {# lua arrived.lua #}
+      {# lua refusals.lua #}
       {# lua rewrites/guards.lua #}
       {# lua rules/reroute.lua #}

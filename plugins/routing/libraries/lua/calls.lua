@@ -16,6 +16,12 @@ local OF_CONNECTION = {
 
 function F.has_servers(r, backend) return (r.txn.c:nbsrv(spares and spares:lookup(backend) or backend) or 0) > 0 end
 
+-- Whether _internal or the server has refused a message for the size of its headers.
+function F.was_too_long(message, answer)
+  if answer and answer.status ~= 400 and answer.status ~= 414 and answer.status ~= 431 then return false end
+  return message and message:find("\r\n\r\n", 1, true) > REQUEST_ROOM
+end
+
 -- Headers as HAProxy lists them -> edits that set them in another message
 function F.edits_of(headers)
   local edits = {}

@@ -52,6 +52,8 @@ local function condition(text)
     c.x = dec(x)
   end
   c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
+  -- The frontend has decoded only letters, digits and "._~-".
+  c.escaped_name = kind == "q" and name:find("[^%w._~-]") and name
   return c
 end
 
@@ -96,6 +98,11 @@ local function query_value(key, req)
   local _, b = q:find(key, 1, true)
   return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1)) -- the first parameter of that name
 end
+local function escaped_query_value(name, req)
+  for own, value in ("&" .. req.query):gmatch("&([^&=]*)=([^&]*)") do
+    if #own >= #name and #own <= 3 * #name and (own == name or qdec(own) == name) then return qdec(value) end
+  end
+end
 local function header_value(key, req)
   local sig = req.sig
   local _, b = sig:find(key, req.headers, true)
@@ -115,6 +122,8 @@ local function holds(c, req)
     v = req.method
   elseif c.kind == "p" then
     v = req.path
+  elseif c.escaped_name then
+    v = escaped_query_value(c.escaped_name, req)
   elseif c.kind == "q" then
     v = query_value(c.key, req)
   else

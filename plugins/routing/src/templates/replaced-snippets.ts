@@ -82,7 +82,8 @@ export function canShareCompression(config: MergedConfig): boolean {
 export function hasOwnErrorFiles({ templateSnippets }: MergedConfig): boolean {
   return Object.entries(templateSnippets).some(
     ([name, { template }]) =>
-      name !== 'base-error-pages' && /^[ \t]*(?:errorfile|errorloc|http-error)/m.test(template),
+      !/^base-error-(?:pages|lines)(?:--base)?$/.test(name) &&
+      /^[ \t]*(?:errorfile|errorloc|http-error)/m.test(template),
   );
 }
 

@@ -121,7 +121,7 @@ core.register_action("cache-request", { "http-req" }, function(txn, id_header)
   local route, method = txn:get_var("txn.r"), txn.f:method()
   local program, id = F.program_of(route)
   local target = txn:get_var("txn.target")
-  local url = txn:get_var("txn.host") .. txn.f:pathq()
+  local url = (txn:get_var("txn.host") or "") .. (txn.f:pathq() or "")
   local slot = tostring(txn.c:crc32(url) % SLOTS)
   if not SAFE[method] then return txn:set_var("txn.cache_slot", slot) end
   -- A fallback is no answer to keep.

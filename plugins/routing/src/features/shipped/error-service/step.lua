@@ -31,5 +31,8 @@ core.register_action("feature-errors", { "http-res" }, function(txn)
   if not r or r.uses_fallback then return end
   r.txn = txn
   local answer = F.error_answer(r, txn.f:status(), txn:get_var("txn.own_error"))
-  if answer then F.send(r, answer) end
+  if not answer then return end
+  local reason = txn:get_var("txn.own_error") and txn.f:res_fhdr("haptic-reason")
+  if reason then table.insert(answer.headers, set("haptic-reason", reason)) end
+  F.send(r, answer)
 end)

@@ -35,7 +35,7 @@ end
 
 local function meet(r, other, names, path)
   for name in pairs(names) do
-    if NOT_IN_LUA[name] or other.route == "" then return F.refusal(503) end
+    if NOT_IN_LUA[name] or other.route == "" then return F.unavailable("closed") end
   end
   r.met_guards = true
   -- Passwords are looked up by the id of the route.

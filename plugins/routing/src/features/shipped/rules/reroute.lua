@@ -71,7 +71,7 @@ local function reroute(r)
   local target = value:match("{# pattern backend #}")
   -- The value of a route without features begins with its target, and that of a closed one has its cause in this place.
   if (value:match("{# pattern flags #}") or "") == "" then target = value:match("^[^|]*") end
-  if target == "_503" then return F.refusal(503) end
+  if target == "_503" then return F.unavailable(value:match("||(%a+)$") or "no-endpoints") end
   -- A tenant's rules never run before the route of another.
   if namespace_of(target) ~= namespace_of(r.txn:get_var("txn.target")) or target:find("^_") then return F.refusal(404) end
   enter(r, value, target, paths)
