@@ -177,7 +177,7 @@ templateSnippets:
           {% include "features-compression-filter" %}
           {% endif %}
           timeout client 12d
-          {% include "base-error-lines" with {statuses: ["502", "503", "504"]} %}
+          {% include "base-error-lines" with {statuses: routing.features.hasOwnErrorFiles ? [] : ["502", "503", "504"]} %}
           http-request set-src req.hdr_ip(x-haptic-source,-1)
           http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
           http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
@@ -517,7 +517,7 @@ files:
     template: |
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
-      local REQUEST_ROOM = {{ (routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes)) - 2048 }}
+      local HEADER_BYTES = {{ routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes) }}
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
       local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)
@@ -527,6 +527,7 @@ files:
       local F = features
 
       local DEEPEST_CALL, MARK_BYTES = 3, 12
+      local REQUEST_ROOM = HEADER_BYTES - 2048
       local programs = Map.new("maps/features.map", Map._str)
       local OF_CONNECTION = {
         connection = true,
@@ -544,7 +545,7 @@ files:
       -- Whether _internal or the server has refused a message for the size of its headers.
       function F.was_too_long(message, answer)
         if answer and answer.status ~= 400 and answer.status ~= 414 and answer.status ~= 431 then return false end
-        return message and message:find("\r\n\r\n", 1, true) > REQUEST_ROOM
+        return message and message:find("\r\n\r\n", 1, true) > HEADER_BYTES
       end
 
       -- Headers as HAProxy lists them -> edits that set them in another message
@@ -619,6 +620,7 @@ files:
           local route = to.served and programs:lookup("@" .. namespace .. "|" .. name .. "|" .. to.served)
           if route and not route:find("|", 1, true) then return "x-haptic-backend: " .. route end
           if route then return "x-haptic-backend: _503\r\nx-haptic-called: " .. route end
+          if to.hosts then return nil end
           local scheme = F.expand(r, to.external.scheme)
           local port = to.external.port or scheme == "https" and 443 or 80
           return ("x-haptic-backend: _external\r\nx-haptic-server: %s %s %d"):format(scheme, F.header_value(name), port)

@@ -181,7 +181,7 @@ files:
 
       -- The answer of the rules if they deny the request with this path, and whether they skip the auth service. No rule changes anything.
       -- After a rewrite, the target that the client sent stays what it was, and the query is the new one.
-      function F.denial(r, rules, path, is_rewritten)
+      function F.denial(r, rules, path, is_rewritten, follows_rewrites)
         local uri = path .. r.search
         local reading = setmetatable({ path = path, lookup = path, uri = uri, sent_uri = uri }, { __index = r })
         if is_rewritten then
@@ -197,6 +197,10 @@ files:
           local action = rule.action
           if action.kind == "set" and all_hold(reading, rule.when) then set_variable(reading, action) end
           skips_auth = skips_auth or action.kind == "skipAuth" and all_hold(reading, rule.when)
+          if follows_rewrites and action.next and all_hold(reading, rule.when) then
+            local new = F.uri(expand(reading, action.path)):match("^[^?]*")
+            reading.path, reading.lookup, reading.normalised = new, new, false
+          end
           local is_final = action.kind == "respond" or action.kind == "redirect" or action.last
           if is_final and all_hold(reading, rule.when) then
             return action.kind == "respond" and action.status >= 400 and response(reading, action) or nil, skips_auth
@@ -226,7 +230,7 @@ files:
         -- A rule that opens *.css must not open /admin;.css.
         local may_skip_auth = true
         for path in (r.txn:get_var("txn.readings") or ""):gmatch("[^\n]+") do
-          local denial, skips_auth = F.denial(r, rules, path)
+          local denial, skips_auth = F.denial(r, rules, path, false, true)
           if denial then return denial end
           may_skip_auth = may_skip_auth and skips_auth
         end

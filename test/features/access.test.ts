@@ -148,6 +148,29 @@ const rows: Rows = {
       ),
     ],
   },
+  'skipped-auth-after-rewrite': {
+    features: {
+      externalAuth: { to: { backend: backend('auth'), uri: '/?status=401' } },
+      rules: [
+        {
+          when: [{ text: [{ from: 'path' }], regex: '^/en(/.*)' }],
+          action: { kind: 'rewrite', path: [{ from: 'group', index: 1 }], next: true },
+        },
+        { when: [{ text: [{ from: 'path' }], regex: '^/(?!admin(/|$)|en/)' }], action: { kind: 'skipAuth' } },
+      ],
+    },
+    asks: [
+      ['/en/public;a=1', { url: '/public;a=1' }],
+      ['/en/admin;x', { status: 401 }],
+      ['/en/admin%2Fx', { status: 401 }],
+    ],
+  },
+  'wildcard-without-callee': {
+    features: auth({ to: { url: ['http://', { from: 'host' }, '/'] } }),
+    route: { host: { kind: 'one-label', parent: 'wide.test' } },
+    asks: [],
+    warning: 'no route for the same hosts',
+  },
   'long-question': {
     features: auth(),
     asks: [[{ path: `/?${'a'.repeat(8000)}`, headers: { cookie: 'a'.repeat(12_000) } }, { status: 431 }]],
@@ -302,6 +325,7 @@ const rows: Rows = {
 
 forEachVersion((haproxy) => {
   let site: FeatureSite;
+  let lookups = 0;
   beforeAll(async () => {
     const routes = [
       ...routesOf(rows),
@@ -316,7 +340,7 @@ forEachVersion((haproxy) => {
       }),
       route('guessed', { basicAuth }),
     ];
-    const resolvers = `resolvers system\n    nameserver test 127.0.0.1:${await dnsServer(() => '127.0.0.1')}\n`;
+    const resolvers = `resolvers system\n    nameserver test 127.0.0.1:${await dnsServer(() => (lookups++, '127.0.0.1'))}\n`;
     // Caches belong to a thread.
     const templateSnippets = {
       'section-resolvers': { template: `{% section "dns" %}\n${resolvers}{% endsection %}\n` },
@@ -336,6 +360,11 @@ forEachVersion((haproxy) => {
     (await site.ask(name, question)).status;
 
   testRows(rows, () => site);
+
+  test("the call of a wildcard to the request's host asks no DNS server", async () => {
+    const before = lookups;
+    expect([await statusOf('a.wide'), lookups]).toEqual([503, before]);
+  });
 
   test('requests in progress are limited', async () => {
     const answers = await Promise.all(

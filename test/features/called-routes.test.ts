@@ -56,6 +56,23 @@ const cases: Readonly<Record<string, Case>> = {
     beside: (own) => [serving(`${own}/oauth2`, 'sso/listed', {}, below(own, 'suffix'))],
     expected: 'sso/listed /oauth2/auth',
   },
+  'operator-on-wider-wildcard': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'one-label',
+    byOperator: true,
+    beside: (own) => [
+      serving(`${own}/oauth2`, 'sso/listed', {}, below(own, 'suffix')),
+      serving(`${own}/oauth2/auth`, 'shop/login', {}, below(own)),
+    ],
+    expected: 'sso/listed /oauth2/auth',
+  },
+  'operator-on-own-wildcard': {
+    url: 'https://$host/oauth2/auth',
+    wildcard: 'one-label',
+    byOperator: true,
+    beside: (own) => [serving(`${own}/oauth2`, 'shop/login', {}, below(own))],
+    expected: notListed,
+  },
   'unlisted-wildcard': {
     url: 'https://$host/oauth2/auth',
     wildcard: 'one-label',

@@ -49,7 +49,7 @@ const regexes = [
 const headerNames = ['x-one', 'X-Two', 'version'];
 const values = ['1', '2', 'two words', 'a,b', 'a&b=c', '50%', 'é'];
 const valueRegexes = ['[0-9]', '1|2', '.*o.*', 'a'];
-const queryNames = ['q', 'Q', '$r'];
+const queryNames = ['q', 'Q', '$r', 'a b'];
 
 function matcher(names: readonly string[], exactValues: readonly string[]): fc.Arbitrary<HeaderOrQuery> {
   return fc.oneof(
@@ -154,7 +154,7 @@ export function requestFor(rules: readonly Rule[]): fc.Arbitrary<Request> {
     .map(({ rule, host, path, tail, method, extra, extraQuery, keep, spelling }) => {
       const meant = keep === false ? undefined : rule.conditions;
       const parameters = [...(meant?.query ?? []), ...extraQuery].map((parameter) => {
-        const name = tail === '' ? encodeURIComponent(parameter.name) : parameter.name;
+        const name = tail === '' ? encodeURIComponent(parameter.name) : parameter.name.replace(' ', '+');
         return `${name}=${encodeURIComponent(exampleOf(parameter))}`;
       });
       return {

@@ -16,7 +16,7 @@ templateSnippets:
           {% include "features-compression-filter" %}
           {% endif %}
           timeout client 12d
-          {% include "base-error-lines" with {statuses: ["502", "503", "504"]} %}
+          {% include "base-error-lines" with {statuses: routing.features.hasOwnErrorFiles ? [] : ["502", "503", "504"]} %}
           http-request set-src req.hdr_ip(x-haptic-source,-1)
           http-request set-dst req.fhdr(x-haptic-connection),word(1,' ')
           http-request set-dst-port req.fhdr(x-haptic-connection),word(2,' ')
@@ -150,7 +150,7 @@ files:
     template: |
       local SOCKET = {{ json("unix@" + haproxy.paths.workerSocket + ".i") }}
       local TIMEOUT_SECONDS = {{ routing.features.callTimeout }} / 1000 + 1
-      local REQUEST_ROOM = {{ (routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes)) - 2048 }}
+      local HEADER_BYTES = {{ routing.features.hasOwnBufferSize ? 15360 : $byteCount(settings.limits.headerBytes) }}
       local OTHER_NAMESPACES = {{ settings.features.otherNamespaces === true }}
       local LISTED_SERVICES = {{ json("," + routing.features.listedServices.join(",") + ",") }}
       local spares = {{ !haproxy.supports.runtimeBackends }} and Map.new("maps/spares.map", Map._str)

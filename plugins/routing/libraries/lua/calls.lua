@@ -2,6 +2,7 @@
 local F = features
 
 local DEEPEST_CALL, MARK_BYTES = 3, 12
+local REQUEST_ROOM = HEADER_BYTES - 2048
 local programs = Map.new("maps/features.map", Map._str)
 local OF_CONNECTION = {
   connection = true,
@@ -19,7 +20,7 @@ function F.has_servers(r, backend) return (r.txn.c:nbsrv(spares and spares:looku
 -- Whether _internal or the server has refused a message for the size of its headers.
 function F.was_too_long(message, answer)
   if answer and answer.status ~= 400 and answer.status ~= 414 and answer.status ~= 431 then return false end
-  return message and message:find("\r\n\r\n", 1, true) > REQUEST_ROOM
+  return message and message:find("\r\n\r\n", 1, true) > HEADER_BYTES
 end
 
 -- Headers as HAProxy lists them -> edits that set them in another message
@@ -94,6 +95,7 @@ local function destination(r, to, namespace)
     local route = to.served and programs:lookup("@" .. namespace .. "|" .. name .. "|" .. to.served)
     if route and not route:find("|", 1, true) then return "x-haptic-backend: " .. route end
     if route then return "x-haptic-backend: _503\r\nx-haptic-called: " .. route end
+    if to.hosts then return nil end
     local scheme = F.expand(r, to.external.scheme)
     local port = to.external.port or scheme == "https" and 443 or 80
     return ("x-haptic-backend: _external\r\nx-haptic-server: %s %s %d"):format(scheme, F.header_value(name), port)

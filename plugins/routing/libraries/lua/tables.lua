@@ -10,6 +10,7 @@ local CACHE_BYTES = 8 * 1024 * 1024
 local RULE_BYTES, CONDITION_BYTES, ITEM_BYTES = 250, 400, 16
 local DEEPEST_LIST = 4
 local UNDECIDED = {}
+local DELIMITERS = { ["%"] = "%25", ["&"] = "%26", ["="] = "%3D", ["+"] = "%2B", [" "] = "+" }
 local cache, cached = {}, 0
 
 local function dec(s)
@@ -52,8 +53,7 @@ local function condition(text)
     c.x = dec(x)
   end
   c.key = kind == "h" and "\n" .. name:lower() .. ": " or "&" .. name .. "="
-  -- The frontend has decoded only letters, digits and "._~-".
-  c.escaped_name = kind == "q" and name:find("[^%w._~-]") and name
+  c.decoded_key = kind == "q" and name:find("[^%w._~-]") and "&" .. name:gsub("[%%&=+ ]", DELIMITERS) .. "="
   return c
 end
 
@@ -93,15 +93,20 @@ lists = function(id, depth)
 end
 
 -- req is { sig, headers = offset of the header lines in sig, method, path, query }
-local function query_value(key, req)
-  local q = "&" .. req.query .. "&"
+local function query_value(key, q)
   local _, b = q:find(key, 1, true)
   return b and qdec(q:sub(b + 1, q:find("&", b, true) - 1)) -- the first parameter of that name
 end
-local function escaped_query_value(name, req)
-  for own, value in ("&" .. req.query):gmatch("&([^&=]*)=([^&]*)") do
-    if #own >= #name and #own <= 3 * #name and (own == name or qdec(own) == name) then return qdec(value) end
-  end
+-- The frontend decodes only letters, digits and "._~-". With the other escapes decoded too, a name has one spelling.
+local IN_QUERY = { ["20"] = "+" }
+for code = 0x21, 0xff do
+  IN_QUERY[("%02X"):format(code)] = string.char(code):match("[^%w%%&=+]")
+end
+local function parameter(c, req)
+  local q = "&" .. req.query .. "&"
+  if not c.decoded_key then return query_value(c.key, q) end
+  req.decoded_query = req.decoded_query or q:gsub("%%(%x%x)", IN_QUERY)
+  return query_value(c.decoded_key, req.decoded_query) or query_value(c.key, q)
 end
 local function header_value(key, req)
   local sig = req.sig
@@ -122,10 +127,8 @@ local function holds(c, req)
     v = req.method
   elseif c.kind == "p" then
     v = req.path
-  elseif c.escaped_name then
-    v = escaped_query_value(c.escaped_name, req)
   elseif c.kind == "q" then
-    v = query_value(c.key, req)
+    v = parameter(c, req)
   else
     v = header_value(c.key, req)
   end

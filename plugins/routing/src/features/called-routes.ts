@@ -68,7 +68,12 @@ export function calledRoute(
   const [exact = NONE, ...wider] =
     call.hosts === undefined
       ? coveringKeys({ kind: 'exact', name: host }).slice(0, -1).map(routesOf)
-      : [NONE, routesOf(call.hosts)];
+      : [
+          NONE,
+          ...coveringKeys(caller.route.host)
+            .filter((one) => one !== '*' || one === call.hosts)
+            .map(routesOf),
+        ];
   const tables = [exact, ...wider.map((routes) => routes.filter(({ pathKey }) => pathKey !== '/'))];
   const isListed = (one: PreparedRoute): boolean => leadsToListed(one, policy);
   const isOwn = (one: PreparedRoute): boolean => namespaceOf(one) === namespaceOf(caller);
@@ -104,7 +109,8 @@ function operatorMeansOwn(
   routes: readonly PreparedRoute[],
   policy: CallPolicy,
 ): boolean {
-  if (typeof call.external?.name !== 'string') return true;
+  // The operator's route may be for some of a wildcard's hosts only.
+  if (typeof call.external?.name !== 'string') return call.hosts === undefined;
   const [oldest] = routes.toSorted(compareAge);
   return !policy.externalNames && oldest !== undefined && namespaceOf(oldest) === namespaceOf(caller);
 }

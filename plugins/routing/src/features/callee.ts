@@ -55,7 +55,7 @@ export function callOf(callee: Callee): Call | undefined {
   };
 }
 
-/** The name by which Lua looks up the route of a call. That of a pattern is no name in DNS, so no client chooses a server outside. */
+/** The name by which Lua looks up the route of a call. That of a pattern is reserved in DNS, since older copies of calls.lua resolve it. */
 export function serverName({ external, hosts }: Call): Text | undefined {
   return hosts === undefined ? external?.name : `${hosts}.invalid`;
 }

@@ -39,7 +39,7 @@ function wantedRoutes(rule: ReadRule, work: Work): readonly Route[] {
   if (widened !== undefined) {
     work.warn(
       ANNOTATION_INVALID,
-      `path ${quoted(plain.path.value)} answers 503: it is no regular expression`,
+      `path ${quoted(plain.path.value)} is no regular expression, and has a guard: ${quoted(widened.value)} answers 503`,
     );
     return [{ ...plain, path: widened, conditions, targets: UNAVAILABLE, security: true }];
   }
