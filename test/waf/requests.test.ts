@@ -36,6 +36,12 @@ const upload = (bytes: number, end = '', start = ''): Body => ({
   text: `${part('name="p"', start)}${part('name="f"; filename="a.txt"', pad(bytes))}${part('name="q"', end)}--b--\r\n`,
 });
 
+const RANDOM = 'Mtg6sYqdNF--OFKtEBMqzcHa2Ulj_0x1fa3CxGdCTE7';
+const login = (value = `${RANDOM}.${RANDOM}.`) => ({
+  cookie: `a=b; __Host-haptic-login-0a1b.0=${value}; haptic-login-0a1b.sx--y_0x1fa=${RANDOM}`,
+});
+const CALLBACK = `GET /oauth2/callback?state=${RANDOM}&code=4%2F${RANDOM}&iss=https%3A%2F%2Faccounts.google.com&scope=email+openid+https%3A%2F%2Fwww.googleapis.com%2Fauth%2Fuserinfo.profile`;
+
 const deny = (more: Features = {}): Features => ({ waf: 'deny', ...more });
 const excluding = (...exclude: string[]): Features => deny({ wafRules: { exclude } });
 const FEATURES: Readonly<Record<string, Features>> = {
@@ -170,6 +176,18 @@ forEachVersion((haproxy) => {
     ['paranoid', 'GET /?u=https://other.test/', 403],
     ['paranoid', 'GET /', 200],
     ['lax', 'GET /?u=https://other.test/', 403],
+    ...['deny', 'paranoid'].flatMap((name): [string, string, number, object][] => [
+      [name, 'GET /signed-in', 200, login()],
+      [name, 'GET /a-script-as-session', 403, login(XSS)],
+      [name, 'GET /beside-a-session', 403, { cookie: `${login().cookie}; q=${XSS}` }],
+      [name, 'GET /a-second-session', 403, { cookie: `${login().cookie}; haptic-login-0a1b.0=${XSS}` }],
+      [name, CALLBACK, 200, login()],
+      [name, CALLBACK, 403, {}],
+      [name, CALLBACK.replace('callback', 'other'), 403, login()],
+      ...[`state=${SQL}`, `code=${SQL}`, `q=${SQL}`, 'scope=/etc/passwd', `iss=${XSS}`].map(
+        (more): [string, string, number, object] => [name, `${CALLBACK}&${more}`, 403, login()],
+      ),
+    ]),
     ['dav', 'PROPFIND /', 200],
     ['dav', 'GET /', 403],
   ])('%s: %s gets %i', async (name, line, status, headers = {}) => {

@@ -5,6 +5,34 @@ import { coreRuleSet } from './index.ts';
 
 export const ROUTE_RULES = join(import.meta.dirname, '../../chart/files/waf-route-rules.conf');
 
+const LOGIN_COOKIES = String.raw`/^(__host-)?haptic-login-[0-9a-f]+[.][\w-]+$/`;
+const GOOGLE_SCOPES = String.raw`^(?:(?:\w+|https://www[.]googleapis[.]com/auth/[\w.]+)(?: |$))+$`;
+const unless = (id: number, variables: string, test: string): string =>
+  `SecRule ${variables} "${test}" "id:${id},phase:1,pass,nolog,skipAfter:END-LOGINS"`;
+const without = (id: number, ...targets: string[]): string =>
+  `SecAction "id:${id},phase:1,pass,nolog,${targets.map((one) => `ctl:ruleRemoveTarget${one}`).join()}"`;
+
+/** Any client can send these names, and on any route. So a value is left out only if its form is harmless. */
+const LOGINS = [
+  '# The random texts of a login may look like comments of SQL, and the scopes of Google like the file .profile.',
+  unless(8000010, `&REQUEST_COOKIES:${LOGIN_COOKIES}`, '@eq 0'),
+  unless(8000011, `REQUEST_COOKIES:${LOGIN_COOKIES}`, String.raw`!@rx ^[\w.-]*$`),
+  without(
+    8000012,
+    ...['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'].map((part) => `ByTag=OWASP_CRS;${part}:${LOGIN_COOKIES}`),
+  ),
+  unless(8000013, 'REQUEST_LINE', '!@rx ^GET [^?]*/callback[?]'),
+  // ARGS would also leave out the fields of a body.
+  unless(8000014, '&REQUEST_HEADERS:Content-Type', '!@eq 0'),
+  unless(8000015, 'ARGS_GET:state|ARGS_GET:code', String.raw`!@rx ^[\w./-]{20,}$`),
+  without(8000016, 'ByTag=attack-sqli;ARGS:state', 'ByTag=attack-sqli;ARGS:code'),
+  unless(8000017, 'ARGS_GET:iss', String.raw`!@rx ^https://[\w.:/-]+$`),
+  without(8000018, 'ById=931130;ARGS:iss'),
+  unless(8000019, 'ARGS_GET:scope', `!@rx ${GOOGLE_SCOPES}`),
+  without(8000020, 'ById=930120;ARGS:scope', 'ById=931130;ARGS:scope'),
+  'SecMarker END-LOGINS',
+].join('\n');
+
 /** HAProxy writes the choices of a route into the id of the transaction. A level only ever rises. */
 const HEAD = `# Lets routes adjust the Core Rule Set. It belongs after your own settings, and before "Include @owasp_crs/*.conf".
 # tools/waf/route-rules.ts writes this file.
@@ -18,6 +46,7 @@ SecRule UNIQUE_ID "@rx ;types=([^;]+)" "id:8000005,phase:1,pass,nolog,capture,se
 # The start of a body is no valid JSON or XML, so the rules read it as a form.
 SecRule UNIQUE_ID "@endsWith ;cut" "id:8000006,phase:1,pass,nolog,ctl:ruleRemoveById=200002-200003,chain"
 SecRule REQBODY_PROCESSOR "@rx ^(?:JSON|XML)$" "ctl:requestBodyProcessor=URLENCODED"
+${LOGINS}
 SecRule UNIQUE_ID "!@contains ;exclude=" "id:8000007,phase:1,pass,nolog,skipAfter:END-ROUTE-EXCLUSIONS"
 `;
 
